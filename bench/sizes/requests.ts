@@ -4,6 +4,8 @@ import type { WireClient } from '../../test/broker/support/wire-client.ts';
 export interface TopicPlan {
   readonly name: string;
   readonly partitions: number;
+  /** Default: 1. */
+  readonly replicationFactor?: number;
   readonly configs?: Readonly<Record<string, string>>;
 }
 
@@ -31,10 +33,10 @@ async function untilAccepted(what: string, attempt: () => Promise<readonly numbe
 
 export async function createTopics(client: WireClient, topics: readonly TopicPlan[]): Promise<void> {
   const body = {
-    topics: topics.map(({ name, partitions, configs = {} }) => ({
+    topics: topics.map(({ name, partitions, replicationFactor = 1, configs = {} }) => ({
       name,
       numPartitions: partitions,
-      replicationFactor: 1,
+      replicationFactor,
       assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     })),
