@@ -25,13 +25,14 @@ export function plainFamily(name: string, help: string, type: 'counter' | 'gauge
 /** Counts of observations by upper bound, cumulative only when read. Uses fixed memory: one number for each bound. */
 export class HistogramCounts {
   readonly bounds: readonly number[];
-  readonly #counts: Float64Array;
+  /** Not a typed array, which takes three times the memory at this size; each partition has several. */
+  readonly #counts: number[];
   #sum = 0;
 
   /** `bounds`: ascending upper bounds, inclusive; larger values count for +Inf. */
   constructor(bounds: readonly number[]) {
     this.bounds = bounds;
-    this.#counts = new Float64Array(bounds.length + 1);
+    this.#counts = new Array<number>(bounds.length + 1).fill(0);
   }
 
   observe(value: number): void {
@@ -55,7 +56,7 @@ export class HistogramCounts {
   /** Creates a histogram from totals of `addTo`. */
   static fromTotals(bounds: readonly number[], totals: Float64Array): HistogramCounts {
     const histogram = new HistogramCounts(bounds);
-    histogram.#counts.set(totals.subarray(0, bounds.length + 1));
+    for (let place = 0; place <= bounds.length; place++) histogram.#counts[place] = totals[place]!;
     histogram.#sum = totals[bounds.length + 1]!;
     return histogram;
   }

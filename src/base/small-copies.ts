@@ -1,5 +1,7 @@
 /** Holds some twenty of the smallest batches. Kept small because thousands of owners have a chunk each. */
 const CHUNK_BYTES = 4096;
+/** Chunks double from this size on: most of these owners make only a few copies. */
+const FIRST_CHUNK_BYTES = 128;
 /** Larger copies get memory of their own. */
 const SHARING_BYTES_MAX = CHUNK_BYTES / 4;
 
@@ -19,8 +21,9 @@ export class SmallCopies {
       data.copy(own);
       return own;
     }
-    if (this.#chunk === undefined || this.#usedBytes + sizeBytes > CHUNK_BYTES) {
-      this.#chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+    if (this.#chunk === undefined || this.#usedBytes + sizeBytes > this.#chunk.length) {
+      const grownBytes = this.#chunk === undefined ? FIRST_CHUNK_BYTES : 2 * this.#chunk.length;
+      this.#chunk = Buffer.allocUnsafeSlow(Math.max(sizeBytes, Math.min(CHUNK_BYTES, grownBytes)));
       this.#usedBytes = 0;
     }
     const at = this.#usedBytes;

@@ -23,3 +23,9 @@ test('a copy keeps little memory beside its own', () => {
   assert.ok(heldBytes < bytes * 1.5, `${heldBytes} bytes are held for ${bytes}`);
   assert.notEqual(new SmallCopies().copy(Buffer.from('other')).buffer, kept[0]?.buffer);
 });
+
+test('an owner with a few small copies keeps little memory', () => {
+  const copies = new SmallCopies();
+  const memory = new Set([20, 0, 90].map((size) => copies.copy(Buffer.alloc(size)).buffer));
+  assert.ok([...memory].reduce((sum, { byteLength }) => sum + byteLength, 0) <= 256);
+});
