@@ -90,6 +90,11 @@ export interface RaftConfig {
 
   /** A leader without work for this long quiesces its group. 0: never. Default 0. */
   readonly quiesceAfterTicks?: number;
+  /**
+   * Whether the caller knows that a peer is dead or silent. A group that has a quorum without it need not wait for its
+   * answer before it quiesces. Default: nobody is.
+   */
+  readonly isGone?: (peer: NodeId) => boolean;
   /** A leader steps down if its storage has work but completes nothing for this long. 0: never. Default 0. */
   readonly storageStallTicks?: number;
 
@@ -105,33 +110,41 @@ export interface RaftConfig {
 /** A configuration with all defaults filled in. */
 export type RaftSettings = Required<RaftConfig> & { readonly rules: ProtocolRules };
 
+const nobody = (): boolean => false;
+
 /** Fills in the defaults. Invalid values fail an assertion. */
 export function settingsOf(config: RaftConfig): RaftSettings {
   const { electionTicks, heartbeatTicks } = config;
+  // Field by field: after a spread, V8 stores so many of them in a hash table, which is slower and five times as large.
   const settings: RaftSettings = {
-    applied: 0,
-    electionBackoffMax: 1,
-    preVote: true,
-    checkQuorum: true,
-    stepDownOnRemoval: true,
-    readMode: 'quorum',
-    leaseTicks: Math.max(0, Math.floor(electionTicks * 0.9) - 2),
-    forwardProposals: false,
-    disableConfChangeValidation: false,
-    asyncStorage: true,
-    appliesConfChangesOnly: false,
-    batchAppends: true,
-    appendBytesMax: 1024 * 1024,
-    inflightMessagesMax: 256,
-    inflightBytesMax: 16 * 1024 * 1024,
-    applyBytesMax: 64 * 1024 * 1024,
-    uncommittedBytesMax: 64 * 1024 * 1024,
-    pendingReadsMax: 10_000,
-    quiesceAfterTicks: 0,
-    storageStallTicks: 0,
-    persistCommitAlone: false,
-    ...config,
-    rules: { ...protocolRules, ...config.rules },
+    id: config.id,
+    storage: config.storage,
+    random: config.random,
+    electionTicks,
+    heartbeatTicks,
+    applied: config.applied ?? 0,
+    electionBackoffMax: config.electionBackoffMax ?? 1,
+    preVote: config.preVote ?? true,
+    checkQuorum: config.checkQuorum ?? true,
+    stepDownOnRemoval: config.stepDownOnRemoval ?? true,
+    readMode: config.readMode ?? 'quorum',
+    leaseTicks: config.leaseTicks ?? Math.max(0, Math.floor(electionTicks * 0.9) - 2),
+    forwardProposals: config.forwardProposals ?? false,
+    disableConfChangeValidation: config.disableConfChangeValidation ?? false,
+    asyncStorage: config.asyncStorage ?? true,
+    appliesConfChangesOnly: config.appliesConfChangesOnly ?? false,
+    batchAppends: config.batchAppends ?? true,
+    appendBytesMax: config.appendBytesMax ?? 1024 * 1024,
+    inflightMessagesMax: config.inflightMessagesMax ?? 256,
+    inflightBytesMax: config.inflightBytesMax ?? 16 * 1024 * 1024,
+    applyBytesMax: config.applyBytesMax ?? 64 * 1024 * 1024,
+    uncommittedBytesMax: config.uncommittedBytesMax ?? 64 * 1024 * 1024,
+    pendingReadsMax: config.pendingReadsMax ?? 10_000,
+    quiesceAfterTicks: config.quiesceAfterTicks ?? 0,
+    storageStallTicks: config.storageStallTicks ?? 0,
+    persistCommitAlone: config.persistCommitAlone ?? false,
+    isGone: config.isGone ?? nobody,
+    rules: config.rules === undefined ? protocolRules : { ...protocolRules, ...config.rules },
   };
   assert(Number.isSafeInteger(config.id) && config.id >= 0, 'a node id is an integer from 0 on');
   assert(

@@ -2,6 +2,8 @@ import { electionTicksNow, reduceBackoff } from './backoff.ts';
 import { isJoint } from './configuration.ts';
 import type { Core } from './core.ts';
 import { broadcastQuiesce } from './heartbeats.ts';
+import type { Progress } from './progress.ts';
+import { majorityVote } from './quorum.ts';
 import { type Index, NO_NODE } from './types.ts';
 
 // Groups with nothing to do stop ticking, after CockroachDB's example. When every live follower has the whole log and
@@ -37,15 +39,23 @@ function isIdle(core: Core): boolean {
   if (core.messages.count > 0 || core.messagesAfterAppend.count > 0) return false;
   for (const peer of tracker.peers) {
     if (peer.id === core.id) continue;
-    // Whether it answered a heartbeat since the group became idle.
-    const hasAnswered = core.now - peer.ackedTick < core.idleTicks;
-    if (!hasAnswered && !isLongIdle) return false;
+    const hasAnswered = hasAnsweredWhileIdle(core, peer);
+    if (!hasAnswered && !isLongIdle && !(core.settings.isGone(peer.id) && hasQuorumWhileIdle(core))) return false;
     // A dead voter does not keep the group active: when it is back, it finds no leader, and its pre-vote wakes the
     // others. A learner never requests votes.
     if (!hasAnswered && !peer.isLearner) continue;
     if (peer.match !== lastIndex || peer.state !== 'replicate') return false;
   }
   return true;
+}
+
+/** Whether the peer has answered a heartbeat since the group became idle. The leader itself always has. */
+function hasAnsweredWhileIdle(core: Core, peer: Progress): boolean {
+  return core.now - peer.ackedTick < core.idleTicks;
+}
+
+function hasQuorumWhileIdle(core: Core): boolean {
+  return majorityVote(core.tracker.voters, (peer) => hasAnsweredWhileIdle(core, peer)) === 'won';
 }
 
 /**

@@ -145,3 +145,16 @@ test('a group in a joint configuration, or with entries to apply, does not quies
   cluster.tick(50);
   assert.deepEqual(quiesced(cluster), []);
 });
+
+test('a group does not wait for a follower that is known to be gone, but for a quorum', () => {
+  const cluster = new Cluster(3, { ...OPTIONS, isGone: (peer: number) => peer !== 1 });
+  cluster.elect(1);
+  cluster.isolate(3);
+  cluster.tick(7, [1, 2]);
+  assert.deepEqual(quiesced(cluster), [1, 2]);
+  cluster.isolate(1);
+  cluster.node(1).wake();
+  cluster.tick(25, [1]);
+  assert.equal(cluster.node(1).quiesced, false);
+  assert.notEqual(cluster.node(1).role, 'leader');
+});
