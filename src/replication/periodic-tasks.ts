@@ -23,33 +23,40 @@ export interface PeriodicTasksOptions {
   readonly appends: Appends;
   readonly transfers: LeadershipTransfers;
   readonly clock: Clock;
+  /** The tasks of the node that have something to do or to watch. These add and remove themselves. */
+  readonly active: Set<PeriodicTasks>;
 }
 
 /**
  * What a partition checks from time to time: producer timeouts, the ISR, the next step of a membership change, and
- * whether the preferred leader can lead again. Does nothing for a quiesced group, so thousands of them cost little.
+ * whether the preferred leader can lead again. Idle partitions are not even looked at, so thousands of them cost nothing.
  */
 export class PeriodicTasks implements StateListener {
   readonly #options: PeriodicTasksOptions;
   /** When a leader was last known. */
   #leaderSeenMs: number;
-  /** The last run found nothing to do or to watch, and nothing has happened since. */
-  #isIdle = false;
+  /** `idle`: the last run found nothing to do or to watch, and nothing has happened since. */
+  #state: 'active' | 'idle' | 'closed' = 'active';
 
   constructor(options: PeriodicTasksOptions) {
     this.#options = options;
     this.#leaderSeenMs = options.clock.monotonicMs();
+    options.active.add(this);
   }
 
   /** The group is quiesced, and all members have the whole log. */
   get isQuiesced(): boolean {
-    const { group, appends, transfers } = this.#options;
-    return this.#isIdle && group.isQuiesced && appends.waiting === 0 && !transfers.isUnderWay;
+    return this.#state === 'idle' && this.#options.replicas.isComplete;
   }
 
   /** To be called when something outside of the group happens that the next run must see. */
   markActive(): void {
-    this.#isIdle = false;
+    if (this.#state !== 'idle') return;
+    const { clock, replicas, active } = this.#options;
+    this.#state = 'active';
+    this.#leaderSeenMs = clock.monotonicMs();
+    replicas.endIdle(this.#leaderSeenMs);
+    active.add(this);
   }
 
   onRole(): void {
@@ -60,13 +67,17 @@ export class PeriodicTasks implements StateListener {
     this.markActive();
   }
 
+  onWake(): void {
+    this.markActive();
+  }
+
+  close(): void {
+    this.#state = 'closed';
+    this.#options.active.delete(this);
+  }
+
   run(nowMs: number, budget: TransferBudget): void {
-    const { group, replicas, appends, transfers } = this.#options;
-    if (this.isQuiesced) {
-      this.#leaderSeenMs = nowMs;
-      replicas.idleUntil(nowMs);
-      return;
-    }
+    const { group, replicas, appends, transfers, active } = this.#options;
     appends.expire(nowMs);
     transfers.settle(nowMs);
     if (group.leaderId !== NO_NODE) this.#leaderSeenMs = nowMs;
@@ -75,7 +86,11 @@ export class PeriodicTasks implements StateListener {
       replicas.checkIsr(nowMs);
       this.#changeMembersOrLeader(nowMs, budget);
     }
-    this.#isIdle = group.isQuiesced && group.leaderId !== NO_NODE && replicas.isSettled;
+    const isWaiting = appends.waiting > 0 || transfers.isUnderWay;
+    if (!group.isQuiesced || group.leaderId === NO_NODE || isWaiting || !replicas.isSettled) return;
+    this.#state = 'idle';
+    replicas.beginIdle();
+    active.delete(this);
   }
 
   /**

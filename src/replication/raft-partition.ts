@@ -35,6 +35,7 @@ import type {
   AppendResult,
   FollowerState,
   GuardedProducer,
+  Leadership,
   Partition,
   PartitionSettings,
   PartitionStatus,
@@ -55,6 +56,8 @@ export interface RaftPartitionOptions {
   /** Called at each use, because settings can change. */
   readonly replication: () => ReplicationSettings;
   readonly deletions: DeletionSharing | undefined;
+  /** See PeriodicTasksOptions.active. */
+  readonly activeTasks: Set<PeriodicTasks>;
 }
 
 const DELETED: WaitEnd = { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'the topic was deleted' };
@@ -83,7 +86,16 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   /** The last write failed, and the error was logged. */
   #isFailing = false;
 
-  constructor({ log, settings, target, context, snapshots, replication, deletions }: RaftPartitionOptions) {
+  constructor({
+    log,
+    settings,
+    target,
+    context,
+    snapshots,
+    replication,
+    deletions,
+    activeTasks,
+  }: RaftPartitionOptions) {
     const { clock } = context;
     this.log = log;
     this.#listeners = new PartitionListeners(log);
@@ -108,7 +120,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.#appends = appends;
     this.#transfers = transfers;
     this.elections = new Elections(group, context, replicas);
-    this.tasks = new PeriodicTasks({ group, replicas, appends, transfers, clock });
+    this.tasks = new PeriodicTasks({ group, replicas, appends, transfers, clock, active: activeTasks });
     const remoteHeads = new RemoteHeads(group);
     this.#remoteHeads = remoteHeads;
     const listeners = [appends, this];
@@ -134,6 +146,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   get status(): PartitionStatus {
     this.#status = currentStatus(this, this.log, this.#status);
     return this.#status;
+  }
+  get leadership(): Leadership {
+    const { leaderId, term, isLeader } = this.group;
+    return { leaderId, leaderEpoch: term, isLeader, isr: this.#replicas.isr, failure: this.log.failure };
   }
   get leaderId(): NodeId | -1 {
     return this.group.leaderId;
@@ -180,6 +196,8 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   append(records: Buffer, options: AppendOptions, memory?: TransferableBuffer): Promise<AppendResult> {
+    // A duplicate may have to wait although the group stays quiesced.
+    this.tasks.markActive();
     return this.#appends.append(records, options, memory);
   }
 
@@ -253,6 +271,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   transferLeadership(to: NodeId): Promise<boolean> {
+    this.tasks.markActive();
     return this.#transfers.transferTo(to);
   }
 
@@ -284,6 +303,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   retire(): void {
     this.#appends.close(DELETED);
     this.#transfers.close();
+    this.tasks.close();
     this.#remoteHeads.close();
     this.#snapshots?.forget(this.group);
     this.group.close();

@@ -1,13 +1,13 @@
 import { BufferPool, type Clock, type Logger, type Random, systemRandom } from '../base/index.ts';
 import type { LogId, LogManager, RemoteHead } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
-import type { GroupId, PeerEvent, Transport } from '../transport/index.ts';
+import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
 import { ReplicationMetrics } from './metrics.ts';
-import type { TransferBudget } from './periodic-tasks.ts';
+import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
@@ -38,6 +38,8 @@ export interface ReplicaManagerOptions {
   readonly defer?: (callback: () => void) => void;
 }
 
+const GONE: ReadonlySet<PeerState | undefined> = new Set(['dead', 'silent']);
+
 /** The partitions of this node, by topic name. The caller opens and deletes them as the metadata says. */
 export class ReplicaManager implements PartitionDirectory {
   readonly metrics = new ReplicationMetrics();
@@ -51,6 +53,7 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #stopping: StoppingPeers | undefined;
   readonly #deletions: RecordDeletions | undefined;
   readonly #snapshots: SnapshotExchange | undefined;
+  readonly #activeTasks = new Set<PeriodicTasks>();
   readonly #taskTimer: TaskTimer;
   readonly #stopPeerEvents: (() => void) | undefined;
   #closed = false;
@@ -62,12 +65,15 @@ export class ReplicaManager implements PartitionDirectory {
     const random = options.random ?? systemRandom;
     const defer = options.defer ?? ((callback: () => void) => void setImmediate(callback));
     const settings = this.#replication();
-    const scheduler = new NodeScheduler({ clock, random, tickMs: settings.heartbeatIntervalMs, defer });
+    // Followers on a node that ticks at the usual rate must get two heartbeats within their election timeout.
+    const tickMsMax = settings.electionTimeoutMs / 2;
+    const scheduler = new NodeScheduler({ clock, random, tickMs: settings.heartbeatIntervalMs, tickMsMax, defer });
     this.#scheduler = scheduler;
     const pool = options.buffers ?? new BufferPool();
     const stopping = transport && new StoppingPeers(transport);
     this.#stopping = stopping;
-    this.#context = { nodeId, clock, random, logger, transport, stopping, settings, scheduler, pool, metrics };
+    const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
+    this.#context = { nodeId, clock, random, logger, transport, isGone, stopping, settings, scheduler, pool, metrics };
     this.#held = new HeldMessages(clock);
     if (transport !== undefined) {
       const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
@@ -81,6 +87,7 @@ export class ReplicaManager implements PartitionDirectory {
       directory: this.#directory,
       context: this.#context,
       held: this.#held,
+      activeTasks: this.#activeTasks,
       snapshots: this.#snapshots,
       deletions: this.#deletions,
       replication: () => this.#replication(),
@@ -245,7 +252,7 @@ export class ReplicaManager implements PartitionDirectory {
   }
 
   #runPeriodicTasks(nowMs: number, budget: TransferBudget): void {
-    for (const { tasks } of this.all()) tasks.run(nowMs, budget);
+    for (const tasks of this.#activeTasks) tasks.run(nowMs, budget);
     this.#deletions?.retry();
     this.#snapshots?.expire();
   }

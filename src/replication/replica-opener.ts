@@ -11,6 +11,7 @@ import { type Entry, EntryKind, type HardState, initialLog, NO_NODE, type NodeId
 import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
+import type { PeriodicTasks } from './periodic-tasks.ts';
 import { RaftPartition } from './raft-partition.ts';
 import type { RecordDeletions } from './record-deletions.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
@@ -27,6 +28,8 @@ export interface ReplicaOpenerOptions {
   readonly context: GroupContext;
   /** Messages for partitions that are not open yet. */
   readonly held: HeldMessages;
+  /** See PeriodicTasksOptions.active. */
+  readonly activeTasks: Set<PeriodicTasks>;
   readonly snapshots: SnapshotSource | undefined;
   readonly deletions: RecordDeletions | undefined;
   readonly replication: () => ReplicationSettings;
@@ -52,7 +55,7 @@ export class ReplicaOpener {
     initialVoters: readonly NodeId[],
     firstHead?: RemoteHead,
   ): Promise<RaftPartition> {
-    const { logs, directory, context, held, snapshots, deletions, replication, defer } = this.#options;
+    const { logs, directory, context, held, activeTasks, snapshots, deletions, replication, defer } = this.#options;
     await this.#openings.enter();
     defer(() => this.#openings.leave());
     const log = await logs.open(id, settings);
@@ -69,6 +72,7 @@ export class ReplicaOpener {
       snapshots,
       replication,
       deletions,
+      activeTasks,
     });
     directory.add(partition);
     if (log.failure !== undefined) return partition;

@@ -135,6 +135,8 @@ export interface PartitionStatus {
   readonly failure: PartitionFailure | undefined;
 }
 
+export type Leadership = Pick<PartitionStatus, 'leaderId' | 'leaderEpoch' | 'isLeader' | 'isr' | 'failure'>;
+
 /**
  * One partition on this node: a Raft group with its log. All records are written and read through it.
  *
@@ -148,6 +150,8 @@ export interface Partition {
   readonly settings: PartitionSettings;
   /** The same object until something changes. A later change does not alter it: read it again after an `await`. */
   readonly status: PartitionStatus;
+  /** A part of `status` that is several times cheaper to read, for callers that look at thousands of partitions. */
+  readonly leadership: Leadership;
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader

@@ -185,3 +185,36 @@ test('a leader that lost its majority for a short time leads again when a follow
   assert.equal(cluster.leader(), 1);
   assert.ok(tookMs < 500, `${tookMs} ms, which is as long as others wait before they campaign`);
 });
+
+test('a follower that is gone does not wake quiesced groups, and leaves their ISR; the loss of the majority does', async () => {
+  const cluster = new TestCluster(32, { nodes: [1, 2, 3], partitions: partitionsOf(20) });
+  await cluster.until(() => cluster.partitions.every((id) => cluster.leader(id) === 1));
+  const { replicas } = cluster.nodes.get(1)!;
+  await cluster.runFor(20_000);
+  cluster.kill(3);
+  let activeMax = 0;
+  await cluster.until(() => {
+    activeMax = Math.max(activeMax, replicas.activeGroups);
+    return [...replicas.all()].every(({ isr }) => isr.length === 2);
+  });
+  assert.equal(activeMax, 0);
+  await cluster.runFor(20_000);
+  assert.deepEqual(cluster.partition(1)!.status.isr, [1, 2], 'the idle follower stays in sync');
+  cluster.kill(2);
+  await cluster.until(() => [...replicas.all()].every(({ isLeader }) => !isLeader), 3_000, 'the leader to step down');
+});
+
+test('hundreds of groups elect their leaders at the first attempt, also on nodes with slow disks', async () => {
+  const cluster = new TestCluster(33, { nodes: [1, 2, 3], partitions: partitionsOf(600) });
+  const ids = cluster.partitions;
+  const isQuiesced = (): boolean => [...cluster.nodes.values()].every(({ replicas }) => replicas.activeGroups === 0);
+  await cluster.until(() => isQuiesced() && ids.every((id) => cluster.leader(id) === 1), 20_000, 'all to quiesce');
+  const term = Math.max(...ids.map((id) => cluster.partition(1, id)!.status.leaderEpoch));
+  for (const node of [2, 3]) cluster.world.slowDisk(node, 20_000);
+  cluster.kill(1);
+  await cluster.until(() => ids.every((id) => cluster.leader(id) !== undefined), 5_000, 'leaders');
+  const outcomes = ids.map(
+    (id) => `node ${cluster.leader(id)} in term ${cluster.partition(2, id)!.status.leaderEpoch}`,
+  );
+  assert.deepEqual(new Set(outcomes), new Set([`node 2 in term ${term + 1}`]));
+});

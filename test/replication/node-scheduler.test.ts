@@ -7,12 +7,12 @@ const random = { next: () => 0, bytes: (length: number) => Buffer.alloc(length) 
 const follower = {
   isScheduled: false,
   isQuiesced: true,
-  isLeader: false,
   leaderId: -1,
   role: 'follower',
   isRefusedCandidate: false,
   tick: () => {},
   pump: () => {},
+  postponeElection: () => {},
 } as const;
 
 test('a due tick is not postponed because of rounding', () => {
@@ -86,21 +86,44 @@ test('a candidate campaigns again soon after a split vote, but not while votes a
   assert.equal(campaigns(false), 1);
 });
 
-test('lower-ranked replicas wait longer when hundreds of groups lost their leader at once', () => {
+test('with hundreds of campaigns, the second replica waits while the first one wins, and campaigns when that ends', () => {
   const clock = new ManualClock();
   const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
-  const startedMs: number[] = [];
-  const startMs = clock.monotonicMs();
-  for (let id = 0; id < 300; id++) {
-    const campaign = (): void => {
-      startedMs[id] ??= clock.monotonicMs() - startMs;
-    };
-    scheduler.scheduleCampaign({ ...follower, term: 1, campaign }, 1);
+  const started = new Set<number>();
+  let postponed = 0;
+  const groups = Array.from({ length: 300 }, (_, id) => ({
+    ...follower,
+    leaderId: -1,
+    term: 1,
+    campaign: () => void started.add(id),
+    postponeElection: () => void postponed++,
+  }));
+  for (const group of groups) scheduler.scheduleCampaign(group, 1, true);
+  for (const group of groups.slice(0, 100)) {
+    group.leaderId = 2;
+    clock.advance(10);
   }
+  assert.equal(started.size, 0);
+  assert.ok(postponed >= 4 * 200, 'election timeouts do not start them either');
   for (let moment = 0; moment < 30; moment++) clock.advance(10);
   scheduler.close();
-  assert.equal(startedMs[0], 40);
-  assert.ok(startedMs[299]! >= 180, `the last one campaigns after ${startedMs[299]} ms`);
+  assert.equal(started.size, 200);
+});
+
+test('campaigns that have no result yet hold back further ones', () => {
+  const clock = new ManualClock();
+  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const started = new Set<{ leaderId: number }>();
+  for (let id = 0; id < 1_000; id++) {
+    const group = { ...follower, leaderId: -1, term: 1, campaign: () => void started.add(group) };
+    scheduler.scheduleCampaign(group, 0);
+  }
+  for (let moment = 0; moment < 15; moment++) clock.advance(10);
+  assert.equal(started.size, 256);
+  for (const group of [...started].slice(0, 20)) group.leaderId = 1;
+  clock.advance(10);
+  assert.equal(started.size, 276);
+  scheduler.close();
 });
 
 test('a suspended process reads its sockets before the next tick, and the missed time does not count', () => {
@@ -121,4 +144,43 @@ test('a suspended process reads its sockets before the next tick, and the missed
   clock.advance(1);
   assert.deepEqual(happened, ['tick']);
   scheduler.close();
+});
+
+test('ticks are further apart while thousands of groups are active, up to a limit', () => {
+  const ticksIn = (groups: number, ms: number): number => {
+    const clock = new ManualClock();
+    const scheduler = new NodeScheduler({ clock, random, tickMs: 100, tickMsMax: 300, defer: queueMicrotask });
+    let ticks = 0;
+    const tick = (): void => void ticks++;
+    for (let id = 0; id < groups; id++)
+      scheduler.setQuiesced({ ...follower, term: 1, campaign: () => {}, tick }, false);
+    for (let passedMs = 0; passedMs < ms; passedMs += 10) clock.advance(10);
+    scheduler.close();
+    return ticks / groups;
+  };
+  assert.deepEqual(
+    [10, 1_000, 2_000, 9_000].map((groups) => ticksIn(groups, 1_350)),
+    [13, 13, 7, 5],
+  );
+});
+
+test('groups that are pumped for too long continue in the next turn, in order', () => {
+  const clock = new ManualClock();
+  const turns: (() => void)[] = [];
+  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: (turn) => void turns.push(turn) });
+  const pumped: number[] = [];
+  for (let id = 0; id < 100; id++) {
+    const pump = (): void => {
+      pumped.push(id);
+      clock.advance(1);
+    };
+    scheduler.schedule({ ...follower, term: 1, campaign: () => {}, pump });
+  }
+  const counts: number[] = [];
+  for (let turn = turns.shift(); turn !== undefined; turn = turns.shift()) {
+    turn();
+    counts.push(pumped.length);
+  }
+  assert.deepEqual(counts, [32, 64, 96, 100]);
+  assert.deepEqual(pumped, [...pumped.keys()]);
 });

@@ -8,31 +8,49 @@ const NO_ENTRIES: readonly Entry[] = [];
  * need entries which the log no longer has. `onRead` receives the entries that the Raft node reads, to keep their
  * memory as long as it may use them.
  */
-export function groupStorage(
-  log: PartitionLog,
-  membership: MembershipConfig,
-  snapshot: () => Snapshot | undefined,
-  onRead: (entries: readonly Entry[]) => void,
-): Storage {
-  const { hardState } = log;
-  return {
-    initialState: () => ({ hardState: { ...hardState, commit: Math.min(log.commitIndex, log.lastIndex) }, membership }),
-    get firstIndex(): Index {
-      return log.firstIndex;
-    },
-    get lastIndex(): Index {
-      return log.lastIndex;
-    },
-    term: (index: Index): Term | undefined => log.termAt(index),
-    entries: (from: Index, to: Index, bytesMax: number): readonly Entry[] | undefined => {
-      const entries = log.failure === undefined ? log.entriesInMemory(from, to, bytesMax) : undefined;
-      if (entries !== undefined) onRead(entries);
-      return entries;
-    },
-    confChanges: (from: Index, to: Index): readonly Entry[] => {
-      const changes = log.confChangesAfter(from - 1);
-      return changes.length === 0 ? NO_ENTRIES : changes.filter(({ index }) => index < to);
-    },
-    snapshot,
-  };
+export class GroupStorage implements Storage {
+  readonly snapshot: () => Snapshot | undefined;
+  readonly #log: PartitionLog;
+  readonly #membership: MembershipConfig;
+  readonly #onRead: (entries: readonly Entry[]) => void;
+
+  constructor(
+    log: PartitionLog,
+    membership: MembershipConfig,
+    snapshot: () => Snapshot | undefined,
+    onRead: (entries: readonly Entry[]) => void,
+  ) {
+    this.#log = log;
+    this.#membership = membership;
+    this.snapshot = snapshot;
+    this.#onRead = onRead;
+  }
+
+  initialState(): ReturnType<Storage['initialState']> {
+    const { hardState, commitIndex, lastIndex } = this.#log;
+    return { hardState: { ...hardState, commit: Math.min(commitIndex, lastIndex) }, membership: this.#membership };
+  }
+
+  get firstIndex(): Index {
+    return this.#log.firstIndex;
+  }
+
+  get lastIndex(): Index {
+    return this.#log.lastIndex;
+  }
+
+  term(index: Index): Term | undefined {
+    return this.#log.termAt(index);
+  }
+
+  entries(from: Index, to: Index, bytesMax: number): readonly Entry[] | undefined {
+    const entries = this.#log.failure === undefined ? this.#log.entriesInMemory(from, to, bytesMax) : undefined;
+    if (entries !== undefined) this.#onRead(entries);
+    return entries;
+  }
+
+  confChanges(from: Index, to: Index): readonly Entry[] {
+    const changes = this.#log.confChangesAfter(from - 1);
+    return changes.length === 0 ? NO_ENTRIES : changes.filter(({ index }) => index < to);
+  }
 }

@@ -15,6 +15,8 @@ export interface GroupContext {
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: Transport | undefined;
+  /** Whether a peer is dead or silent. */
+  readonly isGone: (peer: NodeId) => boolean;
   readonly stopping: StoppingPeers | undefined;
   readonly settings: ReplicationSettings;
   readonly scheduler: NodeScheduler;
@@ -46,6 +48,8 @@ export interface StateListener {
   /** Role, leader or term changed. `hasLostLeadership`: this node led until now. */
   onRole?(hasLostLeadership: boolean): void;
   onMembership?(): void;
+  /** The group is no longer quiesced. */
+  onWake?(): void;
 }
 
 export interface GroupOptions {

@@ -1,58 +1,32 @@
 import { assert, type Clock, Limiter, type Random, type Timer } from '../../base/index.ts';
-import { NO_NODE, type Role, type Term } from '../../raft/index.ts';
+import { type CampaigningGroup, CampaignQueue } from './campaign-queue.ts';
 
 /** A Raft group, as far as the scheduler needs to know it. */
-export interface ScheduledGroup {
+export interface ScheduledGroup extends CampaigningGroup {
   isScheduled: boolean;
   isQuiesced: boolean;
-  readonly isLeader: boolean;
-  readonly leaderId: number;
-  readonly role: Role;
-  readonly isRefusedCandidate: boolean;
-  readonly term: Term;
   tick(): void;
   pump(): void;
-  campaign(): void;
-}
-
-interface PlannedCampaign {
-  readonly group: ScheduledGroup;
-  dueMs: number;
-  attemptsLeft: number;
-  /** The newest term in which this node has campaigned, or has let another node campaign. */
-  term: Term;
 }
 
 export interface SchedulerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly tickMs: number;
+  /** Ticks are up to this far apart while thousands of groups are active. Default: `tickMs`. */
+  readonly tickMsMax?: number;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
 
-/** Interval in which due campaigns are started, in milliseconds. */
-const CAMPAIGN_INTERVAL_MS = 10;
-/** Campaigns started per interval. A node that lost a peer has other work as well, such as sending heartbeats. */
-const CAMPAIGNS_PER_INTERVAL = 50;
 /**
- * Replicas campaign one after the other, this many milliseconds apart, so that they do not split the votes. The
- * interval grows with the number of campaigns that wait.
+ * Time between two ticks for each active group, in milliseconds: about three times what its heartbeats cost. Otherwise they
+ * would leave no time for the work after which the groups can quiesce.
  */
-const RANK_DELAY_MS = 40;
-/** Replicas of a higher rank wait no longer than this one. */
-const RANK_MAX = 5;
-/**
- * Added to the interval for each campaign that waits, in milliseconds: a little more than a campaign costs when there
- * are hundreds at once.
- */
-const CAMPAIGN_COST_MS = 0.5;
-/**
- * A campaign fails if other nodes have not noticed yet that their leader is gone. So there are several attempts, about
- * `CAMPAIGN_RETRY_MS` apart.
- */
-const CAMPAIGN_ATTEMPTS = 4;
-const CAMPAIGN_RETRY_MS = 250;
+const TICK_MS_PER_GROUP = 0.1;
+/** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */
+const PUMP_MS_MAX = 5;
+const PUMPS_PER_LOOK = 32;
 /** Concurrent reads of old entries from disk, of up to 1 MiB each. */
 const LOADS_AT_ONCE = 16;
 
@@ -65,17 +39,19 @@ export class NodeScheduler {
   readonly #options: SchedulerOptions;
   readonly #active = new Set<ScheduledGroup>();
   #scheduled: ScheduledGroup[] = [];
-  #campaigns: PlannedCampaign[] = [];
+  readonly #campaigns: CampaignQueue;
   #tickTimer: Timer | undefined;
   #tickedMs = 0;
+  /** Time from the last tick to the next. */
+  #tickMs = 0;
   /** The sockets have been read since the tick was found to be late. */
   #hasReadSockets = false;
-  #campaignTimer: Timer | undefined;
   readonly #timers = new Set<Timer>();
   #closed = false;
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
+    this.#campaigns = new CampaignQueue(options.clock, options.random);
   }
 
   /** Groups that are not quiesced. */
@@ -108,20 +84,12 @@ export class NodeScheduler {
   remove(group: ScheduledGroup): void {
     this.#active.delete(group);
     group.isQuiesced = true;
-    this.#campaigns = this.#campaigns.filter((each) => each.group !== group);
+    this.#campaigns.remove(group);
   }
 
-  /**
-   * Schedules a campaign, because the leader of the group is gone: the lower the `rank` of this node among the
-   * remaining replicas, the sooner. Campaigns again while the group has no leader, up to `CAMPAIGN_ATTEMPTS` times.
-   */
-  scheduleCampaign(group: ScheduledGroup, rank: number): void {
-    if (this.#closed) return;
-    const { clock, random } = this.#options;
-    const rankDelayMs = RANK_DELAY_MS + this.#campaigns.length * CAMPAIGN_COST_MS;
-    const dueMs = clock.monotonicMs() + Math.min(rank, RANK_MAX) * rankDelayMs + random.next() * 30;
-    this.#campaigns.push({ group, dueMs, attemptsLeft: CAMPAIGN_ATTEMPTS, term: group.term });
-    this.#startCampaignTimer();
+  /** Schedules a campaign, because the leader of the group is gone. See CampaignQueue.add. */
+  scheduleCampaign(group: ScheduledGroup, rank: number, isBackup = false): void {
+    if (!this.#closed) this.#campaigns.add(group, rank, isBackup);
   }
 
   /** Runs `callback` once, after at least `delayMs`; never after `close`. */
@@ -137,27 +105,40 @@ export class NodeScheduler {
   close(): void {
     this.#closed = true;
     this.#tickTimer?.cancel();
-    this.#campaignTimer?.cancel();
+    this.#campaigns.close();
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
     this.#active.clear();
-    this.#campaigns = [];
   }
 
+  /** Leaves the rest for the next turn when its time is over: a peer that returns wakes thousands of groups at once. */
   #pumpScheduled(): void {
     if (this.#closed) return;
+    const { clock, defer } = this.#options;
     const groups = this.#scheduled;
     this.#scheduled = [];
-    for (const group of groups) if (group.isScheduled) group.pump();
+    const endMs = groups.length > PUMPS_PER_LOOK ? clock.monotonicMs() + PUMP_MS_MAX : 0;
+    for (let at = 0; at < groups.length; at++) {
+      if (at > 0 && at % PUMPS_PER_LOOK === 0 && clock.monotonicMs() > endMs) {
+        if (this.#scheduled.length === 0) defer(() => this.#pumpScheduled());
+        this.#scheduled = groups.slice(at).concat(this.#scheduled);
+        return;
+      }
+      if (groups[at]!.isScheduled) groups[at]!.pump();
+    }
   }
 
   #startTicking(): void {
-    const { clock, tickMs } = this.#options;
-    this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + tickMs - clock.monotonicMs()), () => this.#tick());
+    const { clock, tickMs, tickMsMax = tickMs } = this.#options;
+    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, this.#active.size * TICK_MS_PER_GROUP));
+    this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + this.#tickMs - clock.monotonicMs()), () =>
+      this.#tick(),
+    );
   }
 
   #tick(): void {
-    const { clock, tickMs } = this.#options;
+    const { clock } = this.#options;
+    const tickMs = this.#tickMs;
     const nowMs = clock.monotonicMs();
     assert(nowMs >= this.#tickedMs, 'time does not go back');
     // Compares sums, as the timer does. The difference may be rounded down, and the timer would fire without end.
@@ -178,40 +159,5 @@ export class NodeScheduler {
     }
     if (this.#active.size === 0 || this.#closed) this.#tickTimer = undefined;
     else this.#startTicking();
-  }
-
-  #startCampaignTimer(): void {
-    this.#campaignTimer ??= this.#options.clock.setTimer(CAMPAIGN_INTERVAL_MS, () => {
-      this.#campaignTimer = undefined;
-      this.#startDueCampaigns();
-      if (this.#campaigns.length > 0 && !this.#closed) this.#startCampaignTimer();
-    });
-  }
-
-  #startDueCampaigns(): void {
-    const { clock, random } = this.#options;
-    const nowMs = clock.monotonicMs();
-    const all = this.#campaigns;
-    this.#campaigns = [];
-    let started = 0;
-    for (const campaign of all) {
-      const { group } = campaign;
-      if (group.leaderId !== NO_NODE) continue;
-      if (campaign.dueMs <= nowMs && started < CAMPAIGNS_PER_INTERVAL) {
-        if (group.role === 'follower' && group.term > campaign.term) {
-          // Another node campaigns, and the votes for it may still be on their way to disk.
-          campaign.term = group.term;
-        } else {
-          started++;
-          // A new campaign would discard the votes that are still on their way. But after a split vote, the one that is
-          // missing is that of the node that is gone.
-          if (group.role !== 'candidate' || group.isRefusedCandidate) group.campaign();
-          campaign.term = group.term + 1;
-          campaign.attemptsLeft--;
-        }
-        campaign.dueMs = nowMs + CAMPAIGN_RETRY_MS * (0.7 + random.next());
-      }
-      if (campaign.attemptsLeft > 0) this.#campaigns.push(campaign);
-    }
   }
 }

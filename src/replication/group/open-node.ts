@@ -10,10 +10,13 @@ import {
   type Snapshot,
 } from '../../raft/index.ts';
 import type { ReplicationSettings } from '../settings.ts';
-import { groupStorage } from './group-storage.ts';
+import { GroupStorage } from './group-storage.ts';
 
-/** Ticks without work after which a group quiesces. */
-const QUIESCE_AFTER_TICKS = 5;
+/**
+ * Ticks without work after which a group quiesces: one for a heartbeat, one for its answer. Each further one would cost
+ * a node with thousands of rarely used partitions more than their records do.
+ */
+const QUIESCE_AFTER_TICKS = 2;
 /** If elections take longer than an election timeout on a slow machine, the timeout grows up to this factor. */
 const ELECTION_BACKOFF_MAX = 8;
 
@@ -22,9 +25,11 @@ export interface NodeOptions {
   readonly nodeId: NodeId;
   readonly random: Random;
   readonly settings: ReplicationSettings;
+  /** See `RaftConfig.isGone`. */
+  readonly isGone: (peer: NodeId) => boolean;
   /** See `Storage.snapshot`. */
   readonly snapshot: () => Snapshot | undefined;
-  /** See `groupStorage`. */
+  /** See `GroupStorage`. */
   readonly onRead: (entries: readonly Entry[]) => void;
 }
 
@@ -48,11 +53,11 @@ export function isSoleVoter({ voters, votersOutgoing }: MembershipConfig, nodeId
   return voters.length === 1 && voters[0] === nodeId && votersOutgoing.length === 0;
 }
 
-function makeNode({ log, nodeId, random, settings, snapshot, onRead }: NodeOptions): RaftNode {
+function makeNode({ log, nodeId, random, settings, isGone, snapshot, onRead }: NodeOptions): RaftNode {
   const { heartbeatIntervalMs, electionTimeoutMs } = settings;
   const node = createRaftNode({
     id: nodeId,
-    storage: groupStorage(log, startMembership(log, nodeId), snapshot, onRead),
+    storage: new GroupStorage(log, startMembership(log, nodeId), snapshot, onRead),
     random: () => random.next(),
     electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatIntervalMs)),
     heartbeatTicks: 1,
@@ -62,6 +67,7 @@ function makeNode({ log, nodeId, random, settings, snapshot, onRead }: NodeOptio
     // The memory of all groups is limited where requests arrive.
     uncommittedBytesMax: Number.MAX_SAFE_INTEGER,
     quiesceAfterTicks: QUIESCE_AFTER_TICKS,
+    isGone,
   });
   for (const entry of log.confChangesAfter(log.membershipIndex)) {
     if (entry.index > log.commitIndex) break;

@@ -346,7 +346,7 @@ export class RaftGroup implements LogProgress {
     const wasFollower = this.#node.role === 'follower';
     this.#node.tick();
     if (wasFollower && this.#node.role === 'pre-candidate') this.metrics.electionTimeouts++;
-    if (this.#node.hasReady()) this.pump();
+    if (this.#node.hasReady()) this.#schedule();
     else this.#noteQuiescence();
   }
 
@@ -456,7 +456,10 @@ export class RaftGroup implements LogProgress {
   }
 
   #noteQuiescence(): void {
-    this.#context.scheduler.setQuiesced(this, this.#node.quiesced || this.#failure !== undefined);
+    const isQuiesced = this.#node.quiesced || this.#failure !== undefined;
+    if (isQuiesced === this.isQuiesced) return;
+    this.#context.scheduler.setQuiesced(this, isQuiesced);
+    if (!isQuiesced) for (const each of this.#stateListeners) each.onWake?.();
   }
 
   // --- callbacks of the log ---
@@ -556,12 +559,13 @@ export class RaftGroup implements LogProgress {
   }
 
   #openNode(): RaftNode {
-    const { nodeId, random, settings } = this.#context;
+    const { nodeId, random, settings, isGone } = this.#context;
     return openNode({
       log: this.log,
       nodeId,
       random,
       settings,
+      isGone,
       snapshot: () => this.#snapshots?.offer(this),
       onRead: (entries) => this.#memory.holdRead(entries),
     });

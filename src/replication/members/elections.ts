@@ -72,9 +72,10 @@ export class Elections implements StateListener {
         if (state === 'dead') this.#campaignWithout(peer, state);
       } else if (peer === this.#latestLeader && state !== 'refused') this.#campaignWithout(peer, state);
     } else if (group.isLeader && group.members.some(({ id }) => id === peer)) {
-      // Messages to the peer may be lost. And a leader that is left alone must notice it.
+      // Messages to a peer that is back may be lost. And a leader that is left without a majority must notice it. The others
+      // stay quiesced: the heartbeats of thousands of groups would delay the elections of the peer's own.
       if (state === 'up') group.reportUnreachable(peer);
-      group.wake();
+      if (state === 'up' || !this.#replicas.hasConnectedQuorum) group.wake();
     }
   }
 
@@ -91,6 +92,6 @@ export class Elections implements StateListener {
     const left = this.#replicas.voters.filter((id) => id !== gone);
     const rank = Math.max(0, left.indexOf(this.#context.nodeId));
     const silentRank = rank === 0 ? SILENT_FIRST_RANK : SILENT_NEXT_RANK;
-    this.#context.scheduler.scheduleCampaign(this.#group, state === 'silent' ? silentRank : rank);
+    this.#context.scheduler.scheduleCampaign(this.#group, state === 'silent' ? silentRank : rank, rank > 0);
   }
 }

@@ -31,8 +31,8 @@ export class IsrTracker {
   /** Time of the last check, and the end of the log at that time. */
   #checkedMs: number;
   #checkedIndex: Index;
-  /** See `idleUntil`. */
-  #idleUntilMs = Number.NEGATIVE_INFINITY;
+  /** See `beginIdle`. */
+  #isIdle = false;
 
   /** A new leader assumes that all members are in sync until it has checked them. */
   constructor(ids: readonly NodeId[], lastIndex: Index, nowMs: number) {
@@ -44,9 +44,8 @@ export class IsrTracker {
   /** Checks all members. `members` is complete: a member that is missing and returns later counts as new. */
   check(members: readonly MemberView[], lastIndex: Index, nowMs: number): void {
     for (const id of this.#members.keys()) if (!members.some((member) => member.id === id)) this.#members.delete(id);
-    this.#applyIdleTime();
     for (const { id, match, isAlive } of members) {
-      const member = this.#member(id);
+      const member = this.#member(id, nowMs);
       if (!isAlive) {
         member.keepingUpSinceMs = -1;
         continue;
@@ -68,28 +67,38 @@ export class IsrTracker {
     return true;
   }
 
-  /** Replaces the checks until `nowMs`: the last one found `isComplete`, and nothing has happened since. */
-  idleUntil(nowMs: number): void {
-    this.#idleUntilMs = nowMs;
+  /** The members that did not have the whole log at the last check, or were not alive. */
+  get lagging(): readonly NodeId[] {
+    return [...this.#members].flatMap(([id, { caughtUpMs }]) => (caughtUpMs === this.#checkedMs ? [] : id));
+  }
+
+  /** Nothing happens until `endIdle`, so there are no checks: members that have the whole log stay caught up. */
+  beginIdle(): void {
+    this.#isIdle = true;
+  }
+
+  endIdle(nowMs: number): void {
+    this.#applyIdleTime(nowMs);
+    this.#isIdle = false;
   }
 
   isInSync(id: NodeId, nowMs: number, lagMsMax: number): boolean {
-    return nowMs - this.#member(id).caughtUpMs <= lagMsMax;
+    return nowMs - this.#member(id, nowMs).caughtUpMs <= lagMsMax;
   }
 
   /** For how long it has kept up at every check, in milliseconds; 0 if it does not. */
   keepingUpMs(id: NodeId, nowMs: number): number {
-    const { keepingUpSinceMs } = this.#member(id);
+    const { keepingUpSinceMs } = this.#member(id, nowMs);
     return keepingUpSinceMs === -1 ? 0 : nowMs - keepingUpSinceMs;
   }
 
-  progress(id: NodeId): Readonly<MemberProgress> {
-    return this.#member(id);
+  progress(id: NodeId, nowMs: number): Readonly<MemberProgress> {
+    return this.#member(id, nowMs);
   }
 
   /** Adds an unknown member: it has not caught up yet. */
-  #member(id: NodeId): MemberProgress {
-    this.#applyIdleTime();
+  #member(id: NodeId, nowMs: number): MemberProgress {
+    this.#applyIdleTime(nowMs);
     let member = this.#members.get(id);
     if (member === undefined) {
       member = { caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false };
@@ -98,9 +107,9 @@ export class IsrTracker {
     return member;
   }
 
-  #applyIdleTime(): void {
-    if (this.#idleUntilMs <= this.#checkedMs) return;
-    for (const member of this.#members.values()) member.caughtUpMs = this.#idleUntilMs;
-    this.#checkedMs = this.#idleUntilMs;
+  #applyIdleTime(nowMs: number): void {
+    if (!this.#isIdle) return;
+    for (const member of this.#members.values()) if (member.caughtUpMs === this.#checkedMs) member.caughtUpMs = nowMs;
+    this.#checkedMs = nowMs;
   }
 }

@@ -95,17 +95,35 @@ export class ReplicaSet implements StateListener {
   }
 
   /**
-   * Whether there is nothing to do or to watch until something happens. On a leader, that means: it is the preferred
-   * leader, the members are those that the metadata wants, and all of them have the whole log.
+   * Whether there is nothing to do or to watch until something happens. On a leader, that means: the members are those
+   * that the metadata wants, each has the whole log or is gone and out of the ISR, and no other node that is there is
+   * the preferred leader.
    */
   get isSettled(): boolean {
     if (!this.#group.isLeader) return true;
-    return this.isAsWanted && this.#target.voters[0] === this.#context.nodeId && this.#tracker?.isComplete === true;
+    const { nodeId, isGone } = this.#context;
+    const preferred = this.#target.voters[0]!;
+    if (!this.isAsWanted || (preferred !== nodeId && !isGone(preferred))) return false;
+    return this.#tracker?.lagging.every((id) => isGone(id) && !this.#isr.includes(id)) === true;
   }
 
-  /** Replaces `checkIsr` while nothing happens after a check that found `isSettled`. */
-  idleUntil(nowMs: number): void {
-    this.#tracker?.idleUntil(nowMs);
+  /** At the last check, all members had the whole log. Always true on a follower. */
+  get isComplete(): boolean {
+    return this.#tracker?.isComplete ?? true;
+  }
+
+  /** There is no `checkIsr` until `endIdle`, because the last one found `isSettled`. */
+  beginIdle(): void {
+    this.#tracker?.beginIdle();
+  }
+
+  endIdle(nowMs: number): void {
+    this.#tracker?.endIdle(nowMs);
+  }
+
+  /** Whether this node and those that it is connected to are a majority of the voters. */
+  get hasConnectedQuorum(): boolean {
+    return this.#voters.filter((id) => this.#isAlive(id)).length >= this.quorum;
   }
 
   /** The index up to which at least `count` voters have the log, as far as this leader knows. */
@@ -150,7 +168,7 @@ export class ReplicaSet implements StateListener {
     const states = members.map((peer): FollowerState => {
       const isSelf = peer.id === nodeId;
       const lagEntries = isSelf ? 0 : Math.max(0, lastIndex - peer.match);
-      const { caughtUpMs, hasKeptUp } = tracker.progress(peer.id);
+      const { caughtUpMs, hasKeptUp } = tracker.progress(peer.id, nowMs);
       const isActive = this.#isAlive(peer.id);
       const lagMs = isSelf || (lagEntries === 0 && isActive) ? 0 : Math.max(0, nowMs - caughtUpMs);
       return {

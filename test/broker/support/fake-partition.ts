@@ -84,6 +84,10 @@ export class FakePartition implements Partition {
     this.partition = partition;
   }
 
+  get leadership(): PartitionStatus {
+    return this.status;
+  }
+
   get status(): PartitionStatus {
     const { leaderId, leaderEpoch, isLeader, replicas, isr, membership, target, hasCaughtUp } = this;
     const { logStartOffset, highWatermark, lastStableOffset, logEndOffset, failure } = this;
