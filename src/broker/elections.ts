@@ -2,7 +2,7 @@ import { Steps, type Uuid } from '../base/index.ts';
 import type { PartitionImage, TopicImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
-import { ELECTION_MS_MAX, partitionState } from './partition-state.ts';
+import { ELECTION_MS_MAX, PARTITIONS_PER_LOOK, partitionState } from './partition-state.ts';
 import type { HandlerServices } from './types.ts';
 
 const ALIVE_METHOD = 'broker.alive';
@@ -46,8 +46,10 @@ export async function waitForElections(services: HandlerServices, topics: readon
   const electing: ElectingPartition[] = [];
   const steps = new Steps(clock);
   for (const { id, partitions } of topics) {
-    if (steps.isOver) await steps.next();
-    electing.push(...partitions.map(({ partition }) => ({ id, partition })).filter(isElecting));
+    for (const { partition } of partitions) {
+      if (partition % PARTITIONS_PER_LOOK === 0 && steps.isOver) await steps.next();
+      if (isElecting({ id, partition })) electing.push({ id, partition });
+    }
   }
   if (electing.length === 0) return;
   await new Promise<void>((resolve) => {
@@ -98,9 +100,10 @@ function namesLastLeader(
   const { nodeId, partitions, clock } = services;
   if (leaderId === -1) return false;
   const own = partitions.get(topic.name, image.partition);
-  if (isNew(image) && own?.status.isLeader !== true) return true;
+  const status = own?.leadership;
+  if (isNew(image) && status?.isLeader !== true) return true;
   if (leaderId === nodeId) return false;
-  if (own?.topicId === topic.id && own.status.leaderId < 0 && own.status.failure === undefined) return true;
+  if (own?.topicId === topic.id && status?.leaderId === -1 && status.failure === undefined) return true;
   const { state, lastHeardMs } = transport.peer(leaderId);
   const isInDoubt = (state === 'connecting' && lastHeardMs > 0) || state === 'dead';
   return isInDoubt && clock.monotonicMs() - lastHeardMs < ELECTION_MS_MAX;

@@ -22,7 +22,7 @@ export class LeaderContact {
    * monotonic.
    */
   isLost(partition: Partition, nowMs: number, patienceMs: number): boolean {
-    const { leaderEpoch, leaderId, isLeader } = partition.status;
+    const { leaderEpoch, leaderId, isLeader } = partition.leadership;
     if (isLeader || leaderId >= 0) {
       this.#lost.delete(partition);
       return false;

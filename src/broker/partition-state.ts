@@ -5,6 +5,9 @@ import type { HandlerServices } from './types.ts';
 /** After this time without a leader, a replica is not in an election: it cannot reach a majority. */
 export const ELECTION_MS_MAX = 1_500;
 
+/** Work over many partitions looks at the clock after so many, to see if its step is over. */
+export const PARTITIONS_PER_LOOK = 128;
+
 /** A partition in the responses of Metadata and DescribeTopicPartitions. */
 export interface PartitionState {
   readonly errorCode: number;
@@ -49,7 +52,7 @@ export function partitionState(services: HandlerServices, topic: TopicImage, ima
   const { brokers } = metadata;
   const local = partitions.get(topic.name, image.partition);
   const own = local !== undefined && local.topicId === topic.id ? local : undefined;
-  const status = own?.status;
+  const status = own?.leadership;
   const isFailed = status?.failure !== undefined;
   const isCutOff = own !== undefined && leaderContact.isLost(own, clock.monotonicMs(), ELECTION_MS_MAX);
   const isElecting = status !== undefined && status.leaderId < 0 && !isFailed && !isCutOff;

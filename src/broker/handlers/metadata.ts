@@ -28,7 +28,7 @@ import {
 import { withinTimeout } from '../api-errors.ts';
 import { clusterOperations } from '../cluster-access.ts';
 import { waitForElections } from '../elections.ts';
-import { partitionState } from '../partition-state.ts';
+import { PARTITIONS_PER_LOOK, type PartitionState, partitionState } from '../partition-state.ts';
 import { reachableController } from '../reachable-controller.ts';
 import type { HandlerServices } from '../types.ts';
 import { findUnappliedTopic, whenTopicApplied } from '../unapplied-topic.ts';
@@ -97,9 +97,8 @@ async function describeAll(services: HandlerServices, context: RequestContext): 
   const steps = new Steps(services.clock);
   const described: MetadataResponseTopicInput[] = [];
   for (const topic of services.metadata.topics()) {
-    if (steps.isOver) await steps.next();
     if (!context.permits(AclOperation.Describe, AclResource.Topic, topic.name)) continue;
-    described.push(present(services, topic));
+    described.push(await presentInSteps(services, topic, steps));
   }
   return described;
 }
@@ -112,19 +111,28 @@ async function describeAsked(
 ): Promise<MetadataResponseTopicInput[]> {
   const distinct = new Map(asked.map((topic) => [topic.topicId === ZERO_UUID ? topic.name : topic.topicId, topic]));
   const create = request.allowAutoTopicCreation && services.config.boolean('auto.create.topics.enable');
+  // Large topics are described one after the other, so that they share the steps.
+  const steps = new Steps(services.clock);
+  let latest: Promise<unknown> = Promise.resolve();
+  const describe = (topic: TopicImage): MetadataResponseTopicInput | Promise<MetadataResponseTopicInput> => {
+    if (topic.partitions.length <= PARTITIONS_PER_LOOK && !steps.isOver) return present(services, topic);
+    const described = latest.then(() => presentInSteps(services, topic, steps));
+    latest = described;
+    return described;
+  };
   return Promise.all(
     [...distinct.values()].map(({ name, topicId }) => {
       if (topicId !== ZERO_UUID) {
         const topic = services.metadata.topicById(topicId);
         if (topic === undefined) return { ...NAMELESS, errorCode: ErrorCode.UNKNOWN_TOPIC_ID, topicId };
         const errorCode = context.authorize(AclOperation.Describe, AclResource.Topic, topic.name);
-        return errorCode === ErrorCode.NONE ? present(services, topic) : { ...NAMELESS, errorCode, topicId };
+        return errorCode === ErrorCode.NONE ? describe(topic) : { ...NAMELESS, errorCode, topicId };
       }
       if (name === null) return absent(null, ErrorCode.INVALID_REQUEST);
       const refused = context.authorize(AclOperation.Describe, AclResource.Topic, name);
       if (refused !== ErrorCode.NONE) return absent(name, refused);
       const topic = services.metadata.topic(name);
-      if (topic !== undefined) return present(services, topic);
+      if (topic !== undefined) return describe(topic);
       if (invalidTopicName(name) !== undefined) return absent(name, ErrorCode.INVALID_TOPIC_EXCEPTION);
       if (!create) return lookAgain(services, name);
       return mayCreate(context, name)
@@ -166,14 +174,25 @@ function newTopic(services: HandlerServices, name: string): NewTopic {
   return { name, numPartitions: -1, replicationFactor: -1, assignments: new Map(), configs: new Map() };
 }
 
-function present(services: HandlerServices, topic: TopicImage): MetadataResponseTopicInput {
-  return {
-    errorCode: ErrorCode.NONE,
-    name: topic.name,
-    topicId: topic.id,
-    isInternal: topic.internal,
-    partitions: topic.partitions.map((partition) => partitionState(services, topic, partition)),
-  };
+function present(
+  services: HandlerServices,
+  topic: TopicImage,
+  partitions = topic.partitions.map((partition) => partitionState(services, topic, partition)),
+): MetadataResponseTopicInput {
+  return { errorCode: ErrorCode.NONE, name: topic.name, topicId: topic.id, isInternal: topic.internal, partitions };
+}
+
+async function presentInSteps(
+  services: HandlerServices,
+  topic: TopicImage,
+  steps: Steps,
+): Promise<MetadataResponseTopicInput> {
+  const partitions: PartitionState[] = [];
+  for (const image of topic.partitions) {
+    if (image.partition % PARTITIONS_PER_LOOK === 0 && steps.isOver) await steps.next();
+    partitions.push(partitionState(services, topic, image));
+  }
+  return present(services, topic, partitions);
 }
 
 function absent(name: string | null, errorCode: number): MetadataResponseTopicInput {
