@@ -45,6 +45,11 @@ const FLUSH_LOG_BYTES_MAX = 4 << 20;
  * more than it saves.
  */
 const DIRECT_WRITE_BYTES_MIN = 128 << 10;
+/**
+ * Direct writes wait for the disk. Without sync, that pays only for commits this many times as large, which the disk
+ * could not take twice for long.
+ */
+const UNSYNCED_COMMIT_FACTOR = 3;
 
 /** The logs of one node, over one write-ahead log. */
 class NodeLogManager implements LogManager {
@@ -295,17 +300,19 @@ class NodeLogManager implements LogManager {
     });
   }
 
-  /** Undefined if direct writes are off or not possible, or if nothing is synced. */
+  /** Undefined if direct writes are off or not possible. */
   #newDirectWriter(): DirectSegmentWriter | undefined {
     const { disk, sync = true, bypassPageCache = true, directSegmentWrites = () => true } = this.#options;
-    if (!sync || !bypassPageCache || disk.blockBytes === 1) return undefined;
+    if (!bypassPageCache || disk.blockBytes === 1) return undefined;
+    const logBytesMin = Math.min(DIRECT_WRITE_BYTES_MIN, this.#flushLogBytes / 32);
     return new DirectSegmentWriter({
       logs: this.#logs.byNumber,
       files: this.#context.files,
       writer: this.#context.writer,
       metrics: this.metrics,
       blockBytes: disk.blockBytes,
-      logBytesMin: Math.min(DIRECT_WRITE_BYTES_MIN, this.#flushLogBytes / 32),
+      logBytesMin,
+      commitBytesMin: sync ? logBytesMin : UNSYNCED_COMMIT_FACTOR * logBytesMin,
       isAllowed: directSegmentWrites,
       onWritten: (bytes) => this.#flusher.onDirectWrite(bytes),
     });

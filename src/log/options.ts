@@ -28,7 +28,7 @@ export interface LogManagerOptions {
   readonly bypassPageCache?: boolean;
   /**
    * Whether large batches of logs that grow fast may be written directly to segments, with only a reference in the
-   * write-ahead log, which the previous release cannot read. Called each time. Default: always. Needs `sync` and
+   * write-ahead log, which the previous release cannot read. Called each time. Default: always. Needs
    * `bypassPageCache`.
    */
   readonly directSegmentWrites?: () => boolean;

@@ -201,3 +201,45 @@ test('without direct segment writes, the write-ahead log has only what release 0
   assert.deepEqual(await versions(false), new Set([1]));
   assert.deepEqual(await versions(true), new Set([1, 2]));
 });
+
+test('with sync off, large batches are written once too, and a power loss removes only the newest', async () => {
+  for (let seed = 1; seed <= 8; seed++) {
+    const disk = newDisk(seed);
+    const { manager, writer } = await open(disk, { sync: false });
+    await fill(manager, writer, 40 + 7 * seed);
+    assert.ok(manager.metrics.directSegmentBytes > 20 * BATCH_BYTES, 'they went to the segment');
+    const written = await readAll(writer.log);
+    disk.crash();
+    const again = await open(disk, { sync: false });
+    assert.equal(again.writer.log.failure, undefined);
+    const found = await readAll(again.writer.log);
+    assert.deepEqual(found, written.slice(0, found.length));
+    await again.manager.close();
+  }
+});
+
+test('with sync off, a power loss brings back no reference to truncated batches that were overwritten', async () => {
+  for (let seed = 1; seed <= 24; seed++) {
+    const disk = newDisk(seed);
+    const { manager, writer } = await open(disk, { ...WIDE, sync: false });
+    await fill(manager, writer, 20);
+    const { log } = writer;
+    const { lastIndex, logEndOffset } = log;
+    const write = async (term: number, at: number): Promise<void> => {
+      const data = batch({ term, baseOffset: logEndOffset + at, values: [`${term}`.repeat(BATCH_BYTES)] });
+      const { promise, resolve, reject } = Promise.withResolvers<void>();
+      log.setProgressListener({ onWritten: () => {}, onDurable: () => resolve(), onFailed: reject });
+      log.append([dataEntry(lastIndex + 1 + at, data, term)]);
+      await promise;
+    };
+    await write(1, 0);
+    // A sync of the write-ahead log, as before a checkpoint.
+    const mounted = disk.mount();
+    for (const name of await mounted.list('wal')) await (await mounted.open(`wal/${name}`, { write: true })).sync();
+    for (const at of [0, 1]) await write(2, at);
+    disk.crash();
+    const again = await open(disk, { ...WIDE, sync: false });
+    assert.equal(again.writer.log.failure, undefined, `seed ${seed}`);
+    await again.manager.close();
+  }
+});

@@ -29,6 +29,8 @@ export interface DirectSegmentWriterOptions {
   readonly blockBytes: number;
   /** A log with fewer bytes than this in a commit writes them to the write-ahead log. */
   readonly logBytesMin: number;
+  /** A smaller commit goes to the write-ahead log as a whole. */
+  readonly commitBytesMin: number;
   /** Whether files may contain what the previous release cannot read. */
   readonly isAllowed: () => boolean;
   /** Called with the bytes written to segments, to which the write-ahead log only refers. */
@@ -62,9 +64,9 @@ export class DirectSegmentWriter {
    * DiskError, after which the contents of the disk are unknown.
    */
   write(items: readonly WalItem[], scratch: Buffer): readonly Frame[] | Promise<readonly Frame[]> {
-    const { logs, logBytesMin, isAllowed } = this.#options;
+    const { logs, logBytesMin, commitBytesMin, isAllowed } = this.#options;
     const bytes = payloadBytes(items);
-    if (bytes < logBytesMin || bytes * ENTRIES_MAX < items.length * logBytesMin || !isAllowed()) return items;
+    if (bytes < commitBytesMin || bytes * ENTRIES_MAX < items.length * logBytesMin || !isAllowed()) return items;
     const newest = new Map<number, { bytes: number; entry: TailEntry }>();
     for (const item of items) {
       if (!(item instanceof TailEntry) || item.kind !== EntryKind.Data) continue;

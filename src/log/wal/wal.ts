@@ -26,6 +26,11 @@ const RESERVED_SHARE = 1 / 16;
 
 /** Receives completion callbacks for its frames. */
 export interface WalOwner {
+  /**
+   * Its frames replace entries whose bytes in a segment are overwritten next, so they are synced even if others are not: a
+   * power loss would otherwise bring back references to these bytes.
+   */
+  readonly isReplacing?: boolean;
   /** `item` is durable, and so is everything that was pushed before it. */
   onItemDurable(item: WalItem): void;
   /** Called once after the `onItemDurable` calls of a commit; the owner reports its progress here. */
@@ -248,6 +253,7 @@ export class WriteAheadLog implements FrameQueue {
       parts[0] = this.#head.subarray(0, headBytes);
       const startedMs = clock.monotonicMs();
       await this.#writer.write(slot.file, this.#position, parts);
+      if (!slots.syncsWrites && items.some(({ owner }) => owner.isReplacing)) await slots.sync();
       metrics.walSyncCount++;
       metrics.walSyncSeconds.observe((clock.monotonicMs() - startedMs) / 1000);
       metrics.walBytes += aligned;
