@@ -35,6 +35,8 @@ export interface ClusterOptions {
   readonly logger?: Logger;
   /** With little memory, logs write segments early. */
   readonly tailBytesMax?: number;
+  /** In eight files. By default so small that checkpoints are frequent. */
+  readonly walBytesMax?: number;
   /** `wal.sync.enable`; default true. */
   readonly sync?: boolean;
 }
@@ -193,6 +195,7 @@ export class TestCluster {
       const { incarnation } = this.world.machine(id);
       const logger = this.#options.logger ?? silentLogger;
       const defer = (callback: () => void): void => void clock.setTimer(0, callback);
+      const { walBytesMax = 2 << 20 } = this.#options;
       const logs = await openLogManager({
         disk,
         clock,
@@ -200,8 +203,8 @@ export class TestCluster {
         logger,
         defer,
         defaultSettings: DEFAULT_LOG_SETTINGS,
-        walBytesMax: 2 << 20,
-        walSlotBytes: 1 << 18,
+        walBytesMax,
+        walSlotBytes: walBytesMax / 8,
         tailBytesMax: this.#options.tailBytesMax ?? 1 << 24,
         sync: this.#options.sync ?? true,
         onFatal: (error) => {
