@@ -1,25 +1,73 @@
 /**
- * Measures the disk speed available to three nodes on one disk: each process writes its own copy and syncs every piece.
+ * Measures the machine itself, beside each round: the speed of a shared one changes within minutes. As a program, it is one
+ * of the writers.
  */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { pause } from '../compat/lib/expect.ts';
+import { workMs } from '../compat/lib/machine.ts';
+import { temporaryDirectory } from '../compat/lib/temporary.ts';
 import { nodeDisk } from '../src/log/index.ts';
+import type { Figures } from './metrics.ts';
 
 const run = promisify(execFile);
-const NODES = 3;
 /** Size of the largest WAL commit. */
 const PIECE_BYTES = 4 << 20;
+/** Each writer stops at this size, even if it has time left. */
+const FILE_BYTES_MAX = 1 << 30;
+const SMALL_WRITES = 256;
 
-/** Average MB/s of three processes that only write to a new file in `folder`, for `seconds`. */
-export async function diskLimit(folder: string, seconds: number): Promise<number> {
-  const writers = Array.from({ length: NODES }, async (_, writer) => {
-    const parameters = [fileURLToPath(import.meta.url), folder, `disk-${writer}`, `${seconds}`];
+export const calibrations = [
+  { id: 'cpu', title: 'parsing and writing 1.5 MB of JSON', unit: 'ms', digits: 1 },
+  { id: 'writer', title: 'a program that only writes pieces of 4 MB, synced', unit: 'MB/s', digits: 0 },
+  { id: 'writers', title: 'three of them at once, each', unit: 'MB/s', digits: 0 },
+  { id: 'sync.p50', title: 'a synced write of one block, every millisecond: p50', unit: 'ms', digits: 2 },
+  { id: 'sync.p99', title: 'the same: p99', unit: 'ms', digits: 2 },
+] as const;
+
+/** The figures of {@link calibrations}; each of those of the disk takes up to `seconds`. */
+export async function calibrate(seconds: number): Promise<Figures> {
+  const directory = temporaryDirectory('calibration');
+  try {
+    const times = await smallWriteTimes(directory.path, seconds);
+    return new Map([
+      ['cpu', workMs()],
+      ['sync.p50', times[times.length >> 1]!],
+      ['sync.p99', times[Math.floor(times.length * 0.99)]!],
+      ['writer', await writeSpeed(directory.path, 1, seconds)],
+      ['writers', await writeSpeed(directory.path, 3, seconds)],
+    ]);
+  } finally {
+    directory.remove();
+  }
+}
+
+/** Milliseconds of synced writes over existing blocks, as the write-ahead log makes them; sorted. */
+async function smallWriteTimes(folder: string, seconds: number): Promise<number[]> {
+  const disk = await nodeDisk(folder);
+  const blocks = disk.allocate(SMALL_WRITES * disk.blockBytes).fill(1);
+  const file = await disk.open('small', { create: true, direct: true, dataSync: true });
+  await file.write(blocks, 0, blocks.length, 0);
+  const times: number[] = [];
+  for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs; await pause(1)) {
+    const began = performance.now();
+    await file.write(blocks, 0, disk.blockBytes, (times.length % SMALL_WRITES) * disk.blockBytes);
+    times.push(performance.now() - began);
+  }
+  await file.close();
+  return times.sort((a, b) => a - b);
+}
+
+/** Average MB/s of processes that only write to a new file each. */
+async function writeSpeed(folder: string, count: number, seconds: number): Promise<number> {
+  const writers = Array.from({ length: count }, async (_, writer) => {
+    const parameters = [fileURLToPath(import.meta.url), folder, `large-${count}-${writer}`, `${seconds}`];
     const { stdout } = await run(process.execPath, parameters, { timeout: seconds * 1000 + 60_000 });
     return Number(stdout);
   });
   const speeds = await Promise.all(writers);
-  return speeds.reduce((sum, speed) => sum + speed, 0) / NODES;
+  return speeds.reduce((sum, speed) => sum + speed, 0) / count;
 }
 
 /** Runs one writer and returns its MB/s. */
@@ -29,11 +77,10 @@ async function write(folder: string, name: string, seconds: number): Promise<num
   const file = await disk.open(name, { create: true, direct: true, dataSync: true });
   const began = performance.now();
   let written = 0;
-  for (; performance.now() - began < seconds * 1000; written += piece.length)
+  for (; written < FILE_BYTES_MAX && performance.now() - began < seconds * 1000; written += piece.length)
     await file.write(piece, 0, piece.length, written);
   const elapsed = (performance.now() - began) / 1000;
   await file.close();
-  await disk.remove(name);
   return written / 1e6 / elapsed;
 }
 

@@ -5,7 +5,7 @@ function produceMetrics(partitions: number): Metric[] {
   const title = `produce 1 KB, ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}, RF 3, acks=all`;
   return [
     { id: `${id}.throughput`, title, unit: 'MB/s', target: { atLeast: 2.5 }, digits: 0 },
-    { id: `${id}.cpu`, title: `${title}: CPU of all nodes`, unit: 'CPU-s/GB', target: { atMost: 0.35 }, digits: 2 },
+    { id: `${id}.cpu`, title: `${title}: CPU of all nodes`, unit: 'CPU-s/GB', target: { atMost: 0.25 }, digits: 2 },
   ];
 }
 
@@ -15,14 +15,14 @@ export const clusterMetrics: readonly Metric[] = [
   ...produceMetrics(12),
   {
     id: 'latency.p50',
-    title: 'ack latency at 500 msg/s of 200 B, acks=all: p50',
+    title: 'ack latency at 500 msg/s of 200 B, RF 3, acks=all: p50',
     unit: 'ms',
     target: { atMost: 0.5 },
     digits: 2,
   },
   {
     id: 'latency.p99',
-    title: 'ack latency at 500 msg/s of 200 B, acks=all: p99',
+    title: 'ack latency at 500 msg/s of 200 B, RF 3, acks=all: p99',
     unit: 'ms',
     target: { atMost: 0.5 },
     digits: 2,

@@ -5,7 +5,6 @@ import type { BrokerKind } from '../compat/lib/broker.ts';
 import { Cluster } from '../compat/lib/cluster.ts';
 import { cacheRoot } from '../compat/lib/paths.ts';
 import { temporaryDirectory } from '../compat/lib/temporary.ts';
-import { diskLimit } from './disk-limit.ts';
 import type { Figures } from './metrics.ts';
 import { pause, type Scale } from './scenarios.ts';
 import { cpuSeconds, residentMegabytes } from './usage.ts';
@@ -140,8 +139,6 @@ export async function clusterRound(
       sum(cluster, (pid) => residentMegabytes(pid).now),
     );
     await warmUp(cluster, scale);
-    // Measured right before the loads that it limits, since the speed of a shared disk changes every minute.
-    if (kind === 'chronik') figures.set('disk', await diskLimit(directory.path, 4 * scale.factor));
     for (const name of chosen) {
       log(`  ${kind} ${name}`);
       // Memory is read before the failover, because the peak of the killed node is lost with it.

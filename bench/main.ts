@@ -2,30 +2,31 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Broker, type BrokerKind } from '../compat/lib/broker.ts';
+import type { BrokerKind } from '../compat/lib/broker.ts';
 import { repositoryRoot } from '../compat/lib/paths.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+import { calibrate } from './calibration.ts';
 import { clusterRound, clusterScenarios, endClusterRound } from './cluster.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
-import { clusterPage, diskText } from './cluster-page.ts';
-import { compare, type Figures, median, metrics } from './metrics.ts';
-import { performancePage, textTable, thisMachine } from './page.ts';
+import { compare, type Figures, metrics } from './metrics.ts';
+import { performancePage, type Report, textReport, thisMachine } from './page.ts';
 import { ratioPlot } from './plot.ts';
-import { pause, type Scale, type Scenario, scenarios, warmUp } from './scenarios.ts';
-import { residentMegabytes } from './usage.ts';
+import { type Scale, scenarios } from './scenarios.ts';
+import { endSingleRound, singleRound, variants } from './single.ts';
 
 const usage = `npm run bench -- [options] compares Chronik with Apache Kafka
 
-  --rounds N           rounds of each broker (default 3)
+  --rounds N           rounds of each broker (default 5)
   --cluster            three nodes each instead of one
-  --only NAME...       only these scenarios: ${scenarios.map(({ name }) => name).join(', ')};
+  --only NAME...       only these scenarios: ${[...scenarios, ...variants].map(({ name }) => name).join(', ')};
                        with --cluster: ${clusterScenarios.join(', ')}
   --brokers KIND...    only chronik, or only kafka
+  --scale FACTOR       multiplies the records and the duration of every load (default 1)
   --quick              a tenth of the load and one round: shows that it works, not how fast it is
   --output json        results as JSON on standard output
-  --write-docs         write docs/performance.md (or performance-cluster.md) and its plot
+  --write-docs         measure one node and three, and write docs/performance.md and its plot
 
-The load generator and Apache Kafka come from compat/setup.sh debian java native go.`;
+The load generator and Apache Kafka come from compat/setup.sh debian java native go. COMPAT_KAFKA_JARS names
+a folder with another release, such as that of compat/setup.sh newest-kafka.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -34,44 +35,19 @@ const { values, positionals } = parseArgs({
     cluster: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true, default: [] },
     brokers: { type: 'string', multiple: true, default: ['kafka', 'chronik'] },
+    scale: { type: 'string' },
     quick: { type: 'boolean', default: false },
     output: { type: 'string', default: 'text' },
     'write-docs': { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
-const rounds = Number(values.rounds ?? (values.quick ? 1 : 3));
-const scale: Scale = { factor: values.quick ? 0.1 : 1 };
+const rounds = Number(values.rounds ?? (values.quick ? 1 : 5));
+const scale: Scale = { factor: Number(values.scale ?? (values.quick ? 0.1 : 1)) };
 const wanted = new Set([...values.only, ...positionals].flatMap((name) => name.split(',')));
-const chosen = scenarios.filter(({ name }) => wanted.size === 0 || wanted.has(name));
+const isChosen = (name: string): boolean => wanted.size === 0 || wanted.has(name);
 const kinds = values.brokers.flatMap((kind) => kind.split(',')) as BrokerKind[];
-let current: Broker | undefined;
-
-/** One round of one broker: starts it and measures idle memory, all loads and peak memory. */
-async function round(kind: BrokerKind, chosen: readonly Scenario[]): Promise<Figures> {
-  const directory = temporaryDirectory('bench');
-  const figures = new Map<string, number>();
-  try {
-    const broker = await Broker.start({ kind, directory: directory.path });
-    current = broker;
-    figures.set('start', broker.startMs);
-    await pause(5000 * Math.max(0.2, scale.factor));
-    figures.set('memory.idle', residentMegabytes(broker.pid).now);
-    await warmUp(broker, scale);
-    for (const scenario of chosen) {
-      log(`  ${kind} ${scenario.name}`);
-      for (const [id, figure] of await scenario.run(broker, scale)) figures.set(id, figure);
-    }
-    figures.set('memory.peak', residentMegabytes(broker.pid).peak);
-    await broker.stop();
-    return figures;
-  } catch (error) {
-    throw new Error(`${kind}: ${(error as Error).message}; its log:\n${current?.logTail(15)}`);
-  } finally {
-    await current?.kill();
-    directory.remove();
-  }
-}
+const writesDocs = values['write-docs'];
 
 function log(line: string): void {
   console.error(line);
@@ -85,49 +61,49 @@ function notesOf(page: string): string {
   return start < 0 ? '' : text.slice(start);
 }
 
-/** Runs one round of one kind of broker, with one node or three, and returns its figures. */
-function figuresOf(kind: BrokerKind): Promise<Figures> {
-  if (!values.cluster) return round(kind, chosen);
-  const names = clusterScenarios.filter((name) => wanted.size === 0 || wanted.has(name));
-  return clusterRound(kind, names, scale, log);
+async function measure(): Promise<Report> {
+  const single: Record<BrokerKind, Figures[]> = { chronik: [], kafka: [] };
+  const cluster: Record<BrokerKind, Figures[]> = { chronik: [], kafka: [] };
+  const calibration: Figures[] = [];
+  for (let number = 1; number <= rounds; number++) {
+    log(`round ${number} of ${rounds}`);
+    calibration.push(await calibrate(3 * scale.factor));
+    // Neither broker always finds the disk as the other has left it.
+    const inTurn = number % 2 === 1 ? kinds : kinds.toReversed();
+    if (writesDocs || !values.cluster) {
+      for (const kind of inTurn) single[kind].push(await singleRound(kind, isChosen, scale, log));
+    }
+    if (writesDocs || values.cluster) {
+      for (const kind of inTurn)
+        cluster[kind].push(await clusterRound(kind, clusterScenarios.filter(isChosen), scale, log));
+    }
+  }
+  return {
+    machine: thisMachine(),
+    rounds,
+    scale: scale.factor,
+    single: compare(single.chronik, single.kafka, metrics),
+    cluster: compare(cluster.chronik, cluster.kafka, clusterMetrics),
+    calibration,
+  };
 }
 
 async function main(): Promise<void> {
-  const all = values.cluster ? clusterMetrics : metrics;
-  const results: Record<BrokerKind, Figures[]> = { chronik: [], kafka: [] };
-  for (let number = 1; number <= rounds; number++) {
-    log(`round ${number} of ${rounds}`);
-    for (const kind of kinds) results[kind].push(await figuresOf(kind));
-  }
-  const comparisons = compare(results.chronik, results.kafka, all);
-  const machine = thisMachine();
-  const disk = median(results.chronik.map((figures) => figures.get('disk')).filter((figure) => figure !== undefined));
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ machine, rounds, quick: values.quick, disk, comparisons }, null, 2));
-  } else {
-    console.log(textTable(comparisons));
-    if (!Number.isNaN(disk)) console.log(`\n${diskText(disk)}`);
-  }
-  if (values['write-docs']) {
-    if (comparisons.length < all.length || kinds.length < 2)
-      throw new Error('the page is written from a whole run only');
-    const docs = join(repositoryRoot, 'docs');
-    const name = values.cluster ? 'performance-cluster' : 'performance';
-    const page = join(docs, `${name}.md`);
-    const notes = notesOf(page);
-    const text = values.cluster
-      ? clusterPage(comparisons, machine, rounds, disk, notes)
-      : performancePage(comparisons, machine, rounds, notes);
-    writeFileSync(page, text);
-    writeFileSync(join(docs, `${name}.svg`), ratioPlot(comparisons));
-  }
+  if (writesDocs && (wanted.size > 0 || kinds.length < 2)) throw new Error('the page is written from a whole run only');
+  const report = await measure();
+  const calibration = report.calibration.map((figures) => Object.fromEntries(figures));
+  console.log(values.output === 'json' ? JSON.stringify({ ...report, calibration }, null, 2) : textReport(report));
+  if (!writesDocs) return;
+  const page = join(repositoryRoot, 'docs', 'performance.md');
+  writeFileSync(page, performancePage(report, notesOf(page)));
+  writeFileSync(join(repositoryRoot, 'docs', 'performance.svg'), ratioPlot([...report.single, ...report.cluster]));
 }
 
 if (values.help) {
   console.log(usage);
 } else {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void Promise.all([current?.kill(), endClusterRound()]).then(() => process.exit(1)));
+    process.once(signal, () => void Promise.all([endSingleRound(), endClusterRound()]).then(() => process.exit(1)));
   }
   try {
     await main();

@@ -1,5 +1,6 @@
 /** A metric of the benchmark. Its ratio is Chronik's figure divided by Apache Kafka's. */
 export interface Metric {
+  /** `variant/id`: a figure of Chronik with other settings, which is compared with Kafka's figure `id`. */
   readonly id: string;
   readonly title: string;
   readonly unit: string;
@@ -8,15 +9,22 @@ export interface Metric {
   readonly digits: number;
 }
 
-const produceTargets = { throughput: { atLeast: 1.3 }, cpu: { atMost: 0.5 } };
+const produceTargets = { throughput: { atLeast: 1.5 }, cpu: { atMost: 0.25 } };
 
-/** Metrics for producing records of 1 KB with one number of partitions and one value of acks. */
-function produceMetrics(partitions: number, acks: string): Metric[] {
-  const id = `produce-1k-${partitions}p-${acks}`;
-  const title = `produce 1 KB, ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}, acks=${acks}`;
+/** Metrics for producing records of 1 KB to so many partitions. */
+function produceMetrics(partitions: number): Metric[] {
+  const id = `produce-1k-${partitions}p-all`;
+  const title = `produce 1 KB, ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}, acks=all`;
   return [
     { id: `${id}.throughput`, title, unit: 'MB/s', target: produceTargets.throughput, digits: 0 },
     { id: `${id}.cpu`, title: `${title}: broker CPU`, unit: 'CPU-s/GB', target: produceTargets.cpu, digits: 2 },
+  ];
+}
+
+function latencyMetrics(id: string, title: string): Metric[] {
+  return [
+    { id: `${id}.p50`, title: `${title}: p50`, unit: 'ms', target: { atMost: 1.2 }, digits: 2 },
+    { id: `${id}.p99`, title: `${title}: p99`, unit: 'ms', target: { atMost: 1 }, digits: 2 },
   ];
 }
 
@@ -47,10 +55,22 @@ function steadyTransactionMetrics(producers: number): Metric[] {
 }
 
 export const metrics: readonly Metric[] = [
-  ...produceMetrics(1, '1'),
-  ...produceMetrics(1, 'all'),
-  ...produceMetrics(12, '1'),
-  ...produceMetrics(12, 'all'),
+  ...produceMetrics(1),
+  ...produceMetrics(12),
+  {
+    id: 'unsynced/produce-1k-12p-all.throughput',
+    title: 'produce 1 KB, 12 partitions, Chronik with wal.sync.enable=false',
+    unit: 'MB/s',
+    target: { atLeast: 1.6 },
+    digits: 0,
+  },
+  {
+    id: 'produce-flushed.throughput',
+    title: 'produce 1 KB, 12 partitions, Kafka with flush.messages=1',
+    unit: 'MB/s',
+    target: { atLeast: 5 },
+    digits: 0,
+  },
   {
     id: 'produce-100b.throughput',
     title: 'produce 100 B, 1 partition, acks=1',
@@ -73,33 +93,28 @@ export const metrics: readonly Metric[] = [
     digits: 1,
   },
   {
+    id: 'two-loops/requests.throughput',
+    title: 'one 100 B record a request, Chronik with --cores 2',
+    unit: 'k requests/s',
+    target: { atLeast: 1.8 },
+    digits: 1,
+  },
+  {
     id: 'consume-1k.throughput',
     title: 'consume 1 KB, 1 partition',
     unit: 'MB/s',
-    target: { atLeast: 1 },
+    target: { atLeast: 1.2 },
     digits: 0,
   },
   {
     id: 'consume-1k.cpu',
     title: 'consume 1 KB: broker CPU',
     unit: 'CPU-s/GB',
-    target: { atMost: 1.3 },
+    target: { atMost: 0.5 },
     digits: 2,
   },
-  {
-    id: 'latency.p50',
-    title: 'ack latency at 2,000 msg/s of 200 B, acks=all: p50',
-    unit: 'ms',
-    target: { atMost: 2 },
-    digits: 2,
-  },
-  {
-    id: 'latency.p99',
-    title: 'ack latency at 2,000 msg/s of 200 B, acks=all: p99',
-    unit: 'ms',
-    target: { atMost: 1 },
-    digits: 2,
-  },
+  ...latencyMetrics('latency', 'ack latency at 2,000 msg/s of 200 B, acks=all'),
+  ...latencyMetrics('in-memory/latency', 'ack latency, Chronik with its data in /dev/shm'),
   ...transactionMetrics(1),
   ...transactionMetrics(32),
   ...steadyTransactionMetrics(32),
@@ -117,7 +132,7 @@ export const metrics: readonly Metric[] = [
     id: 'trickle.cpu',
     title: '1,000 partitions, one record a second into each: broker CPU',
     unit: '% of a core',
-    target: { atMost: 0.5 },
+    target: { atMost: 0.3 },
     digits: 1,
   },
 ];
@@ -138,13 +153,14 @@ export interface Comparison {
 export function compare(
   chronikRounds: readonly Figures[],
   kafkaRounds: readonly Figures[],
-  among: readonly Metric[] = metrics,
+  among: readonly Metric[],
 ): Comparison[] {
   return among.flatMap((metric) => {
-    const pick = (rounds: readonly Figures[]): number[] =>
-      rounds.map((figures) => figures.get(metric.id)).filter((figure) => figure !== undefined);
-    const rounds = { chronik: pick(chronikRounds), kafka: pick(kafkaRounds) };
-    if (rounds.chronik.length + rounds.kafka.length === 0) return [];
+    const pick = (rounds: readonly Figures[], id: string): number[] =>
+      rounds.map((figures) => figures.get(id)).filter((figure) => figure !== undefined);
+    const plainId = metric.id.replace(/^.*\//, '');
+    const rounds = { chronik: pick(chronikRounds, metric.id), kafka: pick(kafkaRounds, plainId) };
+    if (rounds.chronik.length === 0 && (rounds.kafka.length === 0 || plainId !== metric.id)) return [];
     const [chronik, kafka] = [median(rounds.chronik), median(rounds.kafka)];
     const ratio = chronik / kafka;
     return [{ metric, chronik, kafka, ratio, reached: isReached(metric, chronik, ratio), rounds }];

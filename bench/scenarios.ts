@@ -20,7 +20,7 @@ export interface Scale {
 export interface Scenario {
   readonly name: string;
   /** Loads the broker and returns its figures by metric id. */
-  run(broker: Broker, scale: Scale): Promise<[string, number][]>;
+  readonly run: (broker: Broker, scale: Scale) => Promise<[string, number][]>;
 }
 
 type Answer = Record<string, number>;
@@ -95,18 +95,15 @@ export async function warmUp(broker: Broker, { factor }: Scale): Promise<void> {
   await pause(settleMs);
 }
 
-function produce(partitions: number, acks: string): Scenario {
-  const name = `produce-1k-${partitions}p-${acks}`;
+/** `setting`: of the topic, as name=value. Chronik treats acks=1 as acks=all on one node, so only the latter is measured. */
+function produce(name: string, partitions: number, setting?: string): Scenario {
   return {
     name,
     run: async (broker, { factor }) => {
-      const n = Math.ceil(1_500_000 * factor);
-      await load(broker, 'create', { t: name, p: partitions });
-      const {
-        bytes = 0,
-        seconds = 0,
-        cpu = 0,
-      } = await measured(broker, 'produce', { t: name, p: partitions, n, s: 1024, a: acks });
+      const n = Math.ceil(3_000_000 * factor);
+      await load(broker, 'create', { t: name, p: partitions, ...(setting === undefined ? {} : { o: setting }) });
+      const options = { t: name, p: partitions, n, s: 1024, a: 'all' };
+      const { bytes = 0, seconds = 0, cpu = 0 } = await measured(broker, 'produce', options);
       return [
         [`${name}.throughput`, bytes / 1e6 / seconds],
         [`${name}.cpu`, cpu / (bytes / 1e9)],
@@ -116,10 +113,10 @@ function produce(partitions: number, acks: string): Scenario {
 }
 
 export const scenarios: readonly Scenario[] = [
-  produce(1, '1'),
-  produce(1, 'all'),
-  produce(12, '1'),
-  produce(12, 'all'),
+  // First, while the page cache has nothing of other loads to write.
+  produce('produce-flushed', 12, 'flush.messages=1'),
+  produce('produce-1k-1p-all', 1),
+  produce('produce-1k-12p-all', 12),
   {
     name: 'produce-100b',
     run: async (broker, { factor }) => {

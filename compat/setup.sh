@@ -103,6 +103,13 @@ java_clients() {
   flink_clients "$stamp"
 }
 
+# The newest Apache Kafka, as the peer of the published benchmark; only when it is asked for.
+newest_kafka() {
+  need mvn 'install Maven'
+  rm -rf "$cache/java/newest"
+  mvn -q -B -f "$repo/bench/kafka-pom.xml" dependency:copy-dependencies -DoutputDirectory="$cache/java/newest"
+}
+
 # Flink's Avro format, with jars of its own.
 flink_clients() { # stamp of the other classes, which it uses
   local flink=$cache/java/flink source=$here/clients/java/flink stamp
@@ -154,7 +161,8 @@ run_step() {
     s3) s3_server ;;
     helm) helm_chart ;;
     java) java_clients ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus helm)" >&2; return 2 ;;
+    newest-kafka) newest_kafka ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus helm newest-kafka)" >&2; return 2 ;;
   esac
 }
 

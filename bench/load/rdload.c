@@ -2,7 +2,7 @@
  * rdload: the load of the benchmark, on librdkafka (and plain sockets where a client library would be the limit).
  * Every mode prints one JSON object with what it measured; an error ends it with status 1.
  *
- *   rdload create   -b HOST:PORT -t TOPIC -p PARTITIONS [-f REPLICATION_FACTOR]
+ *   rdload create   -b HOST:PORT -t TOPIC -p PARTITIONS [-f REPLICATION_FACTOR] [-o SETTING=VALUE]
  *   rdload first    -b HOST:PORT -t TOPIC -f REPLICATION_FACTOR        (tries until one record is acknowledged by all)
  *   rdload produce  -b HOST:PORT -t TOPIC -p PARTITIONS -n RECORDS -s BYTES -a ACKS
  *   rdload consume  -b HOST:PORT -t TOPIC -p PARTITIONS -n RECORDS [-k RACK]
@@ -28,7 +28,7 @@
 #include <unistd.h>
 
 struct options {
-  const char *brokers, *topic, *acks, *rack;
+  const char *brokers, *topic, *acks, *rack, *setting;
   int partitions, replicas, size, rate, seconds, connections;
   long records;
 };
@@ -112,6 +112,11 @@ static void ask_for_topic(rd_kafka_t *rk, const struct options *o, char *why, si
   why[0] = 0;
   rd_kafka_NewTopic_t *topic = rd_kafka_NewTopic_new(o->topic, o->partitions, o->replicas, why, room);
   if (topic == NULL) fail("create", why);
+  if (o->setting != NULL) {
+    char name[128], value[128];
+    if (sscanf(o->setting, "%127[^=]=%127s", name, value) != 2) fail("setting", o->setting);
+    rd_kafka_NewTopic_set_config(topic, name, value);
+  }
   rd_kafka_queue_t *queue = rd_kafka_queue_new(rk);
   rd_kafka_CreateTopics(rk, &topic, 1, NULL, queue);
   rd_kafka_event_t *event = rd_kafka_queue_poll(queue, 120000);
@@ -155,7 +160,6 @@ static void create(const struct options *o) {
   printf("{}\n");
 }
 
-/* From nothing to a record that is acknowledged by all in-sync replicas, by a client that does not tire. */
 /* A connection to the first of these brokers; -1 when nobody listens there. */
 static int dial(const char *brokers) {
   char host[64];
@@ -185,6 +189,7 @@ static void await_listeners(const char *brokers) {
   }
 }
 
+/* From nothing to a record that is acknowledged by all in-sync replicas, by a client that does not tire. */
 static void first(const struct options *o) {
   await_listeners(o->brokers);
   rd_kafka_conf_t *conf = configuration(o);
@@ -469,12 +474,31 @@ static int take_answer(struct connection *c, size_t topic_size) {
   return 1;
 }
 
+/* Writes the address of the partition's leader to `address`. */
+static void find_leader(const rd_kafka_metadata_t *cluster, int partition, char *address, size_t room) {
+  const rd_kafka_metadata_topic_t *topic = &cluster->topics[0];
+  for (int p = 0; p < topic->partition_cnt; p++) {
+    for (int b = 0; b < cluster->broker_cnt; b++) {
+      if (topic->partitions[p].id != partition || cluster->brokers[b].id != topic->partitions[p].leader) continue;
+      snprintf(address, room, "%s:%d", cluster->brokers[b].host, cluster->brokers[b].port);
+      return;
+    }
+  }
+  fail("requests", "a partition has no leader");
+}
+
 static void requests(const struct options *o) {
   const double warmup = 1;
   struct connection *all = calloc((size_t)o->connections, sizeof *all);
   int poller = epoll_create1(0);
+  rd_kafka_t *rk = client(RD_KAFKA_PRODUCER, configuration(o));
+  const rd_kafka_metadata_t *cluster;
+  rd_kafka_resp_err_t code = rd_kafka_metadata(rk, 0, rd_kafka_topic_new(rk, o->topic, NULL), &cluster, 30000);
+  if (code) fail("metadata", rd_kafka_err2str(code));
   for (int i = 0; i < o->connections; i++) {
-    all[i].fd = connect_to(o->brokers);
+    char leader[128];
+    find_leader(cluster, i % o->partitions, leader, sizeof leader);
+    all[i].fd = connect_to(leader);
     all[i].request = malloc(request_room(o, 1));
     all[i].request_size = build_request(all[i].request, o, i % o->partitions, 1);
     struct epoll_event interest = {.events = EPOLLIN, .data.ptr = &all[i]};
@@ -549,15 +573,16 @@ static void blast(const struct options *o) {
 }
 
 int main(int argc, char **argv) {
-  struct options o = {"127.0.0.1:9092", "load", "all", NULL, 1, 1, 1024, 2000, 10, 64, 100000};
+  struct options o = {"127.0.0.1:9092", "load", "all", NULL, NULL, 1, 1, 1024, 2000, 10, 64, 100000};
   if (argc < 2) fail("usage", "rdload MODE -b HOST:PORT -t TOPIC ...");
   optind = 2;
-  for (int option; (option = getopt(argc, argv, "b:t:p:f:n:s:a:r:d:c:k:")) != -1;) {
+  for (int option; (option = getopt(argc, argv, "b:t:p:f:n:s:a:r:d:c:k:o:")) != -1;) {
     switch (option) {
       case 'b': o.brokers = optarg; break;
       case 't': o.topic = optarg; break;
       case 'a': o.acks = optarg; break;
       case 'k': o.rack = optarg; break;
+      case 'o': o.setting = optarg; break;
       case 'f': o.replicas = atoi(optarg); break;
       case 'p': o.partitions = atoi(optarg); break;
       case 'n': o.records = atol(optarg); break;

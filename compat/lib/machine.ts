@@ -21,14 +21,19 @@ function work(): void {
   for (let round = 0; round < 100; round++) JSON.stringify(JSON.parse(text));
 }
 
-/** How much slower the machine is now than the reference; at least 1. */
-export function slowness(): number {
+/** Milliseconds that a fixed piece of work takes now. */
+export function workMs(): number {
   const times = Array.from({ length: ROUNDS }, () => {
     const began = performance.now();
     work();
     return performance.now() - began;
   }).sort((a, b) => a - b);
-  return Math.min(SLOWNESS_MAX, Math.max(1, times[ROUNDS >> 1]! / REFERENCE_MS));
+  return times[ROUNDS >> 1]!;
+}
+
+/** How much slower the machine is now than the reference; at least 1. */
+export function slowness(): number {
+  return Math.min(SLOWNESS_MAX, Math.max(1, workMs() / REFERENCE_MS));
 }
 
 /** Checks that something took less than `limitMs` of a reference machine. */

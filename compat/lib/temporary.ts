@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** Creates a temporary folder. `remove` deletes it. */
-export function temporaryDirectory(name: string): { path: string; remove: () => void } {
-  const path = mkdtempSync(join(tmpdir(), `chronik-${name}-`));
+export function temporaryDirectory(name: string, parent = tmpdir()): { path: string; remove: () => void } {
+  const path = mkdtempSync(join(parent, `chronik-${name}-`));
   return { path, remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }) };
 }
