@@ -21,6 +21,8 @@ import { StrayLogs } from './stray-logs.ts';
 
 /** Topics whose replicas are opened at the same time at startup. */
 const TOPICS_AT_ONCE = 64;
+/** Replicas of a topic that are opened together. Beginning and ending that for a thousand blocks the event loop for 30 ms. */
+const REPLICAS_AT_ONCE = 128;
 /** Delay before a damaged log is replaced again after a disk error. */
 const REBUILD_AGAIN_MS = 1_000;
 
@@ -243,7 +245,9 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
-    if (toOpen.length > 0) await this.#open(topic, toOpen, replicas);
+    for (let from = 0; from < toOpen.length && !this.#closed; from += REPLICAS_AT_ONCE) {
+      await this.#open(topic, toOpen.slice(from, from + REPLICAS_AT_ONCE), replicas);
+    }
   }
 
   /** Empty until the metadata is current: before, a new replica cannot be distinguished from one that lost its data. */
