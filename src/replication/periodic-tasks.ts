@@ -77,6 +77,7 @@ export class PeriodicTasks implements StateListener {
   }
 
   run(nowMs: number, budget: TransferBudget): void {
+    if (this.#state !== 'active') return;
     const { group, replicas, appends, transfers, active } = this.#options;
     appends.expire(nowMs);
     transfers.settle(nowMs);

@@ -1,4 +1,4 @@
-import { BufferPool, type Clock, type Logger, type Random, systemRandom } from '../base/index.ts';
+import { BufferPool, type Clock, type Logger, type Random, Steps, systemRandom } from '../base/index.ts';
 import type { LogId, LogManager, RemoteHead } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
@@ -54,6 +54,7 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #deletions: RecordDeletions | undefined;
   readonly #snapshots: SnapshotExchange | undefined;
   readonly #activeTasks = new Set<PeriodicTasks>();
+  readonly #defer: (callback: () => void) => void;
   readonly #taskTimer: TaskTimer;
   readonly #stopPeerEvents: (() => void) | undefined;
   #closed = false;
@@ -64,6 +65,7 @@ export class ReplicaManager implements PartitionDirectory {
     const { metrics } = this;
     const random = options.random ?? systemRandom;
     const defer = options.defer ?? ((callback: () => void) => void setImmediate(callback));
+    this.#defer = defer;
     const settings = this.#replication();
     // Followers on a node that ticks at the usual rate must get two heartbeats within their election timeout.
     const tickMsMax = settings.electionTimeoutMs / 2;
@@ -98,7 +100,7 @@ export class ReplicaManager implements PartitionDirectory {
     this.#taskTimer = new TaskTimer(
       clock,
       () => this.#replication().preferredLeaderDelayMs,
-      (nowMs, budget) => this.#runPeriodicTasks(nowMs, budget),
+      (budget) => this.#runPeriodicTasks(budget),
     );
   }
 
@@ -251,8 +253,15 @@ export class ReplicaManager implements PartitionDirectory {
     }
   }
 
-  #runPeriodicTasks(nowMs: number, budget: TransferBudget): void {
-    for (const tasks of this.#activeTasks) tasks.run(nowMs, budget);
+  async #runPeriodicTasks(budget: TransferBudget): Promise<void> {
+    const { clock } = this.#options;
+    // After the loss of a peer, thousands of partitions are active.
+    const steps = new Steps(clock, this.#defer);
+    for (const tasks of [...this.#activeTasks]) {
+      if (steps.isOver) await steps.next();
+      if (this.#closed) return;
+      tasks.run(clock.monotonicMs(), budget);
+    }
     this.#deletions?.retry();
     this.#snapshots?.expire();
   }

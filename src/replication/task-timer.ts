@@ -10,16 +10,14 @@ const TRANSFERS_PER_RUN = 50;
 export class TaskTimer {
   readonly #clock: Clock;
   readonly #preferredLeaderDelayMs: () => number;
-  readonly #run: (nowMs: number, budget: TransferBudget) => void;
+  readonly #run: (budget: TransferBudget) => Promise<void>;
   /** When the event loop was last far behind schedule. */
   #busyMs = Number.NEGATIVE_INFINITY;
+  /** A run may take several turns of the event loop. No other begins meanwhile. */
+  #running: Promise<void> | undefined;
   #timer: Timer;
 
-  constructor(
-    clock: Clock,
-    preferredLeaderDelayMs: () => number,
-    run: (nowMs: number, budget: TransferBudget) => void,
-  ) {
+  constructor(clock: Clock, preferredLeaderDelayMs: () => number, run: (budget: TransferBudget) => Promise<void>) {
     this.#clock = clock;
     this.#preferredLeaderDelayMs = preferredLeaderDelayMs;
     this.#run = run;
@@ -38,7 +36,9 @@ export class TaskTimer {
       // wrong place.
       if (nowMs - dueMs > INTERVAL_MS) this.#busyMs = nowMs;
       const isBusy = nowMs - this.#busyMs < this.#preferredLeaderDelayMs();
-      this.#run(nowMs, { transfers: isBusy ? 0 : TRANSFERS_PER_RUN });
+      this.#running ??= this.#run({ transfers: isBusy ? 0 : TRANSFERS_PER_RUN }).finally(() => {
+        this.#running = undefined;
+      });
       this.#timer = this.#schedule();
     });
   }
