@@ -1,4 +1,4 @@
-import { Steps, type Uuid } from '../base/index.ts';
+import { Steps } from '../base/index.ts';
 import type { PartitionImage, TopicImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -38,46 +38,52 @@ export async function waitForElections(services: HandlerServices, topics: readon
     transport.call(leader, ALIVE_METHOD, NOTHING, { timeoutMs: LIVENESS_TIMEOUT_MS }),
   );
   await Promise.allSettled(checks);
-  const isElecting = ({ id, partition }: ElectingPartition): boolean => {
-    const topic = metadata.topicById(id);
-    const image = topic?.partitions[partition];
-    return topic !== undefined && image !== undefined && namesLastLeader(services, transport, topic, image);
-  };
-  const electing: ElectingPartition[] = [];
+  const beganMs = clock.monotonicMs();
   const steps = new Steps(clock);
+  let isLate = false;
+  // One partition after the other, so that each is looked at once while a failover changes thousands of them.
   for (const { id, partitions } of topics) {
-    for (const { partition } of partitions) {
-      if (partition % PARTITIONS_PER_LOOK === 0 && steps.isOver) await steps.next();
-      if (isElecting({ id, partition })) electing.push({ id, partition });
+    for (const first of partitions) {
+      if (isLate && !isNew(first)) continue;
+      if (first.partition % PARTITIONS_PER_LOOK === 0 && steps.isOver) await steps.next();
+      const isElecting = (): boolean => {
+        const topic = metadata.topicById(id);
+        const image = topic?.partitions[first.partition];
+        return topic !== undefined && image !== undefined && namesLastLeader(services, transport, topic, image);
+      };
+      if (!isElecting()) continue;
+      const leftMs = beganMs + (isNew(first) ? FIRST_LEADER_WAIT_MS : ELECTION_WAIT_MS) - clock.monotonicMs();
+      if (await whenOver(services, transport, isElecting, leftMs)) steps.begin();
+      else if (isNew(first)) return;
+      else isLate = true;
     }
   }
-  if (electing.length === 0) return;
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
+}
+
+/** Resolves with true when the election is over, with false after `timeoutMs`. */
+function whenOver(
+  { metadata, clock }: HandlerServices,
+  transport: Transport,
+  isElecting: () => boolean,
+  timeoutMs: number,
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const done = (isOver: boolean): void => {
       for (const stop of stops) stop();
       timer.cancel();
-      resolve();
+      resolve(isOver);
     };
-    // Checks one partition until its election is over, then the next: a failover changes the metadata of a thousand
-    // partitions one by one.
     const check = (): void => {
-      while (electing.length > 0 && !isElecting(electing.at(-1)!)) electing.pop();
-      if (electing.length === 0) done();
+      if (!isElecting()) done(true);
     };
     const stops = [metadata.onChange(check), transport.onPeer(check)];
-    const hasNew = electing.some(({ id, partition }) => isNew(metadata.topicById(id)?.partitions[partition]));
-    const timer = clock.setTimer(hasNew ? FIRST_LEADER_WAIT_MS : ELECTION_WAIT_MS, done);
+    const timer = clock.setTimer(timeoutMs, () => done(false));
   });
 }
 
 /** The partition has had no leader yet, as far as this node knows. */
-function isNew(image: PartitionImage | undefined): boolean {
-  return image?.leaderEpoch === 0 && image.leaderId === -1;
-}
-
-interface ElectingPartition {
-  readonly id: Uuid;
-  readonly partition: number;
+function isNew(image: PartitionImage): boolean {
+  return image.leaderEpoch === 0 && image.leaderId === -1;
 }
 
 function otherLeaders({ nodeId, metadata }: HandlerServices, topics: readonly TopicImage[]): readonly NodeId[] {
