@@ -9,7 +9,7 @@ export interface Flushable {
  * Time limit for writing in one turn of the event loop. A group that ends a rebalance answers a thousand members at
  * once.
  */
-const FLUSH_MS_MAX = 5;
+const FLUSH_MS_MAX = 3;
 
 /**
  * Writes at the end of the current turn of the event loop, so that everything which is ready in one turn needs one

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 
 /** How long requests may occupy one turn of the event loop, before timers, disk and other nodes are served. */
-const TURN_MS_MAX = 5;
+const TURN_MS_MAX = 3;
 
 /** A connection that continues in a later turn. */
 export interface TurnTaker {
