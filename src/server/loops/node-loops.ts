@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
@@ -8,6 +6,7 @@ import { type Server, type ServerDependencies, startServer } from '../server.ts'
 import { firstLoopOptions, furtherLoopOptions, LOOPS_FOLDER } from './loop-options.ts';
 import { LoopProcess } from './loop-process.ts';
 import { LoopRemovals } from './loop-removals.ts';
+import { privatePorts } from './private-ports.ts';
 
 /**
  * Starts a server as this process, and its further event loops as processes of their own: one for each core that
@@ -20,7 +19,7 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
   if (loops.size === 0) return startServer(options, dependencies);
   const further = new FurtherLoops([...loops].sort((a, b) => a - b));
   try {
-    const ports = await freePorts(loops.size + 1);
+    const ports = await privatePorts(loops.size + 1);
     const first = firstLoopOptions(options, loops.size + 1, ports[0]!);
     const server = await startServer(first, { ...dependencies, further });
     try {
@@ -94,18 +93,4 @@ export class FurtherLoops {
 async function foundLoops(dataDir: string): Promise<readonly number[]> {
   const names = await readdir(join(dataDir, LOOPS_FOLDER)).catch(() => []);
   return names.map(Number).filter((loop) => Number.isInteger(loop) && loop > 1);
-}
-
-/** Ports of the loopback interface that were free a moment ago, all different. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer().listen(0, '127.0.0.1');
-      await once(server, 'listening');
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }
