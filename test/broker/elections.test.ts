@@ -12,6 +12,9 @@ import type { PeerState } from '../../src/transport/index.ts';
 function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, findsOut = 'up' as PeerState } = {}) {
   const listeners = new Set<() => void>();
   const own = {
+    get leadership() {
+      return this.status;
+    },
     topicId: 'x',
     status: { leaderId: 2, leaderEpoch: 5, isLeader: false, isr: [1, 2, 3], failure: undefined as Error | undefined },
   };

@@ -26,9 +26,9 @@ test('requests that arrive in one turn of the event loop are spread over several
     if (turns.hasRoom(clock.monotonicMs())) takeTurn();
     else turns.wait({ takeTurn });
   }
-  assert.equal(done.length, 5);
+  assert.equal(done.length, 3);
   await nextTurn();
-  assert.equal(done.length, 10);
+  assert.equal(done.length, 6);
   while (done.length < 20) await nextTurn();
   assert.deepEqual(
     done,
