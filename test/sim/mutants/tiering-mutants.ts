@@ -80,9 +80,10 @@ export const tieringMutants: readonly ClusterMutant[] = [
       })),
   },
   {
-    name: 'skip the last segment of a manifest',
+    // It shows only when a read begins at exactly that record.
+    name: 'skip the last record of a manifest',
     bug: 'consumers miss records where the store ends and the node begins',
-    seedsMax: 10,
+    seedsMax: 40,
     makePlan: makeTieredPlan,
     sabotage: () =>
       patch(Catalog.prototype, 'endOffset', ({ get: endOffset }) => ({
