@@ -32,7 +32,8 @@ export function findDisorder(
     const end = status.remoteHead?.endOffset ?? 0;
     const starts = segmentStarts(world, nodeId, name);
     const openStart = starts.at(-1) ?? 0;
-    if (status.isLeader && openStart > end) {
+    // Records that were deleted before they could be copied need not be there.
+    if (status.isLeader && openStart > Math.max(end, status.logStartOffset)) {
       return `${name}: the store has records up to ${end}, but closed segments on the leader n${nodeId} reach ${openStart}`;
     }
     if (losesCluster && status.isLeader && status.highWatermark > end) {
