@@ -1,5 +1,5 @@
 // The process of the SQL engine. It runs one query at a time, with little priority, and can crash or be killed without harm to others.
-import { createReadStream, rmSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
@@ -15,17 +15,12 @@ import { Questions } from './engine/questions.ts';
 import type { EngineQuery, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** Niceness. The threads that are started from here on have it too. */
+/** Niceness. */
 const PRIORITY = 15;
+const THREADS = '/proc/self/task';
 const FILE_PIECE_BYTES = 256 * 1024;
 /** Pieces of a file that may be on their way. */
 const PIECES_MAX = 4;
-
-try {
-  setPriority(PRIORITY);
-} catch {
-  // Not everywhere allowed.
-}
 
 const questions = new Questions(send);
 let parts: Promise<EngineParts> | undefined;
@@ -68,8 +63,22 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   const kafka = new KafkaClient([address], 'chronik-sql');
   const decoder = new Decoder({ byId: questions.schema, byGuid: questions.schema });
   await duck.ready;
+  // Not before: on a busy machine, loading the engine would take longer than the first query may.
+  lowerPriority();
   const findSource = (topic: string): Promise<ScanSource> => questions.ask('source', topic);
   return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder) };
+}
+
+/** Linux has a priority for each thread; those that are started later take it over. */
+function lowerPriority(): void {
+  const threads = existsSync(THREADS) ? readdirSync(THREADS).map(Number) : [process.pid];
+  for (const thread of threads) {
+    try {
+      setPriority(thread, PRIORITY);
+    } catch {
+      // It has ended, or this is not allowed.
+    }
+  }
 }
 
 async function run(query: EngineQuery): Promise<void> {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { PATIENCE_MS } from '../patience.ts';
 import { TestSql } from '../sql/support/sql.ts';
 import { type Outcome, runInProcess, type Surroundings } from './support/run-command.ts';
 
@@ -15,7 +16,7 @@ before(async () => {
 after(() => sql[Symbol.asyncDispose]());
 
 const chronik = (args: readonly string[], more: Surroundings = {}): Promise<Outcome> =>
-  runInProcess(['sql', '--url', sql.web.url, ...args], more);
+  runInProcess(['sql', '--url', sql.web.url, '--timeout', `${PATIENCE_MS / 1_000}`, ...args], more);
 
 test('a query is shown as a table, with numbers to the right', async () => {
   const { code, stdout, stderr } = await chronik(['select _offset * 10 as n, item from orders']);
