@@ -55,6 +55,8 @@ export interface ServerDependencies {
   readonly makeListener?: MakeClientListener;
   /** Connects to the other nodes. Default: TCP. */
   readonly network?: Network;
+  /** Called right before the port for other nodes is bound, to give up a reservation of it. */
+  readonly beforeRaftListens?: () => Promise<void>;
   readonly clock?: Clock;
   readonly random?: Random;
   /** Buffers for data from clients and other nodes. */
@@ -190,6 +192,7 @@ async function assemble(
     ...(defer === undefined ? {} : { defer }),
   });
   disposers.defer(() => replicas.close());
+  if (dependencies.beforeRaftListens !== undefined) await dependencies.beforeRaftListens();
   await link.start();
   disposers.defer(() => link.stop());
 

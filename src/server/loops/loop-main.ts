@@ -7,6 +7,7 @@ import { type Server, startServer } from '../server.ts';
 import { StartError } from '../start-error.ts';
 import { labelledMetrics } from './joined-metrics.ts';
 import type { FromLoop, ToLoop } from './messages.ts';
+import { reservePort } from './reserved-port.ts';
 
 /** Text of metrics that is made in one turn of the event loop. */
 const PIECES_PER_TURN = 16;
@@ -29,6 +30,7 @@ export function runLoop(): void {
   process.once('disconnect', () => exit(0));
   /** Undefined until it serves clients. */
   let server: Server | undefined;
+  const reserved = reservePort();
 
   const start = async (options: ServerOptions): Promise<void> => {
     const person = options.logFormat === 'pretty' || (options.logFormat === 'auto' && process.stdout.isTTY === true);
@@ -41,7 +43,8 @@ export function runLoop(): void {
     process.on('uncaughtException', die);
     process.on('unhandledRejection', (reason) => die(reason instanceof Error ? reason : new Error(String(reason))));
     try {
-      server = await startServer(options, { logger, onFatal: die, loadsAhead: true });
+      const { release } = await reserved;
+      server = await startServer(options, { logger, onFatal: die, loadsAhead: true, beforeRaftListens: release });
       tell({ kind: 'started' });
     } catch (error) {
       if (!(error instanceof StartError)) throw error;
@@ -69,5 +72,5 @@ export function runLoop(): void {
     else if (server === undefined) exit(0);
     else void server.stop().finally(() => exit(0));
   });
-  tell({ kind: 'loaded' });
+  void reserved.then(({ port }) => tell({ kind: 'loaded', port }));
 }

@@ -17,7 +17,7 @@ export class LoopProcess {
   /** Called when the process ends without having been asked to. */
   onDeath: (error: Error) => void = () => {};
   readonly #child: ChildProcess;
-  readonly #loaded = Promise.withResolvers<void>();
+  readonly #loaded = Promise.withResolvers<number>();
   readonly #started = Promise.withResolvers<void>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #pages = new Map<number, (text: string) => void>();
@@ -41,9 +41,9 @@ export class LoopProcess {
     );
   }
 
-  /** Resolves when it serves clients. Throws StartError. */
-  async start(options: ServerOptions): Promise<void> {
-    await this.#loaded.promise;
+  /** Resolves when it serves clients. `optionsWith` receives its reserved port. Throws StartError. */
+  async start(optionsWith: (port: number) => ServerOptions): Promise<void> {
+    const options = optionsWith(await this.#loaded.promise);
     this.#send({ kind: 'start', loop: this.loop, options });
     await this.#started.promise;
   }
@@ -75,7 +75,7 @@ export class LoopProcess {
   }
 
   #receive(message: FromLoop): void {
-    if (message.kind === 'loaded') this.#loaded.resolve();
+    if (message.kind === 'loaded') this.#loaded.resolve(message.port);
     else if (message.kind === 'started') this.#started.resolve();
     else this.#pages.get(message.id)?.(message.text);
   }

@@ -8,8 +8,8 @@ export type ToLoop =
   | { readonly kind: 'stop' };
 
 export type FromLoop =
-  /** It can be told to start. */
-  | { readonly kind: 'loaded' }
+  /** It can be told to start. `port`: see ReservedPort. */
+  | { readonly kind: 'loaded'; readonly port: number }
   /** It serves clients. */
   | { readonly kind: 'started' }
   /** A piece of the page of metrics; the last one is empty. */

@@ -6,7 +6,7 @@ import { type Server, type ServerDependencies, startServer } from '../server.ts'
 import { firstLoopOptions, furtherLoopOptions, LOOPS_FOLDER } from './loop-options.ts';
 import { LoopProcess } from './loop-process.ts';
 import { LoopRemovals } from './loop-removals.ts';
-import { privatePorts } from './private-ports.ts';
+import { reservePort } from './reserved-port.ts';
 
 /**
  * Starts a server as this process, and its further event loops as processes of their own: one for each core that
@@ -17,13 +17,13 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
   const loops = new Set(await foundLoops(options.dataDir));
   for (let loop = 2; loop <= cores; loop++) loops.add(loop);
   if (loops.size === 0) return startServer(options, dependencies);
+  const { port, release } = await reservePort();
   const further = new FurtherLoops([...loops].sort((a, b) => a - b));
   try {
-    const ports = await privatePorts(loops.size + 1);
-    const first = firstLoopOptions(options, loops.size + 1, ports[0]!);
-    const server = await startServer(first, { ...dependencies, further });
+    const first = firstLoopOptions(options, loops.size + 1, port);
+    const server = await startServer(first, { ...dependencies, further, beforeRaftListens: release });
     try {
-      await further.start(first, ports.slice(1), dependencies.onFatal);
+      await further.start(first, dependencies.onFatal);
       return together(server, further, new LoopRemovals(server, further, options, cores, dependencies.logger));
     } catch (error) {
       await further.stop();
@@ -31,6 +31,7 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
       throw error;
     }
   } catch (error) {
+    await release();
     await further.stop();
     throw error;
   }
@@ -69,8 +70,8 @@ export class FurtherLoops {
   }
 
   /** Resolves when all of them serve clients. Throws StartError. */
-  async start(first: ServerOptions, ports: readonly number[], onFatal: (error: Error) => void): Promise<void> {
-    await Promise.all(this.#processes.map((each, at) => each.start(furtherLoopOptions(first, each.loop, ports[at]!))));
+  async start(first: ServerOptions, onFatal: (error: Error) => void): Promise<void> {
+    await Promise.all(this.#processes.map((each) => each.start((port) => furtherLoopOptions(first, each.loop, port))));
     for (const each of this.#processes) each.onDeath = onFatal;
     this.#isReady = true;
   }
