@@ -1,7 +1,6 @@
 /**
- * node bench/partitions-simulated.ts [PARTITIONS...]: three simulated nodes with more partitions than one machine can run in real
+ * node bench/partitions-simulated.ts [PARTITIONS...]: three simulated nodes, on virtual
  * time. Counts the Raft messages for each partition while they are created, idle, and fail over from one node that led all of them.
- * 100,000 partitions need --max-old-space-size=12000.
  */
 import { ORDERS, TestCluster } from '../test/replication/support/cluster.ts';
 

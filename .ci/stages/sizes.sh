@@ -3,4 +3,6 @@
 # that others use too, needs several times the CPU time, hence the wider limit for pauses.
 set -euo pipefail
 npm run --silent sizes -- --factors 0.1,1 --pause-ms 150
+node bench/partitions.ts --partitions 100 --kilobytes 250 --idle-seconds 1
+node bench/partitions-simulated.ts 100
 echo "1 passed, 0 failed"
