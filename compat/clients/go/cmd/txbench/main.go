@@ -145,7 +145,7 @@ func share(ctx context.Context, topic string) map[string]float64 {
 	Must(writer.Flush(ctx))
 	writer.Close()
 	var accepted atomic.Int64
-	var began atomic.Int64
+	var began, ended atomic.Int64
 	var running sync.WaitGroup
 	reading, finish := context.WithCancel(ctx)
 	defer finish()
@@ -160,8 +160,10 @@ func share(ctx context.Context, topic string) map[string]float64 {
 					began.CompareAndSwap(0, time.Now().UnixNano())
 				}
 				fetches.EachRecord(func(r *kgo.Record) { r.Ack(kgo.AckAccept) })
-				// Members that still wait for records would add their waiting time.
+				// Time ends with the last record. The last acknowledgements, and closing, each wait in the client for
+				// a fetch that finds nothing, which takes half a second with any broker.
 				if accepted.Add(int64(fetches.NumRecords())) >= int64(*records) {
+					ended.CompareAndSwap(0, time.Now().UnixNano())
 					finish()
 				}
 			}
@@ -169,6 +171,6 @@ func share(ctx context.Context, topic string) map[string]float64 {
 		})
 	}
 	running.Wait()
-	elapsed := time.Since(time.Unix(0, began.Load()))
+	elapsed := time.Duration(ended.Load() - began.Load())
 	return map[string]float64{"records": float64(*records), "seconds": elapsed.Seconds()}
 }
