@@ -6,6 +6,7 @@ import { serveLivenessChecks } from './elections.ts';
 import { FetchSessionCache } from './fetch/session-cache.ts';
 import { createHandlers } from './handlers/index.ts';
 import { LeaderContact } from './leader-contact.ts';
+import { ListedBrokers } from './listed-brokers.ts';
 import { MetadataQuorum } from './metadata-quorum.ts';
 import { RequestMetrics } from './metrics.ts';
 import type { MakeClientListener } from './network/client-socket.ts';
@@ -105,6 +106,7 @@ class KafkaBroker implements Broker {
   readonly #options: BrokerOptions;
   #server: NetworkServer | undefined;
   #fetchSessions: FetchSessionCache | undefined;
+  #listedBrokers: ListedBrokers | undefined;
   #shareGroups: ShareGroups | undefined;
   #acls: ClusterAcls | undefined;
   #listeners: ServedListeners | undefined;
@@ -138,10 +140,12 @@ class KafkaBroker implements Broker {
     this.#quotas = quotas;
     const listeners = new ServedListeners({ config, users, tokens, metrics: this.metrics, clock, logger });
     this.#listeners = listeners;
+    this.#listedBrokers = new ListedBrokers(this.#services);
     const services: HandlerServices = {
       ...this.#services,
       fetchSessions: this.#fetchSessions,
       leaderContact,
+      listedBrokers: this.#listedBrokers,
       quorum: new MetadataQuorum({ directoryIdOf: () => undefined, transport: undefined, ...this.#services }),
       telemetry: this.telemetry,
       acls: this.#acls,
@@ -213,17 +217,17 @@ class KafkaBroker implements Broker {
   async drain(timeoutMs: number): Promise<void> {
     this.#endConfigWatch?.();
     await this.#server?.drain(timeoutMs);
-    this.#acls?.close();
-    this.#listeners?.close();
-    this.#quotas?.close();
-    this.#tokens?.close();
-    this.#fetchSessions?.close();
-    this.#shareGroups?.close();
+    this.#closeServices();
   }
 
   close(): void {
     this.#endConfigWatch?.();
     this.#server?.close();
+    this.#closeServices();
+  }
+
+  #closeServices(): void {
+    this.#listedBrokers?.close();
     this.#acls?.close();
     this.#listeners?.close();
     this.#quotas?.close();

@@ -6,6 +6,7 @@ import type { PartitionDirectory } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { FetchSessionCache } from './fetch/session-cache.ts';
 import type { LeaderContact } from './leader-contact.ts';
+import type { ListedBrokers } from './listed-brokers.ts';
 import type { MetadataQuorum } from './metadata-quorum.ts';
 import type { ClientQuotas } from './security/client-quotas.ts';
 import type { ClusterAcls } from './security/cluster-acls.ts';
@@ -17,6 +18,7 @@ import type { ClientTelemetry } from './telemetry/client-telemetry.ts';
 export interface HandlerServices extends BrokerServices {
   readonly fetchSessions: FetchSessionCache;
   readonly leaderContact: LeaderContact;
+  readonly listedBrokers: ListedBrokers;
   readonly quorum: MetadataQuorum;
   readonly telemetry: ClientTelemetry;
   /** Undefined without an authorizer: everyone may do everything. */

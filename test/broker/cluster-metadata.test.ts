@@ -54,6 +54,25 @@ describe('Metadata', () => {
     assert.deepEqual([errorCode, leaderId, replicaNodes, isrNodes, offlineReplicas], [0, 1, [1, 2, 3], [1, 2], [3]]);
   });
 
+  test('Metadata names a fenced broker to librdkafka for 9 s, and to no other client', async () => {
+    const listed = async (clientSoftwareName: string) => {
+      await client.request(ApiKey.ApiVersions, 3, { clientSoftwareName, clientSoftwareVersion: '2.16.1' });
+      return (await metadata()).answer.brokers.map(({ nodeId }) => nodeId);
+    };
+    broker.brokersChanged();
+    nowMs = 60_000;
+    broker.fencedBrokers.set(3, broker.brokers.get(3)!);
+    broker.brokers.delete(3);
+    broker.brokersChanged();
+    nowMs += 8_999;
+    broker.brokersChanged();
+    assert.deepEqual(await listed('apache-kafka-java'), [1, 2]);
+    assert.deepEqual(await listed('librdkafka'), [1, 2, 3]);
+    assert.deepEqual(await listed('confluent-kafka-python'), [1, 2, 3]);
+    nowMs += 1;
+    assert.deepEqual(await listed('librdkafka'), [1, 2]);
+  });
+
   test('Metadata names no leader if clients cannot reach it', async () => {
     Object.assign(partition, { isLeader: false, leaderId: 7, leaderEpoch: 3 });
     const { state } = await metadata();

@@ -72,7 +72,7 @@ export function metadataHandler(services: HandlerServices): ApiHandler<MetadataR
         : await describeAsked(services, context, request, asked);
       const withOperations = apiVersion >= 8 && request.includeTopicAuthorizedOperations;
       return {
-        brokers: brokersFor(services.metadata.brokers.values(), context.listener),
+        brokers: brokersFor(services.listedBrokers.for(context), context.listener),
         clusterId: services.metadata.clusterId,
         controllerId: reachableController(services),
         topics: withOperations ? topics.map((topic) => addOperations(context, topic)) : topics,

@@ -2,6 +2,7 @@ import type { ApiHandler } from '../../../src/api/index.ts';
 import { LogLevels, silentLogger, systemClock } from '../../../src/base/index.ts';
 import { FetchSessionCache } from '../../../src/broker/fetch/session-cache.ts';
 import { LeaderContact } from '../../../src/broker/leader-contact.ts';
+import { ListedBrokers } from '../../../src/broker/listed-brokers.ts';
 import { MetadataQuorum } from '../../../src/broker/metadata-quorum.ts';
 import { RequestMetrics } from '../../../src/broker/metrics.ts';
 import { ClientQuotas } from '../../../src/broker/security/client-quotas.ts';
@@ -51,6 +52,7 @@ export class AdminServices {
       followerReads: true,
       dataDir: '',
       leaderContact: new LeaderContact(),
+      listedBrokers: new ListedBrokers(services),
       telemetry: new ClientTelemetry(services),
       users: new ClusterUsers(services),
       tokens: new DelegationTokens(services),

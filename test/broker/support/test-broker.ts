@@ -55,6 +55,7 @@ export class TestBroker {
   readonly services: BrokerServices;
   readonly broker: Broker;
   featureLevel = 1;
+  readonly #listeners = new Set<Parameters<MetadataView['onChange']>[0]>();
   readonly #clients: WireClient[] = [];
 
   private constructor(options: TestBrokerOptions) {
@@ -94,6 +95,11 @@ export class TestBroker {
     const id = newUuid(systemRandom);
     this.topicIds.set(name, id);
     return this.directory.add(name, id, partitions);
+  }
+
+  /** Tells the broker that `brokers` or `fencedBrokers` have changed. */
+  brokersChanged(): void {
+    for (const listener of this.#listeners) listener({ kind: 'brokers-changed' });
   }
 
   async client(): Promise<WireClient> {
@@ -146,7 +152,10 @@ export class TestBroker {
       topics: () => [...this.directory.topics().keys()].map((name) => image(name)!),
       dynamicConfigs: () => new Map(),
       configuredResources: () => [],
-      onChange: () => () => {},
+      onChange: (listener) => {
+        this.#listeners.add(listener);
+        return () => this.#listeners.delete(listener);
+      },
     };
   }
 }
