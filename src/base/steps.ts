@@ -10,10 +10,16 @@ const STEP_MS_MAX = 4;
 export class Steps {
   readonly #clock: Clock;
   readonly #defer: (callback: () => void) => void;
+  readonly #stepMs: number;
   #startMs = 0;
 
-  /** `defer`: runs a callback in a later turn of the event loop. */
-  constructor(clock: Clock, defer: (callback: () => void) => void = (callback) => void clock.setTimer(0, callback)) {
+  /** `defer`: runs a callback in a later turn of the event loop. `sharedBy`: so many works may have a step in one turn. */
+  constructor(
+    clock: Clock,
+    defer: (callback: () => void) => void = (callback) => void clock.setTimer(0, callback),
+    sharedBy = 1,
+  ) {
+    this.#stepMs = STEP_MS_MAX / sharedBy;
     this.#clock = clock;
     this.#defer = defer;
     this.begin();
@@ -25,7 +31,7 @@ export class Steps {
   }
 
   get isOver(): boolean {
-    return this.#clock.monotonicMs() - this.#startMs >= STEP_MS_MAX;
+    return this.#clock.monotonicMs() - this.#startMs >= this.#stepMs;
   }
 
   /** Resolves in a later turn of the event loop, and begins the next step. */

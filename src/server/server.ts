@@ -237,6 +237,7 @@ async function assemble(
     controller,
     config,
     clock,
+    defer: defer ?? ((callback) => void setImmediate(callback)),
     random,
     logger: loggerOf('coordinator'),
     nodeRequests,

@@ -11,6 +11,8 @@ import {
 import type { Partition } from '../../replication/index.ts';
 import type { CoordinatorDefinition } from './types.ts';
 
+/** Partitions that are loaded at the same time. Each read takes up to 1 MiB. */
+export const LOADS_AT_ONCE = 4;
 const READ_BYTES_MAX = 1 << 20;
 const UNCOMPRESSED_BYTES_MAX = 64 << 20;
 
@@ -18,6 +20,7 @@ interface LoadOptions<Core, Rec> {
   readonly definition: CoordinatorDefinition<Core, Rec>;
   readonly partition: Partition;
   readonly clock: Clock;
+  readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
   /** True when the result of the load is no longer needed. */
   readonly isCancelled: () => boolean;
@@ -38,7 +41,7 @@ export class PartitionLoader<Core, Rec> {
   constructor(options: LoadOptions<Core, Rec>) {
     this.#options = options;
     this.#partition = options.partition;
-    this.#steps = new Steps(options.clock);
+    this.#steps = new Steps(options.clock, options.defer, LOADS_AT_ONCE);
   }
 
   /** Resolves when the log is committed to `endOffset`: a new leader may have records that are not. */

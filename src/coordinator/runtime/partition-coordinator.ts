@@ -11,6 +11,7 @@ interface PartitionCoordinatorOptions<Core, Rec> {
   readonly definition: CoordinatorDefinition<Core, Rec>;
   readonly partition: Partition;
   readonly clock: Clock;
+  readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
   readonly metrics: CoordinatorMetrics;
   /** Limits the partitions that are loaded at the same time. */
@@ -109,13 +110,13 @@ export class PartitionCoordinator<Core, Rec> {
   }
 
   async #load(): Promise<void> {
-    const { definition, clock, logger, metrics, loads } = this.#options;
+    const { definition, clock, defer, logger, metrics, loads } = this.#options;
     const { topic, partition, status } = this.partition;
     const fields = { topic, partition, term: this.#term };
     const startMs = clock.monotonicMs();
     const isCancelled = () => this.#closedWith !== undefined;
     try {
-      const loader = new PartitionLoader({ definition, partition: this.partition, clock, logger, isCancelled });
+      const loader = new PartitionLoader({ definition, partition: this.partition, clock, defer, logger, isCancelled });
       const endOffset = status.logEndOffset;
       await loader.waitForCommit(endOffset);
       const { records, sizeBytes } = await loads.run(() => loader.replay(this.core, endOffset));

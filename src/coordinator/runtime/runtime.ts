@@ -3,6 +3,7 @@ import type { BrokerImage, Controller, MetadataChange, MetadataView } from '../.
 import { coordinatorPartition, ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { CoordinatorTopic } from './coordinator-topic.ts';
+import { LOADS_AT_ONCE } from './loader.ts';
 import { CoordinatorMetrics } from './metrics.ts';
 import { PartitionCoordinator } from './partition-coordinator.ts';
 import { ReplyQueue } from './reply-queue.ts';
@@ -16,8 +17,6 @@ const LOAD_WAIT_MS = 500;
  * A closed partition is opened again after this time if this node still leads it and no request has opened it before.
  */
 const REOPEN_DELAY_MS = 1_000;
-/** Partitions that are loaded at the same time. Each read takes up to 1 MiB. */
-const LOADS_AT_ONCE = 4;
 
 export interface RuntimeOptions {
   readonly nodeId: number;
@@ -25,6 +24,8 @@ export interface RuntimeOptions {
   readonly controller: Controller;
   readonly partitions: PartitionDirectory;
   readonly clock: Clock;
+  /** Runs a callback at the end of the current turn of the event loop. */
+  readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
 }
 
@@ -154,11 +155,12 @@ export class CoordinatorRuntime<Core, Rec> {
     const present = this.#coordinators.get(partitionId);
     if (present !== undefined) return present;
     if (partition?.status.isLeader !== true) return undefined;
-    const { clock, logger } = this.#options;
+    const { clock, defer, logger } = this.#options;
     const coordinator = new PartitionCoordinator({
       definition: this.#definition,
       partition,
       clock,
+      defer,
       logger,
       metrics: this.metrics,
       loads: this.#loads,

@@ -19,7 +19,7 @@ const COMMIT_BYTES_MAX = 4 << 20;
 const COMMIT_FRAMES_MAX = 16_384;
 
 /** Owners notified per turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
-const OWNERS_PER_TURN = 12;
+const OWNERS_PER_TURN = 32;
 /** Reserved at the end of each WAL file, at most, for frames that free space: a full disk may have no next file. */
 const RESERVED_BYTES_MAX = 64 << 10;
 const RESERVED_SHARE = 1 / 16;

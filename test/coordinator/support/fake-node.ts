@@ -78,6 +78,7 @@ export class FakeNode {
         waitForRoom: () => undefined,
       },
       clock: this.clock,
+      defer: queueMicrotask,
       logger: silentLogger,
     };
   }

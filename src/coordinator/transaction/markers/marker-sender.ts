@@ -1,9 +1,8 @@
-import type { NodeRequests } from '../../../api/index.ts';
 import type { Clock, Logger } from '../../../base/index.ts';
 import type { Controller, MetadataView } from '../../../metadata/index.ts';
 import { ErrorCode, errorInfo } from '../../../protocol/index.ts';
 import type { DecidedTransaction } from '../core/index.ts';
-import { NodeQueue } from './node-queue.ts';
+import { NodeQueue, type QueueServices } from './node-queue.ts';
 import type { Marker } from './types.ts';
 
 /** Pause before a marker is sent again after an error, milliseconds. */
@@ -11,10 +10,9 @@ const RETRY_MS = 50;
 /** After this time without success, operators are told what a transaction waits for. */
 const WARN_AFTER_MS = 10_000;
 
-interface MarkerSenderOptions {
+interface MarkerSenderOptions extends QueueServices {
   readonly metadata: MetadataView;
   readonly controller: Controller;
-  readonly nodeRequests: NodeRequests;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -64,7 +62,7 @@ export class MarkerSender {
   }
 
   #route(marker: Marker): void {
-    const { metadata, nodeRequests } = this.#options;
+    const { metadata } = this.#options;
     if (!marker.transaction.isCurrent()) {
       this.#sending.delete(marker.transaction);
       return;
@@ -78,7 +76,7 @@ export class MarkerSender {
     if (queue === undefined) {
       // Nodes that have left the cluster are forgotten here.
       for (const [nodeId, { isIdle }] of this.#queues) if (isIdle) this.#queues.delete(nodeId);
-      queue = new NodeQueue(leaderId, nodeRequests, (answered, errorCode) => this.#onAnswer(answered, errorCode));
+      queue = new NodeQueue(leaderId, this.#options, (answered, errorCode) => this.#onAnswer(answered, errorCode));
       this.#queues.set(leaderId, queue);
     }
     queue.add(marker);

@@ -18,18 +18,30 @@ const MARKERS_PER_REQUEST_MAX = 1_000;
 /** The connection is checked more often, so this is only for a node that is alive and does not answer. */
 const TIMEOUT_MS = 10_000;
 
+export interface QueueServices {
+  readonly nodeRequests: NodeRequests;
+  /** Runs a callback at the end of the current turn of the event loop. */
+  readonly defer: (callback: () => void) => void;
+}
+
 /** The WriteTxnMarkers requests to one node. */
 export class NodeQueue {
   readonly #nodeId: number;
   readonly #nodeRequests: NodeRequests;
+  readonly #defer: (callback: () => void) => void;
   readonly #onAnswer: (marker: Marker, errorCode: number) => void;
   #waiting: Marker[] = [];
   #inFlight = 0;
   #isFlushPlanned = false;
 
-  constructor(nodeId: number, nodeRequests: NodeRequests, onAnswer: (marker: Marker, errorCode: number) => void) {
+  constructor(
+    nodeId: number,
+    { nodeRequests, defer }: QueueServices,
+    onAnswer: (marker: Marker, errorCode: number) => void,
+  ) {
     this.#nodeId = nodeId;
     this.#nodeRequests = nodeRequests;
+    this.#defer = defer;
     this.#onAnswer = onAnswer;
   }
 
@@ -42,7 +54,8 @@ export class NodeQueue {
     this.#waiting.push(marker);
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
-    queueMicrotask(() => {
+    // After the responses of this turn, for which producers wait, and with the markers of all its transactions.
+    this.#defer(() => {
       this.#isFlushPlanned = false;
       this.#flush();
     });
