@@ -19,7 +19,9 @@ import { freePort } from '../test/free-port.ts';
 const RECORDS = Number(process.argv[2] ?? 1_000_000);
 const MB = 1_000_000;
 const SENT_RECORDS = 20_000;
-const PRODUCING_MS = 10_000;
+/** Times with and without a query take turns, because the machine's speed varies. */
+const LATENCY_ROUNDS = 8;
+const PRODUCING_MS = 2_000;
 const PAUSE_MS = 5;
 const RUNS = 3;
 
@@ -160,15 +162,19 @@ async function compareThroughput(bytes: number): Promise<void> {
 /** How long a producer waits for its acknowledgement, alone and while an expensive query runs again and again. */
 async function compareLatency(): Promise<void> {
   await ask(EXPENSIVE);
-  const alone = await produceLatencies();
-  let isOver = false;
+  const alone: number[] = [];
+  const busy: number[] = [];
   let queries = 0;
-  const asking = (async () => {
-    for (; !isOver; queries++) await ask(EXPENSIVE);
-  })();
-  const busy = await produceLatencies();
-  isOver = true;
-  await asking;
+  for (let round = 0; round < LATENCY_ROUNDS; round++) {
+    alone.push(...(await produceLatencies()));
+    let isOver = false;
+    const asking = (async () => {
+      for (; !isOver; queries++) await ask(EXPENSIVE);
+    })();
+    busy.push(...(await produceLatencies()));
+    isOver = true;
+    await asking;
+  }
   for (const [name, ms] of [
     ['alone', alone],
     [`with a query (${queries} of them)`, busy],
@@ -185,9 +191,9 @@ async function produceLatencies(): Promise<number[]> {
     latencies.push(performance.now() - startMs);
     await sleep(PAUSE_MS);
   }
-  return latencies.sort((a, b) => a - b);
+  return latencies;
 }
 
-function percentile(sorted: readonly number[], share: number): string {
-  return sorted[Math.floor(sorted.length * share)]!.toFixed(1);
+function percentile(values: readonly number[], share: number): string {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)]!.toFixed(2);
 }

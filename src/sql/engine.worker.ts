@@ -1,7 +1,7 @@
 // The process of the SQL engine. It runs one query at a time, with little priority, and can crash or be killed without harm to others.
 import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { mkdir, rm, stat } from 'node:fs/promises';
-import { setPriority } from 'node:os';
+import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { KafkaClient } from '../client/index.ts';
 import { Decoder } from '../decoding/index.ts';
@@ -15,8 +15,6 @@ import { Questions } from './engine/questions.ts';
 import type { EngineQuery, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** Niceness. */
-const PRIORITY = 15;
 const THREADS = '/proc/self/task';
 const FILE_PIECE_BYTES = 256 * 1024;
 /** Pieces of a file that may be on their way. */
@@ -64,17 +62,17 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   const decoder = new Decoder({ byId: questions.schema, byGuid: questions.schema });
   await duck.ready;
   // Not before: on a busy machine, loading the engine would take longer than the first query may.
-  lowerPriority();
+  lowerPriority(limits.niceness);
   const findSource = (topic: string): Promise<ScanSource> => questions.ask('source', topic);
   return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder) };
 }
 
 /** Linux has a priority for each thread; those that are started later take it over. */
-function lowerPriority(): void {
+function lowerPriority(niceness: number): void {
   const threads = existsSync(THREADS) ? readdirSync(THREADS).map(Number) : [process.pid];
   for (const thread of threads) {
     try {
-      setPriority(thread, PRIORITY);
+      setPriority(thread, Math.max(niceness, getPriority(thread)));
     } catch {
       // It has ended, or this is not allowed.
     }

@@ -75,6 +75,7 @@ export class Engines {
       const engine = await EngineProcess.start(this.#services, {
         memoryBytes: config.number('sql.memory.bytes'),
         threads: Math.max(1, Math.floor(availableParallelism() / 2)),
+        niceness: config.number('sql.niceness'),
         spillBytes: config.number('sql.spill.bytes'),
       });
       engine.isBusy = true;

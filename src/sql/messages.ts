@@ -24,6 +24,7 @@ export interface EngineQuery {
 export interface EngineLimits {
   readonly memoryBytes: number;
   readonly threads: number;
+  readonly niceness: number;
   /** Disk space for what does not fit into memory. */
   readonly spillBytes: number;
 }

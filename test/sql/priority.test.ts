@@ -10,7 +10,7 @@ test('all threads of the engine have a low priority when it runs a query', {
   skip: process.platform !== 'linux',
 }, async () => {
   const before = children();
-  await using sql = await TestSql.start([]);
+  await using sql = await TestSql.start([], { 'sql.niceness': '15' });
   await sql.rows('select 1');
   const [engine] = children().filter(
     (pid) => !before.includes(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('engine'),

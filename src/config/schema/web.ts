@@ -47,6 +47,15 @@ export const webSettings: readonly Setting[] = [
     min: 1,
     max: 64,
   }),
+  int(
+    'sql.niceness',
+    15,
+    'How far SQL queries give way to other programs, as with nice. Lower it if they starve on a busy machine.',
+    {
+      min: 0,
+      max: 19,
+    },
+  ),
   long('sql.memory.bytes', 512 * 1024 * 1024, 'Memory for the data of one SQL query. It writes to disk what is more.', {
     min: 64 * 1024 * 1024,
   }),

@@ -16,7 +16,9 @@ export class TestSql implements AsyncDisposable {
     topics: readonly (string | { readonly name: string; readonly partitions: number })[],
     settings: Readonly<Record<string, string>> = {},
   ): Promise<TestSql> {
-    return new TestSql(await startWeb([sqlModule, registryModule], { topics }, { settings: Object.entries(settings) }));
+    // With the default, a query gets a hundredth of a busy machine.
+    const all = Object.entries({ 'sql.niceness': '0', ...settings });
+    return new TestSql(await startWeb([sqlModule, registryModule], { topics }, { settings: all }));
   }
 
   /** Values are sent as JSON, unless they are bytes or text. */
