@@ -1,7 +1,7 @@
 import type { Clock } from './clock.ts';
 
-/** Time limit of a step; its last piece of work may exceed it. */
-const STEP_MS_MAX = 4;
+/** Time limit of a step; its last piece of work may exceed it. Steps of several works can share a turn of the event loop. */
+const STEP_MS_MAX = 3;
 
 /**
  * Divides long work into steps. `if (steps.isOver) await steps.next()` between the pieces of the work lets the event

@@ -19,8 +19,8 @@ import type { ReplicationSettings } from './settings.ts';
 import type { SnapshotSource } from './snapshots/snapshot-types.ts';
 import type { PartitionSettings } from './types.ts';
 
-/** Replicas of new topics that are opened in one turn of the event loop. Each takes about 0.2 ms. */
-const OPENINGS_PER_TURN = 8;
+/** Replicas of new topics that are opened in one turn of the event loop. Each takes about 0.2 ms, the first ones ten times as long. */
+const OPENINGS_PER_TURN = 4;
 
 export interface ReplicaOpenerOptions {
   readonly logs: LogManager;

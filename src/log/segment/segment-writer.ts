@@ -13,6 +13,8 @@ import { UnsyncedFiles } from './unsynced-files.ts';
 
 /** Largest write to a segment: large enough for the page cache to take it in large pieces. */
 const STAGING_BYTES = 4 << 20;
+/** The part that is used grows by this much with each write: the first touch of all its pages would take up to 16 ms. */
+const STAGING_STEP_BYTES = 512 << 10;
 
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
 const SMALL_BYTES = 64 << 10;
@@ -57,6 +59,7 @@ export class SegmentWriter {
   readonly rollPolicy: RollPolicy;
   readonly #options: SegmentWriterOptions;
   #staging: Buffer | undefined;
+  #stagingBytes = 0;
   /** Resolves when `#staging` is free. */
   #stagingFree: Promise<unknown> = Promise.resolve();
   /** Segments to which the write-ahead log refers, and which no checkpoint covers yet. */
@@ -285,7 +288,11 @@ export class SegmentWriter {
       await this.#writeThrough(Buffer.allocUnsafe(to - from), segment, entries, from, to, direct);
     } else {
       this.#staging ??= this.#options.disk.allocate(STAGING_BYTES);
-      const staging = this.#staging;
+      this.#stagingBytes = Math.min(
+        STAGING_BYTES,
+        this.#stagingBytes + (to - from > this.#stagingBytes ? STAGING_STEP_BYTES : 0),
+      );
+      const staging = this.#staging.subarray(0, this.#stagingBytes);
       const written = this.#stagingFree.then(() => this.#writeThrough(staging, segment, entries, from, to, direct));
       this.#stagingFree = written.catch(() => undefined);
       await written;

@@ -25,8 +25,8 @@ export interface SchedulerOptions {
  */
 const TICK_MS_PER_GROUP = 0.1;
 /** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */
-const PUMP_MS_MAX = 5;
-const PUMPS_PER_LOOK = 32;
+const PUMP_MS_MAX = 3;
+const PUMPS_PER_LOOK = 16;
 /** Concurrent reads of old entries from disk, of up to 1 MiB each. */
 const LOADS_AT_ONCE = 16;
 
