@@ -207,7 +207,9 @@ async function readRange(file: FileHandle, key: string, range: ByteRange | undef
   const { size } = await file.stat();
   const { from, to } = range ?? { from: 0, to: size };
   if (from >= size && to > from) throw new ObjectStoreError('invalid', `${key} has ${size} bytes and none at ${from}.`);
-  const bytes = Buffer.allocUnsafeSlow(Math.max(0, Math.min(to, size) - from));
+  const length = Math.max(0, Math.min(to, size) - from);
+  const into = range?.into;
+  const bytes = into === undefined ? Buffer.allocUnsafeSlow(length) : Buffer.from(into.buffer, into.byteOffset, length);
   let filled = 0;
   while (filled < bytes.length) {
     const { bytesRead } = await file.read(bytes, filled, bytes.length - filled, from + filled);

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from '../base/index.ts';
+import { type Clock, copyToShared, systemClock } from '../base/index.ts';
 import { checkKey } from './keys.ts';
 import { exactly } from './parts.ts';
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from './types.ts';
@@ -39,7 +39,10 @@ class MemoryStore implements ObjectStore {
     const body = this.#find(key).body;
     if (range !== undefined && range.from >= body.length && range.to > range.from)
       throw new ObjectStoreError('invalid', `${key} has ${body.length} bytes and none at ${range.from}.`);
-    return Buffer.from(range === undefined ? body : body.subarray(range.from, range.to));
+    const found = range === undefined ? body : body.subarray(range.from, range.to);
+    const into = range?.into;
+    if (into === undefined) return Buffer.from(found);
+    return Buffer.from(into.buffer, into.byteOffset, copyToShared(found, into, 0));
   }
 
   async *list(prefix: string, after = ''): AsyncIterable<StoredObject> {

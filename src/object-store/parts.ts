@@ -1,4 +1,4 @@
-import { freeOwnMemory } from '../base/index.ts';
+import { copyToShared, freeOwnMemory } from '../base/index.ts';
 import { wrongSize } from './keys.ts';
 
 /** An error of the caller's own pieces, which no store explains as one of its own. */
@@ -46,7 +46,7 @@ export class PieceReader {
         this.#piece = (await this.#pieces.next()).value;
         this.#position = 0;
       }
-      const count = this.#piece.copy(target, filled, this.#position);
+      const count = copyToShared(this.#piece, target, filled, this.#position);
       filled += count;
       this.#position += count;
       if (this.#position < this.#piece.length) continue;

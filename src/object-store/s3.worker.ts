@@ -28,6 +28,6 @@ async function answer({ id, name, input }: Exclude<ToS3Thread, { readonly name: 
   const { output } = reply;
   port.postMessage(
     { ...reply, traffic: requests.takeTraffic() } satisfies FromS3Thread,
-    output instanceof Uint8Array ? [output.buffer] : [],
+    output instanceof Uint8Array && output.buffer instanceof ArrayBuffer ? [output.buffer] : [],
   );
 }

@@ -36,6 +36,11 @@ export interface ObjectStore {
 export interface ByteRange {
   readonly from: number;
   readonly to: number;
+  /**
+   * Shared memory of the size of the range. A store may read into it, and return a view of it. After an error it may still be
+   * written to.
+   */
+  readonly into?: Uint8Array | undefined;
 }
 
 export interface StoredObject {

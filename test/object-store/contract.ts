@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, it } from 'node:test';
 import { type ObjectStore, ObjectStoreError, type ObjectStoreFailure } from '../../src/object-store/index.ts';
 
@@ -23,6 +24,17 @@ export function storeContract(
     assert.equal(String(await store.get('a/b.c', { from: 8, to: 100 })), '89');
     assert.equal(String(await store.get('a/b.c', { from: 3, to: 3 })), '');
     await rejects(store.get('a/b.c', { from: 10, to: 12 }), 'invalid');
+  });
+
+  it('reads several ranges at once, into the memory of the caller or its own', async () => {
+    const whole = randomBytes(1_000_000);
+    await store.put('large', whole);
+    const reads = [1, 300_001, 600_002, 900_003].map(async (from) => {
+      const into = new Uint8Array(new SharedArrayBuffer(400_000), 7, 300_000);
+      const found = await store.get('large', { from, to: from + into.length, into });
+      assert.ok(found.equals(whole.subarray(from, from + into.length)), `from ${from}`);
+    });
+    await Promise.all(reads);
   });
 
   it('stores an empty object, and one over another', async () => {

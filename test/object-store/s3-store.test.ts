@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import {
   type ObjectStore,
   ObjectStoreError,
@@ -11,6 +12,7 @@ import type { S3Caller } from '../../src/object-store/s3/messages.ts';
 import { startOf } from '../../src/object-store/s3/open.ts';
 import { S3Requests } from '../../src/object-store/s3/requests.ts';
 import { S3Store } from '../../src/object-store/s3/store.ts';
+import { createAuthority, issueCertificate } from '../../src/security/setup/certificates.ts';
 import { rejects, storeContract } from './contract.ts';
 import { type Fault, type TinyRequest, TinyS3 } from './tiny-s3.ts';
 
@@ -24,6 +26,18 @@ describe('an object store with the protocol of S3', () => {
     const server = await TinyS3.start();
     const store = openInProcess({ url: 's3://bucket/a/prefix', endpoint: server.endpoint, keys, limits });
     return { store, remove: () => server.stop() };
+  });
+});
+
+describe('an object store with the protocol of S3 over TLS', () => {
+  storeContract(async () => {
+    const authority = await createAuthority('test');
+    const { certificate, key } = await issueCertificate(authority, 'store', ['127.0.0.1']);
+    const trusted = getCACertificates('default');
+    setDefaultCACertificates([authority.certificate]);
+    const server = await TinyS3.start({ cert: certificate, key });
+    const store = openInProcess({ url: 's3://bucket', endpoint: server.endpoint, keys, limits });
+    return { store, remove: () => server.stop().then(() => setDefaultCACertificates(trusted)) };
   });
 });
 

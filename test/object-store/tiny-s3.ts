@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { crc32 } from '@node-rs/crc32';
 
@@ -44,8 +45,9 @@ export class TinyS3 {
     this.#server = server;
   }
 
-  static async start(): Promise<TinyS3> {
-    const server = createServer((request, response) => void tiny.#answer(request, response));
+  static async start(tls?: { readonly cert: string; readonly key: string }): Promise<TinyS3> {
+    const server = tls === undefined ? createServer() : createTlsServer(tls);
+    server.on('request', (request, response) => void tiny.#answer(request, response));
     const tiny = new TinyS3(server);
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -53,7 +55,7 @@ export class TinyS3 {
   }
 
   get endpoint(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return `${this.#server instanceof TlsServer ? 'https' : 'http'}://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
   async stop(): Promise<void> {

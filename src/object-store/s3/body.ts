@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { crc32, crc32c } from '@node-rs/crc32';
-import { freeOwnMemory } from '../../base/index.ts';
+import { copyToShared, freeOwnMemory } from '../../base/index.ts';
 import { ObjectStoreError } from '../types.ts';
 import type { S3Checksum } from './messages.ts';
 
@@ -38,19 +38,20 @@ export function checkReceived({ Body: sent }: Body, output: object): void {
     throw new ObjectStoreError('invalid', 'The bytes were damaged on the way to the object store.');
 }
 
-/** Reads exactly `length` bytes, in a buffer of its own that can be transferred. */
-export function readBody(stream: Readable, length: number): Promise<Buffer<ArrayBuffer>> {
-  const { promise, resolve, reject } = Promise.withResolvers<Buffer<ArrayBuffer>>();
-  const target = Buffer.allocUnsafeSlow(length);
+/** Fills `target` exactly, and writes nothing to it after a failure. */
+export function readBody(stream: Readable, target: Uint8Array): Promise<Uint8Array> {
+  const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+  const { length } = target;
   let filled = 0;
   let copied: Buffer | undefined;
   const fail = (error: unknown): void => {
     reject(error);
+    stream.removeAllListeners('data');
     stream.destroy();
   };
   stream.on('data', (chunk: Buffer) => {
     if (filled + chunk.length > length) return fail(brokenOff(filled + chunk.length, length));
-    filled += chunk.copy(target, filled);
+    filled += copyToShared(chunk, target, filled);
     // Else V8 runs a full collection for every 64 MB. The HTTP parser is done with a chunk when the next one comes.
     if (copied !== undefined) freeOwnMemory(copied);
     copied = chunk;

@@ -53,7 +53,7 @@ export interface ObjectPage {
 /** The requests, by Amazon's names. Keys include the prefix of the store. */
 export interface S3Calls {
   PutObject(input: { readonly key: string; readonly bytes: Uint8Array }): void;
-  GetObject(input: { readonly key: string; readonly range: ByteRange | undefined }): Uint8Array<ArrayBuffer>;
+  GetObject(input: { readonly key: string; readonly range: ByteRange | undefined }): Uint8Array;
   ListObjectsV2(input: {
     readonly prefix: string;
     readonly after: string | undefined;

@@ -44,7 +44,7 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
       stream.destroy();
       throw new ObjectStoreError('invalid', `The object store did not limit its answer to the bytes of ${key}.`);
     }
-    return readBody(stream, ContentLength);
+    return readBody(stream, range?.into?.subarray(0, ContentLength) ?? Buffer.allocUnsafeSlow(ContentLength));
   },
 
   async ListObjectsV2({ prefix, after, from }, { client, bucket, signal }) {

@@ -56,7 +56,7 @@ export class S3Store implements ObjectStore {
     const path = this.#path(key);
     if (range !== undefined && range.to <= range.from) return Buffer.alloc(0);
     const { buffer, byteOffset, length } = await this.#ask('GetObject', { key: path, range }, signal);
-    return Buffer.from(buffer, byteOffset, length);
+    return Buffer.from(range?.into?.buffer ?? buffer, byteOffset, length);
   }
 
   async *list(prefix: string, after = ''): AsyncIterable<StoredObject> {

@@ -2,6 +2,7 @@ import { type AgentOptions, Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Attempt, Traffic } from './messages.ts';
+import { connectReadingShared } from './shared-read.ts';
 
 /** Counts what the sockets of its agents really send and receive, with headers and repeated requests. */
 export class TrafficMeter {
@@ -50,7 +51,7 @@ export class TrafficMeter {
   #watch(agent: HttpAgent): void {
     const connect = agent.createConnection.bind(agent);
     agent.createConnection = (options, callback) => {
-      const socket = connect(options, callback) as Socket;
+      const socket = connectReadingShared(connect, options, callback);
       // What waits for a connection counts as written.
       socket.once('connect', () => this.#sockets.add(socket));
       socket.once('close', () => {

@@ -80,7 +80,7 @@ export class CacheFiles {
   }
 
   /** Undefined if the cache does not have it. */
-  async read(key: string, lengthBytes: number): Promise<Buffer | undefined> {
+  async read(key: string, lengthBytes: number, into?: Buffer): Promise<Buffer | undefined> {
     const { folder, metrics } = this.#options;
     const name = nameOf(key, lengthBytes);
     if (this.#files.get(name) === undefined) {
@@ -93,7 +93,7 @@ export class CacheFiles {
       try {
         const file = await folder.disk.open(name, {});
         try {
-          const bytes = Buffer.allocUnsafeSlow(lengthBytes);
+          const bytes = into ?? Buffer.allocUnsafeSlow(lengthBytes);
           const count = await file.read(bytes, 0, lengthBytes, 0);
           if (count === lengthBytes) return bytes;
         } finally {

@@ -1,6 +1,7 @@
 import { type Clock, freeMemory, type Timer } from '../../base/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { checkChunk } from './chunk-check.ts';
+import { ChunkMemory } from './chunk-memory.ts';
 import { EvictionOrder } from './eviction-order.ts';
 import type { RemoteReadMetrics } from './metrics.ts';
 import type { ObjectReader } from './object-reader.ts';
@@ -55,7 +56,11 @@ export class LoadedChunk {
     return this.#bytes;
   }
 
-  free(): void {
+  free(memory: ChunkMemory): void {
+    if (this.#bytes.buffer instanceof SharedArrayBuffer) {
+      memory.give(this.#bytes);
+      return;
+    }
     const ownsMemory = this.#bytes.length >= OWN_MEMORY_BYTES && this.#bytes.length === this.#bytes.buffer.byteLength;
     if (ownsMemory) freeMemory(this.#bytes);
   }
@@ -78,6 +83,7 @@ export interface ChunkCacheOptions {
 export class ChunkCache {
   readonly #options: ChunkCacheOptions;
   readonly #loaded: EvictionOrder<LoadedChunk>;
+  readonly #memory = new ChunkMemory();
   readonly #loading = new Map<string, Loading>();
   #loadingBytes = 0;
   /** Loads that wait for memory. */
@@ -163,12 +169,15 @@ export class ChunkCache {
     const { reader, clock } = this.#options;
     if (room !== undefined) await room;
     let bytes: Buffer;
-    const part = { objectKey: chunk.objectKey, from: chunk.from, to: chunk.loadTo };
+    // An index may be kept longer than its chunk.
+    const into = chunk.loadTo === chunk.to ? this.#memory.take(chunk.to - chunk.from) : undefined;
+    const part = { objectKey: chunk.objectKey, from: chunk.from, to: chunk.loadTo, into };
     try {
       ({ bytes } = await reader.read(part, (found) => checkChunk(found, chunk), urgency));
     } finally {
       this.#loadingBytes -= chunk.loadTo - chunk.from;
     }
+    if (into !== undefined && bytes.buffer !== into.buffer) this.#memory.give(into);
     const loaded = new LoadedChunk(chunk, bytes, !urgency.isWanted, clock.monotonicMs());
     this.#loaded.add(key, loaded);
     this.#watch();
@@ -236,13 +245,13 @@ export class ChunkCache {
     if (loaded.isAhead) this.#options.metrics.wastedBytes += loaded.sizeBytes;
     this.#loaded.delete(key);
     loaded.isDropped = true;
-    if (loaded.pins === 0) loaded.free();
+    if (loaded.pins === 0) loaded.free(this.#memory);
   }
 
   #unpin(loaded: LoadedChunk): void {
     loaded.pins--;
     if (loaded.pins > 0) return;
-    if (loaded.isDropped) loaded.free();
+    if (loaded.isDropped) loaded.free(this.#memory);
     else if (this.#hungry.size > 0) this.#feed();
   }
 
@@ -257,6 +266,7 @@ export class ChunkCache {
       }
       this.#feed();
       if (this.#hungry.size > 0 || this.#loaded.count > 0) this.#watch();
+      else this.#memory.clear();
     });
   }
 }

@@ -9,6 +9,8 @@ export interface ObjectPart {
   readonly objectKey: string;
   readonly from: number;
   readonly to: number;
+  /** See ByteRange. */
+  readonly into?: Buffer | undefined;
 }
 
 /** Returns what the bytes mean, or throws RemoteFormatError if they are damaged. */
@@ -36,8 +38,8 @@ export class ObjectReader {
     urgency: Urgency,
   ): Promise<{ readonly bytes: Buffer; readonly value: Value }> {
     const { files } = this.#options;
-    const { objectKey, from, to } = part;
-    const bytes = await files?.read(partKey(part), to - from);
+    const { objectKey, from, to, into } = part;
+    const bytes = await files?.read(partKey(part), to - from, into);
     if (bytes !== undefined) {
       try {
         return { bytes, value: decode(bytes) };
@@ -46,7 +48,7 @@ export class ObjectReader {
         await files!.forget(partKey(part), to - from);
       }
     }
-    return this.#download(objectKey, { from, to }, decode, urgency);
+    return this.#download(objectKey, { from, to, into }, decode, urgency);
   }
 
   /** As `read`, for an object of unknown size. The disk cache does not have these. */

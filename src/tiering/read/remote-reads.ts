@@ -3,6 +3,7 @@ import type { LogId, RemoteHead, RemoteSegments } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { CacheFiles, type CacheFolder } from './cache-files.ts';
 import { ChunkCache } from './chunk-cache.ts';
+import { CHUNK_BYTES } from './chunk-memory.ts';
 import { FailureLog } from './failure-log.ts';
 import { IndexCache } from './index-cache.ts';
 import { RemoteReadMetrics } from './metrics.ts';
@@ -12,7 +13,6 @@ import { RequestQueue } from './request-queue.ts';
 import { DEFAULT_REMOTE_READ_SETTINGS, type RemoteReadSettings } from './settings.ts';
 
 /** Size of the pieces in which records are loaded and cached, unless a batch is larger. */
-const CHUNK_BYTES = 4 << 20;
 
 export interface RemoteReadsOptions {
   readonly store: ObjectStore;

@@ -62,6 +62,26 @@ describe('reads from an object store', () => {
     assert.ok(virtual.bytes < sizeBytes * 1.01, 'only the manifest and the index are added');
   });
 
+  it('use the memory of large chunks again, but not while a response refers to it', async () => {
+    const { time, partition, open } = await stored({ all: batches(24, 1_000_000), chunkBytes: 4 << 20 });
+    await partition.add(24);
+    const { segments } = open({ settings: () => ({ memoryBytesMax: 9 << 20, waitMsMax: 10_000 }) });
+    const readAt = (offset: Offset) =>
+      time.run(Promise.resolve(segments.read({ offset, endOffset: END, bytesMax: 1, atLeastOneBatch: true }, END)));
+    const held = await readAt(0);
+    const before = Buffer.from(held.buffers[0]!);
+    const memories = new Set<ArrayBufferLike>();
+    for (const offset of [8, 16, 24, 32]) {
+      const read = await readAt(offset);
+      assert.equal(batchHeader.baseOffset(read.buffers[0]!, 0), offset);
+      memories.add(read.buffers[0]!.buffer);
+      read.release();
+    }
+    assert.equal(memories.size, 1);
+    assert.ok(held.buffers[0]!.equals(before));
+    held.release();
+  });
+
   it('need one request for a small segment with its index', async () => {
     const { time, virtual, partition, open } = await stored();
     await partition.add(3);
