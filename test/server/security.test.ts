@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash, pbkdf2Sync } from 'node:crypto';
+import { createHash, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +15,7 @@ import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../free-port.ts';
+import { eventually } from '../patience.ts';
 
 const keyStore = fileURLToPath(new URL('../data/tls/keystore.jks', import.meta.url));
 
@@ -133,6 +134,44 @@ describe('a server with a listener for administrators, and one for clients that 
       brokers.map((broker) => broker.port),
       [chronik.port],
     );
+  });
+
+  test('large requests and responses are encrypted in pieces, and arrive whole', async () => {
+    const other = await Chronik.start({
+      logger: silentLogger,
+      topics: [{ name: 'large', partitions: 3 }],
+      settings: {
+        listeners: 'SSL://127.0.0.1:0',
+        'ssl.keystore.location': keyStore,
+        'ssl.keystore.password': 'secret1',
+        'ssl.key.password': 'secret2',
+      },
+    });
+    const kafka = new Kafka({
+      brokers: [`127.0.0.1:${other.port}`],
+      ssl: { rejectUnauthorized: false },
+      logLevel: logLevel.NOTHING,
+    });
+    const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'large', maxWaitTimeInMs: 50 })];
+    const values = [1, 900_000, 16_384, 300_001, 5, 700_000, 40_000, 262_144, 3].map((size) => randomBytes(size));
+    try {
+      await producer.connect();
+      await Promise.all(
+        values.map((value, at) =>
+          producer.send({ topic: 'large', messages: [{ key: `${at}`, value, partition: at % 3 }] }),
+        ),
+      );
+      await consumer.subscribe({ topic: 'large', fromBeginning: true });
+      const received = new Map<number, Buffer>();
+      await consumer.run({
+        eachMessage: async ({ message }) => void received.set(Number(message.key), message.value!),
+      });
+      await eventually(() => received.size === values.length, 'all records');
+      for (const [at, value] of values.entries()) assert.ok(received.get(at)!.equals(value), `record ${at}`);
+    } finally {
+      await Promise.all([producer.disconnect(), consumer.disconnect()]);
+      await other.stop();
+    }
   });
 
   test('a client that does not encrypt is disconnected', async () => {

@@ -5,6 +5,7 @@ import type { RequestFailures } from '../requests/failures.ts';
 import type { Request } from '../requests/request.ts';
 import type { SaslLogin } from '../security/sasl-login.ts';
 import type { ClientSocket } from './client-socket.ts';
+import { encryptedPieces, writeOneByOne } from './encrypted-writes.ts';
 import { FrameAssembler } from './frame-assembler.ts';
 import { mergeAdjacent } from './merge-chunks.ts';
 import { type PipelineOwner, type PipelineShared, RequestPipeline } from './request-pipeline.ts';
@@ -39,6 +40,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
   isBlocked = false;
 
   readonly #socket: ClientSocket;
+  readonly #isEncrypted: boolean;
   readonly #shared: ConnectionShared;
   readonly #assembler: FrameAssembler;
   readonly #pipeline: RequestPipeline;
@@ -47,6 +49,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
   #chunksBytes = 0;
   #releases: (() => void)[] = [];
   #isFlushScheduled = false;
+  #hasNewFrame = false;
   /** The requests begin in a later turn of the event loop. */
   #isWaitingForTurn = false;
   #isReading = true;
@@ -68,6 +71,8 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     );
     const socket = readShared(accepted, shared.readBuffer, this);
     this.#socket = socket;
+    this.#isEncrypted = 'encrypted' in socket;
+    if (this.#isEncrypted) writeOneByOne(socket);
     socket.on('end', () => this.#onEnd());
     socket.on('drain', () => this.#onDrain());
     // Errors need no handling: 'close' follows, and a reset by a client need not be logged.
@@ -93,6 +98,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
   onBytes(buffer: Buffer, length: number): void {
     if (this.#isClosed) return;
     this.lastActiveMs = this.#shared.clock.monotonicMs();
+    this.#hasNewFrame = false;
     try {
       this.#assembler.accept(buffer, length);
     } catch (error) {
@@ -100,7 +106,9 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
       this.close();
       return;
     }
-    this.#proceedInTurn(this.lastActiveMs);
+    // An encrypted request arrives in pieces of 16 KB.
+    if (this.#hasNewFrame) this.#proceedInTurn(this.lastActiveMs);
+    else this.#regulateReading();
   }
 
   takeTurn(): void {
@@ -171,6 +179,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
   }
 
   #onFrame(frame: Buffer, pooled: Buffer | undefined): void {
+    this.#hasNewFrame = true;
     const { login } = this.client;
     if (login?.awaitsBareMessage === true) {
       void this.#answerBare(login, frame);
@@ -222,7 +231,8 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     const socket = this.#socket;
     if (this.#chunksBytes > 0) {
       this.lastActiveMs = this.#shared.clock.monotonicMs();
-      const chunks = mergeAdjacent(this.#chunks);
+      const merged = mergeAdjacent(this.#chunks);
+      const chunks = this.#isEncrypted ? encryptedPieces(merged) : merged;
       const onWritten = this.#takeReleases();
       this.#chunks = [];
       this.#chunksBytes = 0;

@@ -23,31 +23,54 @@ export function readShared(accepted: ClientSocket, shared: Buffer, reader: ByteR
   // The handle of an encrypted connection belongs to the socket that decrypts it.
   if (handle === null || handle === undefined || holder.encrypted === true) {
     accepted.on('data', (chunk: Buffer) => {
+      // Not earlier, because a request may wait in the stream since the handshake.
+      if (holder.encrypted === true && accepted.readableLength === 0) startReading(accepted, onreadOf(shared, reader));
       reader.onBytes(chunk, chunk.length);
       freeOwnMemory(chunk);
     });
     return accepted;
   }
   holder._handle = null;
+  const options = { handle, allowHalfOpen: true, readable: true, writable: true, onread: onreadOf(shared, reader) };
+  return new Socket(options as unknown as ConstructorParameters<typeof Socket>[0]);
+}
+
+/** The option `onread` of a socket. */
+interface OnRead {
+  /** Called once at the start and after each read; undefined keeps the present buffer. */
+  buffer(): Buffer | undefined;
+  callback(length: number, buffer: Buffer): boolean;
+}
+
+function onreadOf(shared: Buffer, reader: ByteReader): OnRead {
   let inUse: Buffer | undefined;
-  const options = {
-    handle,
-    allowHalfOpen: true,
-    readable: true,
-    writable: true,
-    onread: {
-      // Called once at the start and after each read; undefined keeps the present buffer.
-      buffer: () => {
-        const wanted = reader.readTarget() ?? shared;
-        if (wanted === inUse) return undefined;
-        inUse = wanted;
-        return wanted;
-      },
-      callback: (length: number, buffer: Buffer) => {
-        reader.onBytes(buffer, length);
-        return true;
-      },
+  return {
+    buffer: () => {
+      const wanted = inUse === undefined ? shared : (reader.readTarget() ?? shared);
+      if (wanted === inUse) return undefined;
+      inUse = wanted;
+      return wanted;
+    },
+    callback: (length, buffer) => {
+      reader.onBytes(buffer, length);
+      return true;
     },
   };
-  return new Socket(options as unknown as ConstructorParameters<typeof Socket>[0]);
+}
+
+/**
+ * Does to an open socket what the option `onread` does to a new one, which a TLS server cannot be given. With a release of Node
+ * that keeps it elsewhere, the socket goes on with 'data' events.
+ */
+function startReading(socket: ClientSocket, onread: OnRead): void {
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const [current, next, callback] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
+    symbols.find(({ description }) => description === name),
+  );
+  const { _handle: handle } = socket as { _handle?: { useUserBuffer?: (buffer: Buffer) => void } | null };
+  if (current === undefined || next === undefined || callback === undefined || handle?.useUserBuffer === undefined)
+    return;
+  const first = onread.buffer()!;
+  Object.assign(socket, { [current]: first, [next]: onread.buffer, [callback]: onread.callback });
+  handle.useUserBuffer(first);
 }
