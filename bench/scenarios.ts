@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import type { Broker } from '../compat/lib/broker.ts';
 import { cacheRoot } from '../compat/lib/paths.ts';
 import { STEADY_TRANSACTIONS } from './metrics.ts';
+import { rdload } from './rdload.ts';
 import { cpuSeconds } from './usage.ts';
 
 const run = promisify(execFile);
-const rdload = join(cacheRoot, 'bin', 'rdload');
 const txbench = join(cacheRoot, 'bin', 'txbench');
 /** Work after the last acknowledgement, such as flushing, counts as cost of the load. */
 const settleMs = 1500;
@@ -25,11 +25,8 @@ export interface Scenario {
 
 type Answer = Record<string, number>;
 
-async function load(broker: Broker, mode: string, options: Record<string, string | number>): Promise<Answer> {
-  const address = `127.0.0.1:${broker.port}`;
-  const parameters = Object.entries(options).flatMap(([name, value]) => [`-${name}`, `${value}`]);
-  const { stdout } = await run(rdload, [mode, '-b', address, ...parameters], { timeout: 400_000 });
-  return JSON.parse(stdout) as Answer;
+function load(broker: Broker, mode: string, options: Record<string, string | number>): Promise<Answer> {
+  return rdload(`127.0.0.1:${broker.port}`, mode, options);
 }
 
 /** Runs a load and returns its measurements together with the broker's CPU seconds. */

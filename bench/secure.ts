@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { Broker, type BrokerKind } from '../compat/lib/broker.ts';
-import { cacheRoot } from '../compat/lib/paths.ts';
 import { freePort } from '../compat/lib/ports.ts';
 import { settingsOf } from '../compat/lib/settings.ts';
 import { temporaryDirectory } from '../compat/lib/temporary.ts';
@@ -11,6 +10,7 @@ import { AclOperation, AclResource } from '../src/api/index.ts';
 import { createAcls, KafkaClient } from '../src/client/index.ts';
 import { AclPermission, PatternType, secureNode } from '../src/security/index.ts';
 import { type Figures, median } from './metrics.ts';
+import { rdload } from './rdload.ts';
 import { cpuSeconds } from './usage.ts';
 
 const usage = `node bench/secure.ts [options] compares Chronik with Apache Kafka where clients encrypt and ACLs decide
@@ -67,16 +67,12 @@ async function load(
   encrypts = false,
 ): Promise<Record<'cpu', number> & Partial<Record<'bytes' | 'seconds' | 'requests', number>>> {
   const port = broker.port + (encrypts ? ENCRYPTED_DISTANCE : 0);
-  const parameters = Object.entries(more).flatMap(([name, value]) => [`-${name}`, `${value}`]);
   // The certificate is that of a new authority, and made for localhost.
   const settings = 'security.protocol=ssl,enable.ssl.certificate.verification=false';
   const before = cpuSeconds(broker.pid);
-  const { stdout } = await run(join(cacheRoot, 'bin', 'rdload'), [mode, '-b', `127.0.0.1:${port}`, ...parameters], {
-    timeout: 400_000,
-    env: { ...process.env, ...(encrypts ? { RDLOAD_SETTINGS: settings } : {}) },
-  });
+  const measured = await rdload(`127.0.0.1:${port}`, mode, more, encrypts ? settings : undefined);
   await pause(SETTLE_MS);
-  return { ...(JSON.parse(stdout || '{}') as object), cpu: cpuSeconds(broker.pid) - before };
+  return { ...measured, cpu: cpuSeconds(broker.pid) - before };
 }
 
 function pause(ms: number): Promise<void> {

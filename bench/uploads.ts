@@ -7,20 +7,19 @@
  * memory) and gives both the same load. Needs `compat/setup.sh debian native store`, and free memory of the size
  * of the load, since the disk under test must not also hold the store.
  */
-import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
 import { Cluster } from '../compat/lib/cluster.ts';
 import { until } from '../compat/lib/expect.ts';
-import { cacheRoot } from '../compat/lib/paths.ts';
 import { type S3Server, startS3 } from '../compat/lib/s3-server.ts';
 import { temporaryDirectory } from '../compat/lib/temporary.ts';
 import { offsetsAt, Place } from '../compat/tiered/offsets.ts';
 import { setTopicConfig, topicWith } from '../compat/tiered/topics.ts';
 import { median } from './metrics.ts';
 import { costOfPlainSender } from './plain-sender.ts';
+import { rdload } from './rdload.ts';
 import { pause } from './scenarios.ts';
 import { cpuSeconds, residentMegabytes } from './usage.ts';
 
@@ -35,8 +34,6 @@ const megabytes = values.quick ? 200 : Number(values.megabytes);
 const rounds = values.quick ? 1 : Number(values.rounds);
 // The server gets its keys from settings, and must not ask the machine for others.
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
-const run = promisify(execFile);
-const rdload = join(cacheRoot, 'bin', 'rdload');
 const RECORD_BYTES = 1024;
 const PARTITIONS = 4;
 const SEGMENT_BYTES = Math.ceil((megabytes * 1e6) / PARTITIONS / 10);
@@ -70,11 +67,7 @@ async function round(store: S3Server | undefined): Promise<Figures> {
     settings: store === undefined ? {} : settings,
   });
   const { pid } = await started(cluster);
-  const load = async (mode: string, options: Record<string, string | number>): Promise<Record<string, number>> => {
-    const parameters = Object.entries(options).flatMap(([name, value]) => [`-${name}`, `${value}`]);
-    const { stdout } = await run(rdload, [mode, '-b', cluster.bootstrap, ...parameters], { timeout: 400_000 });
-    return JSON.parse(stdout) as Record<string, number>;
-  };
+  const load = (mode: string, options: Record<string, string | number>) => rdload(cluster.bootstrap, mode, options);
   try {
     const tiered = store === undefined ? {} : { 'remote.storage.enable': 'true' };
     const configs = { 'segment.bytes': `${SEGMENT_BYTES}`, ...tiered };

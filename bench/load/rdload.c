@@ -73,6 +73,8 @@ static rd_kafka_conf_t *configuration(const struct options *o) {
   rd_kafka_conf_t *conf = rd_kafka_conf_new();
   set(conf, "bootstrap.servers", o->brokers);
   set(conf, "log_level", "0");
+  /* The default of newer releases. Otherwise each encrypted request waits 40 ms for the acknowledgement of its first part. */
+  set(conf, "socket.nagle.disable", "true");
   /* More settings for librdkafka, as name=value with commas between: how to encrypt, for example. */
   const char *more = getenv("RDLOAD_SETTINGS");
   if (more == NULL) return conf;
@@ -256,6 +258,9 @@ static void consume(const struct options *o) {
   rd_kafka_conf_t *conf = configuration(o);
   set(conf, "group.id", "rdload");
   set(conf, "enable.auto.commit", "false");
+  /* With a full queue, the client stops fetching for a second, which would be most of the time with any broker. */
+  set(conf, "queued.min.messages", "10000000");
+  set(conf, "queued.max.messages.kbytes", "2000000");
   if (o->rack != NULL) set(conf, "client.rack", o->rack);
   rd_kafka_t *rk = client(RD_KAFKA_CONSUMER, conf);
   rd_kafka_poll_set_consumer(rk);
@@ -265,11 +270,15 @@ static void consume(const struct options *o) {
   }
   rd_kafka_message_t **messages = malloc(run * sizeof *messages);
   rd_kafka_queue_t *queue = rd_kafka_queue_get_consumer(rk);
-  double began = now();
   rd_kafka_assign(rk, parts);
-  long count = 0, bytes = 0;
+  /* Time counts from the first record on: the client sleeps for up to a second before it fetches. */
+  rd_kafka_message_t *first = rd_kafka_consume_queue(queue, 60000);
+  if (first == NULL || first->err) fail("consume", first == NULL ? "no record" : rd_kafka_message_errstr(first));
+  long count = 1, bytes = first->len;
+  rd_kafka_message_destroy(first);
+  double began = now();
   while (count < o->records) {
-    ssize_t got = rd_kafka_consume_batch_queue(queue, 1000, messages, run);
+    ssize_t got = rd_kafka_consume_batch_queue(queue, 1000, messages, o->records - count < run ? o->records - count : run);
     if (now() - began > 300) fail("consume", "not done in five minutes");
     for (ssize_t i = 0; i < got; i++) {
       if (messages[i]->err) fail("consume", rd_kafka_message_errstr(messages[i]));
