@@ -1,0 +1,77 @@
+/**
+ * Measures what the index of a searchable topic costs producers, of that topic and of others: `node bench/indexing.ts [rounds]`.
+ * Needs `compat/setup.sh debian native`.
+ */
+import { Broker } from '../compat/lib/broker.ts';
+import { until } from '../compat/lib/expect.ts';
+import { temporaryDirectory } from '../compat/lib/temporary.ts';
+import { ZERO_UUID } from '../src/base/index.ts';
+import { KafkaClient } from '../src/client/index.ts';
+import { deleteTopicsApi } from '../src/protocol/generated/delete-topics.ts';
+import { median } from './metrics.ts';
+import { rdload } from './rdload.ts';
+import { pause } from './scenarios.ts';
+
+const ROUNDS = Number(process.argv[2] ?? 7);
+const RECORDS = 4_000_000;
+const RECORD_BYTES = 200;
+const SETTLE_MS = 1_500;
+
+const directory = temporaryDirectory('indexing');
+const broker = await Broker.start({ kind: 'chronik', directory: directory.path });
+const bootstrap = `127.0.0.1:${broker.port}`;
+const kafka = new KafkaClient([{ host: '127.0.0.1', port: broker.port }]);
+
+/** Records that wait for the index of the topic; undefined while it has none. */
+async function lagOf(topic: string): Promise<number | undefined> {
+  const response = await fetch(`http://127.0.0.1:${broker.port + 2_000}/_cat/indices?format=json`);
+  const rows = (await response.json()) as Record<string, string>[];
+  const lag = rows.find(({ index }) => index === topic)?.['index.lag'];
+  return lag === undefined || lag === '-' ? undefined : Number(lag);
+}
+
+/** MB/s. */
+async function produce(topic: string): Promise<number> {
+  const options = { t: topic, p: 4, n: RECORDS, s: RECORD_BYTES, a: 'all' };
+  const { bytes = 0, seconds = 0 } = await rdload(bootstrap, 'produce', options);
+  return bytes / 1e6 / seconds;
+}
+
+async function round(number: number): Promise<{ plain: number; searchable: number; beside: number }> {
+  const topicNames = ['plain', 'searchable', 'beside'].map((name) => `${name}-${number}`) as [string, string, string];
+  const [first, second, third] = topicNames;
+  for (const t of [first, third]) await rdload(bootstrap, 'create', { t, p: 4 });
+  const plain = await produce(first);
+  await rdload(bootstrap, 'create', { t: second, p: 4, o: 'searchable=true' });
+  await until(60_000, 'the topic has an index', async () => (await lagOf(second)) !== undefined);
+  await pause(SETTLE_MS);
+  const searchable = await produce(second);
+  await pause(SETTLE_MS);
+  const beside = await produce(third);
+  const lag = (await lagOf(second)) ?? 0;
+  if (lag === 0 || lag === RECORDS) throw new Error(`the index was not at work: its lag is ${lag} records`);
+  await kafka.ask(deleteTopicsApi, {
+    topics: topicNames.map((name) => ({ name, topicId: ZERO_UUID })),
+    topicNames,
+    timeoutMs: 30_000,
+  });
+  await pause(2 * SETTLE_MS);
+  return { plain, searchable, beside };
+}
+
+try {
+  const rounds = [];
+  // The first one compiles the server's code.
+  for (let number = 0; number <= ROUNDS; number++) rounds.push(await round(number));
+  const titles = { plain: 'no index', searchable: 'a searchable topic', beside: 'another topic, while it is indexed' };
+  for (const [name, title] of Object.entries(titles) as [keyof typeof titles, string][]) {
+    const figures = rounds.slice(1).map((each) => each[name]);
+    const share = median(rounds.slice(1).map((each) => each[name] / each.plain));
+    const all = figures.map((figure) => figure.toFixed(0)).join(', ');
+    console.log(`${title.padEnd(36)}${median(figures).toFixed(0)} MB/s (${all}), ${(100 * share).toFixed(0)} %`);
+  }
+} finally {
+  kafka.close();
+  await broker.kill();
+  directory.remove();
+}
