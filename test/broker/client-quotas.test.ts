@@ -53,6 +53,23 @@ test('quotas are set, listed, in effect at once, and deleted', async () => {
   assert.equal((await describe([])).entries!.length, 1);
 });
 
+test('a small quota holds for large requests too, and limits what overlaps and what a fetch returns', async () => {
+  const { clientQuotas } = (await AdminServices.start()).services;
+  const rates = new Map([
+    ['producer_byte_rate', 10_000],
+    ['consumer_byte_rate', 10_000],
+  ]);
+  await clientQuotas.change({ user: 'ANONYMOUS' }, rates, false);
+  const context = requestContext(ApiKey.Produce, 9);
+  assert.equal(clientQuotas.mayProduce(context, 10_000), true);
+  assert.equal(clientQuotas.mayProduce(context, 10_001), false);
+  assert.equal(clientQuotas.pauseMs(context, 1_010_000, undefined, 0), 100_000);
+  assert.equal(clientQuotas.fetchBytesMax(context), 100_000);
+  const other = { ...context, principal: { type: 'User', name: 'bob' } };
+  assert.equal(clientQuotas.mayProduce(other, 1e9), true);
+  assert.equal(clientQuotas.fetchBytesMax(other), Number.POSITIVE_INFINITY);
+});
+
 test('partitions count for the quota of changes, and clients that know the error have to wait (KIP-599)', async () => {
   const broker = await AdminServices.start();
   const { clientQuotas } = broker.services;

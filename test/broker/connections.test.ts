@@ -127,6 +127,24 @@ describe('requests of one connection', () => {
     assert.deepEqual(written(body.responses[0]!.partitions[0]!.records), ['0=a', '1=b', '2=c']);
   });
 
+  test('Produce requests beyond the quota of their client do not overlap', async () => {
+    let asked = 0;
+    const mayProduce = () => ++asked < 0;
+    broker = await TestBroker.start({ quotas: { measuresTime: false, pauseMs: () => 0, mayProduce } });
+    const [partition] = broker.topic('t');
+    partition!.holdAcks = true;
+    const client = await broker.client();
+    for (const value of ['a', 'b']) await client.send(ApiKey.Produce, 9, produceBody(batchOf(value)));
+    while (asked === 0 && partition!.logEndOffset < 2) await new Promise(setImmediate);
+    assert.equal(partition!.logEndOffset, 1);
+    partition!.holdAcks = false;
+    partition!.acknowledge();
+    for (const offset of [0, 1]) {
+      const { body } = await client.receive<ProduceResponse>(ApiKey.Produce, 9);
+      assert.equal(body.responses[0]!.partitionResponses[0]!.baseOffset, offset);
+    }
+  });
+
   test('a client that has closed its sending direction still gets its responses', async () => {
     await start();
     broker.topic('t');

@@ -72,6 +72,7 @@ describe('the throttle step', () => {
   async function startWithQuota(clock: Clock, pauseMs: number): Promise<void> {
     const quotas = {
       measuresTime: false,
+      mayProduce: () => true,
       pauseMs: ({ apiKey }: { readonly apiKey: number }) => (apiKey === ApiKey.ListOffsets ? pauseMs : 0),
     };
     broker = await TestBroker.start({ clock, quotas });

@@ -1,7 +1,7 @@
 import type { RequestContext } from '../../api/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
 import type { FetchRequest } from '../../protocol/index.ts';
 import { READ_COMMITTED } from '../isolation-level.ts';
+import type { HandlerServices } from '../types.ts';
 
 const FIRST_VERSION_BY_TOPIC_ID = 13;
 const FIRST_VERSION_FROM_ANY_REPLICA = 11;
@@ -21,7 +21,11 @@ export interface FetchTerms {
   readonly maxBytes: number;
 }
 
-export function fetchTerms(config: LiveConfig, context: RequestContext, request: FetchRequest): FetchTerms {
+export function fetchTerms(
+  { config, clientQuotas }: HandlerServices,
+  context: RequestContext,
+  request: FetchRequest,
+): FetchTerms {
   return {
     context,
     readCommitted: request.isolationLevel === READ_COMMITTED,
@@ -30,6 +34,9 @@ export function fetchTerms(config: LiveConfig, context: RequestContext, request:
     rack: request.rackId,
     maxWaitMs: request.maxWaitMs,
     minBytes: request.minBytes,
-    maxBytes: Math.max(0, Math.min(request.maxBytes, config.number('fetch.max.bytes'))),
+    maxBytes: Math.max(
+      0,
+      Math.min(request.maxBytes, config.number('fetch.max.bytes'), clientQuotas.fetchBytesMax(context)),
+    ),
   };
 }

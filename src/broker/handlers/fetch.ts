@@ -28,7 +28,7 @@ export function fetchHandler(services: HandlerServices): ApiHandler<FetchRequest
     maxVersion: 18,
     access: 'each',
     handle(context, request) {
-      const terms = fetchTerms(services.config, context, request);
+      const terms = fetchTerms(services, context, request);
       const fetchContext = openContext(services, request, terms);
       const { errorCode, set } = fetchContext;
       if (errorCode !== ErrorCode.NONE) return { errorCode, sessionId: NO_SESSION, responses: [] };

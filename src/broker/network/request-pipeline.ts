@@ -101,7 +101,9 @@ export class RequestPipeline {
   /** Whether the request may begin although earlier ones have not been answered. */
   #mayOverlap(request: Request): boolean {
     const previous = this.#requests[this.#next - 1]!;
-    return previous.route === request.route && (previous.letsNextBegin || previous.isDone);
+    if (previous.route !== request.route || !(previous.letsNextBegin || previous.isDone)) return false;
+    // Requests count for a quota when they are answered, so all that overlap would pass before the first pause.
+    return this.#shared.steps.mayProduce(request, this.#requestBytes);
   }
 
   /** Lets the client of a paused connection continue, because the server stops. */

@@ -70,6 +70,11 @@ export class RequestSteps {
     }
   }
 
+  /** See Quotas.mayProduce. */
+  mayProduce(request: Request, sizeBytes: number): boolean {
+    return this.#quotas?.mayProduce(request, sizeBytes) ?? true;
+  }
+
   /**
    * Counts a handled request for the quotas of its client. Returns for how long the client has to pause, which the
    * response tells it (KIP-219).

@@ -26,6 +26,15 @@ const STRICT_VERSIONS: ReadonlyMap<number, number> = new Map([
 ]);
 /** As in Kafka, so many seconds' worth of partitions may be created at once, and a client pays for all that are more. */
 const MUTATIONS = { burstSeconds: 11, debtSeconds: Number.POSITIVE_INFINITY };
+/** As in Kafka, a client pauses for all its bytes, however large its requests are; here up to ten minutes. */
+const BYTES = { burstSeconds: 1, debtSeconds: 600 };
+const LIMIT_OPTIONS = new Map<QuotaKey, typeof BYTES>([
+  [QuotaKey.Mutations, MUTATIONS],
+  [QuotaKey.Produced, BYTES],
+  [QuotaKey.Consumed, BYTES],
+]);
+/** As in Kafka, a fetch returns at most so many seconds' worth of the quota, so that its pause is not longer. */
+const FETCH_SECONDS = 10;
 
 interface Services {
   readonly metadata: MetadataView;
@@ -90,6 +99,18 @@ export class ClientQuotas implements Quotas {
     return ErrorCode.NONE;
   }
 
+  /** The most that a fetch of the client should return. */
+  fetchBytesMax(context: RequestContext): number {
+    const limit = this.#quotas.size === 0 ? undefined : this.#limitOf(context, QuotaKey.Consumed);
+    return limit === undefined ? Number.POSITIVE_INFINITY : Math.ceil(limit.rate * FETCH_SECONDS);
+  }
+
+  /** See Quotas. */
+  mayProduce(context: RequestContext, sizeBytes: number): boolean {
+    const limit = this.#quotas.size === 0 ? undefined : this.#limitOf(context, QuotaKey.Produced);
+    return limit?.has(sizeBytes, this.#services.clock.monotonicMs()) ?? true;
+  }
+
   /** See Quotas. */
   pauseMs(context: RequestContext, sizeBytes: number, response: unknown, busyMs: number): number {
     if (this.#quotas.size === 0) return 0;
@@ -121,11 +142,7 @@ export class ClientQuotas implements Quotas {
     let limit = this.#counters.get(name);
     if (limit === undefined) {
       if (this.#counters.size >= COUNTERS_MAX) this.#counters.clear();
-      limit = new RateLimit(
-        rate,
-        this.#services.clock.monotonicMs(),
-        key === QuotaKey.Mutations ? MUTATIONS : undefined,
-      );
+      limit = new RateLimit(rate, this.#services.clock.monotonicMs(), LIMIT_OPTIONS.get(key));
       this.#counters.set(name, limit);
     }
     limit.rate = rate;

@@ -5,7 +5,7 @@ interface RateLimitOptions {
   readonly debtSeconds: number;
 }
 
-/** As Kafka limits bytes and time. */
+/** For time and connections. */
 const USUAL: RateLimitOptions = { burstSeconds: 1, debtSeconds: 10 };
 
 /** Keeps a use at a rate per second, with pauses after each use that was too early. */
@@ -21,6 +21,12 @@ export class RateLimit {
     this.#options = options;
     this.#credit = rate * options.burstSeconds;
     this.#countedMs = nowMs;
+  }
+
+  /** Whether so much could be used now without a pause. */
+  has(amount: number, nowMs: number): boolean {
+    this.use(0, nowMs);
+    return this.#credit >= amount;
   }
 
   /** Counts a use. Returns for how long its client has to pause, in milliseconds. */
