@@ -1,6 +1,6 @@
 import type { RequestContext } from '../api/index.ts';
-import type { BrokerImage } from '../metadata/index.ts';
-import type { BrokerServices } from './types.ts';
+import type { Clock } from '../base/index.ts';
+import type { BrokerImage, MetadataView } from '../metadata/index.ts';
 
 /** As long as Apache Kafka goes on naming a broker that was killed: its default of `broker.session.timeout.ms`. */
 const GRACE_MS = 9_000;
@@ -8,6 +8,11 @@ const GRACE_MS = 9_000;
 const LIBRDKAFKA = /rdkafka|confluent-kafka/;
 /** Releases of librdkafka that ask with an older version of Metadata never forget a broker. */
 const FORGETTING_VERSION = 12;
+
+interface Services {
+  readonly metadata: MetadataView;
+  readonly clock: Clock;
+}
 
 /**
  * The brokers that a Metadata response names: those that serve, and for librdkafka also those that were fenced a moment ago.
@@ -17,12 +22,12 @@ const FORGETTING_VERSION = 12;
  * asks for the new coordinator after a second. A killed node is fenced here within milliseconds, which would leave no time for that.
  */
 export class ListedBrokers {
-  readonly #services: Pick<BrokerServices, 'metadata' | 'clock'>;
+  readonly #services: Services;
   readonly #fencedAtMs = new Map<number, number>();
   readonly #stopListening: () => void;
   #serving: readonly number[];
 
-  constructor(services: Pick<BrokerServices, 'metadata' | 'clock'>) {
+  constructor(services: Services) {
     this.#services = services;
     this.#serving = [...services.metadata.brokers.keys()];
     this.#stopListening = services.metadata.onChange(({ kind }) => {
