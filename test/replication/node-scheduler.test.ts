@@ -181,6 +181,6 @@ test('groups that are pumped for too long continue in the next turn, in order', 
     turn();
     counts.push(pumped.length);
   }
-  assert.deepEqual(counts, [32, 64, 96, 100]);
+  assert.deepEqual(counts, [16, 32, 48, 64, 80, 96, 100]);
   assert.deepEqual(pumped, [...pumped.keys()]);
 });

@@ -31,6 +31,8 @@ const STARTS_PER_INTERVAL = 50;
  * attempts would end those that are about to succeed.
  */
 const RUNNING_MAX = 256;
+/** Campaigns that are looked at in each interval. The others wait behind them, or the work would grow with their square. */
+const PLANNED_MAX = 10_240;
 /** Replicas campaign one after the other, this many milliseconds apart, so that they do not split the votes. */
 const RANK_DELAY_MS = 40;
 /** Replicas of a higher rank wait no longer than this one. */
@@ -51,6 +53,7 @@ export class CampaignQueue {
   readonly #clock: Clock;
   readonly #random: Random;
   #planned: PlannedCampaign[] = [];
+  #later: PlannedCampaign[] = [];
   #timer: Timer | undefined;
   /** Set when there are more campaigns than can start at once, until none is left: when a group last got its leader. */
   #progressMs: number | undefined;
@@ -69,18 +72,21 @@ export class CampaignQueue {
   add(group: CampaigningGroup, rank: number, isBackup: boolean): void {
     const nowMs = this.#clock.monotonicMs();
     const dueMs = nowMs + Math.min(rank, RANK_MAX) * RANK_DELAY_MS + this.#random.next() * 30;
-    this.#planned.push({ group, isBackup, dueMs, attemptsLeft: ATTEMPTS, term: group.term });
+    const queue = this.#planned.length < PLANNED_MAX ? this.#planned : this.#later;
+    queue.push({ group, isBackup, dueMs, attemptsLeft: ATTEMPTS, term: group.term });
     if (this.#planned.length > STARTS_PER_INTERVAL) this.#progressMs ??= nowMs;
     this.#startTimer();
   }
 
   remove(group: CampaigningGroup): void {
     this.#planned = this.#planned.filter((each) => each.group !== group);
+    this.#later = this.#later.filter((each) => each.group !== group);
   }
 
   close(): void {
     this.#timer?.cancel();
     this.#planned = [];
+    this.#later = [];
   }
 
   #startTimer(): void {
@@ -110,13 +116,14 @@ export class CampaignQueue {
       campaign.dueMs = nowMs + RETRY_MS * (0.7 + this.#random.next());
     }
     this.#planned = planned.filter(({ attemptsLeft }) => attemptsLeft > 0);
+    this.#planned.push(...this.#later.splice(0, PLANNED_MAX - this.#planned.length));
   }
 
   /** Election timeouts would start all campaigns that wait at once, on every replica. */
   #postponeTimeouts(waiting: readonly PlannedCampaign[], nowMs: number): void {
     if (nowMs < this.#postponeAtMs) return;
     this.#postponeAtMs = nowMs + RETRY_MS;
-    for (const { group } of waiting) group.postponeElection(0);
+    for (const { group } of [...waiting, ...this.#later]) group.postponeElection(0);
   }
 
   /** Returns false if it is another node's turn. */
