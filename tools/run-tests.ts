@@ -1,6 +1,6 @@
 // npm run test:unit [-- FILE...]: runs all tests, or those of the given files and patterns, on every core.
 import { spawn } from 'node:child_process';
-import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -10,31 +10,29 @@ const TEST_MS_MAX = 300_000;
 /** One more test file at a time than there are cores, since some wait for processes or timers. */
 const CONCURRENCY = availableParallelism() + 1;
 
-/**
- * Folders whose test files share processes, because loading the sources takes longer than most of the tests. Their
- * files have no hooks outside of a suite, and leave nothing changed in the process.
- */
-const SHARED = ['base', 'cluster', 'config', 'coordinator', 'log', 'metadata', 'protocol', 'raft', 'transport'];
-/** Files in one process: few enough that every core is busy until the end. */
-const FILES_PER_PROCESS = 8;
+/** Test files share processes, because loading the sources takes longer than most tests; few enough that every core is busy until the end. */
+const FILES_PER_PROCESS = 12;
+/** A file gets a process of its own if it changes or inspects the process, or waits while it is loaded. */
+const NEEDS_PROCESS = /process\.(env|chdir|memoryUsage|getActive)|\/proc\/self|node:module|^(const .* = )?await /m;
 
 /**
  * Writes a program to `directory` for each group of files that share a process. Returns these and all other test files.
  */
 function allTests(directory: string): string[] {
   const files = globSync('test/**/*.test.ts').sort();
-  const isShared = (file: string): boolean => SHARED.includes(file.split(/[/\\]/)[1]!);
-  const programs = files.filter((file) => !isShared(file));
-  for (const folder of SHARED) {
-    const left = files.filter((file) => file.startsWith(join('test', folder, '/')));
-    for (let group = 1; left.length > 0; group++) {
-      const program = join(directory, `${folder}-${group}.mjs`);
-      const imports = left.splice(0, FILES_PER_PROCESS).map((file) => `import ${JSON.stringify(resolve(file))};\n`);
-      writeFileSync(program, imports.join(''));
-      programs.unshift(program);
-    }
-  }
-  return programs;
+  const alone = files.filter((file) => NEEDS_PROCESS.test(readFileSync(file, 'utf8')));
+  const shared = files.filter((file) => !alone.includes(file));
+  const count = Math.ceil(shared.length / FILES_PER_PROCESS);
+  const programs = Array.from({ length: count }, (_, group) => {
+    const program = join(directory, `group-${group}.cjs`);
+    // Within a suite, the hooks of a file are for its own tests only. Slow files are neighbours, so they are dealt out.
+    const suites = shared
+      .filter((_file, at) => at % count === group)
+      .map((file) => `describe(${JSON.stringify(file)}, () => void require(${JSON.stringify(resolve(file))}));\n`);
+    writeFileSync(program, ["const { describe } = require('node:test');\n", ...suites].join(''));
+    return program;
+  });
+  return [...programs, ...alone];
 }
 
 const given = process.argv.slice(2);
