@@ -23,6 +23,8 @@ export interface NodeRecovery extends ClusterRecovery {
   attachTopic(topic: NewTopic): Promise<NewTopic>;
   /** See ClusterCopies. */
   readonly isReplaced: boolean;
+  /** See ClusterCopies.finish. */
+  finishCopies(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -45,6 +47,7 @@ export async function openRecovery(options: NodeRecoveryOptions): Promise<NodeRe
     get isReplaced() {
       return copies.isReplaced;
     },
+    finishCopies: () => copies.finish(),
     async close() {
       await Promise.all([attached.close(), copies.close()]);
     },

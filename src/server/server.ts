@@ -308,6 +308,7 @@ async function assemble(
     return broker.drain(DRAIN_TIMEOUT_MS);
   });
   disposers.defer(() => leaveCluster(cluster, replicas, config));
+  disposers.defer(() => recovery?.finishCopies());
 
   const metrics = metricsText({
     node: link.node,

@@ -169,3 +169,18 @@ test('three nodes are restored as one, from a folder', (t) =>
     assert.equal(replica(cluster, 'orders', 1).status.replicas.length, 1);
     await cluster.stop();
   }));
+
+test('a node that stops in order copies the newest high watermarks first', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store, { settings: { 'recovery.copy.interval.ms': 3_600_000 } });
+  const newestCopy = async (): Promise<string | undefined> => {
+    let newest: string | undefined;
+    for await (const { key } of store.list('clusters/')) if (key.includes('/watermarks/')) newest = key;
+    return newest;
+  };
+  const first = await eventually(newestCopy, 'the first copy');
+  await command(lost, ['topic', 'create', 'local', '--partitions', '1']);
+  await command(lost, ['produce', 'local'], 'gone\n');
+  await lost.stop();
+  assert.notEqual(await newestCopy(), first);
+});

@@ -38,6 +38,7 @@ export class ClusterCopies {
   readonly #task: IntervalTask;
   readonly #stopListening: () => void;
   #controller: { readonly term: number; readonly copies: ControllerCopies } | undefined;
+  #closed: Promise<void> | undefined;
   #isFailing = false;
   #isReplaced = false;
 
@@ -59,8 +60,24 @@ export class ClusterCopies {
     return this.#isReplaced;
   }
 
-  /** Copies once more what has changed, so that nothing is missing after an orderly stop. */
-  async close(): Promise<void> {
+  /**
+   * Copies once more what has changed, so that nothing is missing after an orderly stop. To be called while the node still leads
+   * its partitions. Resolves after {@link LAST_WRITE_MS} at the latest.
+   */
+  async finish(): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const timer = this.#options.clock.setTimer(LAST_WRITE_MS, late.resolve);
+    await Promise.race([this.close(), late.promise]);
+    timer.cancel();
+  }
+
+  /** Like `finish`, but resolves only when no request to the store is left. */
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  async #close(): Promise<void> {
     this.#stopListening();
     await this.#task.close();
     const abort = new AbortController();
