@@ -41,7 +41,7 @@ export class PartitionCoordinator<Core, Rec> {
   #closedWith: number | undefined;
 
   constructor(options: PartitionCoordinatorOptions<Core, Rec>) {
-    const { definition, partition, clock, metrics } = options;
+    const { definition, partition, clock, defer, metrics } = options;
     this.#options = options;
     this.partition = partition;
     this.#term = partition.status.leaderEpoch;
@@ -50,6 +50,7 @@ export class PartitionCoordinator<Core, Rec> {
       partition,
       codec: definition.codec,
       clock,
+      defer,
       timeoutMs: () => definition.appendTimeoutMs(),
       isCurrent: () => this.#leads,
       onFailed: (errorCode) => this.close(errorCode),

@@ -14,6 +14,8 @@ const ENCODER_SLAB_BYTES = 8192;
  * long.
  */
 const BATCH_RECORDS_MAX = 1_000;
+/** A request with so many records has taken its share of this turn of the event loop, so their batch is built in the next. */
+const LARGE_WRITE_RECORDS = 500;
 /** Limit for the batches of transactions that are appended together. */
 const TRANSACTIONAL_BATCHES_MAX = 100;
 
@@ -35,6 +37,7 @@ interface RecordWriterOptions<Rec> {
   readonly partition: Partition;
   readonly codec: RecordCodec<Rec>;
   readonly clock: Clock;
+  readonly defer: (callback: () => void) => void;
   readonly timeoutMs: () => number;
   /**
    * Whether this node is still the leader in the term from whose state the records are derived. They must not be
@@ -86,7 +89,7 @@ export class RecordWriter<Rec> {
       return;
     }
     this.#enqueue(inputs, done);
-    this.#planFlush();
+    this.#planFlush(inputs.length >= LARGE_WRITE_RECORDS);
   }
 
   /** See CoordinatorContext.persistInTransaction. */
@@ -162,13 +165,16 @@ export class RecordWriter<Rec> {
   }
 
   /** Writes at the end of the current turn of the event loop, so that all its records are in one batch. */
-  #planFlush(): void {
+  #planFlush(isLater = false): void {
     if (this.#inFlight !== undefined || this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
-    queueMicrotask(() => {
+    const flush = (): void => {
       this.#isFlushPlanned = false;
       this.#flush();
-    });
+    };
+    // A callback that another one defers runs after the timers and sockets.
+    if (isLater) this.#options.defer(() => this.#options.defer(flush));
+    else queueMicrotask(flush);
   }
 
   #flush(): void {
