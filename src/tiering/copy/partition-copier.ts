@@ -253,7 +253,7 @@ export class PartitionCopier {
   async #searchOrphans(signal: AbortSignal): Promise<void> {
     const { partition } = this;
     const { store, clock, removals, settings } = this.#services;
-    const head = partition.remoteHead;
+    const head = partition.remoteHead ?? (await this.#headForOrphans(signal));
     if (head !== undefined && (await partition.proposeRemoteHead(head))) {
       const { segments } = await this.#read(head, signal);
       const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
@@ -268,6 +268,22 @@ export class PartitionCopier {
       removals.add(orphans, 0);
     }
     this.#searchMs = clock.monotonicMs() + settings().orphanSearchMs;
+  }
+
+  /**
+   * An empty first head, if the store has objects although no head was ever committed: a leader failed during the first copy, and
+   * its successor has nothing to copy. Not for a log without records, which may have been lost.
+   */
+  async #headForOrphans(signal: AbortSignal): Promise<RemoteHead | undefined> {
+    const { partition } = this;
+    if (partition.log.highWatermark === 0) return undefined;
+    for await (const _object of this.#services.store.list(partitionPrefix(partition.log.id))) {
+      signal.throwIfAborted();
+      if (partition.leaderEpoch !== this.term || partition.remoteHead !== undefined) return undefined;
+      const { startOffset, endOffset } = this.#empty();
+      return { startOffset, endOffset, sizeBytes: 0, manifest: '', epochs: [] };
+    }
+    return undefined;
   }
 
   #nextWriter(): ObjectWriter {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore, type ObjectStore, ObjectStoreError } from '../../../src/object-store/index.ts';
+import { partitionPrefix } from '../../../src/tiering/format/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { checkCopies, DAY_MS, FakePartition, keysOf, newCopier, type TestCopier } from './support.ts';
 
@@ -114,6 +115,25 @@ test('objects of later leaders, and those of others, are left alone', async () =
   const keys = await keysOf(store);
   for (const key of kept) assert.ok(keys.includes(key), key);
   assert.ok(!keys.includes(orphan));
+});
+
+test('what a first copy has left is deleted although nothing else is copied, but not beside an empty log', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SEPARATE);
+  const { store, run } = newCopier(clock, [partition]);
+  const orphan = `${partitionPrefix(partition.log.id)}segments/00000000000000000000-4-17`;
+  await store.put(orphan, Buffer.from('x'));
+  await run();
+  clock.advance(SEARCHED_MS);
+  await run();
+  assert.deepEqual(await keysOf(store), [orphan]);
+  partition.append();
+  clock.advance(DAY_MS);
+  await run();
+  assert.deepEqual(await keysOf(store), []);
+  partition.fill(1);
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), ['0-19']);
 });
 
 test('after the loss of a manifest, a partition can begin anew', async () => {
