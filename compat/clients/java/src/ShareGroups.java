@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Share groups (KIP-932): records are acquired, accepted, released and rejected one by one. */
@@ -59,6 +60,7 @@ final class ShareGroups {
     /** More members than partitions share the work; one of them leaves in the middle of it. No record is processed twice. */
     private static void shared() throws Exception {
         int count = Integer.parseInt(System.getenv().getOrDefault("COMPAT_RECORDS", "3000"));
+        boolean mayFail = System.getenv("COMPAT_REPLICATION") != null;
         String topic = Checks.createTopic(Checks.unique("share"), PARTITIONS);
         String group = group();
         Map<String, Integer> accepted = new ConcurrentHashMap<>();
@@ -79,7 +81,9 @@ final class ShareGroups {
                             workers.add(name);
                         }
                         consumer.commitSync().forEach((partition, error) -> {
-                            if (error.isPresent() && !(error.get() instanceof RetriableException)) problem.set(error.get());
+                            // The client has no error code for a lost connection, and reports it as an unknown error of the server.
+                            boolean isLost = mayFail && error.orElse(null) instanceof UnknownServerException;
+                            if (error.isPresent() && !(error.get() instanceof RetriableException) && !isLost) problem.set(error.get());
                             if (error.isPresent()) return;
                             List<String> records = polled.remove(partition.partition());
                             if (records != null) records.forEach(each -> accepted.merge(each, 1, Integer::sum));
@@ -103,7 +107,6 @@ final class ShareGroups {
         twice.values().removeIf(times -> times == 1);
         Checks.equal(twice, Map.of(), "records that were accepted more than once");
         Checks.expect(workers.size() > 1, "several members worked: " + workers);
-        boolean mayFail = System.getenv("COMPAT_REPLICATION") != null;
         Checks.expect(mayFail || unsure.isEmpty(), "records whose leader changed: " + unsure);
     }
 
