@@ -97,6 +97,13 @@ describe('the client of S3', () => {
     assert.equal(server.requests.length, 4);
   });
 
+  it('repeats a request whose error breaks off before it names its cause', async () => {
+    const store = open();
+    failFirst(2, 'half');
+    await rejects(store.copy('no/such', 'other'), 'missing');
+    assert.equal(server.requests.length, 3);
+  });
+
   it('gives up after some attempts, with a reason that says it may pass', async () => {
     const store = open({ limits: { ...limits, attempts: 3 } });
     server.fault = () => ({ status: 503, code: 'SlowDown' });

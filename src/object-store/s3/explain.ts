@@ -112,6 +112,9 @@ function meaning(error: ClientError, attempt: number): Meaning {
   const known = CODES[code];
   if (known !== undefined) return known;
   if (error.name === 'CredentialsProviderError') return ['denied', withoutKeys(error.message)];
+  // Before the status: an answer that broke off has one, but not the code that says what it means.
+  const network = networkError(error);
+  if (network !== undefined) return network;
   if (status === 429) return ['busy', 'it gets too many requests', 'later'];
   if (status !== undefined && status >= 500)
     return ['busy', `it answers ${status} ${code}`, status === 503 ? 'later' : 'soon'];
@@ -122,8 +125,6 @@ function meaning(error: ClientError, attempt: number): Meaning {
       status === 404 ? 'denied' : 'invalid',
       `it answers ${status} ${code}: ${error.message?.replace(/\.$/, '')}`,
     ];
-  const network = networkError(error);
-  if (network !== undefined) return network;
   if (error.name === 'TimeoutError' || error.name === 'AbortError') return NETWORK['ETIMEDOUT']!;
   return ['invalid', `it does not answer as an S3 store does; is s3.endpoint right? (${error.message ?? code})`];
 }
