@@ -15,6 +15,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -256,22 +257,32 @@ func read(ctx context.Context, topic string) map[string]int {
 		answer.Each(func(o kadm.ListedOffset) { ends[o.Partition] = o.Offset })
 	}
 	found := map[string]int{}
-	left := 0
-	for _, end := range ends {
-		if end > 0 {
-			left++
+	maps.DeleteFunc(ends, func(_ int32, end int64) bool { return end == 0 })
+	for len(ends) > 0 {
+		if ctx.Err() != nil {
+			Expect(false, "%s was not read in %v to these ends of partitions: %v. %s", topic, *limit, ends, whatIsOpen(client, topic))
 		}
-	}
-	for left > 0 {
-		Expect(ctx.Err() == nil, "%d partitions of %s were not read to their ends in %v: a transaction holds back readers", left, topic, *limit)
 		client.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
 			if !r.Attrs.IsControl() {
 				found[string(r.Value)]++
 			}
-			if r.Offset == ends[r.Partition]-1 {
-				left--
+			// Not only the last offset: it may be in a transaction that is aborted later, and then only the marker arrives.
+			if r.Offset >= ends[r.Partition]-1 {
+				delete(ends, r.Partition)
 			}
 		})
 	}
 	return found
+}
+
+// whatIsOpen says whether a transaction holds back the readers of a topic, and what the coordinators know.
+func whatIsOpen(client *kgo.Client, topic string) string {
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	defer cancel()
+	admin := kadm.NewClient(client)
+	stable, stableErr := admin.ListCommittedOffsets(ctx, topic)
+	producers, producersErr := admin.DescribeProducers(ctx, stable.Offsets().TopicsSet())
+	transactions, transactionsErr := admin.ListTransactions(ctx, nil, nil)
+	return fmt.Sprintf("Last stable offsets: %+v. Producers: %+v. Transactions: %+v. Errors: %v", stable[topic],
+		producers.SortedProducers(), transactions.Sorted(), errors.Join(stableErr, producersErr, transactionsErr))
 }
