@@ -22,6 +22,7 @@ export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';
 export { runInSteps, Steps } from './steps.ts';
+export { lowerThreadPriority } from './thread-priority.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';
 export { version } from './version.ts';

@@ -1,7 +1,6 @@
 // Worker thread of a Scanner: looks through one slice of a partition at a time.
-import { readlinkSync } from 'node:fs';
-import { constants, getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
+import { lowerThreadPriority } from '../base/index.ts';
 import type { KafkaClient } from '../client/index.ts';
 import { statusOf } from '../web-api/index.ts';
 import { BriefClient } from './brief-client.ts';
@@ -106,11 +105,4 @@ parentPort!.on('message', (message: ToWorker) => {
       .catch(fail);
 });
 
-try {
-  // Linux has a priority for each thread.
-  const thread = process.platform === 'linux' ? Number(readlinkSync('/proc/thread-self').split('/').at(-1)) : undefined;
-  if (thread !== undefined)
-    setPriority(thread, Math.min(constants.priority.PRIORITY_LOW, getPriority(thread) + NICENESS));
-} catch {
-  // Not everywhere allowed; the system then shares the processor evenly.
-}
+lowerThreadPriority(NICENESS);
