@@ -12,8 +12,8 @@ import {
 import { BatchWalk } from './batch-walk.ts';
 import type { CopiedPartition, CopyServices } from './types.ts';
 
-/** Read, checked and given to the store in one turn of the event loop. */
-const PIECE_BYTES = 1 << 20;
+/** Read and given to the store in one turn of the event loop. With 1 MiB, the p99 of producers doubled. */
+const PIECE_BYTES = 256 << 10;
 
 /**
  * Stores segments that follow each other as one object, which is visible when it is complete. Rejects with
