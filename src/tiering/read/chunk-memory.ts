@@ -1,4 +1,4 @@
-/** Size of a chunk, unless a single batch is larger. */
+/** Size of the chunks in which records are loaded and cached, unless a single batch is larger. */
 export const CHUNK_BYTES = 4 << 20;
 /** Smaller chunks would leave too much of a buffer unused. */
 const USED_BYTES_MIN = (CHUNK_BYTES * 3) / 4;

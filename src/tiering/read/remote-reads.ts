@@ -12,8 +12,6 @@ import { RemoteLog, type SharedReads } from './remote-log.ts';
 import { RequestQueue } from './request-queue.ts';
 import { DEFAULT_REMOTE_READ_SETTINGS, type RemoteReadSettings } from './settings.ts';
 
-/** Size of the pieces in which records are loaded and cached, unless a batch is larger. */
-
 export interface RemoteReadsOptions {
   readonly store: ObjectStore;
   readonly clock: Clock;
