@@ -1,13 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { lowerThreadPriority } from '../base/index.ts';
 import type { FromS3Thread, S3Start, ToS3Thread } from './s3/messages.ts';
 import { S3Requests } from './s3/requests.ts';
 import { ObjectStoreError } from './types.ts';
 
-/** Producers and consumers at the end of a log go first; on a busy core, this thread still gets a tenth. */
-const NICENESS = 10;
-
-lowerThreadPriority(NICENESS);
 const port = parentPort!;
 const requests = new S3Requests(workerData as S3Start);
 const running = new Map<number, AbortController>();
