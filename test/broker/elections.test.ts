@@ -24,10 +24,12 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
     listeners.add(listener);
     return () => listeners.delete(listener);
   };
-  const heardMs = systemClock.monotonicMs() - heardAgoMs;
+  // It stands still, so that a busy machine does not divide the work into steps.
+  const nowMs = systemClock.monotonicMs();
+  const heardMs = nowMs - heardAgoMs;
   const services = {
     nodeId: 1,
-    clock: systemClock,
+    clock: { ...systemClock, monotonicMs: () => nowMs },
     leaderContact: new LeaderContact(),
     partitions: { get: () => (replica ? own : undefined) },
     metadata: { brokers: state.brokers, onChange: listen, topicById: () => topic() },

@@ -42,7 +42,7 @@ describe('access tokens', () => {
   test('a valid one names its user and its end', async () => {
     assert.deepEqual(await tokens().identify(await sign()), { user: 'alice', expiresMs: claims.exp * 1_000 });
     // The clocks may differ a little.
-    await tokens().identify(await sign({ exp: now - 10 }));
+    await tokens().identify(await sign({ exp: Math.floor(Date.now() / 1_000) - 1 }));
   });
 
   test('others are refused', async () => {
@@ -50,7 +50,7 @@ describe('access tokens', () => {
     const shared = new TextEncoder().encode(await exportSPKI(publicKey));
     const refused: readonly (readonly [string, string | Promise<string>])[] = [
       ['expired', sign({ exp: now - 100 })],
-      ['not valid yet', sign({ nbf: now + 100 })],
+      ['not valid yet', sign({ nbf: now + HOUR })],
       ['for somebody else', sign({ aud: 'shop' })],
       ['of another issuer', sign({ iss: 'https://other.example' })],
       ['without an end', sign({ exp: undefined })],

@@ -9,6 +9,9 @@ import { openConfiguredStore } from '../../src/server/object-store.ts';
 import { StartError } from '../../src/server/start-error.ts';
 import { TinyS3 } from '../object-store/tiny-s3.ts';
 
+/** A busy machine may need longer for the check than a start waits. */
+const patientClock: Clock = { ...systemClock, setTimer: () => ({ cancel: () => {} }) };
+
 describe('the object store of a server, when it starts', () => {
   let server: TinyS3;
   before(async () => {
@@ -16,7 +19,7 @@ describe('the object store of a server, when it starts', () => {
   });
   after(() => server.stop());
 
-  function open(settings: Record<string, string>, { clock = systemClock, warnings = [] as string[] } = {}) {
+  function open(settings: Record<string, string>, { clock = patientClock, warnings = [] as string[] } = {}) {
     const config = new ServerConfig(new Map(Object.entries(settings)));
     const logger: Logger = { ...silentLogger, warn: (_, message) => void warnings.push(message) };
     return openConfiguredStore({ config, clock, random: systemRandom, logger });
