@@ -11,7 +11,9 @@ import { type CryptoKey, exportJWK, exportSPKI, generateKeyPair, SignJWT, Unsecu
 import { AccessTokens, OAuthBearerExchange, SaslError } from '../../src/security/index.ts';
 
 const HOUR = 3_600;
-const now = Math.floor(Date.now() / 1_000);
+/** From the time of the call: a test may run long after its file was loaded. */
+const inSeconds = (seconds: number): number => Math.floor(Date.now() / 1_000) + seconds;
+const now = inSeconds(0);
 const claims = { sub: 'alice', iss: 'https://issuer.example', aud: 'kafka', iat: now, exp: now + HOUR };
 
 describe('access tokens', () => {
@@ -42,7 +44,7 @@ describe('access tokens', () => {
   test('a valid one names its user and its end', async () => {
     assert.deepEqual(await tokens().identify(await sign()), { user: 'alice', expiresMs: claims.exp * 1_000 });
     // The clocks may differ a little.
-    await tokens().identify(await sign({ exp: Math.floor(Date.now() / 1_000) - 1 }));
+    await tokens().identify(await sign({ exp: inSeconds(-10) }));
   });
 
   test('others are refused', async () => {
@@ -50,7 +52,7 @@ describe('access tokens', () => {
     const shared = new TextEncoder().encode(await exportSPKI(publicKey));
     const refused: readonly (readonly [string, string | Promise<string>])[] = [
       ['expired', sign({ exp: now - 100 })],
-      ['not valid yet', sign({ nbf: now + HOUR })],
+      ['not valid yet', sign({ nbf: inSeconds(100) })],
       ['for somebody else', sign({ aud: 'shop' })],
       ['of another issuer', sign({ iss: 'https://other.example' })],
       ['without an end', sign({ exp: undefined })],
