@@ -15,8 +15,6 @@ export interface Matcher {
   match(record: KafkaRecord, partition: number): Match | Promise<Match>;
   /** What the matcher has found so far in all records, as a value that can be sent between threads. Sent with the progress. */
   summary?(): unknown;
-  /** Called when the scan has ended, unless its thread had to be ended as well. */
-  close?(): void;
 }
 
 /** The default export of a matcher's program. */

@@ -87,7 +87,6 @@ async function finish(taskId: number): Promise<void> {
     // Something that cannot be sent; the owner waits for an answer all the same.
     tell({ kind: 'finished', taskId, summary: undefined });
   }
-  matcher?.close?.();
 }
 
 function fail(error: unknown): void {

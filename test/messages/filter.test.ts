@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { Decoder, toJson } from '../../src/decoding/index.ts';
 import type { FilterError } from '../../src/messages/filter/sandbox.ts';
 import { ScriptMatcher } from '../../src/messages/filter/script-matcher.ts';
 import { TextMatcher } from '../../src/messages/filter/text-matcher.ts';
 import type { KafkaRecord } from '../../src/protocol/index.ts';
+import { fc } from '../fast-check.ts';
 
 const decoder = new Decoder({ byId: () => Promise.resolve(undefined) });
 const create = (code: string) => ScriptMatcher.create(code, 'orders', decoder);
@@ -16,12 +16,7 @@ function record(value: unknown, more: Partial<KafkaRecord> = {}): KafkaRecord {
 }
 
 async function matches(code: string, given: KafkaRecord): Promise<boolean> {
-  const matcher = await create(code);
-  try {
-    return await matcher.match(given, 2);
-  } finally {
-    matcher.close();
-  }
+  return (await create(code)).match(given, 2);
 }
 
 describe('filters in JavaScript', () => {
@@ -81,7 +76,6 @@ describe('filters in JavaScript', () => {
     assert.equal(matcher.match(record(null), 1), false, 'a tombstone is no mistake');
     const { count, first } = matcher.summary()!;
     assert.deepEqual([count, first.line, first.column, first.partition, first.offset], [1, 1, 14, 1, 5]);
-    matcher.close();
   });
 
   it('reach nothing, and end when they take too much', async () => {
@@ -91,6 +85,17 @@ describe('filters in JavaScript', () => {
     const large = 'const all = []; for (;;) all.push(new Uint8Array(8e6));';
     await assert.rejects(matches(large, record({})), /takes more than 32 MB/);
     assert.equal(await matches('"x".repeat(1e6) != ""', record({})), false);
+  });
+
+  it('have their limit of memory for all allocations together, over all records', async () => {
+    const keep = (count: number) =>
+      `globalThis.all ??= []; while (all.length < ${count}) all.push(new Uint8Array(1e6));`;
+    assert.equal(await matches(`${keep(30)} return true`, record({})), true);
+    await assert.rejects(matches(`${keep(100)} return true`, record({})), /takes more than 32 MB/);
+    const hiding = await create(`try { ${keep(100)} } catch {} return true`);
+    assert.equal(hiding.match(record({}), 0), true);
+    assert.throws(() => hiding.match(record({}), 0), /takes more than 32 MB/);
+    assert.equal(await matches(`${keep(30)} return true`, record({})), true, 'other filters have their own');
   });
 });
 

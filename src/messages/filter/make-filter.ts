@@ -8,7 +8,6 @@ export type Filter = { readonly topic: string } & ({ readonly script: string } |
 
 export interface FilterMatcher extends Matcher {
   match(...parameters: Parameters<Matcher['match']>): boolean | Promise<boolean>;
-  close?(): void;
 }
 
 /** Throws FilterError if the script is no JavaScript. */

@@ -1,14 +1,8 @@
-import type {
-  QuickJSContext,
-  QuickJSHandle,
-  QuickJSRuntime,
-  QuickJSSyncVariant,
-  QuickJSWASMModule,
-} from 'quickjs-emscripten-core';
+import type { QuickJSContext, QuickJSHandle, QuickJSSyncVariant, QuickJSWASMModule } from 'quickjs-emscripten-core';
 import { toJson } from '../../decoding/index.ts';
+import { FilterMemory, MEMORY_BYTES_MAX } from './filter-memory.ts';
 import { VARIABLES, type Variable, type Variables } from './variables.ts';
 
-const MEMORY_BYTES_MAX = 32 * 1024 * 1024;
 const STACK_BYTES_MAX = 256 * 1024;
 /** For one record. */
 const RUN_MS_MAX = 500;
@@ -32,14 +26,17 @@ export class FilterError extends Error {
   }
 }
 
-let loading: Promise<QuickJSWASMModule> | undefined;
+async function loadInterpreter(memory: FilterMemory): Promise<QuickJSWASMModule> {
+  const [{ newQuickJSWASMModuleFromVariant, newVariant }, { default: variant }] = await Promise.all([
+    import('quickjs-emscripten-core'),
+    import('@jitl/quickjs-wasmfile-release-sync'),
+  ]);
+  const { wasmMemory } = memory;
+  return newQuickJSWASMModuleFromVariant(newVariant(variant as unknown as QuickJSSyncVariant, { wasmMemory }));
+}
 
-function load(): Promise<QuickJSWASMModule> {
-  loading ??= Promise.all([import('quickjs-emscripten-core'), import('@jitl/quickjs-wasmfile-release-sync')]).then(
-    ([{ newQuickJSWASMModuleFromVariant }, { default: variant }]) =>
-      newQuickJSWASMModuleFromVariant(variant as unknown as QuickJSSyncVariant),
-  );
-  return loading;
+function outOfMemory(): FilterError {
+  return new FilterError({ message: `it takes more than ${MEMORY_BYTES_MAX / 1024 / 1024} MB` });
 }
 
 /**
@@ -70,39 +67,34 @@ const SHORT_TEXTS = `for (const name of ['repeat', 'padStart', 'padEnd']) {
   };
 }`;
 
-/** Runs a filter in an interpreter of its own: it reaches nothing but the record. */
+/** Runs a filter in an interpreter of its own: it reaches nothing but the record, and is collected as a whole. */
 export class Sandbox {
-  readonly #runtime: QuickJSRuntime;
+  readonly #memory: FilterMemory;
   readonly #context: QuickJSContext;
   readonly #filter: QuickJSHandle;
   readonly #used: readonly Variable[];
   #endMs = Number.POSITIVE_INFINITY;
 
-  private constructor(module: QuickJSWASMModule, code: string) {
-    this.#runtime = module.newRuntime();
-    this.#runtime.setMemoryLimit(MEMORY_BYTES_MAX);
-    this.#runtime.setMaxStackSize(STACK_BYTES_MAX);
-    this.#runtime.setInterruptHandler(() => performance.now() > this.#endMs);
-    this.#context = this.#runtime.newContext();
+  private constructor(module: QuickJSWASMModule, memory: FilterMemory, code: string) {
+    this.#memory = memory;
+    const runtime = module.newRuntime();
+    runtime.setMemoryLimit(MEMORY_BYTES_MAX);
+    runtime.setMaxStackSize(STACK_BYTES_MAX);
+    runtime.setInterruptHandler(() => performance.now() > this.#endMs);
+    this.#context = runtime.newContext();
     // Any way to reach a variable has its name somewhere, except for code that makes code.
     const makesCode = /\b(?:eval|Function|constructor)\b|\\u/.test(code);
     this.#used = VARIABLES.filter((name) => makesCode || new RegExp(`\\b${name}\\b`).test(code));
-    try {
-      this.#valueOf(this.#context.evalCode(SHORT_TEXTS)).dispose();
-      const filter = this.#compile(code);
-      const entrance = this.#valueOf(this.#context.evalCode(entranceFor(this.#used)));
-      this.#filter = this.#valueOf(this.#context.callFunction(entrance, this.#context.undefined, filter));
-      filter.dispose();
-      entrance.dispose();
-    } catch (error) {
-      this.dispose();
-      throw error;
-    }
+    this.#valueOf(this.#context.evalCode(SHORT_TEXTS));
+    const filter = this.#compile(code);
+    const entrance = this.#valueOf(this.#context.evalCode(entranceFor(this.#used)));
+    this.#filter = this.#valueOf(this.#context.callFunction(entrance, this.#context.undefined, filter));
   }
 
   /** `code` is an expression or the body of a function. Throws FilterError. */
   static async create(code: string): Promise<Sandbox> {
-    return new Sandbox(await load(), code);
+    const memory = new FilterMemory();
+    return new Sandbox(await loadInterpreter(memory), memory, code);
   }
 
   /** Throws FilterError with what the filter throws. */
@@ -111,7 +103,9 @@ export class Sandbox {
     const values = this.#used.map((name) => variables[name]);
     const plain = quickJson(values) ?? toJson(values);
     const isMarked = /\d{16}/.test(plain);
-    const text = context.newString(isMarked ? toJson(marked(values)) : plain);
+    const json = isMarked ? toJson(marked(values)) : plain;
+    if (!this.#memory.hasRoomFor(json)) throw outOfMemory();
+    const text = context.newString(json);
     this.#endMs = performance.now() + RUN_MS_MAX;
     try {
       const result = this.#valueOf(
@@ -125,12 +119,6 @@ export class Sandbox {
     }
   }
 
-  dispose(): void {
-    this.#filter?.dispose();
-    this.#context.dispose();
-    this.#runtime.dispose();
-  }
-
   #compile(code: string): QuickJSHandle {
     const exact = withExactIntegers(code);
     const parameters = `(${VARIABLES.join(',')}) =>`;
@@ -138,14 +126,8 @@ export class Sandbox {
     if (expression.error === undefined) return expression.value;
     const body = this.#context.evalCode(`${parameters} {\n${exact}\n}`, 'filter');
     const isBody = /\breturn\b|;/.test(code);
-    if (body.error === undefined && isBody) {
-      expression.error.dispose();
-      return body.value;
-    }
-    if (body.error === undefined) body.value.dispose();
-    const [shown, other] = isBody ? [body.error, expression.error] : [expression.error, body.error];
-    other?.dispose();
-    throw this.#failure(shown ?? expression.error);
+    if (body.error === undefined && isBody) return body.value;
+    throw this.#failure((isBody ? body.error : undefined) ?? expression.error);
   }
 
   #valueOf(result: { value?: QuickJSHandle; error?: QuickJSHandle | undefined }): QuickJSHandle {
@@ -154,14 +136,15 @@ export class Sandbox {
   }
 
   #failure(error: QuickJSHandle): FilterError {
+    // Without memory the interpreter can neither make an error nor describe one.
+    if (this.#memory.isExceeded) return outOfMemory();
     const thrown = this.#context.dump(error) as { name?: string; message?: string; stack?: string } | string;
     error.dispose();
     if (typeof thrown !== 'object' || thrown === null) return new FilterError({ message: String(thrown) });
     const { name, message = '', stack = '' } = thrown;
     if (name === 'InternalError' && message === 'interrupted')
       return new FilterError({ message: `it takes longer than ${RUN_MS_MAX} ms for a record` });
-    if (name === 'InternalError' && message === 'out of memory')
-      return new FilterError({ message: `it takes more than ${MEMORY_BYTES_MAX / 1024 / 1024} MB` });
+    if (name === 'InternalError' && message === 'out of memory') return outOfMemory();
     const [, line, column] = /filter:(\d+)(?::(\d+))?/.exec(stack) ?? [];
     // The filter begins in the second line of what is compiled.
     return new FilterError({

@@ -61,11 +61,6 @@ export class ScriptMatcher implements Matcher {
     return this.#faults;
   }
 
-  /** Gives back the memory of the sandbox. */
-  close(): void {
-    this.#sandbox.dispose();
-  }
-
   #decide(record: KafkaRecord, partition: number, key: Decoded, value: Decoded): boolean {
     const { offset, timestamp } = record;
     const headers: Record<string, string | null> = {};

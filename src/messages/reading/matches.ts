@@ -17,7 +17,7 @@ export async function readFilter(
     return search === undefined || search === '' ? undefined : { topic, text: search };
   const found = { topic, script: filter };
   try {
-    (await makeFilter(found, decoder)).close?.();
+    await makeFilter(found, decoder);
   } catch (error) {
     if (error instanceof FilterError) throw new HttpError(400, error.message);
     throw error;

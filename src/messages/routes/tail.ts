@@ -61,7 +61,6 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
           yield* tailEvents({ reader, topic, decoder: context.decoder, matcher, query, signal, mark });
         } finally {
           running--;
-          matcher?.close?.();
           client.close();
         }
       };
