@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type GrpcObject, loadPackageDefinition, type ServiceClientConstructor } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import fc from 'fast-check';
 import { methods } from '../../src/admin/methods.ts';
 import { decode, encode, flag, int, ints, messages, ProtobufError, text } from '../../src/admin/protobuf.ts';
+import { fc } from '../fast-check.ts';
 
 const PROTO = fileURLToPath(new URL('../../docs/chronik-admin.proto', import.meta.url));
 

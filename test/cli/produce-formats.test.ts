@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
 import type { RecordContent } from '../../src/cli/record.ts';
 import { type InputOptions, readRecords } from '../../src/cli/record-input.ts';
 import { recordWriter } from '../../src/cli/record-output.ts';
 import { Chronik } from '../../src/server/index.ts';
+import { fc } from '../fast-check.ts';
 import { Commands } from './commands.ts';
 
 let server: Chronik;

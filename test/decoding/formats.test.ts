@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { encode as encodeMessagePack } from '@msgpack/msgpack';
 import { encode as encodeCbor } from 'cborg';
-import fc from 'fast-check';
 import { type Decoded, Decoder, toJson } from '../../src/decoding/index.ts';
+import { fc } from '../fast-check.ts';
 
 const decoder = new Decoder({ byId: () => Promise.resolve(undefined) });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { Decimal, parseJson, toJson } from '../../src/decoding/index.ts';
+import { fc } from '../fast-check.ts';
 
 describe('JSON with exact numbers', () => {
   it('keeps every digit', () => {

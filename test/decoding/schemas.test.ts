@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import avro from 'avsc';
-import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { type Decoded, Decoder, Encoder, parseJson, toJson } from '../../src/decoding/index.ts';
 import type { SchemaSource, SchemaType, StoredSchema } from '../../src/web-api/index.ts';
+import { fc } from '../fast-check.ts';
 
 const GUID = '12345678-9abc-def0-1234-56789abcdef0';
 

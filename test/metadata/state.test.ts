@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { holds, initialVotersFor, wantedMembers } from '../../src/metadata/assignment.ts';
 import { decodeEventBatches, encodeEventBatch } from '../../src/metadata/event-batch.ts';
 import type { MetadataEvent } from '../../src/metadata/events.ts';
@@ -8,6 +7,7 @@ import { MetadataState } from '../../src/metadata/state.ts';
 import { METADATA_TOPIC_ID } from '../../src/metadata/topic-names.ts';
 import { TopicViews } from '../../src/metadata/topic-views.ts';
 import { TestCluster } from '../cluster/support.ts';
+import { fc } from '../fast-check.ts';
 
 const node = fc.integer({ min: 1, max: 5 });
 const replicas = fc.uniqueArray(node, { minLength: 1, maxLength: 3 });

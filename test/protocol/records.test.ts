@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   batchHeader,
   buildBatch,
@@ -19,6 +18,7 @@ import {
   validateBatch,
 } from '../../src/protocol/index.ts';
 import { writeVarint } from '../../src/protocol/records/varint.ts';
+import { fc } from '../fast-check.ts';
 
 const bound = { uncompressedBytesMax: 1 << 20 };
 const bytes = (text: string): Buffer => Buffer.from(text);

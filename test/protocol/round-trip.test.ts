@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import * as codecs from '../../src/protocol/generated/index.ts';
 import { Reader, Writer } from '../../src/protocol/index.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type Message,
   type Struct,
 } from '../../tools/protocol-generator/schema.ts';
+import { fc } from '../fast-check.ts';
 
 const schema = loadSchema(path.join(import.meta.dirname, '../../src/protocol/schema'));
 const messages: readonly Message[] = [

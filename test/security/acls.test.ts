@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
 import {
   AclAuthorizer,
@@ -12,6 +11,7 @@ import {
   PatternType,
   problemOf,
 } from '../../src/security/index.ts';
+import { fc } from '../fast-check.ts';
 
 const { Topic, Group } = AclResource;
 const { All, Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = AclOperation;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { entitiesOf, entityName, entityOf, quotaProblem, RateLimit, readEntity } from '../../src/security/index.ts';
+import { fc } from '../fast-check.ts';
 
 test('a client keeps its rate, whatever the size of its requests', () => {
   fc.assert(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { History, type Operation } from '../../sim/history.ts';
 import { InvariantViolation } from '../../sim/violation.ts';
+import { fc } from '../fast-check.ts';
 
 interface Call {
   readonly kind: 'write' | 'read';

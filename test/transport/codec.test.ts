@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { BufferPool } from '../../src/base/index.ts';
 import { EntryKind, type Message, MessageType } from '../../src/raft/index.ts';
 import { decodeCall } from '../../src/transport/calls.ts';
@@ -19,6 +18,7 @@ import {
   sealFrame,
   WireError,
 } from '../../src/transport/wire.ts';
+import { fc } from '../fast-check.ts';
 import { batchOf } from './nodes.ts';
 
 interface Sent {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { hexDump, hexText } from '../../ui/src/pages/topic/messages/bytes.ts';
 import { headerCondition, valueCondition } from '../../ui/src/pages/topic/messages/conditions.ts';
 import { jsonPieces } from '../../ui/src/pages/topic/messages/json-text.ts';
+import { fc } from '../fast-check.ts';
 
 const textOf = (source: string, isFormatted?: boolean): string =>
   jsonPieces(source, isFormatted)

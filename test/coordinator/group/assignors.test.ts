@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { ASSIGNORS } from '../../../src/coordinator/group/core/consumer/assignors/index.ts';
 import type {
   AssignableMember,
@@ -8,6 +7,7 @@ import type {
   Assignor,
 } from '../../../src/coordinator/group/core/consumer/assignors/types.ts';
 import type { PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
+import { fc } from '../../fast-check.ts';
 
 const uniform = ASSIGNORS.get('uniform')!;
 const range = ASSIGNORS.get('range')!;

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { GroupCore, JoinResult, SyncResult } from '../../../src/coordinator/group/core/index.ts';
 import type { OwnedPartitions, PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
+import { fc } from '../../fast-check.ts';
 import { ClassicClient, leaveGroup, subscription } from '../support/classic-client.ts';
 import { ConsumerClient, converge, GROUP } from '../support/consumer-client.ts';
 import { CoreHarness, type Pending } from '../support/core-harness.ts';
 
 const SESSION_MS = 45_000;
+const REBALANCE_MS = 60_000;
 const MEMBERS = 4;
 
 type Action =
@@ -45,13 +46,15 @@ const consumerActions: fc.Arbitrary<Action> = fc.oneof(
 
 /**
  * A consumer that is as careful as KIP-848 requires: it gives up all partitions if it gets no response for a session
- * timeout.
+ * timeout, or does not confirm within the rebalance timeout that it has given up some of them.
  */
 class CarefulConsumer {
   client: ConsumerClient;
   lastAnswerMs = 0;
   topics: readonly string[] = ['t', 'u'];
   #incarnation = 0;
+  /** The coordinator has not asked for a partition before this time, or has had the answer. */
+  #lastReportMs = 0;
   /** After a lost response, the next heartbeat contains all fields (a full request in KIP-848). */
   #saysAll = false;
   readonly #harness: CoreHarness;
@@ -64,16 +67,18 @@ class CarefulConsumer {
   }
 
   get ownsNow(): PartitionsByTopic {
-    const isCareful = this.#harness.clock.monotonicMs() - this.lastAnswerMs < SESSION_MS;
+    const nowMs = this.#harness.clock.monotonicMs();
+    const isCareful = nowMs - this.lastAnswerMs < SESSION_MS && nowMs - this.#lastReportMs < REBALANCE_MS;
     return isCareful ? this.client.owned : new Map();
   }
 
   heartbeat(): void {
     if (this.ownsNow !== this.client.owned) this.restart();
     const saysTopics = this.#saysAll || this.client.memberEpoch === 0;
-    this.client.heartbeat(saysTopics ? { subscribedTopicNames: this.topics, rebalanceTimeoutMs: 60_000 } : {});
+    this.client.heartbeat(saysTopics ? { subscribedTopicNames: this.topics, rebalanceTimeoutMs: REBALANCE_MS } : {});
     this.#saysAll = false;
     this.lastAnswerMs = this.#harness.clock.monotonicMs();
+    this.#lastReportMs = this.lastAnswerMs;
   }
 
   /** The coordinator receives the heartbeat, but its response is lost. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { assignTasks } from '../../../src/coordinator/group/core/streams/assignor/index.ts';
 import type { TaskAssignmentInput } from '../../../src/coordinator/group/core/streams/assignor/types.ts';
 import type { ByRole, TaskIds } from '../../../src/coordinator/group/records/streams-model.ts';
+import { fc } from '../../fast-check.ts';
 import { listOf } from '../support/streams-client.ts';
 
 type Result = ReadonlyMap<string, ByRole<TaskIds>>;

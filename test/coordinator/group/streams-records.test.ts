@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { MemberState } from '../../../src/coordinator/group/records/assignment.ts';
 import { decodeRecord, encodeRecord } from '../../../src/coordinator/group/records/codec.ts';
 import type { StreamsRecord } from '../../../src/coordinator/group/records/streams-model.ts';
+import { fc } from '../../fast-check.ts';
 
 /** Plain objects, as the decoder creates them. */
 function record<Value>(model: { [Name in keyof Value]: fc.Arbitrary<Value[Name]> }): fc.Arbitrary<Value> {

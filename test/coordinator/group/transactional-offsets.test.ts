@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { type Uuid, ZERO_UUID } from '../../../src/base/index.ts';
 import {
   type CommitCommand,
@@ -17,6 +16,7 @@ import {
 } from '../../../src/coordinator/group/core/index.ts';
 import { decodeRecord } from '../../../src/coordinator/group/records/codec.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
+import { fc } from '../../fast-check.ts';
 import { ClassicClient, formGroup, GROUP } from '../support/classic-client.ts';
 import { ConsumerClient, converge } from '../support/consumer-client.ts';
 import { CoreHarness, type LogEntry } from '../support/core-harness.ts';

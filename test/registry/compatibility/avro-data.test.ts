@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import avro from 'avsc';
-import fc from 'fast-check';
 import { checkCompatibility } from '../../../src/registry/compatibility.ts';
 import { type ParsedSchema, parseSchema } from '../../../src/registry/schemas/index.ts';
 import type { SchemaVersion } from '../../../src/registry/state/schema-state.ts';
+import { fc } from '../../fast-check.ts';
 
 /** A schema as a tree of choices, from which a similar one is made by changing some of them. */
 const primitive = fc.constantFrom('null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string');
