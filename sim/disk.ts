@@ -137,12 +137,12 @@ export class SimulatedDisk {
   allocate(life: number, sizeBytes: number): Buffer {
     const spare = this.#memory.find((piece) => piece.life < life && piece.buffer.length === sizeBytes);
     if (spare === undefined) {
-      const buffer = Buffer.alloc(sizeBytes);
+      const buffer = Buffer.allocUnsafeSlow(sizeBytes);
       this.#memory.push({ life, buffer });
       return buffer;
     }
     spare.life = life;
-    return spare.buffer.fill(0);
+    return spare.buffer;
   }
 
   /**

@@ -10,6 +10,8 @@ clean_up() {
 }
 trap clean_up EXIT
 
+npm run --silent test:unit -- 'test/package/*.long.ts'
+
 npm pack --silent --pack-destination "$work" > /dev/null
 tarball=$(ls "$work"/*.tgz)
 tar -tzf "$tarball" | sed 's|^package/||' | sort > "$work/content"

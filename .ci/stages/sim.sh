@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# The simulator finds deliberate bugs, then runs thousands of seeds of Raft groups and some hundred of whole clusters.
+# The simulator finds deliberate bugs, then runs saved plans, thousands of seeds of Raft groups and some hundred of clusters.
 # Then the tests of logs and replicas under faults, with more seeds than in the unit tests. At low priority: other checks
 # run beside it.
 set -euo pipefail
-nice npm run --silent test:long
+nice npm run --silent test:unit -- 'test/sim/*.long.ts'
 nice npm run --silent sim -- --seeds "${SIM_SEEDS:-1..3000}"
 nice npm run --silent sim -- --layer log --seeds "${SIM_LOG_SEEDS:-1..150}"
 nice npm run --silent sim -- --layer cluster --seeds "${SIM_CLUSTER_SEEDS:-1..200}"

@@ -66,7 +66,7 @@ export interface Disk {
   readonly persistent: boolean;
   /** Whether names that differ only in case lead to the same file. Known once the disk is locked. Missing: false. */
   readonly ignoresCase?: boolean;
-  /** Allocates memory for direct writes. It is never freed, so call this rarely. */
+  /** Allocates memory for direct writes, with any contents. It is never freed, so call this rarely. */
   allocate(sizeBytes: number): Buffer;
   open(path: string, options: OpenOptions): Promise<DiskFile>;
   /** Names in a folder, sorted; empty if it is missing or not a folder. */
