@@ -22,8 +22,11 @@ export interface SegmentCopy {
   readonly abortedTransactions: readonly AbortedRange[];
   /** The rest of it, from the batch with `offset` on. Errors: LogError. */
   from(offset: Offset): Promise<SegmentCopy>;
-  /** Copies [position, position + length) to the start of `target`. Errors: LogError('io-error' | 'damaged' | 'closed'). */
-  read(position: number, length: number, target: Buffer): Promise<Buffer>;
+  /**
+   * The bytes from `position` on, as many as one read gives, in memory that must be released. Errors:
+   * LogError('io-error' | 'damaged' | 'closed').
+   */
+  read(position: number): Promise<{ readonly bytes: Buffer; release(): void }>;
 }
 
 /** What a log has from an offset on. */

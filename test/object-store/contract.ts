@@ -59,7 +59,7 @@ export function storeContract(
   });
 
   it('uploads pieces of any size', async () => {
-    const pieces = [1, 70_000, 0, 3, 9 * 1024 * 1024, 5];
+    const pieces = [1, 70_000, 0, 3, 17 * 1024 * 1024, 5];
     const whole = Buffer.concat(pieces.map((length, place) => Buffer.alloc(length, place + 1)));
     await store.upload('large', whole.length, give(pieces.map((length, place) => Buffer.alloc(length, place + 1))));
     assert.ok((await store.get('large')).equals(whole));
@@ -70,10 +70,10 @@ export function storeContract(
   it('leaves nothing of an upload that fails', async () => {
     const failure = new Error('the disk is gone');
     async function* broken(): AsyncIterable<Buffer> {
-      yield Buffer.alloc(9 * 1024 * 1024);
+      yield Buffer.alloc(17 * 1024 * 1024);
       throw failure;
     }
-    await assert.rejects(store.upload('part', 20 * 1024 * 1024, broken()), (error) => error === failure);
+    await assert.rejects(store.upload('part', 40 * 1024 * 1024, broken()), (error) => error === failure);
     await rejects(store.upload('short', 10, give([Buffer.alloc(9)])), 'invalid');
     await rejects(store.upload('long', 10, give([Buffer.alloc(6), Buffer.alloc(6)])), 'invalid');
     assert.deepEqual(await keys(store, ''), []);

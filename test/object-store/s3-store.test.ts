@@ -170,7 +170,7 @@ describe('the client of S3', () => {
 
   it('uploads large objects in parts, with checksums and unsigned bodies', async () => {
     const store = open();
-    const whole = Buffer.alloc(20 * MEBIBYTE);
+    const whole = Buffer.alloc(40 * MEBIBYTE);
     for (let at = 0; at < whole.length; at += 4) whole.writeUInt32LE(at, at);
     failFirst(2, { status: 503, code: 'SlowDown' }, ({ query }) => query.has('partNumber'));
     await store.upload('large', whole.length, pieces(whole, 3 * MEBIBYTE));
@@ -192,14 +192,14 @@ describe('the client of S3', () => {
       server.uploads.delete(id);
       return 'break';
     };
-    await store.upload('large', 9 * MEBIBYTE, pieces(Buffer.alloc(9 * MEBIBYTE), MEBIBYTE));
-    assert.equal(server.objects.get('large')!.length, 9 * MEBIBYTE);
+    await store.upload('large', 17 * MEBIBYTE, pieces(Buffer.alloc(17 * MEBIBYTE), MEBIBYTE));
+    assert.equal(server.objects.get('large')!.length, 17 * MEBIBYTE);
   });
 
   it('abandons the parts of an upload that fails', async () => {
     const store = open();
     server.fault = ({ query }) => (query.get('partNumber') === '2' ? { status: 403, code: 'AccessDenied' } : undefined);
-    await rejects(store.upload('large', 90 * MEBIBYTE, pieces(Buffer.alloc(90 * MEBIBYTE), MEBIBYTE)), 'denied');
+    await rejects(store.upload('large', 130 * MEBIBYTE, pieces(Buffer.alloc(130 * MEBIBYTE), MEBIBYTE)), 'denied');
     assert.equal(server.uploads.size, 0);
     assert.equal(server.objects.size, 0);
   });
@@ -209,7 +209,7 @@ describe('the client of S3', () => {
     const ended = new Promise<void>((resolve) => {
       server.fault = ({ method }) => void (method === 'DELETE' && resolve());
     });
-    await open().upload('large', 9 * MEBIBYTE, pieces(Buffer.alloc(9 * MEBIBYTE), MEBIBYTE));
+    await open().upload('large', 17 * MEBIBYTE, pieces(Buffer.alloc(17 * MEBIBYTE), MEBIBYTE));
     await ended;
     const deleted = server.requests.filter(({ method }) => method === 'DELETE');
     assert.deepEqual(

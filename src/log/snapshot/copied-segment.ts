@@ -1,6 +1,7 @@
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { Segment } from '../segment/segment.ts';
+import type { Chunk } from '../segment/segment-chunk.ts';
 import type { SegmentCopy } from '../segment-copies.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { Offset, TimestampMs } from '../types.ts';
@@ -47,22 +48,10 @@ export class CopiedSegment implements SegmentCopy {
     return new CopiedSegment(this.#reader, this.#segment, start, this.#end, aborted);
   }
 
-  async read(position: number, length: number, target: Buffer): Promise<Buffer> {
+  async read(position: number): Promise<Chunk> {
     this.#verified ??= this.#reader.verify(this.#segment, this.#end.position);
     await this.#verified;
-    return copyOf(this.#reader, this.#segment, this.#start + position, target.subarray(0, length));
+    const length = Math.min(READ_BYTES_MAX, this.sizeBytes - position);
+    return this.#reader.readPiece(this.#segment, this.#start + position, length);
   }
-}
-
-/** Fills `target` with what a segment's file has from `position` on, and returns it. Errors: LogError. */
-export async function copyOf(reader: LogReader, segment: Segment, position: number, target: Buffer): Promise<Buffer> {
-  const { length } = target;
-  for (let at = 0; at < length; ) {
-    const count = Math.min(READ_BYTES_MAX, length - at);
-    const piece = await reader.readPiece(segment, position + at, count);
-    piece.bytes.copy(target, at);
-    piece.release();
-    at += count;
-  }
-  return target;
 }

@@ -1,10 +1,10 @@
 import { assert } from '../../base/index.ts';
 import type { Index, MembershipConfig, Term } from '../../raft/index.ts';
+import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotSegment } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { SegmentSet } from '../segment/segment-set.ts';
-import { copyOf } from './copied-segment.ts';
 import type { SnapshotManifest } from './snapshot-manifest.ts';
 
 /** A snapshot of a log for another node. Its files are kept until it is released. */
@@ -46,7 +46,17 @@ export class LogExport implements LogSnapshot {
     if (!this.#verified.has(segment))
       this.#verified.set(segment, this.#reader.verify(this.#files[segment]!, sizeBytes));
     await this.#verified.get(segment);
-    return copyOf(this.#reader, this.#files[segment]!, position, Buffer.allocUnsafeSlow(length));
+    const bytes = Buffer.allocUnsafeSlow(length);
+    for (let at = 0; at < length; at += READ_BYTES_MAX) {
+      const piece = await this.#reader.readPiece(
+        this.#files[segment]!,
+        position + at,
+        Math.min(READ_BYTES_MAX, length - at),
+      );
+      piece.bytes.copy(bytes, at);
+      piece.release();
+    }
+    return bytes;
   }
 
   release(): void {

@@ -4,12 +4,12 @@ import { copyOf, errorOfCaller, exactly, marked, PartMemory, PieceReader } from 
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from '../types.ts';
 import type { S3Caller, S3CallName, S3Input, S3Output, UploadedPart } from './messages.ts';
 
-/** Size of the parts of a large upload. */
-const PART_BYTES = 8 * 1024 * 1024;
+/** Size of the parts of a large upload. Amazon's client needs about as much CPU time for a request as for sending 4 MB. */
+const PART_BYTES = 16 * 1024 * 1024;
 /** S3's limit for one upload; larger objects have larger parts. */
 const PARTS_MAX = 10_000;
 /** Parts in memory, of all uploads together. */
-const PARTS_AT_ONCE = 6;
+const PARTS_AT_ONCE = 4;
 /** Uploads of processes that ended meanwhile. No upload takes so long. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
 /** S3's limit for one request. */

@@ -12,7 +12,7 @@ import {
 import { BatchWalk } from './batch-walk.ts';
 import type { CopiedPartition, CopyServices } from './types.ts';
 
-/** Read and given to the store in one turn of the event loop. With 1 MiB, the p99 of producers doubled. */
+/** Given to the store in one turn of the event loop. With 1 MiB, the p99 of producers doubled. */
 const PIECE_BYTES = 256 << 10;
 
 /**
@@ -35,9 +35,7 @@ export async function uploadSegments(
   const index = new SegmentIndexBuilder();
   const walk = new BatchWalk(index, `${log.id.topic}-${log.id.partition}`);
   const parts = async function* (): AsyncIterable<Buffer> {
-    // Fresh memory for each piece would cost more than the copy. The store does not take over a part of a buffer.
-    const memory = Buffer.allocUnsafeSlow(PIECE_BYTES + 1);
-    for (const copy of copies) yield* piecesOf(copy, memory, walk, services, signal);
+    for (const copy of copies) yield* piecesOf(copy, walk, services, signal);
     walk.end();
     yield encodeSegmentIndex(index.build(baseOffset, nextOffset, aborted), indexBytes);
   };
@@ -61,17 +59,24 @@ export async function uploadSegments(
 
 async function* piecesOf(
   copy: SegmentCopy,
-  memory: Buffer,
   walk: BatchWalk,
   { pace }: CopyServices,
   signal: AbortSignal,
 ): AsyncIterable<Buffer> {
-  for (let position = 0; position < copy.sizeBytes; position += PIECE_BYTES) {
-    const length = Math.min(PIECE_BYTES, copy.sizeBytes - position);
-    await pace.take(length, signal);
-    const piece = await copy.read(position, length, memory);
-    walk.add(piece);
-    yield piece;
+  for (let position = 0; position < copy.sizeBytes; ) {
+    const chunk = await copy.read(position);
+    try {
+      for (let at = 0; at < chunk.bytes.length; at += PIECE_BYTES) {
+        // A part of the log's buffer, which the store copies and does not take over.
+        const piece = chunk.bytes.subarray(at, at + PIECE_BYTES);
+        await pace.take(piece.length, signal);
+        walk.add(piece);
+        yield piece;
+      }
+      position += chunk.bytes.length;
+    } finally {
+      chunk.release();
+    }
   }
 }
 

@@ -170,7 +170,11 @@ function copyOf(segment: FakeSegment, from: number): SegmentCopy {
     createdMs: maxTimestamp,
     abortedTransactions: [],
     from: async (later) => copyOf({ ...segment, nextOffset, bytes }, later),
-    read: async (at, length, target) => target.subarray(0, rest.copy(target, 0, at, at + length)),
+    read: async (at) => {
+      // The log lends its memory, and uses it for something else afterwards.
+      const lent = Buffer.concat([rest.subarray(at, at + 300_000), Buffer.alloc(1)]);
+      return { bytes: lent.subarray(0, -1), release: () => void lent.fill(0) };
+    },
   };
 }
 
