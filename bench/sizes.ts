@@ -7,7 +7,8 @@ import { MeasuredServer } from './sizes/measured-server.ts';
 const usage = `npm run sizes -- [options] [DIMENSION...]
 
 Starts a server for each size, brings it there, restarts it, and prints its CPU time, memory, start and longest event loop pause.
-Fails where a pause is longer than ${'`--pause-ms`'} or CPU time grows faster than the work.
+Fails where a pause is longer than ${'`--pause-ms`'} or CPU time grows faster than the work. A size with a longer pause is
+measured twice more, and the median counts: a virtual machine books its own stops as CPU time of the thread that was running.
 
 Dimensions: ${dimensions.map(({ name }) => name).join(', ')} (default: all)
 
@@ -71,12 +72,24 @@ async function measure(dimension: Dimension, size: number): Promise<Result> {
   }
 }
 
+const longestPauseMs = (result: Result): number => Math.max(result.pauseMs, result.restartedPauseMs);
+
+/** Returns the first run if it is within the limit, or else the one with the median pause of three. */
+async function measureAgainIfPaused(dimension: Dimension, size: number, pauseMsMax: number): Promise<Result> {
+  const first = await measure(dimension, size);
+  if (longestPauseMs(first) <= pauseMsMax) return first;
+  const runs = [first, await measure(dimension, size), await measure(dimension, size)];
+  const pauses = runs.map((run) => longestPauseMs(run).toFixed(0)).join(', ');
+  console.error(`${dimension.name} at ${size} was measured three times: ${pauses} ms`);
+  return runs.sort((one, other) => longestPauseMs(one) - longestPauseMs(other))[1]!;
+}
+
 /** Returns the problems in the results of one dimension, which are ordered by size. */
 function faults(results: readonly Result[], pauseMsMax: number): string[] {
   const found: string[] = [];
   for (const [index, result] of results.entries()) {
     const where = `${result.dimension} at ${result.size}`;
-    const pauseMs = Math.max(result.pauseMs, result.restartedPauseMs);
+    const pauseMs = longestPauseMs(result);
     if (pauseMs > pauseMsMax) found.push(`${where}: the event loop paused for ${pauseMs.toFixed(0)} ms`);
     const smaller = results[index - 1];
     if (smaller === undefined) continue;
@@ -112,6 +125,7 @@ async function main(): Promise<void> {
   if (unknown.length > 0) throw new Error(`no dimension ${unknown.join(', ')}; see --help`);
   const chosen = dimensions.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
   const factors = values.factors.split(',').map(Number);
+  const pauseMsMax = Number(values['pause-ms']);
   const asJson = values.output === 'json';
   if (!asJson) console.log(HEADING);
   const all: Result[] = [];
@@ -119,12 +133,12 @@ async function main(): Promise<void> {
   for (const dimension of chosen) {
     const results: Result[] = [];
     for (const factor of factors) {
-      const result = await measure(dimension, Math.round(dimension.usual * factor));
+      const result = await measureAgainIfPaused(dimension, Math.round(dimension.usual * factor), pauseMsMax);
       results.push(result);
       if (!asJson) console.log(row(result));
     }
     all.push(...results);
-    found.push(...faults(results, Number(values['pause-ms'])));
+    found.push(...faults(results, pauseMsMax));
   }
   if (asJson) console.log(JSON.stringify({ results: all, faults: found }, null, 2));
   for (const fault of found) console.error(fault);
