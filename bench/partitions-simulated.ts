@@ -1,6 +1,9 @@
 /**
  * node bench/partitions-simulated.ts [PARTITIONS...]: three simulated nodes, on virtual
  * time. Counts the Raft messages for each partition while they are created, idle, and fail over from one node that led all of them.
+ *
+ * 100,000 partitions take two minutes and 8 GB. Start Node with --max-old-space-size=14000, and with
+ * --external-memory-accounted-in-global-limit, or it collects the whole heap for every 64 MB of simulated writes.
  */
 import { ORDERS, TestCluster } from '../test/replication/support/cluster.ts';
 
