@@ -81,7 +81,10 @@ async function copy(writer: Writer, store: CopiedBatches): Promise<number> {
   const { segments, release } = await log.copySegments(store.batches.length);
   const copied: Buffer[] = [];
   for (const segment of segments) {
-    const bytes = await segment.read(0, segment.sizeBytes, Buffer.alloc(segment.sizeBytes));
+    const chunk = await segment.read(0);
+    const bytes = Buffer.from(chunk.bytes);
+    chunk.release();
+    assert.equal(bytes.length, segment.sizeBytes, 'segments of these tests take one read');
     for (let at = 0; at < bytes.length; at += batchHeader.sizeBytes(bytes, at)) {
       copied.push(bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)));
     }

@@ -116,7 +116,9 @@ test('a copy holds back only the segments that it may read', async () => {
   clock.advance(20_000);
   await manager.runPeriodicTasks();
   assert.ok(log.segmentCount < count && log.segmentCount >= copies.segments.length);
-  assert.equal(batchHeader.baseOffset(await first.read(0, 100, Buffer.alloc(100)), 0), first.baseOffset);
+  const chunk = await first.read(0);
+  assert.equal(batchHeader.baseOffset(chunk.bytes, 0), first.baseOffset);
+  chunk.release();
   copies.release();
   await manager.runPeriodicTasks();
   assert.equal(log.sizeBytes, 0);
