@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { systemClock } from '../../src/base/index.ts';
-import type { Disk, LogManager } from '../../src/log/index.ts';
+import { EntryLog } from '../../src/log/entries/entry-log.ts';
+import { DEFAULT_LOG_SETTINGS, type Disk, type LogManager } from '../../src/log/index.ts';
+import { eventually } from '../patience.ts';
+import { batch, dataEntry } from './batches.ts';
 import { logId, openOn, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 
@@ -118,4 +121,25 @@ test('a clean stop does not create segments for many small logs: the next start 
   assert.equal(again.found.length, LOGS);
   for (const id of again.found) assert.equal((await Writer.open(again, id)).log.highWatermark, 1);
   await again.close();
+});
+
+test('when memory is short, a commit in one log does not lead to a search through all logs', async (t) => {
+  const [count, tailBytesMax] = [200, 1 << 20];
+  const manager = await openOn(newDisk().mount(), { tailBytesMax });
+  const logs = await Promise.all(
+    Array.from({ length: count }, (_, at) => manager.open(logId('t', at), DEFAULT_LOG_SETTINGS)),
+  );
+  // As after a crash: memory is full of entries that are not known to be committed.
+  for (const log of logs) log.append([dataEntry(1, batch({ baseOffset: 0, values: ['x'.repeat(5_000)] }))]);
+  await (await Writer.open(manager, logId('last'))).append();
+  assert.ok(manager.metrics.unflushedBytes > 0.9 * tailBytesMax);
+  const looks = (['unflushedBytes', 'hasFlushable'] as const).map((name) => t.mock.getter(EntryLog.prototype, name));
+  for (const log of logs) {
+    log.commitTo(1);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  await eventually(() => manager.metrics.unflushedBytes <= tailBytesMax / 2, 'memory is freed');
+  const total = looks.reduce((sum, look) => sum + look.mock.callCount(), 0);
+  assert.ok(total < 20 * count, `${total} looks at ${count} logs`);
+  await manager.close();
 });

@@ -349,6 +349,10 @@ export class EntryLog implements WalOwner {
     return this.tail.entries(this.flushedIndex + 1, last + 1, bytesMax);
   }
 
+  get hasFlushable(): boolean {
+    return this.flushedIndex < Math.min(this.#commitIndex, this.#durableIndex);
+  }
+
   /** Entries up to and including `last` were written to a segment. */
   onFlushed(last: TailEntry, bytes: number): void {
     if (!this.removed) this.tail.onFlushed(last, bytes);

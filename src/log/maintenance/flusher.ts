@@ -67,6 +67,11 @@ export class Flusher {
   readonly queue: MaintenanceQueue;
   readonly #options: FlusherOptions;
   readonly #flushSoon = new Set<MaintainedLog>();
+  /**
+   * Numbers of the logs that may have entries to flush. After a crash memory is short until thousands of logs know again
+   * what is committed, and each of their commits would otherwise lead to a search through all logs.
+   */
+  readonly #flushable = new Set<number>();
   #isMemoryShort = false;
   #checkpoint: 'none' | 'usual' | 'urgent' = 'none';
   #lastCheckpointGeneration: number;
@@ -96,6 +101,7 @@ export class Flusher {
 
   onFlushable(log: MaintainedLog): void {
     const { budget, flushLogBytes } = this.#options;
+    this.#flushable.add(log.entryLog.number);
     if (log.entryLog.unflushedBytes >= flushLogBytes) this.#flushSoon.add(log);
     else if (budget.unflushedBytes * 2 > budget.bytesMax) this.#isMemoryShort = true;
     else return;
@@ -176,8 +182,8 @@ export class Flusher {
   /** Flushes the logs with the most unflushed bytes, until a quarter of the limit is left. */
   async #freeMemory(): Promise<void> {
     this.#isMemoryShort = false;
-    const { logs, budget, flushLogBytes } = this.#options;
-    const bySize = [...logs.values()].filter((log) => log.entryLog.unflushedBytes > 0);
+    const { budget, flushLogBytes } = this.#options;
+    const bySize = this.#flushableLogs();
     bySize.sort((left, right) => right.entryLog.unflushedBytes - left.entryLog.unflushedBytes);
     for (const log of bySize) {
       if (budget.unflushedBytes * 4 < budget.bytesMax) return;
@@ -186,6 +192,17 @@ export class Flusher {
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
     for (const log of bySize) if (budget.isFull) await this.#flush(log);
+  }
+
+  /** Also forgets the logs that were flushed or deleted meanwhile. */
+  #flushableLogs(): MaintainedLog[] {
+    const found: MaintainedLog[] = [];
+    for (const number of this.#flushable) {
+      const log = this.#options.logs.get(number);
+      if (log?.entryLog.hasFlushable === true) found.push(log);
+      else this.#flushable.delete(number);
+    }
+    return found;
   }
 
   /**
@@ -236,6 +253,7 @@ export class Flusher {
   async #makeCheckpoint(isUrgent: boolean): Promise<void> {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
     const target = isUrgent ? walGeneration() : walGeneration() - 2 * slotsPerCheckpoint;
+    for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
     for (const log of logs.values()) {
       if ((log.entryLog.oldestGeneration() ?? target) < target) await this.#flush(log);
     }
