@@ -16,7 +16,7 @@ import { EARLIEST, LATEST, topicMetadata } from './topic-facts.ts';
 
 /** How often a member commits what was printed, milliseconds. */
 const COMMIT_INTERVAL_MS = 1_000;
-/** How often a member without partitions looks whether its topic still exists, milliseconds. */
+/** How often a member that reads nothing looks whether its topic still exists, milliseconds. */
 const TOPIC_CHECK_MS = 5_000;
 
 /** So long a group may be without a coordinator. */
@@ -101,7 +101,7 @@ export class GroupMember {
     });
     const member = new GroupMember(options, consumer, metadata, topic, from);
     try {
-      const stream: Subscribed = await consumer.consume({
+      const subscribing = consumer.consume({
         topics: [topic],
         mode: 'committed',
         fallbackMode: from,
@@ -113,10 +113,12 @@ export class GroupMember {
               partitionAssigner: assign,
             }),
       });
+      const stream: Subscribed = await member.#whileTopicExists(subscribing);
       // It only keeps the membership; what it would read could not be committed record by record.
       stream.on('error', (error: unknown) => member.#fail(error));
       return member;
     } catch (error) {
+      member.#client.close();
       await consumer.close(true);
       throw error;
     }
@@ -159,7 +161,24 @@ export class GroupMember {
     }
   }
 
-  /** The client library would repeat the question for as long as a group may be without a coordinator. */
+  /** The client library repeats questions about a deleted topic for as long as a group may be without a coordinator. */
+  async #whileTopicExists<Result>(work: Promise<Result>): Promise<Result> {
+    const deleted = Promise.withResolvers<never>();
+    const timer = setInterval(() => this.#throwIfTopicDeleted().catch(deleted.reject), TOPIC_CHECK_MS);
+    try {
+      return await Promise.race([work, deleted.promise]);
+    } catch (error) {
+      await this.#throwIfTopicDeleted();
+      throw error;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #throwIfTopicDeleted(): Promise<void> {
+    if (await this.#isTopicDeleted()) throw new CommandError(`Unknown topic ${this.#topic}.`);
+  }
+
   async #isTopicDeleted(): Promise<boolean> {
     try {
       const broker = await this.#client.anyBroker();
@@ -178,12 +197,15 @@ export class GroupMember {
 
   async #next(): Promise<readonly Position[] | undefined> {
     if (this.#isStopped) return undefined;
-    if (this.#failure !== undefined) throw this.#failure.error;
+    if (this.#failure !== undefined) {
+      await this.#throwIfTopicDeleted();
+      throw this.#failure.error;
+    }
     if (this.#consumer.assignments === this.#ending && this.#ending !== undefined) return [];
-    if (this.#consumer.assignments !== this.#assignment) await this.#takeOver();
+    if (this.#consumer.assignments !== this.#assignment) await this.#whileTopicExists(this.#takeOver());
     if (performance.now() - this.#committedMs >= COMMIT_INTERVAL_MS) await this.#commit();
     if (this.#positions.length === 0 && performance.now() - this.#topicSeenMs > TOPIC_CHECK_MS) {
-      if (await this.#isTopicDeleted()) throw new CommandError(`Unknown topic ${this.#topic}.`);
+      await this.#throwIfTopicDeleted();
       this.#topicSeenMs = performance.now();
     }
     return this.#positions;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
+import { GroupMember } from '../../src/cli/group-member.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../free-port.ts';
 import { eventually } from '../patience.ts';
@@ -148,4 +149,16 @@ test('consume with a group leaves it and ends when the topic is deleted', async 
   assert.deepEqual([code, stderr], [1, 'chronik: Unknown topic gone.\n']);
   // An empty group without offsets may be gone by itself.
   assert.doesNotMatch((await chronik(['group', 'delete', 'bereft'])).stderr, /has members/);
+});
+
+test('a member names its topic if that is deleted before the member has found its offsets', async () => {
+  await chronik(['topic', 'create', 'early']);
+  const options = { bootstrap: server.bootstrapServers, output: 'json' } as const;
+  const member = await GroupMember.join(options, 'early', 'too-late', 'earliest');
+  try {
+    await chronik(['topic', 'delete', 'early']);
+    await assert.rejects(member.records().next(), { message: 'Unknown topic early.' });
+  } finally {
+    await member.close();
+  }
 });
