@@ -5,17 +5,23 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { AlignedMemory, addressSpaceWarning } from '../../src/log/disk/aligned-memory.ts';
+import { addressOf } from '../../src/log/disk/buffer-address.ts';
 import { withFolder } from './opened.ts';
 
 const LINUX_ONLY = { skip: process.platform !== 'linux' };
 
-test('pieces of aligned memory begin at whole blocks and do not overlap', () => {
-  const memory = new AlignedMemory();
-  const pieces = [1, 5_000, 4_096, 100_000].map((size, at) => memory.take(size).fill(at + 1));
-  for (const [at, piece] of pieces.entries()) {
-    assert.equal(piece.byteOffset % 4_096, 0);
-    assert.ok(piece.every((byte) => byte === at + 1));
-  }
+for (const [how, findAddress] of Object.entries({ known: addressOf, unknown: () => undefined })) {
+  test(`pieces of aligned memory begin at whole blocks and do not overlap, with addresses ${how}`, LINUX_ONLY, () => {
+    const memory = new AlignedMemory(findAddress);
+    const pieces = [300, 5_000, 4_096, 100_000, 49 << 20, 300].map((size) => memory.take(size));
+    for (const piece of pieces) assert.equal(addressOf(piece)! % 4_096n, 0n);
+    for (const [at, piece] of pieces.entries()) piece.fill(at + 1);
+    for (const [at, piece] of pieces.entries()) assert.deepEqual([piece[0], piece.at(-1)], [at + 1, at + 1]);
+  });
+}
+
+test('aligned memory begins at a huge page', LINUX_ONLY, () => {
+  assert.equal(addressOf(new AlignedMemory().take(4_096))! % (2n << 20n), 0n);
 });
 
 test(
@@ -24,7 +30,7 @@ test(
   async () => {
     const source = new URL('../../src/log/disk/aligned-memory.ts', import.meta.url).href;
     const program = `import { AlignedMemory } from ${JSON.stringify(source)};
-    const memory = new AlignedMemory();
+    const memory = new AlignedMemory(() => undefined);
     const pieces = Array.from({ length: 10 }, () => memory.take(4 << 20).fill(1));
     console.log(pieces.filter((piece) => piece[0] === 1).length);`;
     // Twenty gigabytes: enough for two reservations of WebAssembly.Memory, but not for three.

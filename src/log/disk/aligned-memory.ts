@@ -1,4 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import { freeMemory } from '../../base/index.ts';
+import { addressOf } from './buffer-address.ts';
 import { DiskError } from './disk.ts';
 
 /** The only part of WebAssembly that is used here; TypeScript's library for servers does not declare it. */
@@ -8,6 +10,7 @@ declare const WebAssembly: {
 
 const WASM_PAGE_BYTES = 65_536;
 const ALIGNMENT_BYTES = 4096;
+const HUGE_PAGE_BYTES = 2 << 20;
 /**
  * Enough for a log with default settings. The unused part takes addresses but no memory. From 64 MiB on, V8 would run
  * garbage collections because of it.
@@ -17,23 +20,33 @@ const REGION_BYTES = 48 << 20;
 const ADDRESSES_MIN = 2 ** 31;
 
 /**
- * Page-aligned memory, which direct writes need. JavaScript can get it only from WebAssembly.Memory. Each instance
- * reserves 8 GB of addresses, whatever its size, which a limit (`ulimit -v`) may allow only once: so all buffers
- * share one instance.
+ * Page-aligned memory, which direct writes need. JavaScript cannot ask for it, so all buffers are cut from one region.
+ *
+ * Where the system tells the address of a buffer, the region comes from `malloc`, which can back it with huge pages; see
+ * docs/internals/memory.md. Elsewhere it is a WebAssembly.Memory, which reserves 8 GB of addresses, whatever its size.
  */
 export class AlignedMemory {
-  #region: ArrayBuffer | undefined;
-  #used = 0;
+  readonly #addressOf: typeof addressOf;
+  #left: Buffer = Buffer.alloc(0);
+
+  constructor(findAddress = addressOf) {
+    this.#addressOf = findAddress;
+  }
 
   /** Allocates memory, which is never freed. Errors: DiskError if the process may not reserve enough addresses. */
   take(sizeBytes: number): Buffer {
-    if (this.#region === undefined || this.#used + sizeBytes > this.#region.byteLength) {
-      this.#region = reserve(Math.max(REGION_BYTES, sizeBytes));
-      this.#used = 0;
-    }
-    const taken = Buffer.from(this.#region, this.#used, sizeBytes);
-    this.#used += Math.ceil(sizeBytes / ALIGNMENT_BYTES) * ALIGNMENT_BYTES;
+    if (sizeBytes > this.#left.length) this.#left = this.#newRegion(Math.max(REGION_BYTES, sizeBytes));
+    const taken = this.#left.subarray(0, sizeBytes);
+    this.#left = this.#left.subarray(Math.ceil(sizeBytes / ALIGNMENT_BYTES) * ALIGNMENT_BYTES);
     return taken;
+  }
+
+  #newRegion(sizeBytes: number): Buffer {
+    const memory = Buffer.allocUnsafeSlow(sizeBytes + HUGE_PAGE_BYTES);
+    const address = this.#addressOf(memory);
+    if (address !== undefined) return memory.subarray(HUGE_PAGE_BYTES - Number(address % BigInt(HUGE_PAGE_BYTES)));
+    freeMemory(memory);
+    return Buffer.from(reserve(sizeBytes));
   }
 }
 
