@@ -1,5 +1,6 @@
 import { type Uuid, ZERO_UUID } from '../base/index.ts';
 import { CodecError } from './codec-error.ts';
+import { decodeText } from './recent-texts.ts';
 
 /** Kafka's limit for every string on the wire, compact or not. */
 const STRING_BYTES_MAX = 0x7fff;
@@ -247,7 +248,7 @@ export class Reader {
     if (length === 0) return '';
     if (length < 0 || length > STRING_BYTES_MAX || length > this.remaining) throw this.#tooLong('string', length);
     const at = this.#advance(length);
-    return this.buffer.toString('utf8', at, at + length);
+    return decodeText(this.buffer, at, length);
   }
 
   #view(length: number): Buffer {

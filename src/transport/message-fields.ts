@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { batchHeader } from '../protocol/index.ts';
 import { EntryKind } from '../raft/index.ts';
 
 // A Raft message is a record in the head of a frame. `from` and `to` follow from the connection. Every record has:
@@ -48,5 +48,5 @@ export function batchChecksum(payload: Buffer): number {
 
 /** CRC-32C of the part of a batch that its own CRC covers. */
 export function computeBatchChecksum(payload: Buffer): number {
-  return crc32c(payload.subarray(BATCH_PREFIX_BYTES));
+  return batchHeader.computeCrc(payload, 0);
 }

@@ -10,7 +10,7 @@
  * The CRC covers everything from the attributes on, so base offset and leader epoch can change without a new CRC. These
  * functions check and allocate nothing: the caller must know that the batch is complete (see `validateBatch`).
  */
-import { crc32c } from '@node-rs/crc32';
+import { batchCrc } from './batch-crc.ts';
 
 /** Size of the header, after which the records start. */
 export const HEADER_BYTES = 61;
@@ -72,7 +72,7 @@ export function crc(buffer: Buffer, at: number): number {
 
 /** The CRC-32C computed from the batch. */
 export function computeCrc(buffer: Buffer, at: number): number {
-  return crc32c(buffer.subarray(at + CRC_FROM, at + sizeBytes(buffer, at)));
+  return batchCrc(buffer, at + CRC_FROM, Math.min(buffer.length, at + sizeBytes(buffer, at)));
 }
 
 /** Updates the CRC after a change to the bytes that it covers. */

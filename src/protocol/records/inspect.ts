@@ -37,8 +37,13 @@ export function inspectRecords(buffer: Buffer, at: number, options: InspectOptio
   }
   const end = at + header.sizeBytes(buffer, at);
   const codec = header.compression(buffer, at);
-  const records = decompress(codec, buffer.subarray(at + header.HEADER_BYTES, end), options.uncompressedBytesMax);
-  const summary = walk(records, count, header.baseTimestamp(buffer, at), options.gapsAllowed ?? false);
+  const from = at + header.HEADER_BYTES;
+  let cursor = new VarintCursor(buffer, from, end);
+  if (codec !== header.Compression.None) {
+    const records = decompress(codec, buffer.subarray(from, end), options.uncompressedBytesMax);
+    cursor = new VarintCursor(records, 0, records.length);
+  }
+  const summary = walk(cursor, count, header.baseTimestamp(buffer, at), options.gapsAllowed ?? false);
   if (summary.lastDelta > lastOffsetDelta || (options.gapsAllowed !== true && summary.lastDelta !== lastOffsetDelta)) {
     throw new RecordsError(
       'invalid',
@@ -48,15 +53,14 @@ export function inspectRecords(buffer: Buffer, at: number, options: InspectOptio
   return summary;
 }
 
-/** Checks `count` records that fill `records` in one pass. Allocates only its result. */
+/** Checks `count` records that fill the range of `cursor` in one pass. Allocates only its result. */
 function walk(
-  records: Buffer,
+  cursor: VarintCursor,
   count: number,
   baseTimestamp: number,
   gapsAllowed: boolean,
 ): RecordsSummary & { lastDelta: number } {
-  const end = records.length;
-  const cursor = new VarintCursor(records, 0, end);
+  const { position: start, end } = cursor;
   let maxTimestamp = -1;
   let maxTimestampOffsetDelta = -1;
   let minTimestamp = -1;
@@ -97,7 +101,7 @@ function walk(
     maxTimestampOffsetDelta,
     minTimestamp,
     nullKeyIndex,
-    uncompressedBytes: end,
+    uncompressedBytes: end - start,
     lastDelta,
   };
 }
