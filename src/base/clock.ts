@@ -16,10 +16,13 @@ export interface Clock {
 /** The longest delay that Node supports; a timer with a longer one fires at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
+/** The global is a getter, which would be called for each look at the clock. */
+const timing = performance;
+
 /** The clock of the operating system. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
-  monotonicMs: () => performance.now(),
+  monotonicMs: () => timing.now(),
   setTimer(delayMs, callback) {
     if (delayMs > DELAY_MS_MAX) return setLongTimer(delayMs, callback);
     const handle = setTimeout(callback, Math.max(0, delayMs)).unref();

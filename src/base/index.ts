@@ -7,6 +7,7 @@ export { FlushQueue } from './flush-queue.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';
+export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export {

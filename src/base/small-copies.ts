@@ -4,6 +4,7 @@ const CHUNK_BYTES = 4096;
 const FIRST_CHUNK_BYTES = 128;
 /** Larger copies get memory of their own. */
 const SHARING_BYTES_MAX = CHUNK_BYTES / 4;
+const NO_BYTES = Buffer.alloc(0);
 
 /**
  * Copies buffers for one owner that drops them roughly in the order in which they were made, so that small copies can
@@ -16,6 +17,8 @@ export class SmallCopies {
 
   copy(data: Buffer): Buffer {
     const sizeBytes = data.length;
+    // Each new leader appends an empty entry.
+    if (sizeBytes === 0) return NO_BYTES;
     if (sizeBytes > SHARING_BYTES_MAX) {
       const own = Buffer.allocUnsafeSlow(sizeBytes);
       data.copy(own);
@@ -28,7 +31,7 @@ export class SmallCopies {
     }
     const at = this.#usedBytes;
     this.#usedBytes += sizeBytes;
-    data.copy(this.#chunk, at);
+    this.#chunk.set(data, at);
     return this.#chunk.subarray(at, at + sizeBytes);
   }
 }

@@ -34,7 +34,7 @@ export interface AppendOptions {
    * With `owned`: called once, when neither the log nor its readers use the entries, so that their
    * memory can be reused.
    */
-  readonly onReleased?: () => void;
+  readonly onReleased?: (() => void) | undefined;
 }
 
 export interface SnapshotSegment {

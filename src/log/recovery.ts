@@ -60,7 +60,9 @@ export class Recovery implements ReplayTarget {
   async finish(): Promise<void> {
     const { disk, files } = this.#context;
     // First, because committed entries may be flushed immediately, which needs files with their final names.
-    for (const log of this.#logs.all()) await finishSwaps(disk, files, log.segments);
+    for (const { segments } of this.#logs.all()) {
+      if (segments.all.some(({ swapNumber }) => swapNumber !== 0)) await finishSwaps(disk, files, segments);
+    }
     for (const log of this.#logs.all()) {
       const damage = this.#replays.get(log)?.damage;
       log.segments.finishReplay();

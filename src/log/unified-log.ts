@@ -1,7 +1,8 @@
+import { NO_ITEMS } from '../base/index.ts';
 import type { Entry, HardState, Index, MembershipConfig, Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
-import { EntryLog, flushedEnd } from './entries/entry-log.ts';
+import { EntryLog, type EntryLogEvents, flushedEnd } from './entries/entry-log.ts';
 import { NoteItem } from './entries/log-items.ts';
 import { LogReader } from './log-reader.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -23,7 +24,7 @@ import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
 import type { ProducerChanges } from './state/producer-table.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
-import { holdEntries } from './tail/tail-entry.ts';
+import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type LogId, type LogSettings, type Offset, type TimestampMs } from './types.ts';
 import { FLAG_REQUESTED } from './wal/wal-format.ts';
 
@@ -31,24 +32,23 @@ import { FLAG_REQUESTED } from './wal/wal-format.ts';
  * The log of a partition, on disk or in memory only (Kafka's UnifiedLog). Its parts do the work: `entryLog` appends and
  * commits, `segments` are the files, `reader` reads both, `snapshots` copies the log between nodes.
  */
-export class UnifiedLog implements PartitionLog, CheckpointedLog {
+export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
   readonly reader: LogReader;
   readonly snapshots: LogSnapshots;
   lastCompactionMs = -1;
+  readonly #context: LogContext;
   /** The state on which the facts in the last checkpoint were based, to detect changes. */
-  #checkpointed: readonly unknown[] = [];
+  #checkpointed: readonly unknown[] = NO_ITEMS;
 
   /** `folder`: name of its folder on the disk. */
   constructor(context: LogContext, image: LogImage, settings: LogSettings, folder: string) {
     const tail = new MemoryTail(context.budget, flushedEnd(image));
     const state = new DerivedState(image, context.producerLimit);
     this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes);
-    this.entryLog = new EntryLog(context, image, tail, state, {
-      onTruncated: (entries) => this.segments.noteTruncated(entries),
-      onFlushable: () => context.onFlushable(this),
-    });
+    this.#context = context;
+    this.entryLog = new EntryLog(context, image, tail, state, this);
     this.reader = new LogReader(context, this.entryLog, this.segments);
     this.snapshots = new LogSnapshots(context, this);
   }
@@ -62,6 +62,14 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog {
   }
   get failure(): LogError | undefined {
     return this.entryLog.failure;
+  }
+
+  onTruncated(entries: readonly TailEntry[]): void {
+    this.segments.noteTruncated(entries);
+  }
+
+  onFlushable(): void {
+    this.#context.onFlushable(this);
   }
 
   // --- Raft: entries by index ---
@@ -342,6 +350,12 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog {
   }
 
   facts(): LogFacts {
-    return { number: this.number, ...this.id, ...this.entryLog.facts(), ...this.segments.facts() };
+    const { topic, topicId, partition } = this.id;
+    // Several spreads would take ten times as long, for each of thousands of logs in a checkpoint.
+    return Object.assign(
+      { number: this.number, topic, topicId, partition },
+      this.entryLog.facts(),
+      this.segments.facts(),
+    );
   }
 }

@@ -107,22 +107,23 @@ export interface RaftConfig {
   readonly rules?: Partial<ProtocolRules>;
 }
 
-/** A configuration with all defaults filled in. */
-export type RaftSettings = Required<RaftConfig> & { readonly rules: ProtocolRules };
+/** The part of a configuration that the groups of a process can have in common. */
+export type SharedRaftConfig = Omit<RaftConfig, 'storage' | 'applied'>;
+
+/** That part with all defaults filled in. */
+export type RaftSettings = Required<SharedRaftConfig> & { readonly rules: ProtocolRules };
 
 const nobody = (): boolean => false;
 
 /** Fills in the defaults. Invalid values fail an assertion. */
-export function settingsOf(config: RaftConfig): RaftSettings {
+export function settingsOf(config: SharedRaftConfig): RaftSettings {
   const { electionTicks, heartbeatTicks } = config;
   // Field by field: after a spread, V8 stores so many of them in a hash table, which is slower and five times as large.
   const settings: RaftSettings = {
     id: config.id,
-    storage: config.storage,
     random: config.random,
     electionTicks,
     heartbeatTicks,
-    applied: config.applied ?? 0,
     electionBackoffMax: config.electionBackoffMax ?? 1,
     preVote: config.preVote ?? true,
     checkQuorum: config.checkQuorum ?? true,
@@ -156,10 +157,9 @@ export function settingsOf(config: RaftConfig): RaftSettings {
     settings.readMode === 'quorum' || settings.checkQuorum,
     'leases rest on followers that ignore candidates: checkQuorum',
   );
-  const { appliesConfChangesOnly, asyncStorage, storage } = settings;
   assert(
-    !appliesConfChangesOnly || (asyncStorage && storage.confChanges !== undefined),
-    'who applies membership changes alone has a storage that knows them',
+    !settings.appliesConfChangesOnly || settings.asyncStorage,
+    'who applies membership changes alone has an asynchronous storage',
   );
   assert(settings.appendBytesMax >= 1 && settings.pendingReadsMax >= 1, 'limits admit at least one');
   return settings;

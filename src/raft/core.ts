@@ -1,5 +1,4 @@
-import type { RaftConfig } from './config.ts';
-import { type RaftSettings, settingsOf } from './config.ts';
+import type { RaftSettings } from './config.ts';
 import { RaftLog } from './log.ts';
 import { MessageBuffer } from './message-buffer.ts';
 import { type Message, MessageType } from './message-types.ts';
@@ -7,6 +6,7 @@ import type { Progress } from './progress.ts';
 import { ReadQueue } from './read-queue.ts';
 import type { EntryLoad, Role } from './ready.ts';
 import type { ProtocolRules } from './rules.ts';
+import type { Storage } from './storage.ts';
 import { Tracker } from './tracker.ts';
 import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
 
@@ -18,6 +18,7 @@ export class Core {
   readonly id: NodeId;
   readonly settings: RaftSettings;
   readonly rules: ProtocolRules;
+  readonly storage: Storage;
   readonly log: RaftLog;
   readonly tracker: Tracker;
 
@@ -72,13 +73,13 @@ export class Core {
   appendsWanted = false;
   heartbeatWanted = false;
 
-  constructor(config: RaftConfig) {
-    const settings = settingsOf(config);
+  constructor(settings: RaftSettings, storage: Storage) {
     this.id = settings.id;
     this.settings = settings;
     this.rules = settings.rules;
     this.now = settings.leaseTicks + 1;
-    this.log = new RaftLog(settings.storage, settings.applyBytesMax);
+    this.storage = storage;
+    this.log = new RaftLog(storage, settings.applyBytesMax);
     this.tracker = new Tracker(settings.inflightMessagesMax, settings.inflightBytesMax);
     // Request ids must not repeat after a restart, because a response to the earlier request may still be on its way.
     this.reads = new ReadQueue(Math.floor(settings.random() * 2 ** 48));

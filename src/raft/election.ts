@@ -11,7 +11,8 @@ import { EntryKind, NO_NODE, type NodeId, type Term } from './types.ts';
 export function campaign(core: Core, transfer: boolean): void {
   if (core.role === 'leader' || core.storageFailed) return;
   if (!core.rules.mayCampaign(core.self, core.log.hasSnapshot, hasUnappliedConfChange(core))) return;
-  if (core.settings.preVote && !transfer) {
+  // A sole voter has nobody to ask.
+  if (core.settings.preVote && !transfer && !core.tracker.isOnlyVoter(core.id)) {
     becomePreCandidate(core);
     requestVotes(core, MessageType.PreVote, core.term + 1, false);
   } else {
@@ -109,8 +110,8 @@ export function learnCommit(core: Core, { commit, commitTerm }: VoteResponseMess
 export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   const awaited = core.role === 'pre-candidate' ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   if (message.type !== awaited) return;
-  const { votes } = core.tracker;
-  if (!votes.has(message.from)) votes.set(message.from, !message.reject);
+  const peer = core.tracker.get(message.from);
+  if (peer !== undefined) peer.vote ??= !message.reject;
   const result = core.rules.electionResult(core.tracker);
   if (result === 'lost') becomeFollower(core, core.term, NO_NODE);
   else if (result === 'won' && core.role === 'pre-candidate') startElection(core, false);

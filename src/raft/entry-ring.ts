@@ -1,6 +1,6 @@
 import type { Entry, Index } from './types.ts';
 
-const CAPACITY_FIRST = 8;
+const CAPACITY_FIRST = 2;
 /** Slots that stay allocated while the ring is empty: few enough for thousands of idle groups. */
 const CAPACITY_KEPT = 256;
 

@@ -1,6 +1,7 @@
 export { initialLog } from './bootstrap.ts';
 export { decodeConfChange, encodeConfChange } from './conf-change-codec.ts';
 export type { RaftConfig, ReadMode } from './config.ts';
+export { Inflights } from './inflights.ts';
 export {
   type ConfChange,
   ConfChangeOp,
@@ -26,7 +27,7 @@ export {
   type VoteMessage,
   type VoteResponseMessage,
 } from './message-types.ts';
-export { createRaftNode } from './node.ts';
+export { createRaftNode, type RaftNodeFactory, raftNodeFactory } from './node.ts';
 export type {
   PeerStatus,
   PeerView,

@@ -1,7 +1,11 @@
 import { assert } from '../base/index.ts';
 import type { Index } from './types.ts';
 
-const CAPACITY_FIRST = 8;
+const CAPACITY_FIRST = 2;
+/** Slots that stay allocated while the window is empty. */
+const CAPACITY_KEPT = 256;
+/** Never written to: a full ring is replaced. */
+const NO_SLOTS: number[] = [];
 
 /**
  * Window of the batches in flight, oldest first, each with the index of its last entry and its size. Limited in count
@@ -9,8 +13,8 @@ const CAPACITY_FIRST = 8;
  * `countMax`.
  */
 export class Inflights {
-  #indexes: number[] = [];
-  #sizes: number[] = [];
+  #indexes = NO_SLOTS;
+  #sizes = NO_SLOTS;
   #start = 0;
   #count = 0;
   #bytes = 0;
@@ -53,13 +57,16 @@ export class Inflights {
       this.#start = (this.#start + 1) % this.#indexes.length;
       this.#count--;
     }
-    if (this.#count === 0) this.#start = 0;
+    if (this.#count === 0) this.clear();
   }
 
   clear(): void {
     this.#start = 0;
     this.#count = 0;
     this.#bytes = 0;
+    if (this.#indexes.length <= CAPACITY_KEPT) return;
+    this.#indexes = NO_SLOTS;
+    this.#sizes = NO_SLOTS;
   }
 
   #grow(): void {

@@ -2,13 +2,15 @@ import type { Message } from './message-types.ts';
 import type { NodeId } from './types.ts';
 
 const NO_MESSAGES: readonly Message[] = [];
+/** Never written to: a full array is replaced. */
+const NO_SLOTS: undefined[] = [];
 
 /**
  * Messages that wait to be taken. Keeps its own array, and returns arrays of the exact size, to produce little garbage
  * per step.
  */
 export class MessageBuffer {
-  readonly #slots: (Message | undefined)[] = [];
+  #slots: (Message | undefined)[] = NO_SLOTS;
   #count = 0;
 
   get count(): number {
@@ -16,8 +18,8 @@ export class MessageBuffer {
   }
 
   push(message: Message): void {
-    if (this.#count === this.#slots.length) this.#slots.push(message);
-    else this.#slots[this.#count] = message;
+    if (this.#count === this.#slots.length) this.#slots = this.#slots.concat(new Array(Math.max(2, this.#count)));
+    this.#slots[this.#count] = message;
     this.#count++;
   }
 
@@ -41,7 +43,7 @@ export class MessageBuffer {
   }
 
   clear(): void {
-    this.#slots.length = 0;
+    this.#slots = NO_SLOTS;
     this.#count = 0;
   }
 }

@@ -1,7 +1,7 @@
 import { assert } from '../base/index.ts';
 import { onSnapshotReport, onUnreachable } from './acknowledgement.ts';
 import { encodeConfChange } from './conf-change-codec.ts';
-import type { RaftConfig } from './config.ts';
+import { type RaftConfig, type RaftSettings, type SharedRaftConfig, settingsOf } from './config.ts';
 import { Core } from './core.ts';
 import { campaign } from './election.ts';
 import { broadcastHeartbeat } from './heartbeats.ts';
@@ -17,6 +17,7 @@ import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
 import { sendLoaded } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import { onApplied, step } from './step.ts';
+import type { Storage } from './storage.ts';
 import { storedVote, votedFor } from './stored-vote.ts';
 import { tick } from './ticks.ts';
 import { requestTransfer } from './transfer.ts';
@@ -24,7 +25,16 @@ import { type Entry, EntryKind, type HardState, type Index, NO_NODE, type NodeId
 
 /** Creates a node from the state in its storage: a follower without a leader, in the term in which it stopped. */
 export function createRaftNode(config: RaftConfig): RaftNode {
-  return new CoreRaftNode(config);
+  return raftNodeFactory(config)(config.storage, config.applied);
+}
+
+/** Like `createRaftNode`, with the rest of the configuration given before. */
+export type RaftNodeFactory = (storage: Storage, applied?: Index) => RaftNode;
+
+/** For the nodes of many groups, which then share their settings. */
+export function raftNodeFactory(config: SharedRaftConfig): RaftNodeFactory {
+  const settings = settingsOf(config);
+  return (storage, applied = 0) => new CoreRaftNode(settings, storage, applied);
 }
 
 /** The only implementation of `RaftNode`: delegates to the functions that act on the state in `core`. */
@@ -32,14 +42,18 @@ export class CoreRaftNode implements RaftNode {
   readonly core: Core;
   readonly #output: Output;
 
-  constructor(config: RaftConfig) {
-    const core = new Core(config);
+  constructor(settings: RaftSettings, storage: Storage, applied: Index) {
+    assert(
+      !settings.appliesConfChangesOnly || storage.confChanges !== undefined,
+      'who applies membership changes alone has a storage that knows them',
+    );
+    const core = new Core(settings, storage);
     this.core = core;
-    const { hardState, membership } = core.settings.storage.initialState();
+    const { hardState, membership } = storage.initialState();
     core.tracker.restore(membership, core.log.lastIndex);
-    loadState(core, hardState);
+    loadState(core, hardState, applied);
     becomeFollower(core, core.term, NO_NODE);
-    this.#output = new Output(core, { ...hardState, commit: core.log.committed });
+    this.#output = new Output(core, { term: hardState.term, vote: hardState.vote, commit: core.log.committed });
   }
 
   get id(): NodeId {
@@ -50,7 +64,7 @@ export class CoreRaftNode implements RaftNode {
     return this.core.role;
   }
   get isRefusedCandidate(): boolean {
-    return this.core.role === 'candidate' && [...this.core.tracker.votes.values()].includes(false);
+    return this.core.role === 'candidate' && this.core.tracker.peers.some(({ vote }) => vote === false);
   }
 
   get leader(): NodeId {
@@ -262,15 +276,15 @@ function statusOf(peer: Core['tracker']['peers'][number]): PeerStatus {
  * Restores the state at the last stop: term and vote exactly, the commit index as a hint, and the applied index as the
  * caller knows it.
  */
-function loadState(core: Core, hardState: HardState): void {
+function loadState(core: Core, hardState: HardState, applied: Index): void {
   const { log, settings } = core;
   assert(hardState.commit <= log.lastIndex, 'the log reaches up to the stored commit index: was it truncated or lost?');
   log.commitTo(hardState.commit);
   core.term = hardState.term;
   core.vote = votedFor(hardState.vote);
-  if (settings.applied > 0) {
-    log.commitTo(settings.applied);
-    log.appliedTo(settings.applied);
+  if (applied > 0) {
+    log.commitTo(applied);
+    log.appliedTo(applied);
   }
   if (settings.readMode === 'lease' && hardState.term > 0) core.votesFromTick = core.now + settings.electionTicks;
 }

@@ -183,7 +183,7 @@ export class Output {
     if (core.applyLoading || from >= to) return NO_ENTRIES;
     if (core.settings.appliesConfChangesOnly) {
       log.startApplyingTo(to - 1);
-      return core.settings.storage.confChanges!(from, to);
+      return core.storage.confChanges!(from, to);
     }
     let entries: readonly Entry[] | undefined;
     if (this.#loaded.length > 0 && this.#loaded[0]!.index === from) entries = this.#loaded;

@@ -25,6 +25,8 @@ export class Progress {
   /** The newest tick and read attempt whose heartbeats the peer has answered. */
   ackedTick = 0;
   ackedReadId = 0;
+  /** Its answer in the election that this node has started; undefined: none yet. */
+  vote: boolean | undefined;
 
   constructor(id: NodeId, isLearner: boolean, next: Index, inflights: Inflights) {
     this.id = id;
@@ -42,6 +44,7 @@ export class Progress {
     this.sentCommit = 0;
     this.ackedTick = 0;
     this.ackedReadId = 0;
+    this.vote = undefined;
     this.#enter('probe');
   }
 

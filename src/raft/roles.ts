@@ -25,7 +25,6 @@ function reset(core: Core, term: Term): void {
   core.heartbeatWanted = false;
   core.idleTicks = 0;
   core.reads.dropAll(core.id);
-  tracker.votes.clear();
   const lastIndex = log.lastIndex;
   for (const peer of tracker.peers) peer.reset(lastIndex + 1);
 }
@@ -46,7 +45,7 @@ export function becomeFollower(core: Core, term: Term, leader: NodeId): void {
 /** Changes neither term nor vote: a pre-candidate only asks (dissertation, 9.6). */
 export function becomePreCandidate(core: Core): void {
   assert(core.role !== 'leader', 'a leader does not stand for election');
-  core.tracker.votes.clear();
+  for (const peer of core.tracker.peers) peer.vote = undefined;
   core.role = 'pre-candidate';
   core.leader = NO_NODE;
 }

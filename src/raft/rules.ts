@@ -2,7 +2,7 @@ import type { RaftLog } from './log.ts';
 import { MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { jointIndex, jointVote, type VoteResult } from './quorum.ts';
-import type { Tracker } from './tracker.ts';
+import { type Tracker, voteOf } from './tracker.ts';
 import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
 
 /**
@@ -39,7 +39,7 @@ export const protocolRules = {
 
   /** An election needs a majority of each half; learners are in neither (dissertation, 4.3 and 4.2.1). */
   electionResult(tracker: Tracker): VoteResult {
-    return jointVote(tracker.voters, tracker.votersOutgoing, tracker.voteOf);
+    return jointVote(tracker.voters, tracker.votersOutgoing, voteOf);
   },
 
   /**

@@ -1,22 +1,22 @@
+import { keptItems, NO_ITEMS } from '../base/index.ts';
 import { EMPTY_MEMBERSHIP } from './configuration.ts';
 import { Inflights } from './inflights.ts';
 import type { MembershipConfig } from './membership-types.ts';
 import { Progress } from './progress.ts';
 import type { Index, NodeId } from './types.ts';
 
-/** The members of the group, the progress of each, and the votes of the current election. */
+const NOBODY: ReadonlySet<NodeId> = new Set();
+
+/** The members of the group, and the progress of each. */
 export class Tracker {
   membership: MembershipConfig = EMPTY_MEMBERSHIP;
   /** All members, sorted by id. */
-  peers: readonly Progress[] = [];
+  peers: readonly Progress[] = NO_ITEMS;
   /** The two halves of the configuration; learners are in neither. */
-  voters: readonly Progress[] = [];
-  votersOutgoing: readonly Progress[] = [];
+  voters: readonly Progress[] = NO_ITEMS;
+  votersOutgoing: readonly Progress[] = NO_ITEMS;
   /** Voters of both halves, sorted by id. */
-  allVoters: readonly Progress[] = [];
-  readonly votes = new Map<NodeId, boolean>();
-  readonly voteOf: (peer: Progress) => boolean | undefined = (peer) => this.votes.get(peer.id);
-  readonly #byId = new Map<NodeId, Progress>();
+  allVoters: readonly Progress[] = NO_ITEMS;
   readonly #inflightMessagesMax: number;
   readonly #inflightBytesMax: number;
 
@@ -26,7 +26,9 @@ export class Tracker {
   }
 
   get(id: NodeId): Progress | undefined {
-    return this.#byId.get(id);
+    // A group has few members: searching them is as fast as a map, which would take more memory than they do.
+    for (const peer of this.peers) if (peer.id === id) return peer;
+    return undefined;
   }
 
   /** Whether `id` is the only voter. */
@@ -41,27 +43,21 @@ export class Tracker {
   switchTo(membership: MembershipConfig, added: ReadonlySet<NodeId>, lastIndex: Index): void {
     this.membership = membership;
     const { voters, votersOutgoing, learners } = membership;
-    const members = new Set([...voters, ...votersOutgoing, ...learners]);
-    for (const id of this.#byId.keys()) if (!members.has(id)) this.#byId.delete(id);
-    const isLearner = new Set(learners);
-    for (const id of members) {
-      let peer = this.#byId.get(id);
-      if (peer === undefined || added.has(id)) {
-        peer = this.#newPeer(id, lastIndex);
-        this.#byId.set(id, peer);
-      }
-      peer.isLearner = isLearner.has(id);
-    }
-    this.peers = [...this.#byId.values()].sort((a, b) => a.id - b.id);
-    this.voters = voters.map((id) => this.#byId.get(id)!);
-    this.votersOutgoing = votersOutgoing.map((id) => this.#byId.get(id)!);
-    this.allVoters = this.peers.filter((peer) => voters.includes(peer.id) || votersOutgoing.includes(peer.id));
+    const ids = voters.concat(votersOutgoing, learners).filter((id, at, all) => all.indexOf(id) === at);
+    const peers = ids
+      .sort((a, b) => a - b)
+      .map((id) => (added.has(id) ? undefined : this.get(id)) ?? this.#newPeer(id, lastIndex));
+    for (const peer of peers) peer.isLearner = learners.includes(peer.id);
+    this.peers = peers;
+    this.voters = keptItems(peers, ({ id }) => voters.includes(id));
+    this.votersOutgoing = keptItems(peers, ({ id }) => votersOutgoing.includes(id));
+    this.allVoters = keptItems(peers, ({ id }) => voters.includes(id) || votersOutgoing.includes(id));
   }
 
   /** Resets the progress of all peers: after a snapshot, nothing is known of them. */
   restore(membership: MembershipConfig, lastIndex: Index): void {
-    this.#byId.clear();
-    this.switchTo(membership, new Set(), lastIndex);
+    this.peers = NO_ITEMS;
+    this.switchTo(membership, NOBODY, lastIndex);
   }
 
   #newPeer(id: NodeId, lastIndex: Index): Progress {
@@ -72,6 +68,7 @@ export class Tracker {
   }
 }
 
+export const voteOf = (peer: Progress): boolean | undefined => peer.vote;
 export const matchOf = (peer: Progress): Index => peer.match;
 export const ackedReadIdOf = (peer: Progress): number => peer.ackedReadId;
 export const ackedTickOf = (peer: Progress): number => peer.ackedTick;

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 
 /**
@@ -6,8 +7,10 @@ import type { Offset } from '../log/index.ts';
  */
 export class PartitionListeners {
   readonly #log: { readonly lastStableOffset: Offset };
-  readonly #ofState = new Set<() => void>();
+  /** Every partition has one such listener, and few have more. */
+  #firstOfState: (() => void) | undefined;
   /** Created when needed, because most of thousands of partitions have none. */
+  #ofState: Set<() => void> | undefined;
   #ofAdvance: Set<() => void> | undefined;
   #ofStable: Set<() => void> | undefined;
   /** When the listeners of `#ofStable` were last called, or the first one was added. */
@@ -31,7 +34,14 @@ export class PartitionListeners {
   }
 
   onStateChange(listener: () => void): () => void {
-    return addTo(this.#ofState, listener);
+    if (this.#firstOfState !== undefined || hasAny(this.#ofState)) {
+      this.#ofState ??= new Set();
+      return addTo(this.#ofState, listener);
+    }
+    this.#firstOfState = listener;
+    return () => {
+      if (this.#firstOfState === listener) this.#firstOfState = undefined;
+    };
   }
 
   /** Records were committed or deleted. */
@@ -51,7 +61,11 @@ export class PartitionListeners {
       const hasStateChanged = this.#hasStateChanged;
       this.#isNotifying = false;
       this.#hasStateChanged = false;
-      if (hasStateChanged) callAll(this.#ofState);
+      if (hasStateChanged) {
+        const others = hasAny(this.#ofState) ? [...this.#ofState!] : NO_ITEMS;
+        this.#firstOfState?.();
+        for (const listener of others) listener();
+      }
       callAll(this.#ofAdvance);
       if (!hasAny(this.#ofStable)) return;
       const { lastStableOffset } = this.#log;

@@ -110,11 +110,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
       context,
       metrics: this.metrics,
       snapshots,
-      successor: () => this.successor(),
+      owner: this,
     });
     this.group = group;
     const replicas = new ReplicaSet({ group, context, target, replication });
-    const appends = new Appends(group, replicas, clock, () => this.#settings);
+    const appends = new Appends(group, replicas, clock, this);
     const transfers = new LeadershipTransfers(group, context);
     this.#replicas = replicas;
     this.#appends = appends;
@@ -123,12 +123,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.tasks = new PeriodicTasks({ group, replicas, appends, transfers, clock, active: activeTasks });
     const remoteHeads = new RemoteHeads(group);
     this.#remoteHeads = remoteHeads;
-    const listeners = [appends, this];
     group.setListeners(
-      [...listeners, remoteHeads],
+      [appends, this, remoteHeads],
       [replicas, appends, transfers, this.elections, this.tasks, remoteHeads, this],
     );
-    replicas.setListeners(listeners);
+    replicas.setListeners([appends, this]);
   }
 
   get topic(): string {

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import { encodeRemoteHead, type RemoteHead } from '../log/index.ts';
 import type { Index } from '../raft/index.ts';
 import type { EntryListener, StateListener } from './group/group-types.ts';
@@ -11,7 +12,7 @@ interface Proposal {
 /** Writes to the partition's log what an object store has of it, and waits until that is committed. */
 export class RemoteHeads implements EntryListener, StateListener {
   readonly #group: RaftGroup;
-  #waiting: readonly Proposal[] = [];
+  #waiting: readonly Proposal[] = NO_ITEMS;
 
   constructor(group: RaftGroup) {
     this.#group = group;

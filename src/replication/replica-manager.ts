@@ -1,10 +1,11 @@
-import { BufferPool, type Clock, type Logger, type Random, Steps, systemRandom } from '../base/index.ts';
+import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
 import type { LogId, LogManager, RemoteHead } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
+import { groupNodeFactory } from './group/open-node.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
@@ -75,7 +76,21 @@ export class ReplicaManager implements PartitionDirectory {
     const stopping = transport && new StoppingPeers(transport);
     this.#stopping = stopping;
     const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
-    this.#context = { nodeId, clock, random, logger, transport, isGone, stopping, settings, scheduler, pool, metrics };
+    const newNode = groupNodeFactory(nodeId, random, settings, isGone);
+    this.#context = {
+      nodeId,
+      clock,
+      random,
+      logger,
+      transport,
+      isGone,
+      stopping,
+      settings,
+      newNode,
+      scheduler,
+      pool,
+      metrics,
+    };
     this.#held = new HeldMessages(clock);
     if (transport !== undefined) {
       const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
@@ -145,7 +160,7 @@ export class ReplicaManager implements PartitionDirectory {
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
-      const target = { voters: replicas, learners: [], replicationFactor };
+      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor };
       opening = this.#opener
         .open(id, settings, target, initialVoters, firstHead)
         .finally(() => this.#opening.delete(key));

@@ -1,4 +1,3 @@
-import { Limiter } from '../base/index.ts';
 import {
   encodeRemoteHead,
   LogError,
@@ -11,6 +10,7 @@ import { type Entry, EntryKind, type HardState, initialLog, NO_NODE, type NodeId
 import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
+import { OpeningTurns } from './opening-turns.ts';
 import type { PeriodicTasks } from './periodic-tasks.ts';
 import { RaftPartition } from './raft-partition.ts';
 import type { RecordDeletions } from './record-deletions.ts';
@@ -18,9 +18,6 @@ import type { ReplicaDirectory } from './replica-directory.ts';
 import type { ReplicationSettings } from './settings.ts';
 import type { SnapshotSource } from './snapshots/snapshot-types.ts';
 import type { PartitionSettings } from './types.ts';
-
-/** Replicas of new topics that are opened in one turn of the event loop. Each takes about 0.2 ms, the first ones ten times as long. */
-const OPENINGS_PER_TURN = 4;
 
 export interface ReplicaOpenerOptions {
   readonly logs: LogManager;
@@ -40,11 +37,12 @@ export interface ReplicaOpenerOptions {
 /** Opens the replicas of a node: their logs, and their Raft groups. */
 export class ReplicaOpener {
   readonly #options: ReplicaOpenerOptions;
-  readonly #openings = new Limiter(OPENINGS_PER_TURN);
+  readonly #turns: OpeningTurns;
   #closed = false;
 
   constructor(options: ReplicaOpenerOptions) {
     this.#options = options;
+    this.#turns = new OpeningTurns(options.defer);
   }
 
   /** See ReplicaManager.open. */
@@ -55,9 +53,8 @@ export class ReplicaOpener {
     initialVoters: readonly NodeId[],
     firstHead?: RemoteHead,
   ): Promise<RaftPartition> {
-    const { logs, directory, context, held, activeTasks, snapshots, deletions, replication, defer } = this.#options;
-    await this.#openings.enter();
-    defer(() => this.#openings.leave());
+    const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
+    await this.#turns.take();
     const log = await logs.open(id, settings);
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
     // durable.

@@ -9,7 +9,7 @@ import { encodeLine, recordName } from '../../src/log/checkpoint/checkpoint-reco
 import type { CheckpointedLog } from '../../src/log/checkpoint/checkpoint-types.ts';
 import { CheckpointWriter, type CheckpointWriterOptions } from '../../src/log/checkpoint/checkpoint-writer.ts';
 import type { Disk, DiskFile } from '../../src/log/index.ts';
-import { emptyLogImage, type LogFacts } from '../../src/log/state/log-image.ts';
+import { emptyLogImage, type LogFacts, type LogImage } from '../../src/log/state/log-image.ts';
 import { ProducerLimit } from '../../src/log/state/producer-limit.ts';
 import { toProducerStates } from '../../src/log/state/producer-state.ts';
 import { type ProducerChanges, ProducerTable } from '../../src/log/state/producer-table.ts';
@@ -40,10 +40,11 @@ class FewFacts implements CheckpointedLog {
 
   get facts(): LogFacts {
     const { producers, ...empty } = emptyLogImage(logId(`t${this.number}`), this.number);
-    const facts = { ...empty, deletedOffset: 0, isReplacing: undefined, membership: undefined, failure: this.failure };
+    const facts = { ...empty, deletedOffset: 0, ...UNSAID, failure: this.failure };
     const segment = {
       ...{
         baseOffset: 0,
+        hasGaps: undefined,
         firstIndex: 1,
         lastIndex: this.#offset,
         nextOffset: this.#offset,
@@ -104,12 +105,21 @@ class Node {
 }
 
 /** Fields that checkpoints of version 1 leave out when they have no value. */
-const UNSAID = { isReplacing: undefined, membership: undefined };
+const UNSAID = { isReplacing: undefined, membership: undefined, remote: undefined };
+
+function byNumber(images: readonly LogImage[]): ReadonlyMap<number, unknown> {
+  return new Map(
+    images.map((image) => {
+      const segments = image.segments.map((segment) => ({ hasGaps: undefined, ...segment }));
+      return [image.number, { ...UNSAID, ...image, segments }];
+    }),
+  );
+}
 
 async function found(disk: SimulatedDisk): Promise<{ sequence: number; fileNumber: number; logs: unknown }> {
   const read = (await readCheckpoint(disk.mount(), () => true))!;
   assert.deepEqual(read.damaged, []);
-  const logs = new Map(read.logs.map((image) => [image.number, { ...UNSAID, ...image }]));
+  const logs = byNumber(read.logs);
   return { sequence: read.head.firstSequence, fileNumber: read.fileNumber, logs };
 }
 
@@ -259,7 +269,7 @@ test('a checkpoint of release 0.1 is read piece by piece, also where one line is
   await write(lines);
   const read = (await readCheckpoint(disk.mount(), () => true))!;
   assert.deepEqual(read.head, head satisfies CheckpointHead & { version: number });
-  assert.deepEqual(new Map(read.logs.map((image) => [image.number, { ...UNSAID, ...image }])), node.expected);
+  assert.deepEqual(byNumber(read.logs), node.expected);
   const recent = await readCheckpoint(disk.mount(), (facts) => facts[3]! >= 3990);
   assert.equal(recent!.logs[1]!.producers.size, 5);
   await write(lines.map((line, at) => (at === 1 ? line.replace('"lastSequence":3001', '"lastSequence":3003') : line)));

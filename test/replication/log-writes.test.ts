@@ -37,7 +37,11 @@ function opened() {
   const partitionLog = log as unknown as PartitionLog;
   const onTruncated = (index: number): void => void calls.push(`truncate ${index}`);
   const memory = new GroupMemory(new BufferPool(), partitionLog);
-  return { log, calls, writes: new LogWrites(partitionLog, memory, new GroupMetrics(0), onTruncated) };
+  return {
+    log,
+    calls,
+    writes: new LogWrites(partitionLog, memory, new GroupMetrics(0), { onTruncating: onTruncated }),
+  };
 }
 
 test('a proposed entry is written once, and its work is complete when it is durable', () => {

@@ -1,3 +1,4 @@
+import { settingsOf } from '../../src/raft/config.ts';
 import {
   type AppendWork,
   decodeConfChange,
@@ -49,7 +50,7 @@ export class ScenarioNode {
   #start(): CoreRaftNode {
     const { index: applied, membership } = this.newestSnapshot;
     this.storage.membership = membership;
-    const node = new CoreRaftNode({ ...this.#options, applied, storage: this.storage });
+    const node = new CoreRaftNode(settingsOf(this.#options), this.storage, applied);
     // In etcd every response passes through the append queue, even if nothing is being written.
     if (this.#isAsync) node.core.worksOutstanding++;
     return node;

@@ -51,11 +51,10 @@ export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequ
       };
       const only = onlyPartition(request);
       if (only !== undefined && acks !== 0) {
-        const answer = append(services, context, request.topicData[0]!, only, options, transaction, context.buffer);
+        const outcome = append(services, context, request.topicData[0]!, only, options, transaction, context.buffer);
         letNextBegin(context, transaction);
-        if (answer instanceof Promise)
-          return answer.then((result) => respondOne(services, context.listener, request, result));
-        return respondOne(services, context.listener, request, answer);
+        if (!(outcome instanceof Promise)) return respondOne(services, context.listener, request, outcome);
+        return outcome.then((result) => respondOne(services, context.listener, request, accepted(only.index, result)));
       }
       const answers = appendAll(services, context, request, options, transaction);
       return acks === 0
@@ -82,7 +81,8 @@ async function appendAll(
         Promise.all(answers).catch(() => {});
         await steps.next();
       }
-      answers.push(append(services, context, topic, data, options, transaction));
+      const outcome = append(services, context, topic, data, options, transaction);
+      answers.push(outcome instanceof Promise ? outcome.then((result) => accepted(data.index, result)) : outcome);
     }
   }
   letNextBegin(context, transaction);
@@ -107,6 +107,7 @@ function onlyPartition(request: ProduceRequest): ProduceRequestPartitionProduceD
   return partitionData.length === 1 ? partitionData[0] : undefined;
 }
 
+/** Returns a refusal, or what the partition will answer. */
 function append(
   services: BrokerServices,
   context: RequestContext,
@@ -115,7 +116,7 @@ function append(
   options: AppendOptions,
   transaction: ProduceTransaction | undefined,
   memory?: TransferableBuffer,
-): PartitionAnswer | Promise<PartitionAnswer> {
+): PartitionAnswer | Promise<AppendResult> {
   const partition =
     context.apiVersion >= FIRST_VERSION_BY_TOPIC_ID
       ? findPartitionById(services, context, AclOperation.Write, topic.topicId, data.index)
@@ -131,11 +132,9 @@ function append(
       'a produce request carries one record batch for each partition',
     );
   }
-  const appended =
-    transaction === undefined
-      ? partition.append(data.records, options, memory)
-      : transaction.append(partition, data.records, options, memory);
-  return appended.then((result) => accepted(data.index, result));
+  return transaction === undefined
+    ? partition.append(data.records, options, memory)
+    : transaction.append(partition, data.records, options, memory);
 }
 
 /** The names of internal topics begin with two underscores; this check avoids the lookup for all others. */

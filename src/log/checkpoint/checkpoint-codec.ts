@@ -105,10 +105,9 @@ export function readLogFacts(reader: NumberReader, { topic, topicId, partition }
   const cleanCount = reader.uint();
   const installCount = reader.uint();
   const failure = (flags & HAS_FAILURE) === 0 ? null : reader.text();
-  const membership =
-    (flags & HAS_MEMBERSHIP) === 0 ? undefined : (JSON.parse(reader.text()) as MembershipImage | undefined);
+  const membership = (flags & HAS_MEMBERSHIP) === 0 ? undefined : parseMembership(reader.text());
   const terms = readTerms(reader);
-  const segments = Array.from({ length: reader.uint() }, () => readSegment(reader));
+  const segments = reader.list(readSegment);
   return {
     number,
     topic,
@@ -126,13 +125,21 @@ export function readLogFacts(reader: NumberReader, { topic, topicId, partition }
     segments,
     committedIndex,
     transactions: readTransactions(reader),
-    ...((flags & HAS_REMOTE) !== 0 && { remote: JSON.parse(reader.text()) as RemoteImage }),
+    remote: (flags & HAS_REMOTE) === 0 ? undefined : (JSON.parse(reader.text()) as RemoteImage),
     membership,
     cleanOffset,
     cleanCount,
     installCount,
     failure,
   };
+}
+
+let lastMembership: { readonly text: string; readonly image: MembershipImage } | undefined;
+
+/** Most logs have the same members as the one before, and share them in memory. */
+function parseMembership(text: string): MembershipImage {
+  if (lastMembership?.text !== text) lastMembership = { text, image: JSON.parse(text) as MembershipImage };
+  return lastMembership.image;
 }
 
 function writeTerms(writer: NumberWriter, terms: readonly TermStart[]): void {
@@ -146,9 +153,9 @@ function writeTerms(writer: NumberWriter, terms: readonly TermStart[]): void {
   }
 }
 
-function readTerms(reader: NumberReader): TermStart[] {
+function readTerms(reader: NumberReader): readonly TermStart[] {
   let before: TermStart = { term: 0, startIndex: 0, startOffset: 0 };
-  return Array.from({ length: reader.uint() }, () => {
+  return reader.list(() => {
     before = {
       term: before.term + reader.uint(),
       startIndex: before.startIndex + reader.uint(),
@@ -197,7 +204,7 @@ function readSegment(reader: NumberReader): SegmentImage {
   const firstTimestamp = reader.int();
   const createdMs = reader.int();
   const swapNumber = reader.int();
-  const ownEntries = Array.from({ length: reader.uint() }, (): OwnEntry => {
+  const ownEntries = reader.list((): OwnEntry => {
     const index = firstIndex + reader.uint();
     const term = reader.uint();
     const kind = reader.uint() as EntryKind;
@@ -215,7 +222,7 @@ function readSegment(reader: NumberReader): SegmentImage {
     createdMs,
     sealed: (flags & IS_SEALED) !== 0,
     compacted: (flags & IS_COMPACTED) !== 0,
-    ...((flags & HAS_GAPS) !== 0 && { hasGaps: true }),
+    hasGaps: (flags & HAS_GAPS) !== 0 || undefined,
     swapNumber,
     ownEntries,
   };
@@ -233,11 +240,11 @@ function writeTransactions(writer: NumberWriter, { open, aborted }: Transactions
 }
 
 function readTransactions(reader: NumberReader): TransactionsImage {
-  const open = Array.from({ length: reader.uint() }, () => ({
+  const open = reader.list(() => ({
     producerId: reader.producerId(),
     firstOffset: reader.uint(),
   }));
-  const aborted = Array.from({ length: reader.uint() }, () => readRange(reader));
+  const aborted = reader.list(readRange);
   return { open, aborted };
 }
 

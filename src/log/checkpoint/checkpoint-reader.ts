@@ -3,12 +3,13 @@ import type { Disk } from '../disk/disk.ts';
 import { FileWindow } from '../disk/file-window.ts';
 import { otherVersion } from '../errors.ts';
 import type { LogFacts, LogImage } from '../state/log-image.ts';
-import type { ProducerFacts } from '../state/producer-state.ts';
+import type { ProducerFacts, ProducerFactsById } from '../state/producer-state.ts';
 import { LogError, type LogId, type ProducerId } from '../types.ts';
 import { type CheckpointHead, readHead, readLogFacts, readProducer } from './checkpoint-codec.ts';
 import { CHECKPOINT_COPY, CHECKPOINT_FILE } from './checkpoint-files.ts';
 import {
   decodeLine,
+  logIdOf,
   RECORD_HEAD_BYTES,
   RECORD_NAME_BYTES_MAX,
   type RecordHead,
@@ -24,6 +25,7 @@ import { NumberReader } from './packed-numbers.ts';
 /** Limit for the first line of a checkpoint. */
 const LINE_BYTES_MAX = 4096;
 const SEARCH_BYTES = 64 << 10;
+const NO_PRODUCERS: ProducerFactsById = new Map();
 
 export interface CheckpointRead extends CheckpointContent {
   /** The highest number of a file found; 0 if they have none. */
@@ -90,16 +92,26 @@ async function waysToRead(
   };
 }
 
-interface FoundRecord extends RecordHead {
+interface FoundRecord {
+  readonly head: RecordHead;
   /** Valid until the next record is read; undefined if it is damaged in all copies. */
   readonly payload: Buffer | undefined;
+}
+
+interface FoundEnd {
+  /** Behind the record. */
+  readonly position: number;
+  readonly head: CheckpointHead;
+  /** Other records were applied after it. */
+  isFollowed: boolean;
 }
 
 interface FoundLog {
   readonly id: LogId;
   /** Undefined if they are damaged. */
   facts: LogFacts | undefined;
-  producers: Map<ProducerId, ProducerFacts>;
+  /** Undefined before its first record of producers. */
+  producers: Map<ProducerId, ProducerFacts> | undefined;
   isDamaged: boolean;
 }
 
@@ -108,6 +120,7 @@ class RecordFiles {
   readonly #files: readonly FileWindow[];
   readonly #keeps: ProducerFilter;
   readonly #logs = new Map<number, FoundLog>();
+  #lastId: LogId | undefined;
 
   constructor(files: readonly FileWindow[], keeps: ProducerFilter) {
     this.#files = files;
@@ -116,34 +129,39 @@ class RecordFiles {
 
   /** Undefined if a damaged part could belong to any log. */
   async read(start: number): Promise<CheckpointContent | undefined> {
-    const end = await this.#findEnd(start);
+    let end = await this.#load(start, Number.POSITIVE_INFINITY);
+    // What follows the last end record was being written when the node died. That is rare, so it is not looked for first.
+    if (end?.isFollowed === true) end = await this.#load(start, end.position);
     if (end === undefined) return undefined;
-    for (let at = start; at < end.position; ) {
-      const record = await this.#recordAt(at);
-      if (record === undefined || !this.#apply(record)) return undefined;
-      at += record.headBytes + record.payloadBytes;
-    }
     if (this.#logs.size !== end.head.logCount) return undefined;
     const logs: LogImage[] = [];
     const damaged: DamagedLog[] = [];
     for (const [number, { id, facts, producers, isDamaged }] of this.#logs) {
       if (facts === undefined || isDamaged) damaged.push({ number, id });
-      else logs.push({ ...facts, producers });
+      else logs.push(Object.assign(facts, { producers: producers ?? NO_PRODUCERS }));
     }
     return { head: end.head, logs, damaged };
   }
 
-  /** Finds the last complete checkpoint in the file. What follows it was being written when the node died. */
-  async #findEnd(start: number): Promise<{ readonly position: number; readonly head: CheckpointHead } | undefined> {
-    let end: { readonly position: number; readonly head: CheckpointHead } | undefined;
-    for (let at = start; ; ) {
+  /** Applies all records from `start` up to `limit`, and returns the last end record among them. */
+  async #load(start: number, limit: number): Promise<FoundEnd | undefined> {
+    this.#logs.clear();
+    let end: FoundEnd | undefined;
+    let isUnderstood = true;
+    for (let at = start; at < limit; ) {
       const record = await this.#recordAt(at);
-      const isBrokenEnd = record?.type === RecordType.End && record.payload === undefined;
+      const isBrokenEnd = record?.head.type === RecordType.End && record.payload === undefined;
       // An end record is written when everything before it is on disk: a later one proves that this is damage.
       if (record === undefined || isBrokenEnd) return (await this.#hasEndBehind(at)) ? undefined : end;
-      at += record.headBytes + record.payloadBytes;
-      if (record.type === RecordType.End) end = { position: at, head: readHead(new NumberReader(record.payload!)) };
+      at += record.head.headBytes + record.head.payloadBytes;
+      if (record.head.type !== RecordType.End) {
+        isUnderstood &&= this.#apply(record);
+        if (end !== undefined) end.isFollowed = true;
+      } else if (isUnderstood) {
+        end = { position: at, head: readHead(new NumberReader(record.payload!)), isFollowed: false };
+      } else return undefined;
     }
+    return end;
   }
 
   async #recordAt(position: number): Promise<FoundRecord | undefined> {
@@ -152,8 +170,8 @@ class RecordFiles {
       const head = readRecordHead(await file.at(position, RECORD_HEAD_BYTES + RECORD_NAME_BYTES_MAX));
       if (head === undefined) continue;
       const payload = await file.at(position + head.headBytes, head.payloadBytes);
-      if (payload.length === head.payloadBytes && crc32c(payload) === head.payloadCrc) return { ...head, payload };
-      damaged ??= { ...head, payload: undefined };
+      if (payload.length === head.payloadBytes && crc32c(payload) === head.payloadCrc) return { head, payload };
+      damaged ??= { head, payload: undefined };
     }
     return damaged;
   }
@@ -172,18 +190,19 @@ class RecordFiles {
   }
 
   /** Returns false if it is unknown which log the record is about. */
-  #apply({ type, logNumber, logId, payload }: FoundRecord): boolean {
-    if (type === RecordType.End) return true;
+  #apply({ head: { type, logNumber, name }, payload }: FoundRecord): boolean {
     if (type === RecordType.Removed) return this.#logs.delete(logNumber);
     if (type === RecordType.Log) {
-      const facts = payload && readLogFacts(new NumberReader(payload), logId!, logNumber);
       const log = this.#logs.get(logNumber);
-      if (log === undefined) this.#logs.set(logNumber, { id: logId!, facts, producers: new Map(), isDamaged: false });
+      const id = log?.id ?? this.#idOf(name);
+      const facts = payload && readLogFacts(new NumberReader(payload), id, logNumber);
+      if (log === undefined) this.#logs.set(logNumber, { id, facts, producers: undefined, isDamaged: false });
       else log.facts = facts;
       return true;
     }
     const log = this.#logs.get(logNumber);
     if (log === undefined) return false;
+    log.producers ??= new Map();
     if (type === RecordType.FirstProducers) {
       log.producers.clear();
       log.isDamaged = false;
@@ -191,6 +210,17 @@ class RecordFiles {
     if (payload === undefined) log.isDamaged = true;
     else this.#readProducers(log.producers, new NumberReader(payload));
     return true;
+  }
+
+  /** The partitions of a topic mostly follow each other, and then share its name and id in memory. */
+  #idOf(name: string): LogId {
+    const { topic, topicId, partition } = logIdOf(name);
+    const last = this.#lastId;
+    const isSameTopic = last?.topicId === topicId && last.topic === topic;
+    this.#lastId = isSameTopic
+      ? { topic: last.topic, topicId: last.topicId, partition }
+      : { topic, topicId, partition };
+    return this.#lastId;
   }
 
   /**

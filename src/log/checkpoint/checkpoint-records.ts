@@ -34,8 +34,8 @@ export type RecordType = (typeof RecordType)[keyof typeof RecordType];
 export interface RecordHead {
   readonly type: RecordType;
   readonly logNumber: number;
-  /** Only in records of the type `Log`. */
-  readonly logId: LogId | undefined;
+  /** Empty except in records of the type `Log`. */
+  readonly name: string;
   /** Size of head and name. */
   readonly headBytes: number;
   readonly payloadBytes: number;
@@ -44,6 +44,12 @@ export interface RecordHead {
 
 export function recordName({ topic, topicId, partition }: LogId): string {
   return `${topic} ${topicId} ${partition}`;
+}
+
+/** The reverse of `recordName`. */
+export function logIdOf(name: string): LogId {
+  const [topic, topicId, partition] = name.split(' ');
+  return { topic: topic!, topicId: topicId!, partition: Number(partition) };
 }
 
 /** Writes the head of the record in [at, end) of `bytes`, whose name and payload are already there. */
@@ -69,11 +75,10 @@ export function readRecordHead(bytes: Buffer): RecordHead | undefined {
   if (bytes.length < RECORD_HEAD_BYTES || bytes.readUInt32LE(0) !== RECORD_MAGIC) return undefined;
   const headBytes = RECORD_HEAD_BYTES + bytes.readUInt16LE(10);
   if (headBytes > bytes.length || crc32c(bytes.subarray(8, headBytes)) !== bytes.readUInt32LE(4)) return undefined;
-  const [topic, topicId, partition] = bytes.toString('utf8', RECORD_HEAD_BYTES, headBytes).split(' ');
   return {
     type: bytes[8] as RecordType,
     logNumber: bytes.readUInt32LE(12),
-    logId: topicId === undefined ? undefined : { topic: topic!, topicId, partition: Number(partition) },
+    name: bytes.toString('utf8', RECORD_HEAD_BYTES, headBytes),
     headBytes,
     payloadBytes: bytes.readUInt32LE(16),
     payloadCrc: bytes.readUInt32LE(20),

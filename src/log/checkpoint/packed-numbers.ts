@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, NO_ITEMS } from '../../base/index.ts';
 import type { ProducerId } from '../types.ts';
 
 const FIRST_BYTES = 4096;
@@ -83,8 +83,21 @@ export class NumberReader {
   }
 
   uint(): number {
+    // Small numbers with integer operations: V8 would store the result of others as a double, and from then on the same
+    // field of all such objects, each in 16 further bytes.
     let value = 0;
-    for (let scale = 1; ; scale *= 128) {
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.#bytes[this.#position++]!;
+      value |= (byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+    return this.#largeUint(value);
+  }
+
+  /** Reads the rest of a number whose first 28 bits are known. */
+  #largeUint(lowBits: number): number {
+    let value = lowBits;
+    for (let scale = 2 ** 28; ; scale *= 128) {
       const byte = this.#bytes[this.#position++]!;
       value += (byte & 127) * scale;
       if (byte < 128) return value;
@@ -94,6 +107,7 @@ export class NumberReader {
   int(): number {
     const value = this.uint();
     if (value === 0) return this.#bytes.readDoubleLE(this.#skip(8));
+    if (value < 2 ** 28) return (value & 1) === 1 ? value >> 1 : -(value >> 1);
     return value % 2 === 1 ? (value - 1) / 2 : -value / 2;
   }
 
@@ -104,8 +118,18 @@ export class NumberReader {
     return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
   }
 
+  /** Reads a count, and so many items with `read`. */
+  list<Item>(read: (reader: NumberReader) => Item): readonly Item[] {
+    const count = this.uint();
+    if (count === 0) return NO_ITEMS;
+    const items = new Array<Item>(count);
+    for (let at = 0; at < count; at++) items[at] = read(this);
+    return items;
+  }
+
   text(): string {
     const length = this.uint();
+    if (length === 0) return '';
     const from = this.#skip(length);
     return this.#bytes.toString('utf8', from, from + length);
   }

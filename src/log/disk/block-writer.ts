@@ -47,6 +47,11 @@ export class BlockWriter {
     let filePosition = position - held;
     let filled = held;
     for (const part of parts) {
+      if (filled + part.length < staging.length) {
+        staging.set(part, filled);
+        filled += part.length;
+        continue;
+      }
       let from = 0;
       while (from < part.length) {
         const count = part.copy(staging, filled, from);

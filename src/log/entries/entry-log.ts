@@ -39,6 +39,8 @@ export interface EntryLogEvents {
   onFlushable(): void;
 }
 
+const COPYING: AppendOptions = {};
+
 /** Entries up to an index, and the state as of that index, that a checkpoint stores. */
 type EntryFacts = Pick<
   LogFacts,
@@ -51,6 +53,7 @@ type EntryFacts = Pick<
   | 'committedIndex'
   | 'transactions'
   | 'membership'
+  | 'remote'
   | 'failure'
 >;
 
@@ -171,7 +174,7 @@ export class EntryLog implements WalOwner {
   // --- appends ---
 
   /** See RaftLogStorage. */
-  append(entries: readonly Entry[], hardState?: HardState, options: AppendOptions = {}): number {
+  append(entries: readonly Entry[], hardState?: HardState, options: AppendOptions = COPYING): number {
     assert(!this.removed, 'nothing is appended to a deleted log');
     assert(!this.isBeingReplaced, 'appends wait while a snapshot replaces the log');
     if (entries.length === 0 && hardState === undefined) return this.#appendCount;
@@ -424,13 +427,18 @@ export class EntryLog implements WalOwner {
   /** The part of a checkpoint that concerns the entries. */
   facts(): EntryFacts {
     const { index, term, nextOffset } = this.tail.flushed;
+    const derived = this.state.facts(index, this.#durableIndex, this.#commitIndex);
     return {
       hardState: this.#durableHardState,
       flushedIndex: index,
       flushedTerm: term,
       flushedOffset: nextOffset,
       isReplacing: this.isReplacing || undefined,
-      ...this.state.facts(index, this.#durableIndex, this.#commitIndex),
+      terms: derived.terms,
+      committedIndex: derived.committedIndex,
+      transactions: derived.transactions,
+      membership: derived.membership,
+      remote: derived.remote,
       failure: this.#lastingFailure,
     };
   }

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../../base/index.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LogId, Offset } from '../types.ts';
@@ -22,7 +23,7 @@ export class MissingFrames {
   #needsCreation = false;
   #needsMembership = false;
   /** Oldest first. */
-  #entries: readonly TailEntry[] = [];
+  #entries: readonly TailEntry[] = NO_ITEMS;
 
   constructor(log: IncompleteLog, queue: Pick<FrameQueue, 'push'>) {
     this.#log = log;
@@ -53,14 +54,14 @@ export class MissingFrames {
   /** Called when a snapshot has replaced the log: it is on disk with its membership. */
   forget(): void {
     this.#needsMembership = false;
-    this.#entries = [];
+    this.#entries = NO_ITEMS;
   }
 
   /** Queues all missing frames; called before each append. */
   push(): void {
     if (this.#needsCreation) this.#pushCreation();
     const entries = this.#entries;
-    this.#entries = [];
+    this.#entries = NO_ITEMS;
     for (const entry of entries) this.#queue.push(entry);
     // Last, because a membership implies that its entry is committed. Before these entries, it would seem to refer to
     // those that they replace.

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import type { LogExtent } from '../segment-copies.ts';
 import type { DerivedState } from '../state/derived-state.ts';
@@ -77,7 +78,7 @@ export class SegmentSet {
   #firstIndex: Index;
   #startOffset: Offset;
   /** For each reader that still needs the files: it does so from this offset on. */
-  #pins: readonly Offset[] = [];
+  #pins: readonly Offset[] = NO_ITEMS;
 
   /** `tail` and `state` are those of `image`. `blockBytes`: see Disk. */
   constructor(
@@ -143,7 +144,8 @@ export class SegmentSet {
   /** Adds a new segment, to which entries are flushed from now on. */
   add(segment: Segment): void {
     this.#earlierBytes = this.sizeBytes;
-    this.#all.push(segment);
+    if (this.#all.length === 0) this.#all = [segment];
+    else this.#all.push(segment);
   }
 
   // --- log start ---
@@ -195,8 +197,10 @@ export class SegmentSet {
    * -1 if there is none.
    */
   #markReferenced(): Offset {
+    const tail = this.#tail;
     let segmentBase = -1;
-    for (const entry of [...this.#tail.unflushed()].reverse()) {
+    for (let index = tail.lastIndex; index > tail.flushed.index; index--) {
+      const entry = tail.at(index)!;
       if (entry.segmentBase !== -1) segmentBase = entry.segmentBase;
       else if (segmentBase !== -1 && entry.kind === EntryKind.Data && entry.baseOffset >= segmentBase) {
         entry.segmentBase = segmentBase;

@@ -1,3 +1,4 @@
+import { NO_ITEMS, withItem } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import type { OwnEntry, SegmentImage } from '../state/segment-image.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
@@ -33,7 +34,7 @@ export class Segment {
   readonly createdMs: TimestampMs;
   /** Leader epoch of a record according to the log's terms, not to its own bytes; 0 if unknown. */
   readonly epochAt: (offset: Offset) => LeaderEpoch;
-  readonly #stem: string;
+  readonly #folder: string;
   lastIndex: Index;
   nextOffset: Offset;
   sizeBytes: number;
@@ -44,7 +45,7 @@ export class Segment {
   compacted: boolean;
   hasGaps: boolean;
   swapNumber: number;
-  readonly ownEntries: OwnEntry[];
+  ownEntries: readonly OwnEntry[];
   /** Undefined until it is needed. */
   index: SegmentIndex | undefined;
   /** Range that this process wrote or checked against the CRCs. The rest is checked when it is first read. */
@@ -77,9 +78,9 @@ export class Segment {
     this.sealed = image.sealed;
     this.compacted = image.compacted;
     this.hasGaps = image.hasGaps === true;
-    this.ownEntries = [...image.ownEntries];
+    this.ownEntries = image.ownEntries;
     this.swapNumber = image.swapNumber;
-    this.#stem = `${folder}/${segmentFileName(image.baseOffset, '')}`;
+    this.#folder = folder;
     this.verifiedFrom = image.sizeBytes;
     this.verifiedTo = image.sizeBytes;
   }
@@ -98,7 +99,7 @@ export class Segment {
       sealed: false,
       compacted: false,
       swapNumber: 0,
-      ownEntries: [],
+      ownEntries: NO_ITEMS,
     });
     segment.index = new SegmentIndex(baseOffset, firstIndex, 0);
     return segment;
@@ -118,7 +119,7 @@ export class Segment {
 
   /** Path with the final name, which is Kafka's, whatever the file is called at the moment. */
   finalPath(suffix: SegmentSuffix): string {
-    return this.#stem + suffix;
+    return `${this.#folder}/${segmentFileName(this.baseOffset, suffix)}`;
   }
 
   /** Whether index files can address `nextOffset` and `index`: they store 31-bit differences to the first ones. */
@@ -143,7 +144,8 @@ export class Segment {
     this.lastIndex = entry.index;
     if (entry.kind !== EntryKind.Data) {
       const { index, term, kind } = entry;
-      this.ownEntries.push({ index, term, kind, position: this.sizeBytes, data: entry.data.toString('base64') });
+      const own = { index, term, kind, position: this.sizeBytes, data: entry.data.toString('base64') };
+      this.ownEntries = withItem(this.ownEntries, own);
       return;
     }
     this.index ??= new SegmentIndex(this.baseOffset, this.firstIndex, this.sizeBytes);
@@ -180,7 +182,7 @@ export class Segment {
       createdMs,
       sealed,
       compacted,
-      ...(hasGaps && { hasGaps }),
+      hasGaps: hasGaps || undefined,
       swapNumber,
       ownEntries,
     };

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../../base/index.ts';
 import { NumberReader, NumberWriter } from '../checkpoint/packed-numbers.ts';
 import type { Offset, ProducerId } from '../types.ts';
 
@@ -35,7 +36,7 @@ interface Block {
  */
 export class AbortedTransactions {
   /** Oldest first. */
-  #blocks: readonly Block[] = [];
+  #blocks: readonly Block[] = NO_ITEMS;
   #newest: BoundedRange[] = [];
   /** The block that was unpacked last: compaction and readers go through the log in order. */
   #unpacked: { readonly block: Block; readonly ranges: readonly AbortedRange[] } | undefined;
@@ -79,6 +80,7 @@ export class AbortedTransactions {
    * and without its marker a reader would not know where an aborted transaction ends.
    */
   forgetBefore(offset: Offset): void {
+    if (this.#blocks.length === 0 && this.#newest.length === 0) return;
     const blocks = this.#blocks.slice(positionOf(this.#blocks, offset));
     const first = blocks[0];
     if (first !== undefined) {

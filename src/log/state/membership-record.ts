@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, keptItems, NO_ITEMS, withItem } from '../../base/index.ts';
 import { type Entry, EntryKind, type Index, type MembershipConfig, type Term } from '../../raft/index.ts';
 
 /** A ConfChange entry in a checkpoint. */
@@ -29,7 +29,7 @@ export class MembershipRecord {
   #index: Index;
   #config: MembershipConfig;
   /** Oldest first; only those that are not applied: usually none, never two that are not committed. */
-  #changes: Entry[];
+  #changes: readonly Entry[];
   /**
    * The state before, kept while the entries that led to the current membership are not on disk: after a crash, others
    * may take their place.
@@ -39,12 +39,15 @@ export class MembershipRecord {
   constructor({ index, config, changes }: MembershipImage) {
     this.#index = index;
     this.#config = config;
-    this.#changes = changes.map((change) => ({
-      index: change.index,
-      term: change.term,
-      kind: EntryKind.ConfChange,
-      data: Buffer.from(change.data, 'base64'),
-    }));
+    this.#changes =
+      changes.length === 0
+        ? NO_ITEMS
+        : changes.map((change) => ({
+            index: change.index,
+            term: change.term,
+            kind: EntryKind.ConfChange,
+            data: Buffer.from(change.data, 'base64'),
+          }));
   }
 
   get index(): Index {
@@ -68,22 +71,22 @@ export class MembershipRecord {
     }
     this.#index = index;
     this.#config = config;
-    this.#changes = this.#changes.filter((change) => change.index > index);
+    this.#changes = this.after(index);
   }
 
   /** Records an appended entry if it is a ConfChange. Copies its data. */
   append({ index, term, kind, data }: Entry): void {
     if (kind !== EntryKind.ConfChange || index <= this.#index) return;
-    this.#changes.push({ index, term, kind, data: Buffer.from(data) });
+    this.#changes = withItem(this.#changes, { index, term, kind, data: Buffer.from(data) });
   }
 
   truncateFrom(index: Index): void {
-    while ((this.#changes.at(-1)?.index ?? 0) >= index) this.#changes.pop();
+    this.#changes = keptItems(this.#changes, (change) => change.index < index);
   }
 
   after(index: Index): readonly Entry[] {
     assert(index >= this.#index, 'older changes are part of the membership');
-    return this.#changes.filter((change) => change.index > index);
+    return keptItems(this.#changes, (change) => change.index > index);
   }
 
   /** State as of the last flushed entry; later changes are in the write-ahead log. */

@@ -46,6 +46,10 @@ export interface ProducerChanges {
 /** Producers checked for expiry before other work gets its turn, if it is due. */
 const PRODUCERS_A_PIECE = 256;
 
+// Shared by the thousands of logs that have no producers, or no changes. Nothing is ever added to them.
+const NO_PRODUCERS = new Map<ProducerId, ProducerFacts>();
+const NO_CHANGES = new Set<ProducerId>();
+
 const SEQUENCE_OK: SequenceCheck = { kind: 'ok' };
 const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: true };
 
@@ -60,7 +64,7 @@ const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: t
 export class ProducerTable implements ProducerStates, LimitedProducers {
   readonly #limit: ProducerLimit;
   /** In the order of the last append. */
-  readonly #producers = new Map<ProducerId, ProducerFacts>();
+  #producers = NO_PRODUCERS;
   /** Undoes appends above the commit index; oldest first. */
   #undo: Undo[] = [];
   /** Producers whose committed state differs from the last checkpoint; undefined: the next one takes all. */
@@ -187,8 +191,9 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
    */
   takeChanges(all: boolean): ProducerChanges {
     const changed = all ? undefined : this.#changed;
-    this.#changed = new Set();
-    if (changed?.size === 0) return { isAll: false, producers: [] };
+    this.#changed = NO_CHANGES;
+    const isEmpty = changed === undefined ? this.#producers.size === 0 && this.#undo.length === 0 : changed.size === 0;
+    if (isEmpty) return { isAll: changed === undefined, producers: [] };
     const before = this.#beforeUndo();
     const producers: (readonly [ProducerId, ProducerFacts | undefined])[] = [];
     // A producer may be forgotten after the marker of its transaction, while that is not committed.
@@ -207,13 +212,14 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
       for (const [producerId, facts] of producers) this.#setNewest(producerId, facts);
       return;
     }
-    for (const [producerId, facts] of producers) this.#producers.set(producerId, facts);
+    if (producers.size > 0) this.#producers = new Map(producers);
     this.#limit.changed(this, producers.size);
   }
 
   clear(): void {
     this.#limit.changed(this, -this.#producers.size);
-    this.#producers.clear();
+    // `expire` may be going through them.
+    if (this.#producers.size > 0) this.#producers.clear();
     this.#changed = undefined;
     this.#undo = [];
   }
@@ -260,6 +266,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   /** If most producers have changed, or no checkpoint is ever written, taking all of them costs less. */
   #noteChanged(producerId: ProducerId): void {
     if (this.#changed === undefined) return;
+    if (this.#changed === NO_CHANGES) this.#changed = new Set();
     this.#changed.add(producerId);
     if (this.#changed.size > this.#producers.size + CHANGES_MIN) this.#changed = undefined;
   }
@@ -270,6 +277,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
 
   #set(producerId: ProducerId, facts: ProducerFacts): void {
     const { size } = this.#producers;
+    if (this.#producers === NO_PRODUCERS) this.#producers = new Map();
     this.#producers.set(producerId, facts);
     if (this.#producers.size > size) this.#limit.changed(this, 1);
   }
@@ -277,6 +285,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   #setNewest(producerId: ProducerId, facts: ProducerFacts): void {
     const isKnown = this.#producers.delete(producerId);
     if (!isKnown && this.#producers.size >= this.#limit.perLogMax && this.#idlest() !== undefined) this.dropIdlest();
+    if (this.#producers === NO_PRODUCERS) this.#producers = new Map();
     this.#producers.set(producerId, facts);
     if (!isKnown) this.#limit.changed(this, 1);
   }

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../../base/index.ts';
 import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
 import { decodeRemoteHead, type RemoteHead } from '../remote-head.ts';
 import type { Offset } from '../types.ts';
@@ -14,7 +15,7 @@ export interface RemoteImage {
 export class RemoteRecord {
   #committed: RemoteImage | undefined;
   /** Oldest first. */
-  #pending: readonly RemoteImage[] = [];
+  #pending: readonly RemoteImage[] = NO_ITEMS;
 
   get head(): RemoteHead | undefined {
     return this.#committed?.head;
@@ -32,7 +33,7 @@ export class RemoteRecord {
 
   load(image: RemoteImage | undefined): void {
     this.#committed = image;
-    this.#pending = [];
+    this.#pending = NO_ITEMS;
   }
 
   append({ index, kind, data }: Entry): void {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, NO_ITEMS, withItem } from '../../base/index.ts';
 import type { Index, Term } from '../../raft/index.ts';
 import type { EpochEnd } from '../record-log.ts';
 import type { LeaderEpoch, Offset } from '../types.ts';
@@ -12,10 +12,10 @@ export interface TermStart {
 
 /** The terms of a log in order. They are Raft's terms by index and Kafka's leader epochs by offset. */
 export class TermHistory {
-  readonly #starts: TermStart[];
+  #starts: readonly TermStart[];
 
-  constructor(starts: readonly TermStart[] = []) {
-    this.#starts = [...starts];
+  constructor(starts: readonly TermStart[] = NO_ITEMS) {
+    this.#starts = starts;
   }
 
   get starts(): readonly TermStart[] {
@@ -29,20 +29,21 @@ export class TermHistory {
   /** Records an appended entry. Terms never decrease along a log. */
   append(index: Index, term: Term, nextRecordOffset: Offset): void {
     assert(term >= this.lastTerm, 'terms never decrease along a log');
-    if (term > this.lastTerm) this.#starts.push({ term, startIndex: index, startOffset: nextRecordOffset });
+    if (term === this.lastTerm) return;
+    this.#starts = withItem(this.#starts, { term, startIndex: index, startOffset: nextRecordOffset });
   }
 
   truncateFrom(index: Index): void {
-    while (this.#starts.length > 0 && this.#starts.at(-1)!.startIndex >= index) this.#starts.pop();
+    const kept = this.#starts.findLastIndex(({ startIndex }) => startIndex < index) + 1;
+    if (kept < this.#starts.length) this.#starts = this.#starts.slice(0, kept);
   }
 
   /** Forgets terms that ended before both `index` and `offset`; those of the entry and the record there stay known. */
   forgetBefore(index: Index, offset: Offset): void {
-    while (this.#starts.length > 1) {
-      const second = this.#starts[1]!;
-      if (second.startIndex > index || second.startOffset > offset) return;
-      this.#starts.shift();
-    }
+    const first = this.#starts.findLastIndex(
+      ({ startIndex, startOffset }) => startIndex <= index && startOffset <= offset,
+    );
+    if (first > 0) this.#starts = this.#starts.slice(first);
   }
 
   /** The term of an index that lies in the log; 0 before the first known one. */

@@ -72,7 +72,9 @@ export class MemoryTail implements TailHolder {
   push(entry: TailEntry): void {
     const last = this.last;
     assert(last === undefined || entry.index === last.index + 1, 'entries are contiguous');
-    this.#entries.push(entry);
+    // Most of thousands of logs have only their leader's first entry, and `push` would make room for 16 more.
+    if (this.#entries.length === 0) this.#entries = [entry];
+    else this.#entries.push(entry);
     this.#noteEnd(entry);
     this.#unflushedBytes += entry.sizeBytes;
     this.#unflushedOwnBytes += ownBytes(entry);

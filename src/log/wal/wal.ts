@@ -6,6 +6,7 @@ import { LogError } from '../types.ts';
 import { CommitPace } from './commit-pace.ts';
 import {
   alignCommit,
+  COMMIT_ALIGNMENT_BYTES,
   COMMIT_HEADER_BYTES,
   encodeCommitHead,
   FRAME_BYTES,
@@ -23,6 +24,7 @@ const OWNERS_PER_TURN = 32;
 /** Reserved at the end of each WAL file, at most, for frames that free space: a full disk may have no next file. */
 const RESERVED_BYTES_MAX = 64 << 10;
 const RESERVED_SHARE = 1 / 16;
+const PADDING = Buffer.alloc(COMMIT_ALIGNMENT_BYTES);
 
 /** Receives completion callbacks for its frames. */
 export interface WalOwner {
@@ -93,6 +95,12 @@ function frameBytes(item: WalItem): number {
 
 function freesSpace({ type }: WalItem): boolean {
   return type === FrameType.LogStart || type === FrameType.Delete;
+}
+
+function hasFewOwners(items: readonly WalItem[]): boolean {
+  if (items.length <= OWNERS_PER_TURN) return true;
+  const owners = new Set<WalOwner>();
+  return items.every(({ owner }) => owners.add(owner).size <= OWNERS_PER_TURN);
 }
 
 /** Notifies the owners of `items` that these are durable. */
@@ -176,7 +184,7 @@ export class WriteAheadLog implements FrameQueue {
         written = this.#write(items);
       }
       if (error !== undefined) this.#notifyFailed(done, error);
-      else if (done.length <= OWNERS_PER_TURN) notifyDurable(done);
+      else if (hasFewOwners(done)) notifyDurable(done);
       else await this.#notifyInTurns(done);
       if (more) continue;
       if (this.#pending.length === 0) break;
@@ -245,7 +253,7 @@ export class WriteAheadLog implements FrameQueue {
         bytes += payload.length;
       }
       const aligned = alignCommit(bytes);
-      if (aligned > bytes) parts.push(Buffer.alloc(aligned - bytes));
+      if (aligned > bytes) parts.push(PADDING.subarray(0, aligned - bytes));
       if (this.#freeBytes(items.some(freesSpace)) < aligned) await this.#rotate(aligned);
       const slot = this.#slot!;
       const { salt, slots } = this.#options;

@@ -1,11 +1,11 @@
-import type { Clock, TransferableBuffer } from '../../base/index.ts';
+import { type Clock, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { EntryListener, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import type { IsrListener, ReplicaSet } from '../members/replica-set.ts';
-import type { AppendOptions, AppendResult, GuardedProducer, PartitionSettings, TransactionGuard } from '../types.ts';
+import type { AppendOptions, AppendResult, GuardedProducer, Partition, TransactionGuard } from '../types.ts';
 import { stamp, validateAppend } from './append-validation.ts';
 import { refused } from './append-verdict.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
@@ -46,20 +46,19 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   readonly #group: RaftGroup;
   readonly #replicas: ReplicaSet;
   readonly #clock: Clock;
-  /** Called at each use, because settings can change. */
-  readonly #settings: () => PartitionSettings;
+  readonly #partition: Pick<Partition, 'settings'>;
   readonly #waits: ProducerWaits;
   readonly #uncommitted: UncommittedBytes;
   readonly #guards: TransactionGuards;
   #lostLeadershipMs = 0;
   #closedWith: WaitEnd | undefined;
 
-  constructor(group: RaftGroup, replicas: ReplicaSet, clock: Clock, settings: () => PartitionSettings) {
+  constructor(group: RaftGroup, replicas: ReplicaSet, clock: Clock, partition: Pick<Partition, 'settings'>) {
     this.#group = group;
     this.#replicas = replicas;
     this.#clock = clock;
-    this.#settings = settings;
-    this.#waits = new ProducerWaits(clock, group.log.durableIndex);
+    this.#partition = partition;
+    this.#waits = new ProducerWaits(group.log.durableIndex);
     this.#uncommitted = new UncommittedBytes(clock);
     this.#guards = new TransactionGuards(group);
   }
@@ -81,10 +80,13 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const { log } = group;
     group.writeAppended();
 
-    const verdict = validateAppend(records, options, this.#settings(), log, this.#clock.wallMs(), this.#guards);
+    const verdict = validateAppend(records, options, this.#partition.settings, log, this.#clock.wallMs(), this.#guards);
     if (verdict.kind === 'refused') return Promise.resolve({ logStartOffset: log.logStartOffset, ...verdict.result });
     if (verdict.kind === 'duplicate') {
       const { lastIndex, baseOffset, lastOffset, appendTimeMs } = verdict;
+      // The original may have reached the last replica while no producer waited, and a quiesced group reports no further
+      // progress.
+      if (options.acks === -1) this.#acknowledgeProgress();
       return this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
     }
     const { batch } = verdict;
@@ -174,7 +176,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
 
   get #minInSync(): number {
-    return Math.min(this.#settings().minInsyncReplicas, this.#replicas.target.replicationFactor);
+    return Math.min(this.#partition.settings.minInsyncReplicas, this.#replicas.target.replicationFactor);
   }
 
   #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {
@@ -183,7 +185,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const failure = log.failure ?? groupFailure;
     if (failure !== undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: failure.message };
     if (!isLeader) return NOT_LEADER;
-    if (origin === 'client' && this.#settings().remoteSource !== '') return READ_ONLY;
+    if (origin === 'client' && this.#partition.settings.remoteSource !== '') return READ_ONLY;
     const { isr, voters } = this.#replicas;
     if (acks === -1 && isr.length < this.#minInSync) {
       return {
@@ -216,33 +218,35 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     lastOffset: Offset,
     logAppendTimeMs: number,
   ): Promise<AppendResult> {
-    const { log, metrics } = this.#group;
-    const appended = (): AppendResult => ({
-      errorCode: ErrorCode.NONE,
+    const { acks, timeoutMs } = options;
+    if (this.#waits.isReached(acks, index))
+      return Promise.resolve(this.#appended(baseOffset, lastOffset, logAppendTimeMs));
+    const startedMs = this.#clock.monotonicMs();
+    return new Promise((resolve) => {
+      this.#waits.add(acks, index, startedMs + timeoutMs, (outcome) => {
+        const { metrics } = this.#group;
+        if (outcome === 'reached') {
+          if (acks === -1) metrics.observe('commit', this.#clock.monotonicMs() - startedMs);
+          resolve(this.#appended(baseOffset, lastOffset, logAppendTimeMs));
+          return;
+        }
+        metrics.commitFailures++;
+        resolve(this.#refused(this.#waits.endOf(outcome, timeoutMs)));
+      });
+    });
+  }
+
+  #appended(baseOffset: Offset, lastOffset: Offset, logAppendTimeMs: number): AppendResult {
+    const { logStartOffset } = this.#group.log;
+    const errorCode = ErrorCode.NONE;
+    return {
+      errorCode,
       errorMessage: null,
       baseOffset,
       lastOffset,
       logAppendTimeMs,
-      logStartOffset: log.logStartOffset,
-      recordErrors: [],
-    });
-    const { acks, timeoutMs } = options;
-    // The original of a duplicate may have reached the last replica while no producer waited, and a quiesced group
-    // reports no further progress.
-    if (acks === -1) this.#acknowledgeProgress();
-    if (this.#waits.isReached(acks, index)) return Promise.resolve(appended());
-    const clock = this.#clock;
-    const startedMs = acks === -1 ? clock.monotonicMs() : 0;
-    return new Promise((resolve) => {
-      this.#waits.add(acks, index, timeoutMs, (end) => {
-        if (end.errorCode === ErrorCode.NONE) {
-          if (acks === -1) metrics.observe('commit', clock.monotonicMs() - startedMs);
-          resolve(appended());
-          return;
-        }
-        metrics.commitFailures++;
-        resolve(this.#refused(end));
-      });
-    });
+      logStartOffset,
+      recordErrors: NO_ITEMS,
+    };
   }
 }

@@ -1,20 +1,16 @@
-import type { Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { Acks } from '../types.ts';
 import { type AckOutcome, AckQueue } from './ack-queue.ts';
 
-/** Result of a wait: an error, or `ErrorCode.NONE` if the records were acknowledged. */
+/** Why the records of a wait were not acknowledged. */
 export interface WaitEnd {
   readonly errorCode: number;
   readonly errorMessage: string;
 }
 
-const REACHED: WaitEnd = { errorCode: ErrorCode.NONE, errorMessage: '' };
-
 /** Producers that wait until their records are written (acks=1), or committed and on enough replicas (acks=all). */
 export class ProducerWaits {
-  readonly #clock: Clock;
   readonly #written = new AckQueue();
   readonly #committed = new AckQueue();
   #writtenIndex: Index;
@@ -23,10 +19,9 @@ export class ProducerWaits {
    */
   #ackedIndex: Index = 0;
   /** The result for waits that fail. */
-  #failure: WaitEnd = REACHED;
+  #failure: WaitEnd | undefined;
 
-  constructor(clock: Clock, writtenIndex: Index) {
-    this.#clock = clock;
+  constructor(writtenIndex: Index) {
     this.#writtenIndex = writtenIndex;
   }
 
@@ -42,9 +37,10 @@ export class ProducerWaits {
     return acks === 0 || index <= (acks === 1 ? this.#writtenIndex : this.#ackedIndex);
   }
 
-  add(acks: Acks, index: Index, timeoutMs: number, settle: (end: WaitEnd) => void): void {
+  /** `deadlineMs` is on the monotonic clock. */
+  add(acks: Acks, index: Index, deadlineMs: number, settle: (outcome: AckOutcome) => void): void {
     const queue = acks === 1 ? this.#written : this.#committed;
-    queue.add(index, this.#clock.monotonicMs() + timeoutMs, (outcome) => settle(this.#endOf(outcome, timeoutMs)));
+    queue.add(index, deadlineMs, settle);
   }
 
   written(index: Index): void {
@@ -86,9 +82,9 @@ export class ProducerWaits {
     this.#committed.expire(nowMs);
   }
 
-  #endOf(outcome: AckOutcome, timeoutMs: number): WaitEnd {
-    if (outcome === 'reached') return REACHED;
-    if (outcome === 'failed') return this.#failure;
+  /** The error of a wait that is being settled. */
+  endOf(outcome: Exclude<AckOutcome, 'reached'>, timeoutMs: number): WaitEnd {
+    if (outcome === 'failed') return this.#failure!;
     return { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: `not acknowledged within ${timeoutMs} ms` };
   }
 }

@@ -24,10 +24,11 @@ interface Retried {
  */
 export class TransactionGuards {
   readonly #group: GuardedGroup;
+  // The maps are created when needed, because most of thousands of partitions see no transaction.
   /** The valid guards that need a verification, with the term in which they were taken. */
-  readonly #valid = new Map<TransactionGuard, Term>();
+  #valid: Map<TransactionGuard, Term> | undefined;
   /** The first batch of each producer that will be sent again because its coordinator gave no answer. */
-  readonly #retried = new Map<ProducerId, Retried>();
+  #retried: Map<ProducerId, Retried> | undefined;
 
   constructor(group: GuardedGroup) {
     this.#group = group;
@@ -42,17 +43,19 @@ export class TransactionGuards {
       producer,
       needsVerification: isLeader && !isFenced && !isOpen,
       release: (isRetried = false) => {
-        this.#valid.delete(guard);
+        this.#valid?.delete(guard);
         if (isRetried) this.#noteRetried(producer);
       },
     };
-    if (guard.needsVerification) this.#valid.set(guard, term);
+    if (!guard.needsVerification) return guard;
+    this.#valid ??= new Map();
+    this.#valid.set(guard, term);
     return guard;
   }
 
   /** The error for a batch that would open a transaction; NONE if its coordinator knows that transaction. */
   errorOf(guard: TransactionGuard): number {
-    const term = this.#valid.get(guard);
+    const term = this.#valid?.get(guard);
     if (term === undefined) return ErrorCode.INVALID_TXN_STATE;
     // Another leader may have written a marker.
     return term === this.#group.term ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -60,28 +63,29 @@ export class TransactionGuards {
 
   /** Whether an earlier batch of the producer will be sent again. If not, the present one is about to be appended. */
   isOvertaking({ producerId, producerEpoch, baseSequence }: GuardedProducer): boolean {
-    const retried = this.#retried.get(producerId);
+    const retried = this.#retried?.get(producerId);
     if (retried === undefined) return false;
     if (retried.producerEpoch === producerEpoch && retried.baseSequence < baseSequence) return true;
-    this.#retried.delete(producerId);
+    this.#retried?.delete(producerId);
     return false;
   }
 
   /** A marker with this epoch has ended the producer's transaction. */
   onMarker(producerId: ProducerId, producerEpoch: number): void {
-    this.#retried.delete(producerId);
-    for (const guard of this.#valid.keys()) {
+    this.#retried?.delete(producerId);
+    for (const guard of this.#valid?.keys() ?? []) {
       const { producer } = guard;
       if (producer.producerId !== producerId) continue;
       // With version 2, the marker of a transaction has a higher epoch than its batches. So this one has ended an earlier
       // transaction, for which the coordinator has waited.
       const isEarlier = producer.transactionVersion === 2 && producerEpoch <= producer.producerEpoch;
-      if (!isEarlier) this.#valid.delete(guard);
+      if (!isEarlier) this.#valid?.delete(guard);
     }
   }
 
   #noteRetried({ producerId, producerEpoch, baseSequence }: GuardedProducer): void {
     if (baseSequence < 0) return;
+    this.#retried ??= new Map();
     const known = this.#retried.get(producerId);
     if (known !== undefined && known.producerEpoch === producerEpoch && known.baseSequence <= baseSequence) return;
     this.#retried.set(producerId, { producerEpoch, baseSequence });

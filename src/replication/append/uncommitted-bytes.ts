@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import type { Index } from '../../raft/index.ts';
+import { type Index, Inflights } from '../../raft/index.ts';
 
 /**
  * A group accepts no more records if it has this many uncommitted bytes and has committed nothing for this long,
@@ -14,14 +14,15 @@ const STALLED_BYTES = 16 << 20;
  */
 export class UncommittedBytes {
   readonly #clock: Clock;
-  #indexes: Index[] = [];
-  #sizes: number[] = [];
-  #head = 0;
+  readonly #batches = new Inflights(Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY);
   #movedMs = 0;
-  sizeBytes = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  get sizeBytes(): number {
+    return this.#batches.bytes;
   }
 
   get lacksQuorum(): boolean {
@@ -30,25 +31,15 @@ export class UncommittedBytes {
 
   add(index: Index, sizeBytes: number): void {
     if (this.sizeBytes === 0) this.#movedMs = this.#clock.monotonicMs();
-    this.#indexes.push(index);
-    this.#sizes.push(sizeBytes);
-    this.sizeBytes += sizeBytes;
+    this.#batches.add(index, sizeBytes);
   }
 
   committed(index: Index): void {
-    if (this.sizeBytes === 0) return;
-    this.#movedMs = this.#clock.monotonicMs();
-    while (this.#head < this.#indexes.length && this.#indexes[this.#head]! <= index) {
-      this.sizeBytes -= this.#sizes[this.#head]!;
-      this.#head++;
-    }
-    if (this.#head === this.#indexes.length) this.clear();
+    this.#batches.freeUpTo(index);
+    if (this.sizeBytes > 0) this.#movedMs = this.#clock.monotonicMs();
   }
 
   clear(): void {
-    this.#indexes = [];
-    this.#sizes = [];
-    this.#head = 0;
-    this.sizeBytes = 0;
+    this.#batches.clear();
   }
 }

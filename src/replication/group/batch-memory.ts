@@ -104,6 +104,6 @@ export class BatchMemory {
    */
   detach(): void {
     for (const lease of this.#leases.values()) lease.isShared = true;
-    this.#leases.clear();
+    if (this.#leases.size > 0) this.#leases.clear();
   }
 }

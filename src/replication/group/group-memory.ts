@@ -26,9 +26,11 @@ class LoadedEntries {
 
 /** Tracks who uses the memory of a group's entries, and so when it can be reused. */
 export class GroupMemory {
-  readonly proposed: BatchMemory;
   readonly received: ReceivedMemory;
+  readonly #pool: BufferPool;
   readonly #log: PartitionLog;
+  /** Created when needed: only leaders with peers have it. */
+  #proposed: BatchMemory | undefined;
   /**
    * Release functions for entries in the log's memory that the Raft node has read: they may be in messages that it has
    * not handed out yet.
@@ -38,9 +40,14 @@ export class GroupMemory {
   #loaded: LoadedEntries | undefined;
 
   constructor(pool: BufferPool, log: PartitionLog) {
-    this.proposed = new BatchMemory(pool);
+    this.#pool = pool;
     this.received = new ReceivedMemory(pool);
     this.#log = log;
+  }
+
+  get proposed(): BatchMemory {
+    this.#proposed ??= new BatchMemory(this.#pool);
+    return this.#proposed;
   }
 
   /**
@@ -49,7 +56,7 @@ export class GroupMemory {
    */
   hold(entries: readonly Entry[]): (() => void) | undefined {
     if (entries === this.#loaded?.entries) return this.#loaded.hold();
-    const proposed = this.proposed.retain(entries);
+    const proposed = this.#proposed?.retain(entries);
     const stored = this.#log.hold(entries);
     if (proposed === undefined || stored === undefined) return proposed ?? stored;
     return () => {
@@ -93,7 +100,7 @@ export class GroupMemory {
 
   /** Leaves the memory in use to the garbage collector: the Raft node may use entries for longer than the log does. */
   detach(): void {
-    this.proposed.detach();
+    this.#proposed?.detach();
     this.received.detach();
   }
 

@@ -3,27 +3,27 @@ import type { Entry, Index, MembershipConfig, Snapshot, Storage, Term } from '..
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/**
- * Implements the Raft node's `Storage` with the log of a partition. `snapshot` returns a snapshot for followers that
- * need entries which the log no longer has. `onRead` receives the entries that the Raft node reads, to keep their
- * memory as long as it may use them.
- */
+export interface StorageOwner {
+  /** Returns a snapshot for followers that need entries which the log no longer has. */
+  offerSnapshot(): Snapshot | undefined;
+  /** Receives the entries that the Raft node reads, to keep their memory as long as it may use them. */
+  onRead(entries: readonly Entry[]): void;
+}
+
+/** Implements the Raft node's `Storage` with the log of a partition. */
 export class GroupStorage implements Storage {
-  readonly snapshot: () => Snapshot | undefined;
   readonly #log: PartitionLog;
   readonly #membership: MembershipConfig;
-  readonly #onRead: (entries: readonly Entry[]) => void;
+  readonly #owner: StorageOwner;
 
-  constructor(
-    log: PartitionLog,
-    membership: MembershipConfig,
-    snapshot: () => Snapshot | undefined,
-    onRead: (entries: readonly Entry[]) => void,
-  ) {
+  constructor(log: PartitionLog, membership: MembershipConfig, owner: StorageOwner) {
     this.#log = log;
     this.#membership = membership;
-    this.snapshot = snapshot;
-    this.#onRead = onRead;
+    this.#owner = owner;
+  }
+
+  snapshot(): Snapshot | undefined {
+    return this.#owner.offerSnapshot();
   }
 
   initialState(): ReturnType<Storage['initialState']> {
@@ -45,7 +45,7 @@ export class GroupStorage implements Storage {
 
   entries(from: Index, to: Index, bytesMax: number): readonly Entry[] | undefined {
     const entries = this.#log.failure === undefined ? this.#log.entriesInMemory(from, to, bytesMax) : undefined;
-    if (entries !== undefined) this.#onRead(entries);
+    if (entries !== undefined) this.#owner.onRead(entries);
     return entries;
   }
 

@@ -33,12 +33,13 @@ export class GroupTimes {
     this.#timedIndex = 0;
   }
 
-  roleChanged({ role, leader }: Ready, term: Term): void {
+  roleChanged({ role, leader }: Ready, term: Term, isAlone: boolean): void {
     const nowMs = this.#clock.monotonicMs();
     const counts = this.#metrics;
     this.#timedIndex = 0;
     if (role === 'pre-candidate' || role === 'candidate') {
-      if (role === 'pre-candidate') counts.elections++;
+      // A sole voter begins as a candidate.
+      if (role === 'pre-candidate' || isAlone) counts.elections++;
       counts.lastElectionMs = nowMs;
       this.#isElecting = true;
     }

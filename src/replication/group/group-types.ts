@@ -1,6 +1,6 @@
 import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
-import type { Index, NodeId } from '../../raft/index.ts';
+import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
 import type { ReplicationSettings } from '../settings.ts';
@@ -19,6 +19,7 @@ export interface GroupContext {
   readonly isGone: (peer: NodeId) => boolean;
   readonly stopping: StoppingPeers | undefined;
   readonly settings: ReplicationSettings;
+  readonly newNode: RaftNodeFactory;
   readonly scheduler: NodeScheduler;
   readonly pool: BufferPool;
   readonly metrics: ReplicationMetrics;
@@ -58,6 +59,8 @@ export interface GroupOptions {
   readonly context: GroupContext;
   readonly metrics: GroupMetrics;
   readonly snapshots: SnapshotSource | undefined;
-  /** Returns the replica that should lead when this node no longer does; undefined if none is suitable. */
-  readonly successor: () => NodeId | undefined;
+  readonly owner: {
+    /** Returns the replica that should lead when this node no longer does; undefined if none is suitable. */
+    successor(): NodeId | undefined;
+  };
 }

@@ -10,8 +10,15 @@ interface PendingWork {
   readonly appendNumber: number;
 }
 
+export interface WritesOwner {
+  /** Entries from this index on are about to be truncated. */
+  onTruncating(from: Index): void;
+}
+
 /** The stored commit index of a leader is at most about this many entries behind. */
 const COMMIT_HINT_ENTRIES = 100;
+/** Never written to. */
+const NO_WORKS: PendingWork[] = [];
 
 /**
  * Writes what the Raft node hands out: appends the entries that the log does not have yet, and returns each work, in
@@ -21,17 +28,17 @@ export class LogWrites {
   readonly #log: PartitionLog;
   readonly #memory: GroupMemory;
   readonly #metrics: GroupMetrics;
-  readonly #onTruncated: (from: Index) => void;
-  #works: PendingWork[] = [];
+  readonly #owner: WritesOwner;
+  #works = NO_WORKS;
   #head = 0;
   /** The number of the newest append to the log. */
   #lastAppend: number;
 
-  constructor(log: PartitionLog, memory: GroupMemory, metrics: GroupMetrics, onTruncated: (from: Index) => void) {
+  constructor(log: PartitionLog, memory: GroupMemory, metrics: GroupMetrics, owner: WritesOwner) {
     this.#log = log;
     this.#memory = memory;
     this.#metrics = metrics;
-    this.#onTruncated = onTruncated;
+    this.#owner = owner;
     this.#lastAppend = log.durableAppend;
   }
 
@@ -44,11 +51,14 @@ export class LogWrites {
     this.#lastAppend =
       kept === undefined
         ? this.#log.append([entry], hint)
-        : this.#log.append([entry], hint, { owned: true, ...(kept.onReleased && { onReleased: kept.onReleased }) });
+        : this.#log.append([entry], hint, { owned: true, onReleased: kept.onReleased });
   }
 
   add(work: AppendWork): void {
-    this.#works.push({ work, appendNumber: this.#append(work) });
+    const pending = { work, appendNumber: this.#append(work) };
+    // Usually it is the only one, and `push` would make room for 16 more.
+    if (this.#works.length === 0) this.#works = [pending];
+    else this.#works.push(pending);
   }
 
   /** Removes and returns the next work if it is durable; undefined otherwise. */
@@ -62,7 +72,7 @@ export class LogWrites {
 
   /** Drops all works: nobody waits for them any more. */
   clear(): void {
-    this.#works = [];
+    this.#works = NO_WORKS;
     this.#head = 0;
   }
 
@@ -89,7 +99,7 @@ export class LogWrites {
     if (first > 0 && first <= log.lastIndex) {
       this.#metrics.truncations++;
       this.#memory.detach();
-      this.#onTruncated(first);
+      this.#owner.onTruncating(first);
     }
     this.#metrics.entriesAppended += added.length;
     this.#lastAppend = log.append(added, hardState, this.#memory.received.takeOwnership(added));

@@ -1,16 +1,15 @@
 import type { Random } from '../../base/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
 import {
-  createRaftNode,
   decodeConfChange,
-  type Entry,
   type MembershipConfig,
   type NodeId,
   type RaftNode,
-  type Snapshot,
+  type RaftNodeFactory,
+  raftNodeFactory,
 } from '../../raft/index.ts';
 import type { ReplicationSettings } from '../settings.ts';
-import { GroupStorage } from './group-storage.ts';
+import { GroupStorage, type StorageOwner } from './group-storage.ts';
 
 /**
  * Ticks without work after which a group quiesces: one for a heartbeat, one for its answer. Each further one would cost
@@ -20,17 +19,32 @@ const QUIESCE_AFTER_TICKS = 2;
 /** If elections take longer than an election timeout on a slow machine, the timeout grows up to this factor. */
 const ELECTION_BACKOFF_MAX = 8;
 
+/** Returns what creates the Raft nodes of all groups of this node. For `isGone`, see `RaftConfig`. */
+export function groupNodeFactory(
+  nodeId: NodeId,
+  random: Random,
+  { heartbeatIntervalMs, electionTimeoutMs }: ReplicationSettings,
+  isGone: (peer: NodeId) => boolean,
+): RaftNodeFactory {
+  return raftNodeFactory({
+    id: nodeId,
+    random: () => random.next(),
+    electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatIntervalMs)),
+    heartbeatTicks: 1,
+    electionBackoffMax: ELECTION_BACKOFF_MAX,
+    appliesConfChangesOnly: true,
+    // The memory of all groups is limited where requests arrive.
+    uncommittedBytesMax: Number.MAX_SAFE_INTEGER,
+    quiesceAfterTicks: QUIESCE_AFTER_TICKS,
+    isGone,
+  });
+}
+
 export interface NodeOptions {
   readonly log: PartitionLog;
   readonly nodeId: NodeId;
-  readonly random: Random;
-  readonly settings: ReplicationSettings;
-  /** See `RaftConfig.isGone`. */
-  readonly isGone: (peer: NodeId) => boolean;
-  /** See `Storage.snapshot`. */
-  readonly snapshot: () => Snapshot | undefined;
-  /** See `GroupStorage`. */
-  readonly onRead: (entries: readonly Entry[]) => void;
+  readonly newNode: RaftNodeFactory;
+  readonly owner: StorageOwner;
 }
 
 /**
@@ -53,22 +67,8 @@ export function isSoleVoter({ voters, votersOutgoing }: MembershipConfig, nodeId
   return voters.length === 1 && voters[0] === nodeId && votersOutgoing.length === 0;
 }
 
-function makeNode({ log, nodeId, random, settings, isGone, snapshot, onRead }: NodeOptions): RaftNode {
-  const { heartbeatIntervalMs, electionTimeoutMs } = settings;
-  const node = createRaftNode({
-    id: nodeId,
-    storage: new GroupStorage(log, startMembership(log, nodeId), snapshot, onRead),
-    random: () => random.next(),
-    electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatIntervalMs)),
-    heartbeatTicks: 1,
-    electionBackoffMax: ELECTION_BACKOFF_MAX,
-    applied: log.commitIndex,
-    appliesConfChangesOnly: true,
-    // The memory of all groups is limited where requests arrive.
-    uncommittedBytesMax: Number.MAX_SAFE_INTEGER,
-    quiesceAfterTicks: QUIESCE_AFTER_TICKS,
-    isGone,
-  });
+function makeNode({ log, nodeId, newNode, owner }: NodeOptions): RaftNode {
+  const node = newNode(new GroupStorage(log, startMembership(log, nodeId), owner), log.commitIndex);
   for (const entry of log.confChangesAfter(log.membershipIndex)) {
     if (entry.index > log.commitIndex) break;
     log.setMembership(entry.index, node.applyConfChange(decodeConfChange(entry.data)));

@@ -1,4 +1,4 @@
-import { assert, type TransferableBuffer } from '../../base/index.ts';
+import { assert, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
 import type { EntriesRead, LogError, LogProgress, PartitionLog } from '../../log/index.ts';
 import {
   type AppendWork,
@@ -17,6 +17,7 @@ import {
   type RaftNode,
   type Ready,
   type RefusalReason,
+  type Snapshot,
   type SnapshotMessage,
   type Term,
 } from '../../raft/index.ts';
@@ -26,10 +27,11 @@ import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import { takeOwnership } from './batch-memory.ts';
 import { GroupMemory } from './group-memory.ts';
+import type { StorageOwner } from './group-storage.ts';
 import { GroupTimes } from './group-times.ts';
 import type { EntryListener, GroupContext, GroupOptions, StateListener } from './group-types.ts';
 import { LeadershipChecks } from './leadership-checks.ts';
-import { LogWrites } from './log-writes.ts';
+import { LogWrites, type WritesOwner } from './log-writes.ts';
 import { isSoleVoter, openNode } from './open-node.ts';
 import { peerNextIndex } from './peer-next-index.ts';
 
@@ -44,7 +46,7 @@ const NO_MEMBERS: readonly PeerView[] = [];
  * log and to the peers at the same time, so followers write while their leader does. Messages that depend on durable
  * data are sent when it is durable. All calls to the Raft node are made from here.
  */
-export class RaftGroup implements LogProgress {
+export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly id: GroupId;
   readonly log: PartitionLog;
   readonly metrics: GroupMetrics;
@@ -54,15 +56,16 @@ export class RaftGroup implements LogProgress {
   isQuiesced = true;
 
   readonly #context: GroupContext;
-  #entryListeners: readonly EntryListener[] = [];
-  #stateListeners: readonly StateListener[] = [];
-  readonly #successor: GroupOptions['successor'];
+  #entryListeners: readonly EntryListener[] = NO_ITEMS;
+  #stateListeners: readonly StateListener[] = NO_ITEMS;
+  readonly #owner: GroupOptions['owner'];
   readonly #times: GroupTimes;
   readonly #snapshots: SnapshotSource | undefined;
   readonly #checks = new LeadershipChecks();
   readonly #memory: GroupMemory;
   readonly #writes: LogWrites;
-  readonly #installer: SnapshotInstaller;
+  /** Created with the first snapshot, which most groups never get. */
+  #installer: SnapshotInstaller | undefined;
   #node: RaftNode;
   #committed: Index;
   /**
@@ -86,21 +89,12 @@ export class RaftGroup implements LogProgress {
     this.id = options.id;
     this.log = options.log;
     this.#context = options.context;
-    this.#successor = options.successor;
+    this.#owner = options.owner;
     this.metrics = options.metrics;
     this.#times = new GroupTimes(options.metrics, options.context.clock);
     this.#snapshots = options.snapshots;
     this.#memory = new GroupMemory(options.context.pool, options.log);
-    this.#writes = new LogWrites(options.log, this.#memory, options.metrics, (from) => {
-      for (const each of this.#entryListeners) each.onTruncated?.(from);
-    });
-    this.#installer = new SnapshotInstaller({
-      log: options.log,
-      context: options.context,
-      metrics: options.metrics,
-      onDone: (works) => this.#replaced(works),
-      onFailed: (error) => this.#notReplaced(error),
-    });
+    this.#writes = new LogWrites(options.log, this.#memory, options.metrics, this);
     this.#node = this.#openNode();
     this.#committed = this.log.commitIndex;
     if (this.log.lastIndex > 0) this.#emptyUpTo = 0;
@@ -276,7 +270,7 @@ export class RaftGroup implements LogProgress {
   close(): void {
     this.#closed = true;
     this.#writes.clear();
-    this.#installer.cancel();
+    this.#installer?.cancel();
     this.#checks.endAll();
     this.#memory.received.detach();
     this.#context.scheduler.remove(this);
@@ -334,6 +328,13 @@ export class RaftGroup implements LogProgress {
       received.abort();
       return;
     }
+    this.#installer ??= new SnapshotInstaller({
+      log: this.log,
+      context: this.#context,
+      metrics: this.metrics,
+      onDone: (works) => this.#replaced(works),
+      onFailed: (error) => this.#notReplaced(error),
+    });
     this.#installer.offer(received, () => {
       this.#node.step(message);
       this.pump();
@@ -385,7 +386,8 @@ export class RaftGroup implements LogProgress {
   }
 
   #write(work: AppendWork): void {
-    if (this.#failure !== undefined || this.#installer.intercept(work)) return;
+    if (this.#failure !== undefined || this.#installer?.intercept(work) === true) return;
+    assert(work.snapshot === undefined, 'the core installs only what was received');
     this.#writes.add(work);
     this.#completeWorks();
   }
@@ -438,7 +440,7 @@ export class RaftGroup implements LogProgress {
 
   #noteRole(ready: Ready): void {
     const { term } = this.#node;
-    this.#times.roleChanged(ready, term);
+    this.#times.roleChanged(ready, term, this.isAlone);
     this.#memory.detach();
     if (ready.role === 'leader' && !this.isAlone)
       this.#context.logger.info({ ...this.#subject(), term }, 'became leader of a partition');
@@ -446,7 +448,7 @@ export class RaftGroup implements LogProgress {
   }
 
   #noteCommit(): void {
-    if (this.#installer.isInstalling || this.#failure !== undefined) return;
+    if (this.#installer?.isInstalling === true || this.#failure !== undefined) return;
     const index = Math.min(this.#node.commitIndex, this.log.lastIndex);
     if (index <= this.#committed) return;
     this.#times.committed(index, index - this.#committed);
@@ -502,7 +504,7 @@ export class RaftGroup implements LogProgress {
     this.#failure = error;
     this.metrics.storageFailures++;
     this.#writes.clear();
-    this.#installer.cancel();
+    this.#installer?.cancel();
     this.#memory.abandon();
     this.#node.onStorageFailed();
     for (const each of this.#entryListeners) each.onFailed?.(error);
@@ -521,7 +523,7 @@ export class RaftGroup implements LogProgress {
    * has all entries can lead at once.
    */
   #transferAway(): void {
-    const successor = this.isLeader ? this.#successor() : undefined;
+    const successor = this.isLeader ? this.#owner.successor() : undefined;
     if (successor === undefined) return;
     this.#node.transferLeader(successor);
     this.pump();
@@ -536,7 +538,7 @@ export class RaftGroup implements LogProgress {
   async #tryToResume(): Promise<void> {
     if (this.#closed) return;
     const isPossible =
-      !this.#installer.isWriting &&
+      this.#installer?.isWriting !== true &&
       (await this.log.resume().then(
         () => true,
         () => false,
@@ -558,17 +560,23 @@ export class RaftGroup implements LogProgress {
     this.pump();
   }
 
+  // --- the Raft node's access to the log ---
+
   #openNode(): RaftNode {
-    const { nodeId, random, settings, isGone } = this.#context;
-    return openNode({
-      log: this.log,
-      nodeId,
-      random,
-      settings,
-      isGone,
-      snapshot: () => this.#snapshots?.offer(this),
-      onRead: (entries) => this.#memory.holdRead(entries),
-    });
+    const { nodeId, newNode } = this.#context;
+    return openNode({ log: this.log, nodeId, newNode, owner: this });
+  }
+
+  offerSnapshot(): Snapshot | undefined {
+    return this.#snapshots?.offer(this);
+  }
+
+  onRead(entries: readonly Entry[]): void {
+    this.#memory.holdRead(entries);
+  }
+
+  onTruncating(from: Index): void {
+    for (const each of this.#entryListeners) each.onTruncated?.(from);
   }
 
   // --- internal ---

@@ -15,7 +15,7 @@ interface Borrowed {
  */
 export class ReceivedMemory {
   readonly #pool: BufferPool;
-  #borrowed: Borrowed[] = [];
+  readonly #borrowed: Borrowed[] = [];
   #incoming: readonly Entry[] | undefined;
   #release: (() => void) | undefined;
   /** Increased when the Raft node may use entries for longer than the log does. */
@@ -65,6 +65,6 @@ export class ReceivedMemory {
   /** Leaves the memory in use to the garbage collector: the Raft node may use it for longer than the log does. */
   detach(): void {
     this.#era++;
-    this.#borrowed = [];
+    this.#borrowed.length = 0;
   }
 }

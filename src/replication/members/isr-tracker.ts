@@ -1,7 +1,9 @@
+import { keptItems, withItem } from '../../base/index.ts';
 import type { Index, NodeId } from '../../raft/index.ts';
 
 /** Progress of one member. Times are on the monotonic clock. */
 export interface MemberProgress {
+  readonly id: NodeId;
   /**
    * The latest time at which the leader's log ended where the member's log ends now, or before (Kafka's
    * lastCaughtUpTimeMs).
@@ -27,7 +29,7 @@ export interface MemberView {
  * checks.
  */
 export class IsrTracker {
-  readonly #members = new Map<NodeId, MemberProgress>();
+  #members: readonly MemberProgress[];
   /** Time of the last check, and the end of the log at that time. */
   #checkedMs: number;
   #checkedIndex: Index;
@@ -38,12 +40,12 @@ export class IsrTracker {
   constructor(ids: readonly NodeId[], lastIndex: Index, nowMs: number) {
     this.#checkedMs = nowMs;
     this.#checkedIndex = lastIndex;
-    for (const id of ids) this.#members.set(id, { caughtUpMs: nowMs, keepingUpSinceMs: -1, hasKeptUp: false });
+    this.#members = ids.map((id) => ({ id, caughtUpMs: nowMs, keepingUpSinceMs: -1, hasKeptUp: false }));
   }
 
   /** Checks all members. `members` is complete: a member that is missing and returns later counts as new. */
   check(members: readonly MemberView[], lastIndex: Index, nowMs: number): void {
-    for (const id of this.#members.keys()) if (!members.some((member) => member.id === id)) this.#members.delete(id);
+    this.#members = keptItems(this.#members, ({ id }) => members.some((member) => member.id === id));
     for (const { id, match, isAlive } of members) {
       const member = this.#member(id, nowMs);
       if (!isAlive) {
@@ -63,13 +65,13 @@ export class IsrTracker {
 
   /** At the last check, all members had the whole log. */
   get isComplete(): boolean {
-    for (const { caughtUpMs } of this.#members.values()) if (caughtUpMs !== this.#checkedMs) return false;
+    for (const { caughtUpMs } of this.#members) if (caughtUpMs !== this.#checkedMs) return false;
     return true;
   }
 
   /** The members that did not have the whole log at the last check, or were not alive. */
   get lagging(): readonly NodeId[] {
-    return [...this.#members].flatMap(([id, { caughtUpMs }]) => (caughtUpMs === this.#checkedMs ? [] : id));
+    return this.#members.filter(({ caughtUpMs }) => caughtUpMs !== this.#checkedMs).map(({ id }) => id);
   }
 
   /** Nothing happens until `endIdle`, so there are no checks: members that have the whole log stay caught up. */
@@ -99,17 +101,17 @@ export class IsrTracker {
   /** Adds an unknown member: it has not caught up yet. */
   #member(id: NodeId, nowMs: number): MemberProgress {
     this.#applyIdleTime(nowMs);
-    let member = this.#members.get(id);
+    let member = this.#members.find((each) => each.id === id);
     if (member === undefined) {
-      member = { caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false };
-      this.#members.set(id, member);
+      member = { id, caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false };
+      this.#members = withItem(this.#members, member);
     }
     return member;
   }
 
   #applyIdleTime(nowMs: number): void {
     if (!this.#isIdle) return;
-    for (const member of this.#members.values()) if (member.caughtUpMs === this.#checkedMs) member.caughtUpMs = nowMs;
+    for (const member of this.#members) if (member.caughtUpMs === this.#checkedMs) member.caughtUpMs = nowMs;
     this.#checkedMs = nowMs;
   }
 }

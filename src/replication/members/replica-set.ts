@@ -1,3 +1,4 @@
+import { keptItems, NO_ITEMS } from '../../base/index.ts';
 import type { Index, NodeId } from '../../raft/index.ts';
 import type { GroupContext, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -30,10 +31,10 @@ export class ReplicaSet implements StateListener {
   readonly #group: RaftGroup;
   readonly #context: GroupContext;
   readonly #replication: () => ReplicationSettings;
-  #listeners: readonly IsrListener[] = [];
+  #listeners: readonly IsrListener[] = NO_ITEMS;
   #target: MembershipTarget;
-  #voters: readonly NodeId[] = [];
-  #isr: readonly NodeId[] = [];
+  #voters: readonly NodeId[];
+  #isr: readonly NodeId[];
   /** Undefined while this node does not lead. */
   #tracker: IsrTracker | undefined;
 
@@ -210,14 +211,14 @@ export class ReplicaSet implements StateListener {
   /** Voters in the order of the metadata, followed by those that will be removed. */
   #inOrder(): readonly NodeId[] {
     const { voters } = this.#group.membership;
-    const wanted = this.#target.voters.filter((id) => voters.includes(id));
-    return [...wanted, ...voters.filter((id) => !wanted.includes(id))];
+    const wanted = keptItems(this.#target.voters, (id) => voters.includes(id));
+    return wanted.length === voters.length ? wanted : wanted.concat(voters.filter((id) => !wanted.includes(id)));
   }
 
   #refreshIsr(): void {
     const before = this.#isr;
     const tracker = this.#group.isLeader ? this.#tracker : undefined;
-    const isr = tracker === undefined ? this.#voters : this.#voters.filter((id) => this.#isInSync(id, tracker));
+    const isr = tracker === undefined ? this.#voters : keptItems(this.#voters, (id) => this.#isInSync(id, tracker));
     if (isSame(before, isr)) return;
     this.#isr = isr;
     const hasShrunk = tracker !== undefined && isr.length < before.length;
