@@ -68,12 +68,12 @@ export class ReplicaOpenings {
     const { opener, logger } = this.#options;
     const { partition, members, initialVoters, replicationFactor, firstHead } = replica;
     const id: LogId = { topic, topicId, partition };
-    const key = logKey(id);
     try {
       const opened = await opener.open(id, settings, members, initialVoters, replicationFactor, firstHead);
-      this.#failed.delete(key);
+      if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];
     } catch (error) {
+      const key = logKey(id);
       if (!this.#failed.has(key))
         logger.error({ topic, partition, err: error }, `cannot open ${topic}-${partition}; trying again every second`);
       this.#failed.add(key);

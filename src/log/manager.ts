@@ -152,8 +152,11 @@ class NodeLogManager implements LogManager {
 
   async open(id: LogId, settings: LogSettings): Promise<PartitionLog> {
     assert(!this.#closed, 'logs are not opened after close');
-    await this.#untilFolderIsFree(id);
     let log = this.#logs.find(id);
+    if (log === undefined || this.#deleting.size > 0 || this.#logs.inFolder(log.segments.folder) !== log) {
+      await this.#untilFolderIsFree(id);
+      log = this.#logs.find(id);
+    }
     if (log === undefined) {
       const number = this.#logs.nextNumber++;
       log = new UnifiedLog(this.#context, emptyLogImage(id, number), settings, this.#logs.newFolder(id, number));

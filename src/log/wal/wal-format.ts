@@ -165,10 +165,15 @@ export function decodeFrame(source: Buffer, at: number, payloadAt: number): Fram
     logNumber: source.readUInt32LE(at + 4),
     payload: source.subarray(payloadAt, payloadAt + length),
     payloadCrc: source.readUInt32LE(at + 12),
-    index: source.readDoubleLE(at + 16),
-    term: source.readDoubleLE(at + 24),
-    extra: source.readDoubleLE(at + 32),
+    index: readInteger(source, at + 16),
+    term: readInteger(source, at + 24),
+    extra: readInteger(source, at + 32),
   };
+}
+
+/** Without `trunc`, V8 would store the number as a double, and from then on the same field of all such objects. */
+function readInteger(source: Buffer, at: number): number {
+  return Math.trunc(source.readDoubleLE(at));
 }
 
 export function alignCommit(position: number): number {

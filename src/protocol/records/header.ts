@@ -215,7 +215,10 @@ export function write(buffer: Buffer, at: number, fields: HeaderFields): void {
 }
 
 function readInt64(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at) * 0x100000000 + buffer.readUInt32BE(at + 4);
+  const high = buffer.readInt32BE(at);
+  const low = buffer.readUInt32BE(at + 4);
+  // The product would make a double of a small number too, which takes memory of its own in each object.
+  return high === 0 ? low : high * 0x100000000 + low;
 }
 
 function writeInt64(buffer: Buffer, at: number, value: number): void {
