@@ -49,6 +49,12 @@ export class PeriodicTasks implements StateListener {
     return this.#state === 'idle' && this.#options.replicas.isComplete;
   }
 
+  /** No record is under way, so no client notices if the next run is late. */
+  get canWait(): boolean {
+    const { group, appends, transfers } = this.#options;
+    return group.isQuiesced && group.leaderId !== NO_NODE && appends.waiting === 0 && !transfers.isUnderWay;
+  }
+
   /** To be called when something outside of the group happens that the next run must see. */
   markActive(): void {
     if (this.#state !== 'idle') return;

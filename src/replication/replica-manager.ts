@@ -272,10 +272,12 @@ export class ReplicaManager implements PartitionDirectory {
     const { clock } = this.#options;
     // After the loss of a peer, thousands of partitions are active.
     const steps = new Steps(clock, this.#defer);
+    // Their ISRs shrink, which is logged and reported. Partitions without a leader need the time more.
+    const { isFailingOver } = this.#scheduler;
     for (const tasks of [...this.#activeTasks]) {
       if (steps.isOver) await steps.next();
       if (this.#closed) return;
-      tasks.run(clock.monotonicMs(), budget);
+      if (!isFailingOver || !tasks.canWait) tasks.run(clock.monotonicMs(), budget);
     }
     this.#deletions?.retry();
     this.#snapshots?.expire();

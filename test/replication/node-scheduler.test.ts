@@ -184,3 +184,37 @@ test('groups that are pumped for too long continue in the next turn, in order', 
   assert.deepEqual(counts, [16, 32, 48, 64, 80, 96, 100]);
   assert.deepEqual(pumped, [...pumped.keys()]);
 });
+
+test('while hundreds of groups wait for their campaigns, each is looked at a few times a second', () => {
+  const clock = new ManualClock();
+  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  let looks = 0;
+  let led = 0;
+  for (let id = 0; id < 1_000; id++) {
+    const leaderId = {
+      get: () => {
+        looks++;
+        return id < led ? 2 : -1;
+      },
+    };
+    const group = Object.defineProperties({ ...follower, term: 1, campaign: assert.fail }, { leaderId });
+    scheduler.scheduleCampaign(group, 1, true);
+  }
+  for (; led < 1_000; led += 10) {
+    clock.advance(10);
+    assert.equal(scheduler.isFailingOver, true);
+  }
+  for (let moment = 0; moment < 11; moment++) clock.advance(10);
+  assert.equal(scheduler.isFailingOver, false);
+  assert.ok(looks < 10 * 1_000, `${looks} looks`);
+});
+
+test('a failover is over when no group gets a leader any more', () => {
+  const clock = new ManualClock();
+  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  for (let id = 0; id < 1_000; id++) scheduler.scheduleCampaign({ ...follower, term: 1, campaign: () => {} }, 0);
+  assert.equal(scheduler.isFailingOver, true);
+  for (let moment = 0; moment < 25; moment++) clock.advance(10);
+  assert.equal(scheduler.isFailingOver, false);
+  scheduler.close();
+});

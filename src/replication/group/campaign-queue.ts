@@ -18,6 +18,8 @@ interface PlannedCampaign {
   readonly isBackup: boolean;
   dueMs: number;
   attemptsLeft: number;
+  /** While it waits behind hundreds of others: when to see again whether its group has a leader. */
+  lookMs: number;
   /** The newest term in which this node has campaigned, or has let another node campaign. */
   term: Term;
 }
@@ -43,6 +45,8 @@ const RANK_MAX = 5;
  */
 const ATTEMPTS = 4;
 const RETRY_MS = 250;
+/** Looking at thousands of waiting groups in each interval would take longer than their elections. */
+const LOOK_MS = 100;
 
 /**
  * The campaigns of a node's groups that have lost their leader. When there are hundreds, no fixed delay can keep the
@@ -65,6 +69,11 @@ export class CampaignQueue {
     this.#random = random;
   }
 
+  /** There are more campaigns than can start at once, and groups keep getting their leaders. */
+  get isProgressing(): boolean {
+    return this.#progressMs !== undefined && this.#clock.monotonicMs() - this.#progressMs < RETRY_MS;
+  }
+
   /**
    * The lower the `rank` of this node among the remaining replicas, the sooner it campaigns. It does so again while the
    * group has no leader, up to `ATTEMPTS` times. `isBackup`: another replica has a lower rank.
@@ -73,7 +82,7 @@ export class CampaignQueue {
     const nowMs = this.#clock.monotonicMs();
     const dueMs = nowMs + Math.min(rank, RANK_MAX) * RANK_DELAY_MS + this.#random.next() * 30;
     const queue = this.#planned.length < PLANNED_MAX ? this.#planned : this.#later;
-    queue.push({ group, isBackup, dueMs, attemptsLeft: ATTEMPTS, term: group.term });
+    queue.push({ group, isBackup, dueMs, attemptsLeft: ATTEMPTS, lookMs: nowMs, term: group.term });
     if (this.#planned.length > STARTS_PER_INTERVAL) this.#progressMs ??= nowMs;
     this.#startTimer();
   }
@@ -101,9 +110,9 @@ export class CampaignQueue {
   #startDue(): void {
     const nowMs = this.#clock.monotonicMs();
     const count = this.#planned.length;
-    const planned = this.#planned.filter(({ group }) => group.leaderId === NO_NODE);
+    const planned = this.#planned.filter((campaign) => !this.#isSeenLed(campaign, nowMs));
     if (planned.length < count && this.#progressMs !== undefined) this.#progressMs = nowMs;
-    const isProgressing = this.#progressMs !== undefined && nowMs - this.#progressMs < RETRY_MS;
+    const { isProgressing } = this;
     const waiting = planned.filter(({ attemptsLeft }) => attemptsLeft === ATTEMPTS);
     if (isProgressing) this.#postponeTimeouts(waiting, nowMs);
     const running = planned.filter(({ attemptsLeft, dueMs }) => attemptsLeft < ATTEMPTS && dueMs > nowMs).length;
@@ -112,11 +121,23 @@ export class CampaignQueue {
       if (room <= 0) break;
       if (campaign.dueMs > nowMs) continue;
       if (isProgressing && campaign.isBackup && campaign.attemptsLeft === ATTEMPTS) continue;
+      if (campaign.group.leaderId !== NO_NODE) {
+        campaign.lookMs = nowMs;
+        continue;
+      }
       if (this.#attempt(campaign)) room--;
       campaign.dueMs = nowMs + RETRY_MS * (0.7 + this.#random.next());
     }
     this.#planned = planned.filter(({ attemptsLeft }) => attemptsLeft > 0);
     this.#planned.push(...this.#later.splice(0, PLANNED_MAX - this.#planned.length));
+  }
+
+  #isSeenLed(campaign: PlannedCampaign, nowMs: number): boolean {
+    if (this.#progressMs !== undefined && campaign.attemptsLeft === ATTEMPTS) {
+      if (nowMs < campaign.lookMs) return false;
+      campaign.lookMs = nowMs + LOOK_MS;
+    }
+    return campaign.group.leaderId !== NO_NODE;
   }
 
   /** Election timeouts would start all campaigns that wait at once, on every replica. */

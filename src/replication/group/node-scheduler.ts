@@ -59,6 +59,11 @@ export class NodeScheduler {
     return this.#active.size;
   }
 
+  /** Hundreds of groups are getting new leaders; see CampaignQueue.isProgressing. */
+  get isFailingOver(): boolean {
+    return this.#campaigns.isProgressing;
+  }
+
   /** Pumps the group at the end of the current turn of the event loop. */
   schedule(group: ScheduledGroup): void {
     if (group.isScheduled || this.#closed) return;
