@@ -63,7 +63,9 @@ async function smallWriteTimes(folder: string, seconds: number): Promise<number[
 async function writeSpeed(folder: string, count: number, seconds: number): Promise<number> {
   const writers = Array.from({ length: count }, async (_, writer) => {
     const parameters = [fileURLToPath(import.meta.url), folder, `large-${count}-${writer}`, `${seconds}`];
-    const { stdout } = await run(process.execPath, parameters, { timeout: seconds * 1000 + 60_000 });
+    // With huge pages, as `bin/chronik-server` asks for them.
+    const env = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1', ...process.env };
+    const { stdout } = await run(process.execPath, parameters, { env, timeout: seconds * 1000 + 60_000 });
     return Number(stdout);
   });
   const speeds = await Promise.all(writers);
