@@ -166,7 +166,8 @@ test('a snapshot replaces a log completely', async () => {
   let { manager, writer } = await open(disk);
   for (let at = 0; at < 12; at++)
     await writer.append({ values: ['old', 'o'.repeat(900)], producerId: 5, producerEpoch: 0, baseSequence: at * 2 });
-  // Never committed.
+  // Never committed, even if they become durable before the snapshot is complete.
+  writer.log.setProgressListener({ onWritten: () => {}, onDurable: () => {}, onFailed: assert.fail });
   for (let at = 0; at < sent.index; at++) {
     writer.log.append([dataEntry(writer.log.lastIndex + 1, batch({ baseOffset: writer.log.logEndOffset }))]);
   }
