@@ -31,6 +31,8 @@ export class ChainMember extends GroupMember {
   private readonly session: TransactionSession;
   private readonly writer: TransactionalWriter;
   private inputs: CommittedCursor[] = [];
+  /** A leader has refused the epoch. With protocol 2, the coordinator is not asked before the next batch, and cannot say so. */
+  private isFenced = false;
 
   constructor(
     client: KafkaClient,
@@ -94,15 +96,17 @@ export class ChainMember extends GroupMember {
 
   protected override async poll(): Promise<void> {
     const { client, plan, random, session, writer } = this;
-    if (session.producerId < 0 || (writer.isUncertain && session.terms.protocol === 1)) {
+    if (session.producerId < 0 || this.isFenced || (writer.isUncertain && session.terms.protocol === 1)) {
       if (!(await session.start(random.permille(500)))) return;
       writer.isUncertain = false;
+      this.isFenced = false;
       if (!(await this.rewind())) return;
     }
     const before = this.inputs.map(({ position }) => position);
     const orders = await this.read();
     if (this.inputs.some(({ position }, at) => position > before[at]!)) {
       const outcome = await this.transform(orders);
+      this.isFenced = outcome === 'restart';
       if (outcome !== 'done' && session.producerId >= 0 && this.generation >= 0) await this.rewind();
     }
     if (random.permille(plan.stallPermille)) await client.sleep(plan.sessionTimeoutMs * 1.5);
