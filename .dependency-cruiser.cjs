@@ -1,11 +1,10 @@
-// The layers of ARCHITECTURE.md as rules: an import may only point down, and into another room only through its door (index.ts).
+// The layers of ARCHITECTURE.md as rules: an import points down, and reaches another module only through its index.ts.
 const layers = [
-  ['main', 'cli', 'web'],
+  ['main', 'cli'],
   ['server'],
-  ['console', 'messages', 'search', 'sql'],
-  ['broker', 'http', 'admin', 'registry', 'scan', 'disaster-recovery'],
-  ['coordinator', 'decoding', 'backup'],
-  ['cluster', 'web-api', 'tiering'],
+  ['broker', 'http', 'admin', 'disaster-recovery'],
+  ['coordinator', 'backup'],
+  ['cluster', 'tiering'],
   ['metadata', 'client'],
   ['replication'],
   ['log', 'transport'],
@@ -16,22 +15,53 @@ const layers = [
   ['base'],
 ];
 
-const above = layers.flatMap((rooms, level) => {
-  const higher = layers.slice(0, level).flat();
-  return rooms.flatMap((room) => {
-    const forbidden = [...higher, ...rooms.filter((other) => other !== room)];
-    return forbidden.map((target) => ({
-      name: `${room}-must-not-import-${target}`,
-      severity: 'error',
-      from: { path: `^src/${room}(/|\\.ts$)` },
-      to: { path: `^src/${target}(/|\\.ts$)` },
-    }));
-  });
-});
+/** The modules of the web process, in src/web/. */
+const webLayers = [
+  ['main'],
+  ['host'],
+  ['console', 'messages', 'search', 'sql'],
+  ['registry', 'scan'],
+  ['decoding'],
+  ['api'],
+];
+
+/** The web process is a client of the node: it may use these modules, and none of the node's internals. */
+const sharedWithWeb = ['client', 'admin', 'api', 'security', 'config', 'protocol', 'base'];
+
+const layerRules = (folder, layers) =>
+  layers.flatMap((modules, level) =>
+    modules.flatMap((module) =>
+      [...layers.slice(0, level).flat(), ...modules.filter((other) => other !== module)].map((target) => ({
+        name: `${module}-must-not-import-${target}`,
+        severity: 'error',
+        from: { path: `^${folder}/${module}(/|\\.ts$)` },
+        to: { path: `^${folder}/${target}(/|\\.ts$)` },
+      })),
+    ),
+  );
 
 module.exports = {
   forbidden: [
-    ...above,
+    ...layerRules('src', layers),
+    ...layerRules('src/web', webLayers),
+    {
+      name: 'web-must-not-import-the-node',
+      severity: 'error',
+      from: { path: '^src/web/' },
+      to: { path: '^src/', pathNot: `^src/(web|${sharedWithWeb.join('|')})/` },
+    },
+    {
+      name: 'only-the-server-imports-the-web-api',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(web|server)/' },
+      to: { path: '^src/web/' },
+    },
+    {
+      name: 'web-modules-are-imported-through-their-index',
+      severity: 'error',
+      from: { path: '^src/web/([^/]+)/' },
+      to: { path: '^src/web/', pathNot: ['^src/web/$1/', '^src/web/[^/]+/index\\.ts$'] },
+    },
     {
       name: 'core-does-no-io',
       comment: 'The consensus core reaches no clock, socket, file or random source of Node.',
@@ -40,14 +70,13 @@ module.exports = {
       to: { dependencyTypes: ['core', 'npm'] },
     },
     {
-      name: 'rooms-have-doors',
-      comment: 'Come into another room only through its index.ts.',
+      name: 'modules-are-imported-through-their-index',
       severity: 'error',
       from: { path: '^src/([^/]+)/' },
       to: {
         path: '^src/([^/]+)/',
-        // Each generated file is a door of its own, so that a server loads the messages it uses and no others.
-        pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', '^src/protocol/generated/'],
+        // Each generated file is imported directly, so that a server loads the messages it uses and no others.
+        pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', '^src/web/api/index\\.ts$', '^src/protocol/generated/'],
       },
     },
     {

@@ -6,11 +6,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildBatch, iterateBatches, readRecords } from '../src/protocol/index.ts';
-import type { Document } from '../src/search/document/document.ts';
-import { searchIndexes } from '../src/search/index/index-search.ts';
-import { SliceReader } from '../src/search/index/slice-reader.ts';
-import { SliceWriter } from '../src/search/index/slice-writer.ts';
-import makeMatcher from '../src/search/matcher.worker.ts';
+import type { Document } from '../src/web/search/document/document.ts';
+import { searchIndexes } from '../src/web/search/index/index-search.ts';
+import { SliceReader } from '../src/web/search/index/slice-reader.ts';
+import { SliceWriter } from '../src/web/search/index/slice-writer.ts';
+import makeMatcher from '../src/web/search/matcher.worker.ts';
 
 const [records = 500_000, megabytes = 200] = process.argv.slice(2).map(Number);
 const SLICE_RECORDS = 1_000_000;
@@ -54,7 +54,7 @@ async function cpuSeconds(work: () => unknown): Promise<number> {
   return (user + system) / 1e6;
 }
 
-/** The matcher as src/scan/ calls it, with batches that are in memory already. */
+/** The matcher as src/web/scan/ calls it, with batches that are in memory already. */
 async function scan(name: string, query: object): Promise<void> {
   const body = JSON.stringify({ query, size: 10 });
   const matcher = await makeMatcher(

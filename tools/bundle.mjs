@@ -87,7 +87,7 @@ function asciiOnly(text) {
   return text.replace(/[^\0-\x7f]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Programs of worker threads and child processes: src/search/scan.worker.ts becomes search-scan.worker.js. */
+/** Programs of worker threads and child processes: src/web/scan/scan.worker.ts becomes web-scan-scan.worker.js. */
 function workers() {
   const files = globSync('src/**/*.worker.ts', { cwd: root });
   return Object.fromEntries(

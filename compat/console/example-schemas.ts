@@ -1,8 +1,8 @@
 import type { KafkaClient } from '../../src/client/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
-import { register } from '../../src/registry/registration.ts';
-import { SchemaRegistry } from '../../src/registry/schema-registry.ts';
-import type { Reference } from '../../src/registry/storage/records.ts';
+import { register } from '../../src/web/registry/registration.ts';
+import { SchemaRegistry } from '../../src/web/registry/schema-registry.ts';
+import type { Reference } from '../../src/web/registry/storage/records.ts';
 
 const CUSTOMER = { type: 'record', name: 'Customer', namespace: 'shop', fields: [{ name: 'id', type: 'long' }] };
 const INVOICE = [

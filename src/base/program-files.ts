@@ -7,7 +7,7 @@ const isBundled = typeof CHRONIK_BUNDLE !== 'undefined';
 export const packageFolder = new URL(isBundled ? '../' : '../../', import.meta.url);
 
 /**
- * The program of a worker thread or child process: `search/scan` is src/search/scan.worker.ts, wherever the calling code
+ * The program of a worker thread or child process: `web/scan/scan` is src/web/scan/scan.worker.ts, wherever the calling code
  * runs: in src/, dist/ or bundle/.
  */
 export function workerFile(path: string): URL {

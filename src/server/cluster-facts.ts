@@ -1,5 +1,5 @@
 import type { ClusterStatus } from '../cluster/index.ts';
-import type { ClusterFacts } from '../web-api/index.ts';
+import type { ClusterFacts } from '../web/api/index.ts';
 
 /** The status of the cluster in a form that can be sent as JSON. */
 export function clusterFacts(status: ClusterStatus): ClusterFacts {

@@ -1,7 +1,7 @@
 import { type LiveConfig, ResourceType } from '../config/index.ts';
 import type { MetadataView, TopicImage } from '../metadata/index.ts';
 import type { PartitionDirectory } from '../replication/index.ts';
-import type { SearchablePartition } from '../web-api/index.ts';
+import type { SearchablePartition } from '../web/api/index.ts';
 
 /** Knows which topics have a full-text index. The web process makes it, and asks here for what to index. */
 export class SearchableTopics {

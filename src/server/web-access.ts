@@ -1,6 +1,6 @@
 import type { AddressInfo } from 'node:net';
 import { ConfigError, type ServerConfig, type ServerOptions } from '../config/index.ts';
-import type { NodeFacts } from '../web-api/index.ts';
+import type { NodeFacts } from '../web/api/index.ts';
 
 /** How the web process reaches the broker. */
 export interface WebAccess {

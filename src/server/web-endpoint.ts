@@ -1,7 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { formatAddress, type Logger, version } from '../base/index.ts';
 import type { ServerConfig, ServerOptions } from '../config/index.ts';
-import type { NodeFacts } from '../web-api/index.ts';
+import type { NodeFacts } from '../web/api/index.ts';
 import { addressError } from './start-error.ts';
 import { webAccess } from './web-access.ts';
 import { type WebAnswers, WebProcess } from './web-process.ts';

@@ -1,6 +1,6 @@
 import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../api/index.ts';
 import type { Broker } from '../broker/index.ts';
-import { HttpError, type NodeQuestions } from '../web-api/index.ts';
+import { HttpError, type NodeQuestions } from '../web/api/index.ts';
 import type { WebAnswers } from './web-process.ts';
 
 type Permission = readonly [AclOperation, AclResource, string];

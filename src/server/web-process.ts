@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { type Logger, packageFolder } from '../base/index.ts';
-import { type FromWeb, HttpError, type NodeFacts, type NodeQuestions, type ToWeb } from '../web-api/index.ts';
+import { type FromWeb, HttpError, type NodeFacts, type NodeQuestions, type ToWeb } from '../web/api/index.ts';
 import { failureOf, LastOutput } from './web-failure.ts';
 import { refuse } from './web-refusal.ts';
 

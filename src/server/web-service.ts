@@ -5,7 +5,7 @@ import type { ServerConfig, ServerOptions } from '../config/index.ts';
 import type { Metadata } from '../metadata/index.ts';
 import type { ReplicaManager } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
-import type { NodeFacts } from '../web-api/index.ts';
+import type { NodeFacts } from '../web/api/index.ts';
 import { ClusterQuestions, type QuestionSources } from './cluster-questions.ts';
 import { ClusterHistory } from './history/cluster-history.ts';
 import { HistoryRecorder } from './history/node-history.ts';

@@ -1,12 +1,12 @@
 // The web process: console, search, SQL and schema registry. The server starts it for the first connection to search.port, and gives it
 // all connections from then on. Its memory, its pauses and its end do not affect the server.
 import type { Socket } from 'node:net';
-import type { LocalNode, NodeFacts } from '../web-api/index.ts';
-import { LoginServer } from './login/login-server.ts';
-import { modules } from './modules.ts';
-import { ServerProcess } from './server-process.ts';
-import { createServices } from './services.ts';
-import { WebServer } from './web-server.ts';
+import type { LocalNode, NodeFacts } from './api/index.ts';
+import { LoginServer } from './host/login/login-server.ts';
+import { modules } from './host/modules.ts';
+import { ServerProcess } from './host/server-process.ts';
+import { createServices } from './host/services.ts';
+import { WebServer } from './host/web-server.ts';
 
 const CONNECTIONS_MAX = 1_024;
 /** When the server ends, the process has this long to complete its work. */

@@ -14,10 +14,10 @@ import {
   readRecords,
 } from '../../src/protocol/index.ts';
 import type { GuardedProducer, Partition } from '../../src/replication/index.ts';
-import { readBatches, VisibleBatches } from '../../src/scan/index.ts';
 import type { Server } from '../../src/server/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { startServer } from '../../src/server/server.ts';
+import { readBatches, VisibleBatches } from '../../src/web/scan/index.ts';
 import { WireClient } from '../broker/support/wire-client.ts';
 import { eventually } from '../patience.ts';
 import { withFolder } from './process.ts';

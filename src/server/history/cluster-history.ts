@@ -1,6 +1,6 @@
 import type { Metadata } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { MissingHistory, NodeHistory } from '../../web-api/index.ts';
+import type { MissingHistory, NodeHistory } from '../../web/api/index.ts';
 import type { HistoryRecorder } from './node-history.ts';
 
 const METHOD = 'node-history';

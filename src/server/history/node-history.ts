@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 import type { RequestMetrics } from '../../broker/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
-import type { HistoryMetric, NodeHistory } from '../../web-api/index.ts';
+import type { HistoryMetric, NodeHistory } from '../../web/api/index.ts';
 import { PartitionRounds } from './partition-round.ts';
 import { RequestTotals } from './request-totals.ts';
 

@@ -1,4 +1,4 @@
-/** What the server answers about groups; the fields are explained in src/console/groups/. */
+/** What the server answers about groups; the fields are explained in src/web/console/groups/. */
 export interface GroupRow {
   readonly group: string;
   readonly type: GroupType;

@@ -1,7 +1,0 @@
-import type { MakeWebModule } from '../web-api/index.ts';
-import { overviewRoutes } from './overview/routes.ts';
-
-/** The state of the cluster at a glance. */
-export const overviewModule: MakeWebModule = (services) => ({
-  routes: (app) => overviewRoutes(app, services),
-});

@@ -1,0 +1,60 @@
+import type { LogFields } from '../../base/index.ts';
+import type { ClusterAddress } from '../../client/index.ts';
+
+/** Visitors log in with the names and passwords of Kafka's clients. */
+export interface VisitorLogin {
+  /** The listener where the web process checks them, whose settings count. */
+  readonly listener: string;
+  /** So is then the connection to the visitor. */
+  readonly isEncrypted: boolean;
+}
+
+/** What the web process knows about the server that started it. */
+export interface NodeFacts {
+  readonly nodeId: number;
+  readonly clusterId: string;
+  /** The address where the server listens for Kafka clients, on this machine or as clients are told. */
+  readonly kafka: ClusterAddress;
+  /** Undefined if everyone may use the console. */
+  readonly login?: VisitorLogin | undefined;
+  /** The host that clients are told. */
+  readonly advertisedHost: string;
+  /** Folder of the logs; null if they are in memory. */
+  readonly dataDir: string | null;
+  /** Port of /metrics; null if it is off. */
+  readonly metricsPort: number | null;
+  /** The static broker settings, by name. */
+  readonly settings: readonly (readonly [string, string])[];
+}
+
+/** Messages of the server to the web process. With `connection` comes the socket of a client. */
+export type ToWeb =
+  /** Without connections and work for `idleMs`, the process reports that it is idle. */
+  | { readonly kind: 'start'; readonly facts: NodeFacts; readonly idleMs: number }
+  | { readonly kind: 'connection' }
+  | {
+      readonly kind: 'answer';
+      readonly id: number;
+      readonly value?: unknown;
+      readonly error?: string;
+      /** HTTP status that fits the error. */
+      readonly status?: number;
+    };
+
+export type LogSeverity = 'debug' | 'info' | 'warn' | 'error';
+
+/** Messages of the web process to the server. */
+export type FromWeb =
+  /** It accepts connections. */
+  | { readonly kind: 'ready' }
+  /** Nobody has used it for a while: it ends when the server closes the channel. `connections`: how many it has got. */
+  | { readonly kind: 'idle'; readonly connections: number }
+  | {
+      readonly kind: 'question';
+      readonly id: number;
+      readonly name: string;
+      readonly parameter?: unknown;
+      /** The visitor who wants to know, if visitors log in. */
+      readonly user?: string;
+    }
+  | { readonly kind: 'log'; readonly severity: LogSeverity; readonly fields: LogFields; readonly message: string };

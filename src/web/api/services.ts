@@ -1,0 +1,76 @@
+import type { Logger } from '../../base/index.ts';
+import type { KafkaClient } from '../../client/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import type { ClusterFacts } from './cluster-facts.ts';
+import type { ClientConnections, CommitTime, ShareDeliveries } from './group-facts.ts';
+import type { MissingHistory, NodeHistory } from './history.ts';
+import type { NodeFacts } from './parent-messages.ts';
+import type { SearchablePartition } from './searchable.ts';
+
+/** The server process that this web process belongs to. */
+export interface LocalNode {
+  readonly facts: NodeFacts;
+  /**
+   * Asks the server for something that no Kafka API returns. Both sides name the question in `NodeQuestions`. Rejects if the
+   * server has no answer.
+   */
+  ask<Name extends keyof NodeQuestions>(
+    name: Name,
+    parameter: NodeQuestions[Name]['parameter'],
+  ): Promise<NodeQuestions[Name]['answer']>;
+}
+
+/** Questions to the server process, with their parameter and answer, which are sent as JSON. */
+export interface NodeQuestions {
+  /** Whether the node serves Kafka clients; otherwise why not, in a sentence. */
+  readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
+  /** Members, and partitions that are not as they should be. Waits up to 2 s for nodes that don't answer. */
+  readonly clusterStatus: { readonly parameter: null; readonly answer: ClusterFacts };
+  /** Whether the visitor may change the cluster itself, such as its members. */
+  readonly mayChangeCluster: { readonly parameter: null; readonly answer: boolean };
+  /** The last hour of every node. Waits up to 2 s for nodes that don't answer. */
+  readonly history: { readonly parameter: null; readonly answer: readonly (NodeHistory | MissingHistory)[] };
+  /** When a group committed its offsets. Empty if its coordinator does not answer. */
+  readonly commitTimes: { readonly parameter: string; readonly answer: readonly CommitTime[] };
+  /** Records of a share group that are in delivery. Without the partitions of nodes that don't answer. */
+  readonly shareDeliveries: { readonly parameter: string; readonly answer: readonly ShareDeliveries[] };
+  /** What this node has to index. */
+  readonly searchable: { readonly parameter: null; readonly answer: readonly SearchablePartition[] };
+  /** Connections of Kafka clients to all nodes that answer. */
+  readonly connections: { readonly parameter: null; readonly answer: ClientConnections };
+  /** Clients that send metrics (KIP-714), or one of them with its metrics; null if there is none of that id. */
+  readonly clientMetrics: { readonly parameter: string | null; readonly answer: object | null };
+  /** For each partition of a topic (its id) on this node: the records before this offset are in segment files. */
+  readonly flushedOffsets: { readonly parameter: string; readonly answer: Readonly<Record<number, number>> };
+}
+
+export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
+
+export interface StoredSchema {
+  readonly id: number;
+  readonly type: SchemaType;
+  /** The text as it was registered. */
+  readonly schema: string;
+  /** Schemas that this one names, all of them, also those that references name. */
+  readonly references: readonly { readonly name: string; readonly schema: string }[];
+}
+
+/** The schema registry, as the decoders of values need it. */
+export interface SchemaSource {
+  /** Resolves to undefined if there is no schema with this id. Keeps what it has read. */
+  byId(id: number): Promise<StoredSchema | undefined>;
+  /** The same for a GUID, which newer serializers write into a header of the record. */
+  byGuid?(guid: string): Promise<StoredSchema | undefined>;
+  /** The newest version of a subject, such as `orders-value`, which a record written in the console gets. */
+  latest?(subject: string): Promise<StoredSchema | undefined>;
+}
+
+/** What the parts of the web process may use. */
+export interface WebServices {
+  readonly node: LocalNode;
+  /** The cluster, asked as any client would ask it. */
+  readonly kafka: KafkaClient;
+  readonly schemas: SchemaSource;
+  readonly config: LiveConfig;
+  readonly logger: Logger;
+}

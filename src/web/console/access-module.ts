@@ -1,0 +1,13 @@
+import type { MakeWebModule } from '../api/index.ts';
+import { aclRoutes } from './access/acl-routes.ts';
+import { quotaRoutes } from './access/quota-routes.ts';
+import { userRoutes } from './access/user-routes.ts';
+
+/** Users, ACLs and quotas: what the console shows of them, and their changes. */
+export const accessModule: MakeWebModule = (services) => ({
+  routes(app) {
+    userRoutes(app, services);
+    aclRoutes(app, services);
+    quotaRoutes(app, services);
+  },
+});

@@ -1,0 +1,92 @@
+import type { FastifyInstance } from 'fastify';
+import { changePasswords, KafkaError, listAcls, listUsers } from '../../../client/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { HttpError, type WebServices } from '../../api/index.ts';
+import { chronikCommand, counted, type DryRunQuery, dryRunQuery, listed, type Preview } from '../preview.ts';
+
+interface UserChange {
+  readonly Params: { readonly user: string };
+  readonly Querystring: DryRunQuery;
+}
+
+const params = { type: 'object', properties: { user: { type: 'string', minLength: 1, maxLength: 1_000 } } } as const;
+const querystring = { type: 'object', properties: dryRunQuery } as const;
+
+/** Users with a password. No answer has one in it. */
+export function userRoutes(app: FastifyInstance, services: WebServices): void {
+  const { kafka } = services;
+  const tags = ['access'];
+
+  app.get(
+    '/_api/access/users',
+    { schema: { tags, summary: 'Users who have a password, and how they can log in' } },
+    async () => {
+      const [users, acls] = await Promise.all([listUsers(kafka), aclCounts(services)]);
+      return { users: users.map((user) => ({ ...user, acls: acls?.get(`User:${user.name}`) ?? 0 })) };
+    },
+  );
+
+  app.put<UserChange & { readonly Body: { readonly password?: string } }>(
+    '/_api/access/users/:user',
+    {
+      config: { access: 'change' },
+      schema: {
+        tags,
+        summary: 'Creates a user, or gives one another password',
+        params,
+        querystring,
+        body: {
+          type: 'object',
+          properties: {
+            password: { type: 'string', maxLength: 10_000, description: 'Not needed to see what would happen.' },
+          },
+        },
+      },
+    },
+    async ({ params: { user }, query, body }): Promise<Preview> => {
+      const isKnown = (await listUsers(kafka)).some(({ name }) => name === user);
+      if (!query.dryRun) {
+        if (!body.password) throw new HttpError(400, 'a user needs a password');
+        await changePasswords(kafka, user, body.password);
+      }
+      const effects = isKnown
+        ? [`The password of ${user} is replaced. Who has the old one cannot connect any more.`]
+        : [`${user} can log in, with SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN where they are offered.`];
+      const isOpen = !isKnown && (await aclCounts(services)) !== undefined;
+      const warnings = isOpen ? ['What a new user may do is up to ACLs.'] : [];
+      return { effects, warnings, command: chronikCommand(services.node.facts, 'user', 'set', user) };
+    },
+  );
+
+  app.delete<UserChange>(
+    '/_api/access/users/:user',
+    { config: { access: 'change' }, schema: { tags, summary: 'Deletes the passwords of a user', params, querystring } },
+    async ({ params: { user }, query }): Promise<Preview> => {
+      const known = (await listUsers(kafka)).find(({ name }) => name === user);
+      if (known === undefined) throw new HttpError(404, `there is no user ${user}`);
+      const acls = (await aclCounts(services))?.get(`User:${user}`) ?? 0;
+      if (!query.dryRun) await changePasswords(kafka, user, null);
+      return {
+        effects: [`${user} can no longer log in with ${listed(known.mechanisms)}.`],
+        warnings: [
+          'Connections that are open go on until they end or log in again.',
+          ...(acls === 0 ? [] : [`${counted(acls, 'ACL')} about ${user} stay, for a new user of this name.`]),
+        ],
+        command: chronikCommand(services.node.facts, 'user', 'delete', user),
+        confirm: user,
+      };
+    },
+  );
+}
+
+/** How many ACLs name a principal. Undefined: there are none, because nobody asks for permissions. */
+async function aclCounts({ kafka }: WebServices): Promise<ReadonlyMap<string, number> | undefined> {
+  try {
+    const counts = new Map<string, number>();
+    for (const { principal } of await listAcls(kafka)) counts.set(principal, (counts.get(principal) ?? 0) + 1);
+    return counts;
+  } catch (error) {
+    if (error instanceof KafkaError && error.is(ErrorCode.SECURITY_DISABLED)) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,62 @@
+import type { FastifyInstance } from 'fastify';
+import { HttpError, type WebServices } from '../../api/index.ts';
+import type { GroupList } from '../groups/list-groups.ts';
+import { cutList, type ListQuery, listQuery } from '../list.ts';
+import { type ClientsWithMetrics, clientsOf } from './list-clients.ts';
+
+const tags = ['clients'];
+const NO_METRICS: ClientsWithMetrics = { clients: [] };
+
+/** The clients that are connected to the cluster. */
+export function clientRoutes(app: FastifyInstance, { node }: WebServices, groups: GroupList): void {
+  app.get<{ Querystring: ListQuery }>(
+    '/_api/clients',
+    {
+      schema: {
+        tags,
+        summary: 'Clients that are connected to the cluster, with their software and groups',
+        querystring: { type: 'object', properties: listQuery },
+      },
+    },
+    async ({ query }) => {
+      const [connections, described, metrics] = await Promise.all([
+        node.ask('connections', null),
+        groups.members(),
+        node.ask('clientMetrics', null).catch(() => null),
+      ]);
+      const clients = clientsOf(connections, described, (metrics as ClientsWithMetrics | null) ?? NO_METRICS);
+      const { items, ...page } = cutList(
+        clients,
+        query,
+        // Also found by address, software and group.
+        ({ clientId, host, software, version, groups: mine }) =>
+          [clientId, host, software, version, ...mine.map(({ group }) => group)].join(' '),
+        {
+          clientId: ({ clientId }) => clientId,
+          host: ({ host }) => host,
+          software: ({ software, version }) => `${software} ${version}`,
+          connections: ({ connections: count }) => count,
+          idleMs: ({ idleMs }) => idleMs,
+          groups: ({ groups: mine }) => mine.length,
+        },
+      );
+      return { ...page, nodes: connections.nodes, connectionCount: connections.total, clients: items };
+    },
+  );
+
+  app.get<{ Params: { readonly instance: string } }>(
+    '/_api/clients/metrics/:instance',
+    {
+      schema: {
+        tags,
+        summary: 'The metrics that a client sends (KIP-714)',
+        params: { type: 'object', properties: { instance: { type: 'string' } } },
+      },
+    },
+    async ({ params: { instance } }) => {
+      const page = await node.ask('clientMetrics', instance);
+      if (page === null) throw new HttpError(404, 'this client does not send metrics any more');
+      return page;
+    },
+  );
+}

@@ -1,0 +1,176 @@
+import { type PartitionLag, partitionKey } from '../../../client/index.ts';
+
+const HOUR_MS = 3_600_000;
+/** Distance of the samples that are kept. */
+export const SPACING_MS = 10_000;
+/** Numbers in memory, for all groups together: 12 MB. At the limit, the group that nobody has looked at for longest is forgotten. */
+const NUMBERS_MAX = 1_500_000;
+/** Partitions of a group whose lag is kept one by one; of others only the sum is. */
+const PARTITIONS_MAX = 500;
+/** Rates are taken over so long, because consumers commit every few seconds only. */
+const RATE_MS = 60_000;
+const RATE_MS_MIN = 8_000;
+
+interface Sample {
+  readonly ms: number;
+  readonly lag: number;
+  /** Sums over the partitions with a committed offset; their growth tells the rates. */
+  readonly committed: number;
+  readonly end: number;
+  /** Lag by partition, at the places of `partitions`; -1 where it was not known. */
+  readonly lags: Float64Array;
+}
+
+interface History {
+  readonly places: Map<string, number>;
+  samples: Sample[];
+  lookedMs: number;
+  /** Since when each committed offset has not moved, as far as it was watched. */
+  readonly still: Map<string, { readonly committed: number | null; readonly sinceMs: number }>;
+}
+
+export interface LagRates {
+  /** Records per second that the group has finished, and that producers have added; null before there are two samples. */
+  readonly readPerSecond: number | null;
+  readonly writtenPerSecond: number | null;
+  /** Growth of the lag. */
+  readonly lagPerSecond: number | null;
+}
+
+const UNKNOWN: LagRates = { readPerSecond: null, writtenPerSecond: null, lagPerSecond: null };
+
+/** The last hour of the lag of groups that somebody has looked at. */
+export class LagHistory {
+  readonly #groups = new Map<string, History>();
+  readonly #numbersMax: number;
+  #numbers = 0;
+
+  constructor(numbersMax = NUMBERS_MAX) {
+    this.#numbersMax = numbersMax;
+  }
+
+  /** Notes a sample. `isLook`: a person is looking, so that the group stays longer. */
+  note(group: string, ms: number, partitions: readonly PartitionLag[], isLook: boolean): void {
+    const history: History = this.#groups.get(group) ?? {
+      places: new Map(),
+      samples: [],
+      lookedMs: ms,
+      still: new Map(),
+    };
+    this.#groups.set(group, history);
+    if (isLook) history.lookedMs = ms;
+    const last = history.samples.at(-1);
+    if (last !== undefined && ms <= last.ms) return;
+    watchOffsets(history, ms, partitions);
+    const [beforeLast, sample] = [history.samples.at(-2), sampleOf(history, ms, partitions)];
+    // The newest sample moves until it is far enough from the one before it.
+    if (last !== undefined && beforeLast !== undefined && last.ms - beforeLast.ms < SPACING_MS) {
+      history.samples.pop();
+      this.#numbers -= last.lags.length;
+    }
+    history.samples.push(sample);
+    this.#numbers += sample.lags.length;
+    const oldest = history.samples.findIndex((each) => each.ms > ms - HOUR_MS);
+    for (const old of history.samples.splice(0, oldest)) this.#numbers -= old.lags.length;
+    while (this.#numbers > this.#numbersMax && this.#groups.size > 1) this.#forgetOldest(group);
+  }
+
+  /** Groups that somebody has looked at in the last hour, the latest first. */
+  followed(nowMs: number): readonly { readonly group: string; readonly sampledMs: number }[] {
+    return [...this.#groups]
+      .filter(([, { lookedMs }]) => nowMs - lookedMs < HOUR_MS)
+      .sort(([, a], [, b]) => b.lookedMs - a.lookedMs)
+      .map(([group, { samples }]) => ({ group, sampledMs: samples.at(-1)?.ms ?? 0 }));
+  }
+
+  forget(group: string): void {
+    for (const { lags } of this.#groups.get(group)?.samples ?? []) this.#numbers -= lags.length;
+    this.#groups.delete(group);
+  }
+
+  /** Since when, at least, the committed offset of a partition has been the same. */
+  stillSince(group: string, partition: PartitionLag): number | undefined {
+    return this.#groups.get(group)?.still.get(partitionKey(partition))?.sinceMs;
+  }
+
+  rates(group: string): LagRates {
+    const samples = this.#groups.get(group)?.samples ?? [];
+    const last = samples.at(-1);
+    const first = samples.find(({ ms }) => last !== undefined && last.ms - ms <= RATE_MS);
+    if (last === undefined || first === undefined || last.ms - first.ms < RATE_MS_MIN) return UNKNOWN;
+    return ratesBetween(first, last);
+  }
+
+  /** Times and values for a chart. `partitions` has the lag of those that are furthest behind now. */
+  chart(group: string, partitionsMax: number) {
+    const { samples = [], places = new Map<string, number>() } = this.#groups.get(group) ?? {};
+    const latest = samples.at(-1)?.lags;
+    const worst = [...places]
+      .map(([key, place]) => ({ key, place, lag: latest?.[place] ?? -1 }))
+      .filter(({ lag }) => lag > 0)
+      .sort((a, b) => b.lag - a.lag)
+      .slice(0, partitionsMax);
+    return {
+      times: samples.map(({ ms }) => ms),
+      lag: samples.map(({ lag }) => lag),
+      read: samples.map((each, at) => (at === 0 ? null : ratesBetween(samples[at - 1]!, each).readPerSecond)),
+      written: samples.map((each, at) => (at === 0 ? null : ratesBetween(samples[at - 1]!, each).writtenPerSecond)),
+      partitions: worst.map(({ key, place }) => ({
+        partition: key.replace(':', '-'),
+        lag: samples.map(({ lags }) => valueOrNull(lags[place])),
+      })),
+      partitionsKept: places.size,
+    };
+  }
+
+  #forgetOldest(except: string): void {
+    let oldest: string | undefined;
+    for (const [group, { lookedMs }] of this.#groups) {
+      if (group !== except && (oldest === undefined || lookedMs < this.#groups.get(oldest)!.lookedMs)) oldest = group;
+    }
+    if (oldest !== undefined) this.forget(oldest);
+  }
+}
+
+function sampleOf({ places }: History, ms: number, partitions: readonly PartitionLag[]): Sample {
+  for (const each of partitions) {
+    const key = partitionKey(each);
+    if (!places.has(key) && places.size < PARTITIONS_MAX) places.set(key, places.size);
+  }
+  const lags = new Float64Array(places.size).fill(-1);
+  let [lag, committed, end] = [0, 0, 0];
+  for (const each of partitions) {
+    const place = places.get(partitionKey(each));
+    if (place !== undefined && each.lag !== null) lags[place] = each.lag;
+    lag += each.lag ?? 0;
+    if (each.endOffset === null) continue;
+    end += each.endOffset;
+    // Before the first commit nothing has been read, so reading begins at the start of the log.
+    committed += each.committed ?? each.logStartOffset ?? each.endOffset;
+  }
+  return { ms, lag, committed, end, lags };
+}
+
+function watchOffsets({ still }: History, ms: number, partitions: readonly PartitionLag[]): void {
+  for (const each of partitions) {
+    const key = partitionKey(each);
+    const known = still.get(key);
+    if (known === undefined || known.committed !== each.committed)
+      still.set(key, { committed: each.committed, sinceMs: ms });
+  }
+}
+
+function ratesBetween(first: Sample, last: Sample): LagRates {
+  const seconds = (last.ms - first.ms) / 1_000;
+  const [read, written] = [last.committed - first.committed, last.end - first.end];
+  return {
+    // Offsets that were set back are no reading.
+    readPerSecond: read < 0 ? null : read / seconds,
+    writtenPerSecond: written < 0 ? null : written / seconds,
+    lagPerSecond: (last.lag - first.lag) / seconds,
+  };
+}
+
+function valueOrNull(value: number | undefined): number | null {
+  return value === undefined || value < 0 ? null : value;
+}

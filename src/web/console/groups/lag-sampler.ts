@@ -1,0 +1,62 @@
+import { KafkaError } from '../../../client/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import type { WebServices } from '../../api/index.ts';
+import type { LagHistory } from './lag-history.ts';
+import { readGroup } from './read-group.ts';
+
+/** How often a group is sampled that nobody looks at any more. */
+const INTERVAL_MS = 30_000;
+/** Groups that are sampled without anybody looking, the latest ones. */
+const GROUPS_MAX = 50;
+
+/**
+ * Goes on sampling the groups that somebody has looked at in the last hour, so that whoever comes back sees what has happened. While
+ * somebody looks, the page itself makes the samples.
+ */
+export class LagSampler {
+  readonly #services: WebServices;
+  readonly #history: LagHistory;
+  #isBusy = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(services: WebServices, history: LagHistory) {
+    this.#services = services;
+    this.#history = history;
+  }
+
+  get isFollowing(): boolean {
+    return this.#history.followed(Date.now()).length > 0;
+  }
+
+  start(): void {
+    this.#timer ??= setInterval(() => void this.#sample(), INTERVAL_MS);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  async #sample(): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    await this.#sampleAll();
+    this.#isBusy = false;
+  }
+
+  async #sampleAll(): Promise<void> {
+    const nowMs = Date.now();
+    const followed = this.#history.followed(nowMs).slice(0, GROUPS_MAX);
+    if (followed.length === 0) this.stop();
+    for (const { group, sampledMs } of followed) {
+      if (nowMs - sampledMs < INTERVAL_MS / 2) continue;
+      try {
+        const { takenMs, partitions } = await readGroup(this.#services.kafka, group);
+        this.#history.note(group, takenMs, partitions, false);
+      } catch (error) {
+        // Its coordinator may be away: then the chart has a gap.
+        if (error instanceof KafkaError && error.is(ErrorCode.GROUP_ID_NOT_FOUND)) this.#history.forget(group);
+      }
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import { describeSettings, type Redriven, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
+import { HttpError, type WebServices } from '../../api/index.ts';
+import { chronikCommand, counted, type Preview } from '../preview.ts';
+
+const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
+
+/** Sends the dead letters of a share group back to where they come from, or says what that would do. */
+export async function redriveGroup(
+  { kafka, node }: WebServices,
+  group: string,
+  isDryRun: boolean,
+  signal: AbortSignal,
+): Promise<Preview> {
+  const resource = { resourceType: ResourceType.Group, resourceName: group };
+  const [settings] = await describeSettings(kafka, [resource], [TOPIC_SETTING]);
+  const topic = settings?.[0]?.value ?? '';
+  if (topic === '')
+    throw new HttpError(409, `${group} has no topic for dead letters: name one in its setting ${TOPIC_SETTING}`);
+  const redriven = await redriveDeadLetters(kafka, {
+    topic,
+    // The same memory as that of the command: each letter goes back once.
+    memory: `${group}.redrive`,
+    accepts: ({ source, name }) => source === 'share-group' && name === group,
+    isDryRun,
+    signal,
+  });
+  return {
+    effects: redriven.filter(({ sent }) => sent > 0).map(sentenceOf),
+    warnings: [
+      ...(redriven.some(({ sent }) => sent > 0) ? ['Every group that reads these topics gets the records again.'] : []),
+      ...redriven
+        .filter(({ lost }) => lost > 0)
+        .map(
+          ({ origin, lost }) =>
+            `${counted(lost, 'record')} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy`,
+        ),
+    ],
+    command: chronikCommand(node.facts, 'share-group', 'redrive', group),
+  };
+}
+
+function sentenceOf({ origin, sent }: Redriven): string {
+  return `${counted(sent, 'record')} ${sent === 1 ? 'goes' : 'go'} back to ${origin}`;
+}

@@ -1,0 +1,165 @@
+import type { FastifyInstance } from 'fastify';
+import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import { Decoder } from '../../decoding/index.ts';
+import { listQuery } from '../list.ts';
+import { picturesOf } from '../picture/index.ts';
+import { changeOffsets, previewChange } from './change-offsets.ts';
+import { removeGroup, removeMember, removeOffsets } from './deletions.ts';
+import { describeGroup } from './describe-group.ts';
+import type { LagHistory } from './lag-history.ts';
+import type { LagSampler } from './lag-sampler.ts';
+import type { GroupList, GroupsQuery } from './list-groups.ts';
+import { type OffsetChange, offsetChangeSchema } from './offset-plan.ts';
+import { redriveGroup } from './redrive.ts';
+import { UnreadAge } from './unread-age.ts';
+
+interface Params {
+  readonly group: string;
+}
+interface DryRun {
+  readonly dryRun: boolean;
+}
+
+const tags = ['groups'];
+const params = { type: 'object', properties: { group: { type: 'string' } } } as const;
+const dryRun = { type: 'boolean', default: false, description: 'only tell what would happen' } as const;
+const dryRunQuery = { type: 'object', properties: { dryRun } } as const;
+/** Lines in the chart of partitions. */
+const CHART_LINES_MAX = 5;
+
+interface GroupServices {
+  readonly services: WebServices;
+  readonly list: GroupList;
+  readonly history: LagHistory;
+  readonly sampler: LagSampler;
+}
+
+/** Groups of all types: what can be read about them, and changed. */
+export function groupRoutes(app: FastifyInstance, { services, list, history, sampler }: GroupServices): void {
+  const { kafka } = services;
+  const decoder = new Decoder(services.schemas);
+  const ages = new UnreadAge(kafka);
+  const pictures = picturesOf(services);
+  const change = { access: 'change' } as const;
+  /** The lists should show a change at once. */
+  const changed = async <Result>(work: Promise<Result>, isDone: boolean): Promise<Result> => {
+    const result = await work;
+    if (isDone) await pictures.renew().catch(() => {});
+    return result;
+  };
+
+  app.get<{ Querystring: GroupsQuery }>(
+    '/_api/groups',
+    {
+      schema: {
+        tags,
+        summary: 'Groups of all types with members, lag and its trend',
+        querystring: {
+          type: 'object',
+          properties: {
+            ...listQuery,
+            state: { type: 'string', description: 'in capitals, such as STABLE or EMPTY' },
+            type: { enum: ['classic', 'consumer', 'share', 'streams'] },
+            topic: { type: 'string', description: 'only groups that read this topic' },
+            problems: { type: 'boolean', default: false, description: 'only groups with a problem' },
+          },
+        },
+      },
+    },
+    ({ query }) => list.page(query),
+  );
+
+  app.get<{ Params: Params }>(
+    '/_api/groups/:group',
+    { schema: { tags, summary: 'A group: problems, members, and the lag of each partition', params } },
+    async ({ params: { group } }) => {
+      const described = await describeGroup(services, { history, ages }, group);
+      sampler.start();
+      return described;
+    },
+  );
+
+  app.get<{ Params: Params }>(
+    '/_api/groups/:group/lag',
+    {
+      schema: {
+        tags,
+        summary: 'Lag over the last hour, as far as somebody looked at the group',
+        description:
+          'Samples are 10 s apart while somebody looks, and 30 s for an hour afterwards. Nothing is sampled before the first look.',
+        params,
+      },
+    },
+    ({ params: { group } }) => history.chart(group, CHART_LINES_MAX),
+  );
+
+  app.post<{ Params: Params; Querystring: DryRun; Body: OffsetChange }>(
+    '/_api/groups/:group/offsets',
+    {
+      config: change,
+      schema: {
+        tags,
+        summary: 'Set the committed offsets of a group without members',
+        params,
+        querystring: dryRunQuery,
+        body: offsetChangeSchema,
+      },
+    },
+    ({ params: { group }, query, body }) =>
+      query.dryRun
+        ? previewChange(services, decoder, group, body)
+        : changed(changeOffsets(services, group, body), true),
+  );
+
+  app.delete<{ Params: Params & { readonly topic: string }; Querystring: DryRun }>(
+    '/_api/groups/:group/topics/:topic/offsets',
+    {
+      config: change,
+      schema: {
+        tags,
+        summary: 'Delete the committed offsets of a topic',
+        params: { type: 'object', properties: { group: { type: 'string' }, topic: { type: 'string' } } },
+        querystring: dryRunQuery,
+      },
+    },
+    ({ params: { group, topic }, query }) => changed(removeOffsets(kafka, group, topic, query.dryRun), !query.dryRun),
+  );
+
+  app.delete<{ Params: Params; Querystring: DryRun }>(
+    '/_api/groups/:group',
+    { config: change, schema: { tags, summary: 'Delete a group without members', params, querystring: dryRunQuery } },
+    async ({ params: { group }, query }) => {
+      const answer = await changed(removeGroup(services, group, query.dryRun), !query.dryRun);
+      if (!query.dryRun) history.forget(group);
+      return answer;
+    },
+  );
+
+  app.post<{ Params: Params; Querystring: DryRun }>(
+    '/_api/groups/:group/redrive',
+    {
+      config: change,
+      schema: {
+        tags,
+        summary: 'Send the dead letters of a share group back to the topics where they come from',
+        params,
+        querystring: dryRunQuery,
+      },
+    },
+    ({ params: { group }, query }, reply) => redriveGroup(services, group, query.dryRun, disconnectSignal(reply)),
+  );
+
+  app.delete<{ Params: Params & { readonly member: string }; Querystring: DryRun }>(
+    '/_api/groups/:group/members/:member',
+    {
+      config: change,
+      schema: {
+        tags,
+        summary: 'Take a member out of a group',
+        params: { type: 'object', properties: { group: { type: 'string' }, member: { type: 'string' } } },
+        querystring: dryRunQuery,
+      },
+    },
+    ({ params: { group, member }, query }) => changed(removeMember(kafka, group, member, query.dryRun), !query.dryRun),
+  );
+}

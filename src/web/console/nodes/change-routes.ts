@@ -1,0 +1,84 @@
+import type { FastifyInstance } from 'fastify';
+import type { WebServices } from '../../api/index.ts';
+import { picturesOf } from '../picture/index.ts';
+import { type DryRunQuery, dryRunQuery } from '../preview.ts';
+import { findTopic } from '../topics/find-topic.ts';
+import { electPreferred, type TransferBody, transferBody, transferLeader } from './leaders.ts';
+import { addNode, cancelRemoval, removeNode } from './members.ts';
+import { type Move, reassign, reassignBody } from './moves.ts';
+import type { Operations } from './operations.ts';
+import { type RebalanceBody, rebalance, rebalanceBody } from './rebalance.ts';
+
+interface NodeRoute {
+  Querystring: DryRunQuery;
+  Params: { node: number };
+}
+
+const tags = ['cluster'];
+const querystring = { type: 'object', properties: dryRunQuery } as const;
+const config = { access: 'change' } as const;
+const idParams = (name: string) => ({
+  type: 'object',
+  properties: { [name]: { type: 'integer', minimum: 0 } },
+  required: [name],
+});
+
+/** Changes of the cluster. Long ones go on in the background; /_api/operations tells how far they are. */
+export function nodeChangeRoutes(app: FastifyInstance, services: WebServices, operations: Operations): void {
+  const onNode = (summary: string) => ({
+    config,
+    schema: { tags, summary, querystring, params: idParams('node') },
+  });
+
+  app.get('/_api/operations', { schema: { tags, summary: 'Long changes and their progress' } }, async () => ({
+    operations: operations.list(),
+  }));
+
+  app.delete<{ Params: { id: number } }>(
+    '/_api/operations/:id',
+    { config, schema: { tags, summary: 'Stops a long change; what has begun is completed', params: idParams('id') } },
+    async ({ params }) => {
+      operations.stop(params.id);
+      return { operations: operations.list() };
+    },
+  );
+
+  app.post<{ Querystring: DryRunQuery }>(
+    '/_api/cluster/preferred-leaders',
+    { config, schema: { tags, summary: 'Lets preferred leaders lead again', querystring } },
+    ({ query }) => electPreferred(services, query.dryRun),
+  );
+
+  app.post<{ Querystring: DryRunQuery; Body: TransferBody }>(
+    '/_api/cluster/leader',
+    { config, schema: { tags, summary: 'Lets another replica lead a partition', querystring, body: transferBody } },
+    async ({ query, body }) => {
+      const { topic } = await findTopic(services.kafka, picturesOf(services), body.topic);
+      return transferLeader(services, topic, body, query.dryRun);
+    },
+  );
+
+  app.post<{ Querystring: DryRunQuery; Body: { moves: readonly Move[] } }>(
+    '/_api/cluster/reassignments',
+    { config, schema: { tags, summary: 'Places replicas by hand', querystring, body: reassignBody } },
+    ({ query, body }) => reassign(services, body.moves, query.dryRun),
+  );
+
+  app.post<{ Querystring: DryRunQuery; Body: RebalanceBody }>(
+    '/_api/cluster/rebalance',
+    { config, schema: { tags, summary: 'Spreads replicas and leaders evenly', querystring, body: rebalanceBody } },
+    ({ query, body }) => rebalance(services, operations, body, query.dryRun),
+  );
+
+  app.post<NodeRoute>('/_api/nodes/:node', onNode('Waits for another node to join'), ({ query, params }) =>
+    addNode(services, operations, params.node, query.dryRun),
+  );
+
+  app.delete<NodeRoute>('/_api/nodes/:node', onNode('Empties a node and removes it'), ({ query, params }) =>
+    removeNode(services, operations, params.node, query.dryRun),
+  );
+
+  app.delete<NodeRoute>('/_api/nodes/:node/removal', onNode('Ends the removal of a node'), ({ query, params }) =>
+    cancelRemoval(services, params.node, query.dryRun),
+  );
+}

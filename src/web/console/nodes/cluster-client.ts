@@ -1,0 +1,58 @@
+import type { AdminClient } from '../../../admin/index.ts';
+import { formatAddress } from '../../../base/index.ts';
+import type { LiveConfig } from '../../../config/index.ts';
+import { nodeEncryption } from '../../../security/index.ts';
+import { type ClusterFacts, HttpError, type LocalNode, type WebServices } from '../../api/index.ts';
+import { isAlone } from './overview.ts';
+
+/** Runs `work` with a connection to a member, this node first: the interface of the commands, for what Kafka has no API. */
+export async function withCluster<Result>(
+  { node, config }: WebServices,
+  work: (client: AdminClient, status: ClusterFacts) => Promise<Result>,
+): Promise<Result> {
+  const status = await node.ask('clusterStatus', null);
+  const client = await connect(status, node, config);
+  try {
+    return await asHttpErrors(() => work(client, status));
+  } finally {
+    client.close();
+  }
+}
+
+/** The same for work that reports its steps. */
+export async function* followCluster<Step>(
+  { node, config }: WebServices,
+  work: (client: AdminClient) => AsyncIterable<Step>,
+): AsyncGenerator<Step> {
+  const client = await connect(await node.ask('clusterStatus', null), node, config);
+  try {
+    yield* work(client);
+  } finally {
+    client.close();
+  }
+}
+
+async function connect(status: ClusterFacts, node: LocalNode, config: LiveConfig): Promise<AdminClient> {
+  if (isAlone(status)) throw new HttpError(409, 'this node is alone: docs/cluster.md says how to start a cluster');
+  const mayChange = node.facts.login === undefined || (await node.ask('mayChangeCluster', null));
+  if (!mayChange) throw new HttpError(403, 'this needs Alter on the cluster');
+  const reachable = status.members.filter(({ state, raftPort }) => state !== 'fenced' && raftPort > 0);
+  const own = reachable.filter(({ nodeId }) => nodeId === node.facts.nodeId);
+  const others = reachable.filter(({ nodeId }) => nodeId !== node.facts.nodeId);
+  const addresses = [...own, ...others].map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort));
+  // Loaded here, because most visitors change nothing.
+  const admin = await import('../../../admin/index.ts');
+  const encryption = nodeEncryption(config);
+  return asHttpErrors(() => admin.AdminClient.connect(addresses, encryption?.client()));
+}
+
+/** What the cluster refuses is no failure of this server. */
+async function asHttpErrors<Result>(work: () => Promise<Result>): Promise<Result> {
+  const { AdminError } = await import('../../../admin/index.ts');
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof AdminError) throw new HttpError(409, error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,69 @@
+import type { KafkaClient } from '../../../client/index.ts';
+import { describeQuorumApi } from '../../../protocol/generated/describe-quorum.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import type { ClusterFacts, WebServices } from '../../api/index.ts';
+import { type BrokerPicture, picturesOf } from '../picture/index.ts';
+
+/** Partitions of each kind in the answer; the totals count all. */
+const LISTED_MAX = 500;
+const METADATA_LOG = '__cluster_metadata';
+
+/** The state of the cluster and its nodes. */
+export async function clusterOverview(services: WebServices) {
+  const { kafka, node } = services;
+  const [status, { brokers }, quorum] = await Promise.all([
+    node.ask('clusterStatus', null),
+    picturesOf(services).latest(),
+    metadataQuorum(kafka),
+  ]);
+  const disks = new Map(brokers.map((broker) => [broker.nodeId, broker]));
+  return {
+    clusterId: status.clusterId,
+    controllerId: status.controllerId,
+    isAlone: isAlone(status),
+    topics: status.topics,
+    partitions: status.partitions,
+    members: status.members.map((member) => ({ ...member, ...diskOf(disks.get(member.nodeId)) })),
+    leaderless: cut(status.leaderless),
+    underReplicated: cut(status.underReplicated),
+    reassignments: cut(status.reassignments),
+    metadata: quorum,
+  };
+}
+
+/** Whether the node was started without a port for others. */
+export function isAlone({ members }: ClusterFacts): boolean {
+  return members.every(({ raftPort }) => raftPort === 0);
+}
+
+function diskOf(broker: BrokerPicture | undefined) {
+  const { diskBytes = null, diskFreeBytes = null, logBytes = null } = broker ?? {};
+  return { diskBytes, diskFreeBytes, logBytes };
+}
+
+function cut<Item>(items: readonly Item[]) {
+  return { total: items.length, items: items.slice(0, LISTED_MAX) };
+}
+
+/** The Raft group of the metadata; null while it has no leader. */
+async function metadataQuorum(client: KafkaClient) {
+  const request = { topics: [{ topicName: METADATA_LOG, partitions: [{ partitionIndex: 0 }] }] };
+  const { topics } = await client.ask(describeQuorumApi, request);
+  const quorum = topics[0]?.partitions[0];
+  if (quorum === undefined || quorum.errorCode !== ErrorCode.NONE) return null;
+  const end = Math.max(...quorum.currentVoters.map(({ logEndOffset }) => logEndOffset));
+  const replicas = [
+    ...quorum.currentVoters.map((each) => ({ ...each, role: 'voter' as const })),
+    ...quorum.observers.map((each) => ({ ...each, role: 'learner' as const })),
+  ];
+  return {
+    leaderId: quorum.leaderId,
+    term: quorum.leaderEpoch,
+    highWatermark: quorum.highWatermark,
+    replicas: replicas.map(({ replicaId, role, logEndOffset }) => ({
+      nodeId: replicaId,
+      role: replicaId === quorum.leaderId ? ('leader' as const) : role,
+      behind: Math.max(0, end - logEndOffset),
+    })),
+  };
+}

@@ -1,0 +1,149 @@
+import type { ClusterFacts, ImpairedPartitionFacts, MissingHistory, NodeHistory } from '../../api/index.ts';
+import type { BrokerPicture } from '../picture/index.ts';
+import { counted, listed } from '../preview.ts';
+
+/** Something that is wrong now, in sentences. */
+export interface Problem {
+  readonly tone: 'bad' | 'warn';
+  readonly text: string;
+  readonly advice: string;
+  /** The view that shows more about it: path and query of its address. */
+  readonly path: readonly string[];
+  readonly query?: Readonly<Record<string, string | boolean>>;
+}
+
+const DISK_FULL = 0.95;
+const DISK_NEARLY_FULL = 0.85;
+const BUSY = 0.9;
+/** Values of the last minute: a short burst is no problem. */
+const BUSY_SAMPLES = 6;
+
+/** The most urgent first. */
+export function problemsOf(
+  cluster: ClusterFacts,
+  brokers: readonly BrokerPicture[],
+  histories: readonly (NodeHistory | MissingHistory)[],
+): Problem[] {
+  const problems = [
+    ...controllerProblems(cluster),
+    ...leaderless(cluster.leaderless),
+    ...memberProblems(cluster),
+    ...brokers.flatMap(diskProblems),
+    ...underReplicated(cluster.underReplicated),
+    ...histories.flatMap(busyNodes),
+  ];
+  return problems.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] {
+  if (controllerId !== -1) return [];
+  return [
+    {
+      tone: 'bad',
+      text: 'The cluster has no controller',
+      advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other.`,
+      path: ['nodes'],
+    },
+  ];
+}
+
+function leaderless(partitions: readonly ImpairedPartitionFacts[]): Problem[] {
+  if (partitions.length === 0) return [];
+  return [
+    {
+      tone: 'bad',
+      text: `${listed(partitions.map(nameOf))} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
+      advice: 'Nobody can write or read there until more than half of the replicas are running.',
+      ...placeOf(partitions),
+    },
+  ];
+}
+
+function underReplicated(partitions: readonly ImpairedPartitionFacts[]): Problem[] {
+  // Those without a leader are named already.
+  const impaired = partitions.filter(({ leaderId }) => leaderId !== -1);
+  if (impaired.length === 0) return [];
+  const missing = new Set(impaired.flatMap(({ replicas, isr }) => replicas.filter((id) => !isr.includes(id))));
+  return [
+    {
+      tone: 'warn',
+      text: `${counted(impaired.length, 'partition')} ${impaired.length === 1 ? 'lacks' : 'lack'} a replica in sync`,
+      advice: `Replicas on node ${listed([...missing].sort())} are behind or not running. All records are still there.`,
+      ...placeOf(impaired),
+    },
+  ];
+}
+
+function memberProblems({ members }: ClusterFacts): Problem[] {
+  return members.flatMap((member): Problem[] => {
+    const { nodeId, state, host, hasLostMetadata } = member;
+    const path = ['nodes'];
+    if (hasLostMetadata)
+      return [
+        {
+          tone: 'bad',
+          text: `Node ${nodeId} has lost its copy of the metadata`,
+          advice: 'It does not vote until the other nodes have replaced it. This happens by itself.',
+          path,
+        },
+      ];
+    if (state === 'fenced')
+      return [
+        {
+          tone: 'bad',
+          text: `Node ${nodeId} does not answer`,
+          advice: `Is the process on ${host} running, and can the other nodes reach it?`,
+          path,
+        },
+      ];
+    if (state === 'draining')
+      return [
+        {
+          tone: 'warn',
+          text: `Node ${nodeId} is being removed`,
+          advice: 'Its partitions move to the other nodes.',
+          path,
+        },
+      ];
+    return [];
+  });
+}
+
+function diskProblems({ nodeId, diskBytes, diskFreeBytes }: BrokerPicture): Problem[] {
+  if (diskBytes === null || diskFreeBytes === null || diskBytes === 0) return [];
+  const used = 1 - diskFreeBytes / diskBytes;
+  if (used < DISK_NEARLY_FULL) return [];
+  return [
+    {
+      tone: used > DISK_FULL ? 'bad' : 'warn',
+      text: `The disk of node ${nodeId} is ${Math.floor(used * 100)}% full`,
+      advice: 'Shorten the retention of large topics, or give the node more space. A node without space stops.',
+      path: ['topics'],
+      query: { sort: '-sizeBytes' },
+    },
+  ];
+}
+
+function busyNodes(history: NodeHistory | MissingHistory): Problem[] {
+  if ('missing' in history) return [];
+  const latest = history.metrics.loopBusy.slice(-BUSY_SAMPLES);
+  if (latest.length < BUSY_SAMPLES || latest.some((each) => (each ?? 0) < BUSY)) return [];
+  return [
+    {
+      tone: 'warn',
+      text: `Node ${history.nodeId} is at its limit`,
+      advice: 'Its main thread has been busy all the time for a minute: move partitions to other nodes.',
+      path: ['nodes'],
+    },
+  ];
+}
+
+function nameOf({ topic, partition }: ImpairedPartitionFacts): string {
+  return `${topic}-${partition}`;
+}
+
+function placeOf(partitions: readonly ImpairedPartitionFacts[]): Pick<Problem, 'path' | 'query'> {
+  const topics = new Set(partitions.map(({ topic }) => topic));
+  if (topics.size === 1) return { path: ['topics', [...topics][0]!], query: { tab: 'partitions' } };
+  return { path: ['topics'], query: { problems: true } };
+}

@@ -1,0 +1,118 @@
+import { EARLIEST, type KafkaClient, LATEST } from '../../../client/index.ts';
+import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dirs.ts';
+import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
+import type { MetadataResponse, MetadataResponseBroker } from '../../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+
+/** Offsets by topic, at the place of their partition; undefined where nobody told. */
+export type ByPartition = ReadonlyMap<string, readonly (number | undefined)[]>;
+
+/** Start and end of all partitions: two requests to each leader, for all of its partitions. */
+export async function startsAndEnds(
+  client: KafkaClient,
+  { brokers, topics }: MetadataResponse,
+): Promise<{ readonly starts: ByPartition; readonly ends: ByPartition }> {
+  const starts = new Map<string, number[]>();
+  const ends = new Map<string, number[]>();
+  const ledBy = new Map<number, { name: string; partitions: number[] }[]>();
+  for (const { name, partitions } of topics) {
+    if (name === null) continue;
+    const led = new Map<number, number[]>();
+    for (const { partitionIndex, leaderId } of partitions) {
+      const indexes = led.get(leaderId);
+      if (indexes === undefined) led.set(leaderId, [partitionIndex]);
+      else indexes.push(partitionIndex);
+    }
+    for (const [leaderId, indexes] of led) {
+      const list = ledBy.get(leaderId) ?? [];
+      ledBy.set(leaderId, list);
+      list.push({ name, partitions: indexes });
+    }
+  }
+  await eachBroker(brokers, async (broker) => {
+    const led = ledBy.get(broker.nodeId);
+    if (led === undefined) return;
+    const connection = await client.broker(broker);
+    for (const [timestamp, into] of [
+      [EARLIEST, starts],
+      [LATEST, ends],
+    ] as const) {
+      const asked = led.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, timestamp })),
+      }));
+      const answer = await connection.ask(listOffsetsApi, { replicaId: -1, topics: asked });
+      for (const { name, partitions } of answer.topics) {
+        const offsets = into.get(name) ?? [];
+        into.set(name, offsets);
+        for (const { partitionIndex, errorCode, offset } of partitions)
+          if (errorCode === ErrorCode.NONE) offsets[partitionIndex] = offset;
+      }
+    }
+  });
+  return { starts, ends };
+}
+
+export interface Disks {
+  /** Of each partition on its leader. */
+  readonly sizes: ByPartition;
+  /** What the object store has of each partition, as its leader knows. */
+  readonly remote: ReadonlyMap<string, readonly (RemotePart | undefined)[]>;
+  readonly byNode: ReadonlyMap<number, Disk>;
+}
+
+export interface RemotePart {
+  readonly sizeBytes: number;
+  readonly localStartOffset: number;
+}
+
+interface Disk {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  readonly logBytes: number;
+}
+
+/** What the logs take on the disks: one request to each broker. */
+export async function diskUse(client: KafkaClient, { brokers, topics }: MetadataResponse): Promise<Disks> {
+  const sizes = new Map<string, number[]>();
+  const remote = new Map<string, RemotePart[]>();
+  const byNode = new Map<number, Disk>();
+  const leaders = new Map(
+    topics.map(({ name, partitions }) => {
+      const ids: number[] = [];
+      for (const { partitionIndex, leaderId } of partitions) ids[partitionIndex] = leaderId;
+      return [name, ids];
+    }),
+  );
+  await eachBroker(brokers, async (broker) => {
+    const { results } = await (await client.broker(broker)).ask(describeLogDirsApi, { topics: null });
+    let logBytes = 0;
+    for (const { name, partitions } of results.flatMap((folder) => folder.topics)) {
+      const ids = leaders.get(name);
+      const ofTopic = sizes.get(name) ?? [];
+      sizes.set(name, ofTopic);
+      for (const { partitionIndex, partitionSize, isFutureKey, remoteSize, localStartOffset } of partitions) {
+        logBytes += partitionSize;
+        if (isFutureKey || ids?.[partitionIndex] !== broker.nodeId) continue;
+        ofTopic[partitionIndex] = partitionSize;
+        if (remoteSize < 0) continue;
+        const parts = remote.get(name) ?? [];
+        remote.set(name, parts);
+        parts[partitionIndex] = { sizeBytes: remoteSize, localStartOffset };
+      }
+    }
+    // Folders of one disk would count it several times; a Chronik node has one folder.
+    const totalBytes = Math.max(-1, ...results.map((folder) => folder.totalBytes));
+    const freeBytes = Math.max(-1, ...results.map((folder) => folder.usableBytes));
+    byNode.set(broker.nodeId, { totalBytes, freeBytes, logBytes });
+  });
+  return { sizes, remote, byNode };
+}
+
+/** Asks all brokers at once. One that does not answer leaves its part out. */
+export async function eachBroker(
+  brokers: readonly MetadataResponseBroker[],
+  ask: (broker: MetadataResponseBroker) => Promise<void>,
+): Promise<void> {
+  await Promise.allSettled(brokers.map(ask));
+}

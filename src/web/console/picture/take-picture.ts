@@ -1,0 +1,143 @@
+import type { KafkaClient } from '../../../client/index.ts';
+import type { MetadataResponse, MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
+import { groupsWithOffsets } from './groups.ts';
+import { type ByPartition, type Disks, diskUse, startsAndEnds } from './offsets.ts';
+import type { BrokerPicture, GroupPicture, PartitionPicture, Picture, Reader, TopicPicture } from './types.ts';
+
+/** A rate over a longer time says little of now. */
+const RATE_MS_MAX = 120_000;
+
+/** Asks the cluster about everything at once: one request for the metadata, and five to each broker. */
+export async function takePicture(client: KafkaClient, before: Picture | undefined): Promise<Picture> {
+  const startMs = performance.now();
+  const metadata = await client.metadata(null);
+  const [{ starts, ends }, disks] = await Promise.all([startsAndEnds(client, metadata), diskUse(client, metadata)]);
+  const takenMs = Date.now();
+  const groups = await groupsWithOffsets(client, metadata, ends);
+  const topics = new Map<string, TopicPicture>();
+  for (const topic of metadata.topics)
+    if (topic.name !== null) topics.set(topic.name, topicPicture(topic, starts, ends, disks));
+  return {
+    takenMs,
+    costMs: performance.now() - startMs,
+    clusterId: metadata.clusterId ?? '',
+    controllerId: metadata.controllerId,
+    brokers: brokerPictures(metadata, disks),
+    topics,
+    groups,
+    rateOf: rates(topics, takenMs, before),
+    readersOf: readers(groups),
+  };
+}
+
+function topicPicture(
+  { name, topicId, isInternal, partitions }: MetadataResponseTopic,
+  starts: ByPartition,
+  ends: ByPartition,
+  { sizes, remote }: Disks,
+): TopicPicture {
+  const [topicStarts, topicEnds, topicSizes] = [starts, ends, sizes].map((each) => each.get(name!));
+  const topicRemote = remote.get(name!);
+  let [records, sizeBytes, remoteSizeBytes, underReplicated, leaderless] = [0, 0, 0, 0, 0];
+  const pictures = partitions.map((each): PartitionPicture => {
+    const at = each.partitionIndex;
+    const [startOffset, endOffset] = [topicStarts?.[at] ?? null, topicEnds?.[at] ?? null];
+    if (startOffset !== null && endOffset !== null) records += Math.max(0, endOffset - startOffset);
+    sizeBytes += topicSizes?.[at] ?? 0;
+    remoteSizeBytes += topicRemote?.[at]?.sizeBytes ?? 0;
+    if (each.leaderId < 0) leaderless++;
+    else if (each.isrNodes.length < each.replicaNodes.length) underReplicated++;
+    return {
+      partition: at,
+      leader: each.leaderId,
+      leaderEpoch: each.leaderEpoch,
+      replicas: each.replicaNodes,
+      isr: each.isrNodes,
+      startOffset,
+      endOffset,
+      sizeBytes: topicSizes?.[at] ?? null,
+      remoteSizeBytes: topicRemote?.[at]?.sizeBytes ?? null,
+      localStartOffset: topicRemote?.[at]?.localStartOffset ?? null,
+    };
+  });
+  pictures.sort((a, b) => a.partition - b.partition);
+  return {
+    name: name!,
+    id: topicId,
+    isInternal,
+    partitions: pictures,
+    records,
+    sizeBytes,
+    remoteSizeBytes: topicRemote === undefined ? null : remoteSizeBytes,
+    underReplicated,
+    leaderless,
+  };
+}
+
+function brokerPictures({ brokers }: MetadataResponse, { byNode }: Disks): BrokerPicture[] {
+  const known = (bytes: number | undefined): number | null => (bytes === undefined || bytes < 0 ? null : bytes);
+  return brokers
+    .map(({ nodeId, host, port, rack }) => {
+      const disk = byNode.get(nodeId);
+      return {
+        nodeId,
+        host,
+        port,
+        rack,
+        diskBytes: known(disk?.totalBytes),
+        diskFreeBytes: known(disk?.freeBytes),
+        logBytes: known(disk?.logBytes),
+      };
+    })
+    .sort((a, b) => a.nodeId - b.nodeId);
+}
+
+function rates(
+  topics: ReadonlyMap<string, TopicPicture>,
+  takenMs: number,
+  before: Picture | undefined,
+): Picture['rateOf'] {
+  const elapsedMs = before === undefined ? 0 : takenMs - before.takenMs;
+  // Keeps the offsets and not the picture, which has the one before it.
+  const ends = new Map<string, readonly (number | null)[]>();
+  if (before !== undefined && elapsedMs > 0 && elapsedMs <= RATE_MS_MAX)
+    for (const topic of before.topics.values())
+      ends.set(
+        identityOf(topic),
+        topic.partitions.map(({ endOffset }) => endOffset),
+      );
+  return (name, partition) => {
+    const topic = topics.get(name);
+    const earlier = topic && ends.get(identityOf(topic));
+    if (earlier === undefined) return undefined;
+    const grown = topic!.partitions.reduce((sum, each, at) => {
+      if (partition !== undefined && each.partition !== partition) return sum;
+      // A partition that was added since, or had no leader, has no rate yet.
+      return sum + Math.max(0, (each.endOffset ?? 0) - (earlier[at] ?? each.endOffset ?? 0));
+    }, 0);
+    return (grown * 1_000) / elapsedMs;
+  };
+}
+
+/** A topic that was deleted and created again is another one; internal ones have no id. */
+function identityOf({ id, name }: TopicPicture): string {
+  return `${id} ${name}`;
+}
+
+function readers(groups: ReadonlyMap<string, GroupPicture>): (topic: string) => readonly Reader[] {
+  let byTopic: Map<string, Reader[]> | undefined;
+  return (topic) => {
+    if (byTopic === undefined) {
+      byTopic = new Map();
+      for (const group of groups.values())
+        for (const [name, partitions] of group.committed) {
+          const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
+          const list = byTopic.get(name);
+          if (list === undefined) byTopic.set(name, [{ group: group.id, lag }]);
+          else list.push({ group: group.id, lag });
+        }
+      for (const list of byTopic.values()) list.sort((a, b) => b.lag - a.lag);
+    }
+    return byTopic.get(topic) ?? [];
+  };
+}

@@ -1,0 +1,108 @@
+import { describeSettings, type KafkaClient, type Setting, settingSources } from '../../../client/index.ts';
+import { settableSettings, settingFacts } from '../../../config/index.ts';
+import { type ResourceQuery, resourceTypes, toResource } from './resources.ts';
+
+/** Kafka's ConfigType, as DescribeConfigs numbers it. */
+const TYPES = ['unknown', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'];
+const SOURCE_STATIC = 4;
+const SOURCE_DEFAULT = 5;
+
+export interface ShownSetting {
+  readonly name: string;
+  /** Null where it has none, or is secret. */
+  readonly value: string | null;
+  /** What it would be if it were not set here. */
+  readonly inherited: string | null;
+  readonly source: string;
+  /** It has a value of its own here, which can be removed. */
+  readonly isSet: boolean;
+  /** It is not at its built-in default. */
+  readonly isChanged: boolean;
+  readonly isReadOnly: boolean;
+  readonly isSecret: boolean;
+  readonly type: string;
+  readonly documentation: string;
+  readonly min: number | null;
+  readonly max: number | null;
+  readonly choices: readonly string[] | null;
+  readonly needsRestart: boolean;
+  readonly works: boolean;
+}
+
+/** The settings of a resource with all that is known about them, by name. */
+export async function listSettings(client: KafkaClient, query: ResourceQuery): Promise<readonly ShownSetting[]> {
+  const resource = toResource(query);
+  const [described] = await describeSettings(client, [resource], null, true);
+  const shown = described!.map((setting) => present(setting, query));
+  // Of these a broker tells only what was set.
+  if ((query.type === 'broker' && query.name === '') || query.type === 'client-metrics') {
+    const known = new Set(shown.map(({ name }) => name));
+    const { resourceType } = resource;
+    for (const setting of settableSettings(resourceType))
+      if (!known.has(setting.name)) shown.push(unset(resourceType, setting));
+  }
+  return shown.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function present(setting: Setting, { type, name: resourceName }: ResourceQuery): ShownSetting {
+  const { name, value, configSource, readOnly, isSensitive, synonyms, configType, documentation } = setting;
+  const facts = settingFacts(resourceTypes[type], name);
+  const own = ownSource(type, resourceName);
+  const isSet = type === 'logger' ? false : configSource === own;
+  const next = synonyms.find(({ source }) => source !== own);
+  const inherited = next === undefined ? (facts?.defaultValue ?? null) : inMilliseconds(next.name, next.value, name);
+  return {
+    name,
+    value,
+    inherited,
+    source: settingSources[configSource] ?? String(configSource),
+    isSet,
+    isChanged: type !== 'logger' && configSource !== SOURCE_DEFAULT && value !== (facts?.defaultValue ?? null),
+    isReadOnly: readOnly,
+    isSecret: isSensitive,
+    type: type === 'logger' ? 'string' : (TYPES[configType] ?? 'string'),
+    documentation: documentation ?? '',
+    min: facts?.min ?? null,
+    max: facts?.max ?? null,
+    choices: type === 'logger' ? ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] : (facts?.choices ?? null),
+    needsRestart: facts?.needsRestart ?? (readOnly && configSource === SOURCE_STATIC),
+    works: facts?.works ?? true,
+  };
+}
+
+/** Topics have their times in milliseconds, and brokers some of them in hours or minutes. */
+function inMilliseconds(source: string, value: string | null, name: string): string | null {
+  const unitMs = source.endsWith('.hours') ? 3_600_000 : source.endsWith('.minutes') ? 60_000 : 1;
+  if (value === null || !name.endsWith('.ms') || unitMs === 1) return value;
+  return Number(value) < 0 ? '-1' : String(Number(value) * unitMs);
+}
+
+/** The number of the source that means "set for this resource". */
+function ownSource(type: ResourceQuery['type'], name: string): number {
+  if (type === 'broker') return name === '' ? 3 : 2;
+  return { topic: 1, group: 8, logger: 6, 'client-metrics': 7 }[type];
+}
+
+function unset(
+  resourceType: number,
+  { name, type, documentation }: ReturnType<typeof settableSettings>[number],
+): ShownSetting {
+  const facts = settingFacts(resourceType, name)!;
+  return {
+    name,
+    value: null,
+    inherited: facts.defaultValue,
+    source: 'not set',
+    isSet: false,
+    isChanged: false,
+    isReadOnly: false,
+    isSecret: false,
+    type,
+    documentation,
+    min: facts.min,
+    max: facts.max,
+    choices: facts.choices,
+    needsRestart: false,
+    works: true,
+  };
+}

@@ -1,0 +1,55 @@
+import type { FastifyInstance } from 'fastify';
+import type { WebServices } from '../../api/index.ts';
+import { picturesOf } from '../picture/index.ts';
+import { type DryRunQuery, dryRunQuery } from '../preview.ts';
+import { applySettings, previewSettings, type SettingChanges } from './change-settings.ts';
+import { listSettings } from './list-settings.ts';
+import { configuredResources, type ResourceQuery, resourceQuery } from './resources.ts';
+
+/** Settings of brokers, topics, groups, subscriptions and loggers, and their changes. */
+export function settingRoutes(app: FastifyInstance, services: WebServices): void {
+  app.get<{ Querystring: ResourceQuery }>(
+    '/_api/settings',
+    {
+      schema: {
+        tags: ['settings'],
+        summary: 'All settings of a resource, with their source and meaning',
+        querystring: { type: 'object', properties: resourceQuery, required: ['type'] },
+      },
+    },
+    async ({ query }) => ({ settings: await listSettings(services.kafka, query) }),
+  );
+
+  app.get(
+    '/_api/settings/resources',
+    { schema: { tags: ['settings'], summary: 'Groups and client metrics subscriptions with settings of their own' } },
+    () => configuredResources(services.kafka),
+  );
+
+  app.patch<{ Querystring: ResourceQuery & DryRunQuery; Body: SettingChanges }>(
+    '/_api/settings',
+    {
+      config: { access: 'change' },
+      schema: {
+        tags: ['settings'],
+        summary: 'Changes settings',
+        querystring: { type: 'object', properties: { ...resourceQuery, ...dryRunQuery }, required: ['type'] },
+        body: {
+          type: 'object',
+          minProperties: 1,
+          maxProperties: 500,
+          additionalProperties: { type: ['string', 'null'], maxLength: 100_000 },
+          description: 'new values by name; null removes a setting',
+        },
+      },
+    },
+    async ({ query, body }) => {
+      const preview = await previewSettings(services, query, body);
+      if (!query.dryRun && preview.effects.length > 0) {
+        await applySettings(services, query, body);
+        await picturesOf(services).renew();
+      }
+      return preview;
+    },
+  );
+}

@@ -1,0 +1,59 @@
+import type { FastifyInstance } from 'fastify';
+import type { WebServices } from '../../api/index.ts';
+import { picturesOf } from '../picture/index.ts';
+import { type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
+import { type DeleteRecordsBody, deleteRecords, deleteRecordsBody, deleteTopic, growTopic } from './change.ts';
+import { type CreateBody, createBody, createTopic } from './create.ts';
+import { type FoundTopic, findTopic } from './find-topic.ts';
+import { topicParams } from './routes.ts';
+
+const querystring = { type: 'object', properties: dryRunQuery } as const;
+
+/** What can be changed about topics. Settings are elsewhere. */
+export function topicChangeRoutes(app: FastifyInstance, services: WebServices): void {
+  const pictures = picturesOf(services);
+  const find = (name: string): Promise<FoundTopic> => findTopic(services.kafka, pictures, name);
+  /** After a change, lists must show it at once. */
+  const renewed = async (preview: Preview, { dryRun }: DryRunQuery): Promise<Preview> => {
+    if (!dryRun) await pictures.renew();
+    return preview;
+  };
+  const schema = (summary: string) => ({ tags: ['topics'], summary, querystring, params: topicParams });
+  const config = { access: 'change' } as const;
+
+  app.post<{ Querystring: DryRunQuery; Body: CreateBody }>(
+    '/_api/topics',
+    { config, schema: { tags: ['topics'], summary: 'Creates a topic', querystring, body: createBody } },
+    async ({ query, body }) => renewed(await createTopic(services, body, query.dryRun), query),
+  );
+
+  app.delete<{ Querystring: DryRunQuery; Params: { topic: string } }>(
+    '/_api/topics/:topic',
+    { config, schema: schema('Deletes a topic and its records') },
+    async ({ query, params }) => renewed(await deleteTopic(services, await find(params.topic), query.dryRun), query),
+  );
+
+  app.post<{ Querystring: DryRunQuery; Params: { topic: string }; Body: { count: number } }>(
+    '/_api/topics/:topic/partitions',
+    {
+      config,
+      schema: {
+        ...schema('Adds partitions to a topic'),
+        body: {
+          type: 'object',
+          required: ['count'],
+          properties: { count: { type: 'integer', minimum: 1, description: 'the new number of partitions' } },
+        },
+      },
+    },
+    async ({ query, params, body }) =>
+      renewed(await growTopic(services, await find(params.topic), body.count, query.dryRun), query),
+  );
+
+  app.post<{ Querystring: DryRunQuery; Params: { topic: string }; Body: DeleteRecordsBody }>(
+    '/_api/topics/:topic/delete-records',
+    { config, schema: { ...schema('Deletes the oldest records of a topic'), body: deleteRecordsBody } },
+    async ({ query, params, body }) =>
+      renewed(await deleteRecords(services, await find(params.topic), body, query.dryRun), query),
+  );
+}

@@ -1,0 +1,140 @@
+import {
+  addPartitions,
+  chosenPartitions,
+  deleteRecordsBefore,
+  deleteTopics,
+  planRecordDeletion,
+  type RecordLimit,
+  topicRefusal,
+} from '../../../client/index.ts';
+import { HttpError, type WebServices } from '../../api/index.ts';
+import type { Picture } from '../picture/index.ts';
+import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
+import type { FoundTopic } from './find-topic.ts';
+
+/** Deletes a topic, or says what would go with it. */
+export async function deleteTopic(services: WebServices, found: FoundTopic, isDryRun: boolean): Promise<Preview> {
+  const { topic, picture } = found;
+  if (!isDryRun) {
+    const [result] = await deleteTopics(services.kafka, [topic.name]);
+    if (result!.errorCode !== 0) throw topicRefusal(result!);
+  }
+  const rate = picture.rateOf(topic.name) ?? 0;
+  const isRemade = services.config.boolean('auto.create.topics.enable');
+  const writers = `It receives ${counted(Math.max(1, rate), 'message')} per second now: its producers will fail${isRemade ? ', or create it again, empty' : ''}.`;
+  return {
+    effects: [
+      `Deletes the topic ${topic.name} with ${counted(topic.records, 'record')} (${sized(topic.sizeBytes)}) in ${counted(topic.partitions.length, 'partition')}, for good.`,
+      readersSentence(picture, topic.name),
+    ],
+    warnings: [
+      ...(rate > 0 ? [writers] : []),
+      ...(topic.isInternal ? ['This is an internal topic: parts of the server keep their state in it.'] : []),
+    ],
+    command: chronikCommand(services.node.facts, 'topic', 'delete', topic.name),
+    confirm: topic.name,
+  };
+}
+
+function readersSentence(picture: Picture, topic: string): string {
+  const readers = picture.readersOf(topic).map(({ group }) => group);
+  if (readers.length === 0) return 'No group has committed offsets for it.';
+  return `${counted(readers.length, 'group')} ${readers.length === 1 ? 'reads' : 'read'} it: ${listed(readers)}.`;
+}
+
+/** Gives a topic more partitions. `count` is the new number of them. */
+export async function growTopic(
+  services: WebServices,
+  { topic }: FoundTopic,
+  count: number,
+  isDryRun: boolean,
+): Promise<Preview> {
+  const before = topic.partitions.length;
+  if (count === before) return { effects: [] };
+  const result = await addPartitions(services.kafka, topic.name, count, isDryRun);
+  if (result.errorCode !== 0) throw topicRefusal(result);
+  return {
+    effects: [`${topic.name} gets ${counted(count - before, 'more partition')}: ${count} instead of ${before}.`],
+    warnings: [
+      ...(topic.records > 0
+        ? [
+            'Producers choose partitions by the key: new records of a key may go to another partition than the old ones.',
+          ]
+        : []),
+      'The number of partitions can never be reduced.',
+    ],
+    command: chronikCommand(services.node.facts, 'topic', 'alter', topic.name, '--partitions', count),
+  };
+}
+
+export interface DeleteRecordsBody {
+  readonly partitions?: readonly number[];
+  readonly beforeOffset?: number;
+  readonly beforeTimeMs?: number;
+  readonly all?: boolean;
+}
+
+export const deleteRecordsBody = {
+  type: 'object',
+  description: 'one of beforeOffset, beforeTimeMs and all',
+  properties: {
+    partitions: {
+      type: 'array',
+      maxItems: 100_000,
+      items: { type: 'integer', minimum: 0 },
+      description: 'default: all',
+    },
+    beforeOffset: { type: 'integer', minimum: 0 },
+    beforeTimeMs: { type: 'integer', minimum: 0, description: 'milliseconds since 1970' },
+    all: { type: 'boolean' },
+  },
+} as const;
+
+/** Deletes the oldest records of a topic. */
+export async function deleteRecords(
+  { kafka, node }: WebServices,
+  { topic, picture }: FoundTopic,
+  body: DeleteRecordsBody,
+  isDryRun: boolean,
+): Promise<Preview> {
+  const partitions = await chosenPartitions(kafka, topic.name, body.partitions);
+  const plan = await planRecordDeletion(kafka, partitions, limitOf(body));
+  const effective = plan.filter(({ records }) => records > 0);
+  const records = effective.reduce((sum, each) => sum + each.records, 0);
+  if (records === 0) return { effects: [] };
+  if (!isDryRun) await deleteRecordsBefore(kafka, effective);
+  const unread = picture.readersOf(topic.name).filter(({ group }) => {
+    const committed = picture.groups.get(group)!.committed.get(topic.name)!;
+    return committed.some((each) =>
+      effective.some((one) => one.partition === each.partition && each.offset < one.after),
+    );
+  });
+  const { beforeOffset, beforeTimeMs } = body;
+  return {
+    effects: [
+      `Deletes ${counted(records, 'record')} in ${counted(effective.length, 'partition')} of ${topic.name}, for good. ${counted(Math.max(0, topic.records - records), 'record')} stay.`,
+    ],
+    warnings:
+      unread.length === 0
+        ? []
+        : [`${counted(unread.length, 'group')} has not read all of them: ${listed(unread.map(({ group }) => group))}.`],
+    command: chronikCommand(
+      node.facts,
+      'topic',
+      'delete-records',
+      topic.name,
+      ...(body.partitions === undefined ? [] : ['--partitions', body.partitions.join(',')]),
+      ...(beforeOffset === undefined ? [] : ['--before-offset', beforeOffset]),
+      ...(beforeTimeMs === undefined ? [] : ['--before-time', new Date(beforeTimeMs).toISOString()]),
+      ...(body.all === true ? ['--all'] : []),
+    ),
+    confirm: topic.name,
+  };
+}
+
+function limitOf({ beforeOffset, beforeTimeMs, all }: DeleteRecordsBody): RecordLimit {
+  const given = [beforeOffset, beforeTimeMs, all === true || undefined].filter((each) => each !== undefined);
+  if (given.length !== 1) throw new HttpError(400, 'give one of beforeOffset, beforeTimeMs and all');
+  if (beforeOffset !== undefined) return { offset: beforeOffset };
+  return beforeTimeMs === undefined ? 'all' : { timestampMs: beforeTimeMs };
+}

@@ -1,0 +1,82 @@
+import type { KafkaClient } from '../../../client/index.ts';
+import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import type { Picture, TopicPicture } from '../picture/index.ts';
+
+/** Asks for the newest record by its time. */
+const MAX_TIMESTAMP = -3;
+const KEPT_MAX = 50_000;
+
+interface Known {
+  readonly end: number;
+  /** Null for an empty topic. */
+  readonly lastMs: number | null;
+}
+
+/**
+ * When topics were last written. The time of their newest record is asked once; from then on growing offsets tell it, to the time between
+ * two pictures.
+ */
+export class LastWrites {
+  readonly #client: KafkaClient;
+  readonly #known = new Map<string, Known>();
+
+  constructor(client: KafkaClient) {
+    this.#client = client;
+  }
+
+  /** By name. A topic whose leaders don't answer is missing. */
+  async of(topics: readonly TopicPicture[], picture: Picture): Promise<ReadonlyMap<string, number | null>> {
+    if (this.#known.size > KEPT_MAX) this.#known.clear();
+    const missing: TopicPicture[] = [];
+    for (const topic of topics) {
+      const [key, end] = [keyOf(topic), endOf(topic)];
+      const known = this.#known.get(key);
+      if (known === undefined) missing.push(topic);
+      else if (end > known.end) this.#known.set(key, { end, lastMs: picture.takenMs });
+    }
+    const written = missing.filter(({ records }) => records > 0);
+    const newest = written.length === 0 ? new Map<string, number>() : await this.#newestOf(written, picture);
+    for (const topic of missing) {
+      const lastMs = topic.records === 0 ? null : newest.get(topic.name);
+      if (lastMs !== undefined) this.#known.set(keyOf(topic), { end: endOf(topic), lastMs });
+    }
+    return new Map(
+      topics.flatMap((topic) => {
+        const known = this.#known.get(keyOf(topic));
+        return known === undefined ? [] : [[topic.name, known.lastMs]];
+      }),
+    );
+  }
+
+  async #newestOf(topics: readonly TopicPicture[], { brokers }: Picture): Promise<Map<string, number>> {
+    const newest = new Map<string, number>();
+    await Promise.allSettled(
+      brokers.map(async (broker) => {
+        const asked = topics
+          .map(({ name, partitions }) => ({
+            name,
+            partitions: partitions
+              .filter(({ leader }) => leader === broker.nodeId)
+              .map(({ partition }) => ({ partitionIndex: partition, timestamp: MAX_TIMESTAMP })),
+          }))
+          .filter(({ partitions }) => partitions.length > 0);
+        if (asked.length === 0) return;
+        const connection = await this.#client.broker(broker);
+        const answer = await connection.ask(listOffsetsApi, { replicaId: -1, topics: asked });
+        for (const { name, partitions } of answer.topics)
+          for (const { errorCode, timestamp } of partitions)
+            if (errorCode === ErrorCode.NONE) newest.set(name, Math.max(newest.get(name) ?? -1, timestamp));
+      }),
+    );
+    return newest;
+  }
+}
+
+function keyOf({ id, name }: TopicPicture): string {
+  return `${id} ${name}`;
+}
+
+function endOf({ partitions }: TopicPicture): number {
+  return partitions.reduce((sum, { endOffset }) => sum + (endOffset ?? 0), 0);
+}

@@ -1,0 +1,34 @@
+import { groupByLeader, type KafkaClient } from '../../../client/index.ts';
+import { describeProducersApi } from '../../../protocol/generated/describe-producers.ts';
+import type { TopicPicture } from '../picture/index.ts';
+
+/** A broker may remember a producer for a week: a topic can have many. */
+const SHOWN_MAX = 2_000;
+
+/** The idempotent and transactional producers that the leaders of a topic remember, the latest first. */
+export async function producersOf(client: KafkaClient, { name, partitions }: TopicPicture) {
+  const asked = partitions.map(({ partition }) => ({ topic: name, partition }));
+  const byLeader = await groupByLeader(client, asked, () => {});
+  const answers = await Promise.all(
+    [...byLeader].map(async ([leader, led]) => {
+      const request = { topics: [{ name, partitionIndexes: led.map(({ partition }) => partition) }] };
+      return (await client.broker(leader)).ask(describeProducersApi, request);
+    }),
+  );
+  const found = answers
+    .flatMap(({ topics }) => topics.flatMap((topic) => topic.partitions))
+    .flatMap(({ partitionIndex, activeProducers }) =>
+      activeProducers.map((producer) => ({
+        partition: partitionIndex,
+        // Beyond 2^53 as text.
+        producerId: String(producer.producerId),
+        epoch: producer.producerEpoch,
+        lastSequence: producer.lastSequence,
+        lastTimestampMs: producer.lastTimestamp,
+        /** Of its open transaction; null if it has none. */
+        transactionStartOffset: producer.currentTxnStartOffset < 0 ? null : producer.currentTxnStartOffset,
+      })),
+    )
+    .sort((a, b) => b.lastTimestampMs - a.lastTimestampMs);
+  return { total: found.length, producers: found.slice(0, SHOWN_MAX) };
+}

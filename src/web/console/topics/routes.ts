@@ -1,0 +1,91 @@
+import type { FastifyInstance, FastifySchema } from 'fastify';
+import type { WebServices } from '../../api/index.ts';
+import { listQuery } from '../list.ts';
+import { picturesOf } from '../picture/index.ts';
+import { Activities } from './activity.ts';
+import { consumersOf } from './consumers.ts';
+import { findTopic } from './find-topic.ts';
+import { LastWrites } from './last-writes.ts';
+import { listTopics, summaryOf, type TopicsQuery } from './list-topics.ts';
+import { producersOf } from './producers.ts';
+import { partitionsWithReplicas } from './replicas.ts';
+import { Retentions } from './retention.ts';
+
+interface TopicRoute {
+  Params: { topic: string };
+}
+
+export const topicParams = {
+  type: 'object',
+  properties: { topic: { type: 'string', minLength: 1, maxLength: 249 } },
+  required: ['topic'],
+} as const;
+
+const schemaOf = (summary: string): FastifySchema => ({ tags: ['topics'], summary, params: topicParams });
+
+/** What can be read about topics. */
+export function topicRoutes(app: FastifyInstance, services: WebServices): void {
+  const { kafka } = services;
+  const pictures = picturesOf(services);
+  const retentions = new Retentions(kafka, () => pictures.changes);
+  const lastWrites = new LastWrites(kafka);
+  const activities = new Activities(kafka);
+  const find = (name: string) => findTopic(kafka, pictures, name);
+
+  app.get<{ Querystring: TopicsQuery }>(
+    '/_api/topics',
+    {
+      schema: {
+        tags: ['topics'],
+        summary: 'Topics with their traffic, size and lag',
+        querystring: {
+          type: 'object',
+          properties: {
+            ...listQuery,
+            internal: { type: 'boolean', default: false },
+            problems: { type: 'boolean', default: false, description: 'only topics that lack a leader or a replica' },
+          },
+        },
+      },
+    },
+    async ({ query }) => listTopics(await pictures.latest(), { retentions, lastWrites }, query),
+  );
+
+  app.get<TopicRoute>('/_api/topics/:topic', { schema: schemaOf('Summary of a topic') }, async ({ params }) => {
+    const { topic, picture } = await find(params.topic);
+    const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], picture)]);
+    const lastWriteMs = writes.get(topic.name) ?? null;
+    return { ...summaryOf(topic, picture), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
+  });
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/partitions',
+    { schema: schemaOf('Partitions of a topic with their replicas') },
+    async ({ params }) => {
+      const { topic, picture } = await find(params.topic);
+      const nodes = picture.brokers.map(({ nodeId }) => nodeId);
+      return { nodes, partitions: await partitionsWithReplicas(kafka, topic, picture) };
+    },
+  );
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/activity',
+    { schema: schemaOf('Messages of the last hour, by the time of the records') },
+    async ({ params }) => activities.of((await find(params.topic)).topic),
+  );
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/consumers',
+    { schema: schemaOf('Groups that read a topic, with their lag') },
+    async ({ params }) => {
+      const { topic, picture } = await find(params.topic);
+      return consumersOf(kafka, topic.name, picture);
+    },
+  );
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/producers',
+    { schema: schemaOf('Idempotent and transactional producers of a topic') },
+    async ({ params }) => producersOf(kafka, (await find(params.topic)).topic),
+  );
+}

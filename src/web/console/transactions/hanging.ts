@@ -1,0 +1,38 @@
+import { type KafkaClient, openProducers } from '../../../client/index.ts';
+import type { Picture } from '../picture/index.ts';
+import { type OpenPartition, openPartitions, type Transactions } from './open-transactions.ts';
+
+/** An open transaction in a partition that no coordinator will end. */
+interface HangingTransaction extends OpenPartition {
+  readonly producerId: number;
+  readonly transactionalId: string | null;
+}
+
+/**
+ * Looks for hanging transactions in all partitions: one request to each leader. `olderThanMs`: without a write for so long, since a
+ * coordinator and the partitions agree only after a moment.
+ */
+export async function findHanging(
+  client: KafkaClient,
+  picture: Picture,
+  { open, idle }: Transactions,
+  olderThanMs: number,
+): Promise<HangingTransaction[]> {
+  const partitions = [...picture.topics.values()].flatMap(({ name: topic, partitions: all }) =>
+    all.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
+  );
+  if (partitions.length === 0) return [];
+  const nowMs = Date.now();
+  const coordinated = new Set(
+    open.flatMap(({ producerId, partitions: mine }) =>
+      mine.map(({ topic, partition }) => `${producerId}:${topic}:${partition}`),
+    ),
+  );
+  const ids = new Map([...open, ...idle].map(({ producerId, transactionalId }) => [producerId, transactionalId]));
+  return openPartitions(await openProducers(client, partitions), picture)
+    .filter(
+      ({ producerId, topic, partition, lastWriteMs }) =>
+        nowMs - lastWriteMs > olderThanMs && !coordinated.has(`${producerId}:${topic}:${partition}`),
+    )
+    .map((each) => ({ ...each, transactionalId: ids.get(each.producerId) ?? null }));
+}

@@ -1,0 +1,106 @@
+import {
+  allTransactions,
+  type DescribedTransaction,
+  type KafkaClient,
+  type OpenProducer,
+  openProducers,
+  partitionKey,
+  type TopicPartition,
+  transactionStates,
+} from '../../../client/index.ts';
+import type { Picture } from '../picture/index.ts';
+
+/** A partition to which an open transaction has written. */
+export interface OpenPartition extends TopicPartition {
+  readonly startOffset: number;
+  readonly lastWriteMs: number;
+  /** It is the oldest one: consumers of committed records get nothing from its start on. */
+  readonly isHoldingBack: boolean;
+  /** Records from its start to the end of the partition. */
+  readonly records: number | null;
+  /** Groups that have read up to there. Those that read only committed records wait. */
+  readonly waitingGroups: readonly string[];
+}
+
+interface OpenTransaction extends Omit<DescribedTransaction, 'partitions'> {
+  readonly coordinator: number;
+  readonly partitions: readonly OpenPartition[];
+}
+
+export interface Transactions {
+  readonly open: readonly OpenTransaction[];
+  /** Of transactional ids without an open transaction, only these facts. */
+  readonly idle: readonly { readonly transactionalId: string; readonly state: string; readonly producerId: number }[];
+  /** Nodes that did not answer. */
+  readonly silent: readonly string[];
+}
+
+/** All transactions. Asks each coordinator once about its open ones, and the leaders of their partitions. */
+export async function readTransactions(client: KafkaClient, picture: Picture): Promise<Transactions> {
+  const { transactions, silent } = await allTransactions(client);
+  const isOpen = (state: string): boolean => state === 'ONGOING' || state.startsWith('PREPARE');
+  const byNode = Map.groupBy(
+    transactions.filter(({ state }) => isOpen(state)),
+    ({ node }) => node,
+  );
+  const described = await Promise.all(
+    [...byNode].map(async ([node, listed]) => {
+      const broker = picture.brokers.find(({ nodeId }) => nodeId === node);
+      if (broker === undefined) return [];
+      const ids = listed.map(({ transactionalId }) => transactionalId);
+      const states = await transactionStates(await client.broker(broker), ids);
+      return states.map((each) => ({ ...each, coordinator: node }));
+    }),
+  );
+  // One may have ended in between.
+  const open = described.flat().filter(({ openMs }) => openMs !== null);
+  const partitions = new Map(open.flatMap((each) => each.partitions).map((each) => [partitionKey(each), each]));
+  const producers = partitions.size === 0 ? [] : await openProducers(client, [...partitions.values()]);
+  const places = openPartitions(producers, picture);
+  return {
+    open: open
+      .map((each) => ({
+        ...each,
+        partitions: places.filter(({ producerId }) => producerId === each.producerId),
+      }))
+      .sort((a, b) => b.openMs! - a.openMs!),
+    idle: transactions
+      .filter(({ state }) => !isOpen(state))
+      .map(({ transactionalId, state, producerId }) => ({ transactionalId, state, producerId })),
+    silent,
+  };
+}
+
+/** What the open transactions of partitions mean for their readers. `producers`: all of each partition, the oldest first. */
+export function openPartitions(
+  producers: readonly OpenProducer[],
+  picture: Picture,
+): (OpenPartition & { readonly producerId: number })[] {
+  const oldest = new Map<string, number>();
+  for (const each of producers) {
+    const key = partitionKey(each);
+    oldest.set(key, Math.min(each.startOffset, oldest.get(key) ?? Number.POSITIVE_INFINITY));
+  }
+  return producers.map(({ topic, partition, startOffset, lastWriteMs, producerId }) => {
+    const end = picture.topics.get(topic)?.partitions.find((each) => each.partition === partition)?.endOffset;
+    const isHoldingBack = oldest.get(partitionKey({ topic, partition })) === startOffset;
+    return {
+      topic,
+      partition,
+      startOffset,
+      lastWriteMs,
+      producerId,
+      isHoldingBack,
+      records: end == null ? null : Math.max(0, end - startOffset),
+      waitingGroups: isHoldingBack ? readersAt(picture, { topic, partition }, startOffset) : [],
+    };
+  });
+}
+
+function readersAt(picture: Picture, { topic, partition }: TopicPartition, offset: number): string[] {
+  return picture.readersOf(topic).flatMap(({ group }) => {
+    const committed = picture.groups.get(group)?.committed.get(topic);
+    const place = committed?.find((each) => each.partition === partition);
+    return place !== undefined && place.offset >= offset ? [group] : [];
+  });
+}

@@ -1,0 +1,49 @@
+import { BrokerConnection, type ClusterAddress, type ConnectionSecurity, KafkaError } from '../../../client/index.ts';
+import { type LiveConfig, splitList } from '../../../config/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { tlsClientOptions } from '../../../security/index.ts';
+import type { NodeFacts, VisitorLogin } from '../../api/index.ts';
+import type { Credentials } from './credentials.ts';
+
+/** PLAIN first: it accepts users whatever mechanism their password was stored for. */
+const MECHANISMS = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'] as const;
+const CLIENT_ID = 'chronik-console';
+
+/** Logs in to the cluster with names and passwords of visitors, as clients of Kafka do: the brokers decide. */
+export class ClusterLogin {
+  readonly #address: ClusterAddress;
+  readonly #login: VisitorLogin;
+  readonly #config: LiveConfig;
+
+  constructor({ kafka }: NodeFacts, login: VisitorLogin, config: LiveConfig) {
+    this.#address = kafka;
+    this.#login = login;
+    this.#config = config;
+  }
+
+  /**
+   * Resolves with the address of the cluster for clients of this user, or with undefined if the name or the password is wrong. Rejects
+   * if no broker can be asked.
+   */
+  async check(credentials: Credentials): Promise<ClusterAddress | undefined> {
+    const { listener, isEncrypted } = this.#login;
+    const enabled = splitList(this.#config.listenerText(listener, 'sasl.enabled.mechanisms'));
+    const tls = isEncrypted ? { tls: tlsClientOptions(this.#config, listener) } : {};
+    for (const mechanism of MECHANISMS.filter((each) => enabled.includes(each))) {
+      const security: ConnectionSecurity = { ...tls, login: { mechanism, ...credentials } };
+      if (await isAccepted(this.#address, security)) return { ...this.#address, security };
+      if (mechanism === 'PLAIN') break;
+    }
+    return undefined;
+  }
+}
+
+async function isAccepted(address: ClusterAddress, security: ConnectionSecurity): Promise<boolean> {
+  try {
+    (await BrokerConnection.open(address, { clientId: CLIENT_ID, security })).close();
+    return true;
+  } catch (error) {
+    if (error instanceof KafkaError && error.is(ErrorCode.SASL_AUTHENTICATION_FAILED)) return false;
+    throw error;
+  }
+}

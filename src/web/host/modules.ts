@@ -1,0 +1,18 @@
+import type { MakeWebModule } from '../api/index.ts';
+import { accessModule, groupsModule, overviewModule, topicsModule } from '../console/index.ts';
+import { messagesModule } from '../messages/index.ts';
+import { registryModule } from '../registry/index.ts';
+import { searchModule } from '../search/index.ts';
+import { sqlModule } from '../sql/index.ts';
+
+/** The parts of the web process. */
+export const modules: readonly MakeWebModule[] = [
+  accessModule,
+  groupsModule,
+  messagesModule,
+  overviewModule,
+  registryModule,
+  searchModule,
+  sqlModule,
+  topicsModule,
+];

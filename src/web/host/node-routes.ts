@@ -1,0 +1,45 @@
+import type { FastifyInstance } from 'fastify';
+import { version } from '../../base/index.ts';
+import type { WebServices } from '../api/index.ts';
+import type { Assets } from './assets.ts';
+import type { ApiDescription } from './openapi.ts';
+
+/** The console's page, and what every client may want to know first. */
+export function nodeRoutes(
+  app: FastifyInstance,
+  { node }: WebServices,
+  description: ApiDescription,
+  assets: Assets,
+): void {
+  assets.routes(app);
+
+  const rootSchema = { tags: ['node'], summary: 'The console for browsers; name and version for programs' };
+  app.get('/', { schema: rootSchema }, async (request, reply) => {
+    // Programs that ask for the root want to know what runs here; Elasticsearch's client is one.
+    if (String(request.headers.accept).includes('text/html')) return assets.sendPage(request, reply);
+    const { clusterId, nodeId } = node.facts;
+    reply.header('x-elastic-product', 'Elasticsearch');
+    return {
+      name: `node-${nodeId}`,
+      cluster_name: 'chronik',
+      cluster_uuid: clusterId,
+      // Of the interface of Elasticsearch that search resembles: some clients refuse older ones.
+      version: { number: '8.0.0', chronik: version() },
+      tagline: 'You Know, for Search',
+    };
+  });
+
+  const healthSchema = { tags: ['node'], summary: 'Whether this node serves Kafka clients; status 503 if not' };
+  app.get('/health', { schema: healthSchema }, async (_, reply) => {
+    const { notReady } = await node.ask('health', null);
+    const facts = {
+      version: version(),
+      search_enabled: app.hasRoute({ method: 'POST', url: '/_search' }),
+      sql_enabled: app.hasRoute({ method: 'POST', url: '/_sql' }),
+    };
+    if (notReady === null) return { status: 'ok', ...facts };
+    return reply.code(503).send({ status: 'not ready', reason: notReady, ...facts });
+  });
+
+  app.get('/openapi.json', { schema: { tags: ['node'], summary: 'This description' } }, async () => description);
+}

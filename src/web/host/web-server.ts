@@ -1,0 +1,137 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { hostname } from 'node:os';
+import { type FastifyInstance, fastify } from 'fastify';
+import { type MakeWebModule, type RouteAccess, statusOf, type WebModule, type WebServices } from '../api/index.ts';
+import { refusalOf } from './access.ts';
+import { Assets } from './assets.ts';
+import { answerClientError } from './client-error.ts';
+import { nodeRoutes } from './node-routes.ts';
+import { ApiDescription } from './openapi.ts';
+import { makeValidators } from './validation.ts';
+
+/** Of a request body; a record can have about as much. */
+const BODY_BYTES_MAX = 16 * 1024 * 1024;
+/** Of the address and the headers of a request. Filters and queries may be part of an address. */
+const HEADER_BYTES_MAX = 64 * 1024;
+/** Names of topics have up to 249 characters, each of which may take three in an address. */
+const PARAMETER_LENGTH_MAX = 750;
+/** For a request to arrive, with its body. */
+const REQUEST_TIMEOUT_MS = 60_000;
+/** When the server closes, requests in progress have this long to complete. */
+const DRAIN_MS = 500;
+const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
+
+/** For requests as they arrive. */
+export const httpLimits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: REQUEST_TIMEOUT_MS };
+
+/** The HTTP server of the web process. */
+export class WebServer {
+  readonly app: FastifyInstance;
+  readonly description: ApiDescription;
+  readonly #modules: readonly WebModule[];
+  #requests = 0;
+  #onQuiet: (() => void) | undefined;
+
+  private constructor(app: FastifyInstance, description: ApiDescription, modules: readonly WebModule[]) {
+    this.app = app;
+    this.description = description;
+    this.#modules = modules;
+    app.server.on('request', (_, response) => {
+      this.#requests++;
+      response.once('close', () => {
+        if (--this.#requests === 0) this.#onQuiet?.();
+      });
+    });
+  }
+
+  static async create(services: WebServices, makers: readonly MakeWebModule[]): Promise<WebServer> {
+    const app = fastify({
+      bodyLimit: BODY_BYTES_MAX,
+      http: { maxHeaderSize: httpLimits.maxHeaderSize },
+      forceCloseConnections: true,
+      requestTimeout: REQUEST_TIMEOUT_MS,
+      routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX, ignoreTrailingSlash: true },
+      schemaController: {
+        // Schemas of answers are documentation: everything is sent, whether it is described or not.
+        // The type of validators is that of Ajv's own, which is not the only one that works.
+        compilersFactory: { buildValidator: makeValidators as never, buildSerializer: () => () => JSON.stringify },
+      },
+      clientErrorHandler: answerClientError,
+    });
+    guard(app, services);
+    answerErrors(app, services);
+    const description = new ApiDescription(services.node.facts.login !== undefined);
+    description.follow(app);
+    nodeRoutes(app, services, description, new Assets());
+    const modules = makers.map((make) => make(services));
+    // Each in a context of its own, so that its hooks and parsers don't affect others.
+    for (const module of modules) await app.register(async (scope) => module.routes(scope));
+    await app.ready();
+    // Node starts to watch for slow requests when a server listens. This one gets its connections from elsewhere.
+    app.server.emit('listening');
+    return new WebServer(app, description, modules);
+  }
+
+  /** Something has to go on although nobody is connected. */
+  get isBusy(): boolean {
+    return this.#modules.some((module) => module.isBusy?.() === true);
+  }
+
+  accept(socket: Socket): void {
+    this.app.server.emit('connection', socket);
+  }
+
+  /** Answers a request that another server has received. */
+  answer(request: IncomingMessage, response: ServerResponse): void {
+    this.app.server.emit('request', request, response);
+  }
+
+  /** Ends requests that don't complete in a moment, such as event streams, then the modules. */
+  async close(): Promise<void> {
+    if (this.#requests > 0) {
+      await new Promise<void>((resolve) => {
+        this.#onQuiet = resolve;
+        setTimeout(resolve, DRAIN_MS);
+      });
+    }
+    this.app.server.closeAllConnections();
+    await this.app.close();
+    for (const module of this.#modules) await module.close?.();
+  }
+}
+
+/** Checks every request before its body is read. */
+function guard(app: FastifyInstance, { config, node }: WebServices): void {
+  app.addHook('onRoute', ({ method, url, config: route }) => {
+    const isReading = [method].flat().every((each) => READING.has(each));
+    if (!isReading && route?.access === undefined)
+      throw new Error(`${method} ${url} must say who may use it: config.access`);
+  });
+  const setting = config.string('console.changes');
+  // Who has logged in may do from everywhere what the ACLs allow.
+  const changes = node.facts.login !== undefined && setting === 'local' ? 'all' : setting;
+  app.addHook('onRequest', async (request, reply) => {
+    const access: RouteAccess = request.routeOptions.config.access ?? 'read';
+    const visitor = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
+    const hostNames = [hostname(), node.facts.advertisedHost, ...config.list('console.host.names')];
+    const refusal = refusalOf(visitor, access, { changes, hostNames });
+    if (refusal !== undefined) return reply.code(403).send({ error: refusal, status: 403 });
+  });
+}
+
+function answerErrors(app: FastifyInstance, { logger }: WebServices): void {
+  app.setErrorHandler((error: Error, request, reply) => {
+    const status = statusOf(error);
+    if (status === 500) logger.error({ err: error, url: request.url }, 'cannot answer an HTTP request');
+    void reply.code(status).send(body(error, status));
+  });
+  app.setNotFoundHandler((request, reply) => {
+    const address = `${request.method} ${request.url.split('?')[0]}`;
+    void reply.code(404).send({ error: `there is nothing at ${address}; /openapi.json lists everything`, status: 404 });
+  });
+}
+
+function body(error: Error, status: number): object {
+  return { error: error.message, status };
+}

@@ -1,0 +1,24 @@
+import type { MakeWebModule } from '../api/index.ts';
+import { createContext } from './context.ts';
+import { exportRoutes } from './routes/export.ts';
+import { produceRoutes } from './routes/produce.ts';
+import { recordRoutes } from './routes/records.ts';
+import { redriveRoutes } from './routes/redrive.ts';
+import { searchRoutes } from './routes/search.ts';
+import { tailRoutes } from './routes/tail.ts';
+
+/** Reads, follows, searches and sends the records of topics. */
+export const messagesModule: MakeWebModule = (services) => {
+  const context = createContext(services);
+  return {
+    routes(app) {
+      recordRoutes(app, context);
+      searchRoutes(app, context);
+      exportRoutes(app, context);
+      tailRoutes(app, context);
+      produceRoutes(app, context);
+      redriveRoutes(app, context);
+    },
+    close: () => context.scanner.close(),
+  };
+};

@@ -1,0 +1,92 @@
+import { iterateBatches, type KafkaRecord, readRecords } from '../../../protocol/index.ts';
+import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
+
+const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
+/** Backwards, records are read in pieces of so many offsets at first; compaction may have left few of them. */
+const PIECE_OFFSETS_MAX = 100_000;
+
+/** The records of a part of a partition, one after the other, from either end. */
+export class PartitionRun {
+  readonly partition: number;
+  readonly #source: ScanSource;
+  readonly #topic: string;
+  readonly #isNewestFirst: boolean;
+  readonly #signal: AbortSignal;
+  /** What is not read yet. */
+  #from: number;
+  #to: number;
+  #pieceOffsets: number;
+  #records: readonly KafkaRecord[] = [];
+  #next = 0;
+  #forward: AsyncIterator<readonly KafkaRecord[]> | undefined;
+
+  /** `expected`: about how many records will be taken. */
+  constructor(
+    source: ScanSource,
+    topic: string,
+    { partition, from, to }: ScanRange,
+    isNewestFirst: boolean,
+    expected: number,
+    signal: AbortSignal,
+  ) {
+    this.#source = source;
+    this.#topic = topic;
+    this.partition = partition;
+    this.#from = from;
+    this.#to = to;
+    this.#isNewestFirst = isNewestFirst;
+    this.#pieceOffsets = expected;
+    this.#signal = signal;
+  }
+
+  /** The next record; undefined after the last, and until `fill` has been called. */
+  get head(): KafkaRecord | undefined {
+    return this.#records[this.#next];
+  }
+
+  /** Moves on. Afterwards `fill` must be called if there is no head. */
+  take(): void {
+    this.#next++;
+  }
+
+  /** Reads on until there is a head or the end. */
+  async fill(): Promise<void> {
+    while (this.head === undefined && this.#from < this.#to) {
+      this.#next = 0;
+      this.#records = await (this.#isNewestFirst ? this.#readBack() : this.#readOn());
+    }
+  }
+
+  /** Ends reading before its end. */
+  async close(): Promise<void> {
+    await this.#forward?.return?.();
+  }
+
+  async #readBack(): Promise<readonly KafkaRecord[]> {
+    const from = Math.max(this.#from, this.#to - this.#pieceOffsets);
+    const found: KafkaRecord[] = [];
+    for await (const records of this.#read(from, this.#to)) for (const record of records) found.push(record);
+    this.#to = from;
+    this.#pieceOffsets = Math.min(4 * this.#pieceOffsets, PIECE_OFFSETS_MAX);
+    return found.reverse();
+  }
+
+  async #readOn(): Promise<readonly KafkaRecord[]> {
+    this.#forward ??= this.#read(this.#from, this.#to);
+    const { done, value } = await this.#forward.next();
+    if (done !== true) return value;
+    this.#from = this.#to;
+    return [];
+  }
+
+  /** Batch by batch. */
+  async *#read(from: number, to: number): AsyncGenerator<readonly KafkaRecord[], void> {
+    const place = { topic: this.#topic, partition: this.partition };
+    for await (const batches of readBatches(this.#source, place, from, to, this.#signal)) {
+      for (const at of iterateBatches(batches)) {
+        const records = readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
+        yield records.filter(({ offset }) => offset >= from && offset < to);
+      }
+    }
+  }
+}

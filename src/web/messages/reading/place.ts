@@ -1,0 +1,86 @@
+import type { KafkaClient } from '../../../client/index.ts';
+import { HttpError } from '../../api/index.ts';
+import { type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
+import { beyond, type Order, parseCursor } from './cursor.ts';
+
+/** Which records a request is about, as its query says. */
+export interface PlaceQuery {
+  /** Such as "0,3,8-11". */
+  readonly partitions?: string;
+  readonly from?: 'earliest' | 'latest';
+  readonly offset?: number;
+  /** Milliseconds since 1970, or a date in ISO 8601. */
+  readonly timestamp?: string;
+  readonly order?: Order;
+  readonly cursor?: string;
+}
+
+/** Its JSON schema, for the routes. */
+export const placeQuery = {
+  partitions: {
+    type: 'string',
+    maxLength: 2_000,
+    pattern: String.raw`^\d{1,6}(-\d{1,6})?(,\d{1,6}(-\d{1,6})?)*$`,
+    description: 'such as 0,3,8-11; all if absent',
+  },
+  from: {
+    type: 'string',
+    enum: ['earliest', 'latest'],
+    description:
+      'where to begin: at the oldest record, or behind the newest one. Default: the newest records, newest first',
+  },
+  offset: { type: 'integer', minimum: 0, description: 'begin at this offset in each partition' },
+  timestamp: { type: 'string', maxLength: 40, description: 'begin at this time: ISO 8601, or milliseconds since 1970' },
+  order: {
+    type: 'string',
+    enum: ['newest', 'oldest'],
+    description: 'which records come first. Default: the oldest if the request says where to begin, else the newest',
+  },
+  cursor: { type: 'string', maxLength: 15_000, description: '`older` or `newer` of an earlier answer' },
+} as const;
+
+export interface Place {
+  readonly order: Order;
+  readonly ranges: readonly ScanRange[];
+}
+
+const PARTITIONS_MAX = 100_000;
+
+/** Finds the offsets in each partition. Throws HttpError and KafkaError. */
+export async function resolvePlace(kafka: KafkaClient, topic: string, query: PlaceQuery): Promise<Place> {
+  const partitions = query.partitions === undefined ? undefined : parsePartitions(query.partitions);
+  if (query.cursor !== undefined) {
+    const cursor = parseCursor(query.cursor);
+    const bounds = await resolveRange(kafka, topic, { partitions });
+    return { order: cursor.order, ranges: beyond(cursor, bounds) };
+  }
+  const start = startOf(query);
+  const order = query.order ?? (start === undefined || query.from === 'latest' ? 'newest' : 'oldest');
+  // Towards older records the place is where they end.
+  const isEnd = order === 'newest' && query.from !== 'earliest';
+  return {
+    order,
+    ranges: await resolveRange(kafka, topic, { partitions, ...(isEnd ? { to: start } : { from: start }) }),
+  };
+}
+
+function startOf({ from, offset, timestamp }: PlaceQuery): RangePoint | undefined {
+  if (offset !== undefined) return { offset };
+  return timestamp === undefined ? from : { timestampMs: parseTime(timestamp) };
+}
+
+export function parseTime(text: string): number {
+  const ms = /^\d+$/.test(text) ? Number(text) : Date.parse(text);
+  if (Number.isSafeInteger(ms)) return ms;
+  throw new HttpError(400, `"${text}" is no time: use a date such as 2026-01-31T12:00:00Z, or milliseconds since 1970`);
+}
+
+function parsePartitions(text: string): number[] {
+  const found = new Set<number>();
+  for (const part of text.split(',')) {
+    const [first = 0, last = first] = part.split('-').map(Number);
+    if (last - first > PARTITIONS_MAX) throw new HttpError(400, `${part} are too many partitions`);
+    for (let partition = first; partition <= last; partition++) found.add(partition);
+  }
+  return [...found];
+}

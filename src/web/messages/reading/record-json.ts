@@ -1,0 +1,99 @@
+import { isUtf8 } from 'node:buffer';
+import type { RecordHeader } from '../../../protocol/index.ts';
+import { type Decoded, toJson } from '../../decoding/index.ts';
+import type { DecodedRecord } from './preview.ts';
+
+/**
+ * Records as JSON text. The text is put together here, because JSON.stringify knows no exact numbers, and values that are JSON already stay
+ * as they were written.
+ */
+
+export interface JsonOptions {
+  readonly topic: string;
+  /**
+   * 'plain': only what makes the record, so that `POST …/records` and `chronik produce --format json` take it. 'details' adds formats, sizes
+   * and schemas. 'text' is the same with keys and values as text, for programs whose JSON parser changes large numbers.
+   */
+  readonly form: 'plain' | 'details' | 'text';
+  /** Longer keys and values are cut; characters. */
+  readonly lengthMax: number;
+}
+
+export function recordJson({ found, key, value }: DecodedRecord, options: JsonOptions): string {
+  const { partition, record } = found;
+  const place = `"topic":${JSON.stringify(options.topic)},"partition":${partition},"offset":${record.offset},"timestamp":${record.timestamp}`;
+  const fields = [
+    ...fieldJson('key', record.key, key, options),
+    ...fieldJson('value', record.value, value, options),
+    ...headersJson(record.headers),
+  ];
+  return `{${place},${fields.join(',')}}`;
+}
+
+function fieldJson(name: 'key' | 'value', bytes: Buffer | null, decoded: Decoded, options: JsonOptions): string[] {
+  const { format, schemaId, type, reason } = decoded;
+  const isPlain = options.form === 'plain';
+  const fields: string[] = [];
+  const add = (field: string, value: unknown): void => void fields.push(`"${name}${field}":${JSON.stringify(value)}`);
+  if (bytes === null) fields.push(`"${name}":null`);
+  else {
+    const text = options.form === 'text' || bytes.length > options.lengthMax ? textOf(decoded) : undefined;
+    if (text === undefined) fields.push(`"${name}":${jsonOf(decoded)}`);
+    else {
+      add('', cut(text, options.lengthMax));
+      if (text.length > options.lengthMax || (bytes.length > options.lengthMax && format !== 'text'))
+        add('Truncated', true);
+    }
+  }
+  // Without a format, text is taken as text, and other JSON as JSON.
+  const isObvious =
+    format === 'null' ||
+    format === 'text' ||
+    format === 'empty' ||
+    (format === 'json' && typeof decoded.value === 'object');
+  if (!isPlain || !isObvious) add('Format', format);
+  if (schemaId !== null) add('SchemaId', schemaId);
+  if (type !== undefined) add('Type', type);
+  if (isPlain) return fields;
+  add('Size', bytes?.length ?? 0);
+  if (reason !== undefined) add('Note', reason);
+  return fields;
+}
+
+/** On one line, as lines of JSON need it. */
+function jsonOf({ value, source }: Decoded): string {
+  return source === undefined || /[\r\n]/.test(source) ? toJson(value) : source.trim();
+}
+
+/** A decoded value as people read it: bytes in Base64, everything with a structure as JSON. */
+export function textOf({ value, source }: Decoded): string {
+  if (source !== undefined) return source;
+  if (value instanceof Uint8Array) return toJson(value).slice(1, -1);
+  return typeof value === 'string' ? value : toJson(value);
+}
+
+function cut(text: string, length: number): string {
+  if (text.length <= length) return text;
+  // Not between the halves of a character.
+  const isHalf = (text.charCodeAt(length - 1) & 0xfc00) === 0xd800;
+  return text.slice(0, isHalf ? length - 1 : length);
+}
+
+/** An object cannot hold every list of headers, so one that it would change is also given as a list. */
+function headersJson(headers: readonly RecordHeader[]): string[] {
+  const texts: Record<string, string | null> = Object.create(null);
+  let isExact = true;
+  for (const { key, value } of headers) {
+    // Numbers as names would change their order.
+    if (key in texts || /^\d+$/.test(key) || (value !== null && !isUtf8(value))) isExact = false;
+    texts[key] = value?.toString('utf8') ?? null;
+  }
+  const object = `"headers":${JSON.stringify(texts)}`;
+  if (isExact) return [object];
+  const list = headers.map(({ key, value }) => ({
+    name: key,
+    value: value?.toString('utf8') ?? null,
+    ...(value === null || isUtf8(value) ? {} : { valueBase64: value.toString('base64') }),
+  }));
+  return [object, `"headerList":${JSON.stringify(list)}`];
+}

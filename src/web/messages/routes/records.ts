@@ -1,0 +1,132 @@
+import type { FastifyInstance } from 'fastify';
+import { fetchRecords, KafkaError } from '../../../client/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { disconnectSignal, HttpError } from '../../api/index.ts';
+import type { Format } from '../../decoding/index.ts';
+import { scanSource } from '../../scan/index.ts';
+import type { MessagesContext } from '../context.ts';
+import type { FoundRecord } from '../reading/found-record.ts';
+import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
+import { cursorsAround, type Page, readPage } from '../reading/page.ts';
+import { type Place, resolvePlace } from '../reading/place.ts';
+import { decodeRecord } from '../reading/preview.ts';
+import { recordJson } from '../reading/record-json.ts';
+import { type RecordQuery, recordQuery, topicParams, viewQuery } from './record-query.ts';
+import { foundRecordSchema, pageSchema } from './record-schema.ts';
+
+const LIMIT_MAX = 1_000;
+const LENGTH_MAX = 200_000_000;
+
+/** Pages of records, and single ones. */
+export function recordRoutes(app: FastifyInstance, context: MessagesContext): void {
+  const { services, decoder } = context;
+
+  app.get<{ Params: { topic: string }; Querystring: RecordQuery }>(
+    '/_api/topics/:topic/records',
+    {
+      schema: {
+        tags: ['records'],
+        summary: 'Records of a topic, the newest first or from a place on, a page at a time',
+        description:
+          'The answer has `records`, and with `older` and `newer` the cursors of the pages around it. With a filter it comes when the page is full or the topic ends; …/records/search returns matches while it looks for them.',
+        params: topicParams,
+        querystring: {
+          type: 'object',
+          properties: { ...recordQuery, limit: { type: 'integer', minimum: 1, maximum: LIMIT_MAX, default: 50 } },
+        },
+        response: { 200: pageSchema },
+      },
+    },
+    async ({ params: { topic }, query }, reply) => {
+      const signal = disconnectSignal(reply);
+      const filter = await readFilter(topic, query, context);
+      const place = await resolvePlace(services.kafka, topic, query);
+      const page =
+        filter === undefined
+          ? await readPage(await scanSource(services, topic), topic, place, query.limit, signal)
+          : await matchingPage(scanMatches(context, filter, place, query.limit, signal), place, query.limit);
+      const form = query.values === 'text' ? 'text' : 'details';
+      const options = { topic, form, lengthMax: query.maxLength } as const;
+      const records: string[] = [];
+      for (const found of page.records)
+        records.push(recordJson(await decodeRecord(decoder, found, query, true), options));
+      const cursors = `"older":${JSON.stringify(page.older)},"newer":${JSON.stringify(page.newer)}`;
+      return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${cursors}}`);
+    },
+  );
+
+  app.get<{
+    Params: { topic: string; partition: number; offset: number };
+    Querystring: { values: 'json' | 'text'; raw?: 'key' | 'value'; keyFormat?: Format; valueFormat?: Format };
+  }>(
+    '/_api/topics/:topic/records/:partition/:offset',
+    {
+      schema: {
+        tags: ['records'],
+        summary: 'A single record, complete',
+        params: {
+          type: 'object',
+          properties: {
+            ...topicParams.properties,
+            partition: { type: 'integer', minimum: 0 },
+            offset: { type: 'integer', minimum: 0 },
+          },
+          required: ['topic', 'partition', 'offset'],
+        },
+        response: { 200: foundRecordSchema },
+        querystring: {
+          type: 'object',
+          properties: {
+            values: viewQuery.values,
+            keyFormat: viewQuery.keyFormat,
+            valueFormat: viewQuery.valueFormat,
+            raw: {
+              type: 'string',
+              enum: ['key', 'value'],
+              description: 'only the bytes of the key or value, as they are',
+            },
+          },
+        },
+      },
+    },
+    async ({ params: { topic, partition, offset }, query }, reply) => {
+      const { records } = await fetchRecords(services.kafka, { topic, partition }, offset).catch((error: unknown) => {
+        if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE))
+          throw new HttpError(
+            404,
+            `${topic}-${partition} has no record at offset ${offset}: it is deleted or not there yet`,
+          );
+        throw error;
+      });
+      const record = records.find((each) => each.offset === offset);
+      if (record === undefined) throw new HttpError(404, missing(topic, partition, offset, records[0]?.offset));
+      if (query.raw !== undefined) {
+        const bytes = record[query.raw];
+        if (bytes === null) throw new HttpError(404, `the record has no ${query.raw}`);
+        const name = `${topic}-${partition}-${offset}-${query.raw}`;
+        // Never as a page: the content may be anyone's.
+        reply.headers({ 'x-content-type-options': 'nosniff', 'content-disposition': `attachment; filename="${name}"` });
+        return reply.type('application/octet-stream').send(bytes);
+      }
+      const decoded = await decodeRecord(decoder, { partition, record }, query, false);
+      const form = query.values === 'text' ? 'text' : 'details';
+      return reply
+        .type('application/json; charset=utf-8')
+        .send(recordJson(decoded, { topic, form, lengthMax: LENGTH_MAX }));
+    },
+  );
+}
+
+async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place, limit: number): Promise<Page> {
+  const records: FoundRecord[] = [];
+  for await (const { hits } of events) records.push(...hits.map(foundHit));
+  return { records, ...cursorsAround(place, records, records.length < limit) };
+}
+
+function missing(topic: string, partition: number, offset: number, next: number | undefined): string {
+  const place = `${topic}-${partition} has no record at offset ${offset}`;
+  const reason = 'it was removed by compaction, or belongs to a transaction';
+  return next === undefined
+    ? `${place}: ${reason}, or does not exist yet`
+    : `${place}: ${reason}. The next one is at ${next}`;
+}

@@ -1,0 +1,83 @@
+import type { FastifyInstance } from 'fastify';
+import { type DeadLetter, type KafkaClient, type Redriven, redriveDeadLetters } from '../../../client/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
+import type { MessagesContext } from '../context.ts';
+import { topicParams } from './record-query.ts';
+
+/** Sends dead letters back to where they come from. */
+export function redriveRoutes(app: FastifyInstance, { services: { kafka } }: MessagesContext): void {
+  app.post<{ Params: { topic: string }; Querystring: { dryRun: boolean } }>(
+    '/_api/topics/:topic/redrive',
+    {
+      config: { access: 'change' },
+      schema: {
+        tags: ['records'],
+        summary: 'Sends dead letters back to the partitions where they come from',
+        description:
+          'Knows the dead letters of share groups, Spring for Apache Kafka and Kafka Connect by their headers. Each is sent back once, also if `chronik share-group redrive` did it.',
+        params: topicParams,
+        querystring: {
+          type: 'object',
+          properties: { dryRun: { type: 'boolean', default: false, description: 'only says what would happen' } },
+        },
+        response: {
+          200: {
+            type: 'object',
+            properties: {
+              effects: { type: 'array', items: { type: 'string' } },
+              warnings: { type: 'array', items: { type: 'string' } },
+            },
+          },
+        },
+      },
+    },
+    async ({ params: { topic }, query: { dryRun } }, reply) =>
+      describe(await redriveAll(kafka, topic, dryRun, disconnectSignal(reply))),
+  );
+}
+
+/** Share groups remember their letters by group, as the command does; all others are remembered by topic. */
+async function redriveAll(
+  kafka: KafkaClient,
+  topic: string,
+  isDryRun: boolean,
+  signal: AbortSignal,
+): Promise<Redriven[]> {
+  const groups = new Set<string>();
+  let hasOthers = false;
+  const look = (letter: DeadLetter): boolean => {
+    if (letter.source === 'share-group') groups.add(letter.name);
+    else hasOthers = true;
+    return false;
+  };
+  const common = { topic, signal };
+  await redriveDeadLetters(kafka, { ...common, memory: '', accepts: look, isAgain: true, isDryRun: true });
+  const redriven: Redriven[] = [];
+  for (const group of groups) {
+    const accepts = ({ source, name }: DeadLetter): boolean => source === 'share-group' && name === group;
+    redriven.push(...(await redriveDeadLetters(kafka, { ...common, memory: `${group}.redrive`, accepts, isDryRun })));
+  }
+  if (hasOthers) {
+    const accepts = ({ source }: DeadLetter): boolean => source !== 'share-group';
+    redriven.push(...(await redriveDeadLetters(kafka, { ...common, memory: `${topic}.redrive`, accepts, isDryRun })));
+  }
+  return redriven;
+}
+
+function describe(redriven: readonly Redriven[]): { readonly effects: string[]; readonly warnings: string[] } {
+  const byOrigin = [...Map.groupBy(redriven, ({ origin }) => origin)].map(([origin, all]) => ({
+    origin,
+    sent: all.reduce((sum, { sent }) => sum + sent, 0),
+    lost: all.reduce((sum, { lost }) => sum + lost, 0),
+  }));
+  const records = (count: number): string => `${count.toLocaleString('en-US')} record${count === 1 ? '' : 's'}`;
+  return {
+    effects: byOrigin.filter(({ sent }) => sent > 0).map(({ origin, sent }) => `${records(sent)} sent to ${origin}`),
+    warnings: byOrigin
+      .filter(({ lost }) => lost > 0)
+      .map(
+        ({ origin, lost }) =>
+          `${records(lost)} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy`,
+      ),
+  };
+}

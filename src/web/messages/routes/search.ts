@@ -1,0 +1,75 @@
+import { Readable } from 'node:stream';
+import type { FastifyInstance } from 'fastify';
+import { disconnectSignal, HttpError } from '../../api/index.ts';
+import type { ScanProgress } from '../../scan/index.ts';
+import type { MessagesContext } from '../context.ts';
+import type { FilterFaults } from '../filter/script-matcher.ts';
+import type { FoundRecord } from '../reading/found-record.ts';
+import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
+import { cursorsAround } from '../reading/page.ts';
+import { resolvePlace } from '../reading/place.ts';
+import { decodeRecord } from '../reading/preview.ts';
+import { recordJson } from '../reading/record-json.ts';
+import { type RecordQuery, recordQuery, topicParams } from './record-query.ts';
+
+const LIMIT_MAX = 1_000;
+
+/** Matches as they are found. */
+export function searchRoutes(app: FastifyInstance, context: MessagesContext): void {
+  app.get<{ Params: { topic: string }; Querystring: RecordQuery }>(
+    '/_api/topics/:topic/records/search',
+    {
+      schema: {
+        tags: ['records'],
+        summary: 'Looks for records until there are `limit` matches, and returns them as they are found',
+        description:
+          'The answer is one JSON object a line: {"records":[…],"progress":{…}}. `progress` has scannedRecords, totalRecords, hits and place. `faults` counts the records for which the filter throws an error, and has the first of them. `older` and `newer` are the cursors to go on. The last line has "isComplete":true. Closing the connection ends the search.',
+        produces: ['application/x-ndjson'],
+        params: topicParams,
+        querystring: {
+          type: 'object',
+          properties: { ...recordQuery, limit: { type: 'integer', minimum: 1, maximum: LIMIT_MAX, default: 50 } },
+        },
+      },
+    },
+    async ({ params: { topic }, query }, reply) => {
+      const signal = disconnectSignal(reply);
+      const filter = await readFilter(topic, query, context);
+      if (filter === undefined) throw new HttpError(400, 'say what to look for, with filter=… or search=…');
+      const place = await resolvePlace(context.services.kafka, topic, query);
+      const form = query.values === 'text' ? 'text' : 'details';
+      const options = { topic, form, lengthMax: query.maxLength } as const;
+      const lines = async function* (): AsyncGenerator<string, void> {
+        try {
+          const found: FoundRecord[] = [];
+          for await (const event of scanMatches(context, filter, place, query.limit, signal)) {
+            const records: string[] = [];
+            for (const hit of event.hits) {
+              found.push(foundHit(hit));
+              records.push(recordJson(await decodeRecord(context.decoder, found.at(-1)!, query, true), options));
+            }
+            const isEnd = event.isComplete && found.length < query.limit;
+            const rest = {
+              progress: event.progress satisfies ScanProgress,
+              faults: addFaults(event.summaries),
+              ...(event.isComplete ? { isComplete: true } : {}),
+              // In every line, so that a search that was stopped can go on.
+              ...cursorsAround(place, found, isEnd),
+            };
+            yield `{"records":[${records.join(',')}],${JSON.stringify(rest).slice(1)}\n`;
+          }
+        } catch (error) {
+          if (!signal.aborted) yield `${JSON.stringify({ records: [], error: (error as Error).message })}\n`;
+        }
+      };
+      return reply.type('application/x-ndjson; charset=utf-8').send(Readable.from(lines()));
+    },
+  );
+}
+
+/** Each thread has its own. */
+function addFaults(summaries: readonly unknown[] = []): FilterFaults | undefined {
+  const faults = summaries.filter((each) => each !== undefined) as FilterFaults[];
+  if (faults.length === 0) return undefined;
+  return { count: faults.reduce((sum, { count }) => sum + count, 0), first: faults[0]!.first };
+}

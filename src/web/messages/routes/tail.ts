@@ -1,0 +1,74 @@
+import { Readable } from 'node:stream';
+import type { FastifyInstance } from 'fastify';
+import { KafkaClient } from '../../../client/index.ts';
+import { disconnectSignal, HttpError } from '../../api/index.ts';
+import type { MessagesContext } from '../context.ts';
+import { makeFilter } from '../filter/make-filter.ts';
+import { formatCursor } from '../reading/cursor.ts';
+import { readFilter } from '../reading/matches.ts';
+import { resolvePlace } from '../reading/place.ts';
+import { tailEvents } from '../reading/tail-events.ts';
+import { TailReader } from '../reading/tail-reader.ts';
+import { filterQuery, type RecordQuery, recordQuery, topicParams, viewQuery } from './record-query.ts';
+
+const TAILS_MAX = 50;
+
+/** New records as they arrive. */
+export function tailRoutes(app: FastifyInstance, context: MessagesContext): void {
+  let running = 0;
+  app.get<{ Params: { topic: string }; Querystring: RecordQuery & { rate: number } }>(
+    '/_api/topics/:topic/tail',
+    {
+      schema: {
+        tags: ['records'],
+        summary: 'New records as server-sent events',
+        description:
+          'Each event is a record. An event of the type `skipped` has the number of records that were left out, because the reader or `rate` is slower than the topic. A browser that reconnects goes on where it was.',
+        produces: ['text/event-stream'],
+        params: topicParams,
+        querystring: {
+          type: 'object',
+          properties: {
+            partitions: recordQuery.partitions,
+            ...filterQuery,
+            ...viewQuery,
+            rate: { type: 'integer', minimum: 0, default: 0, description: 'records a second, at most; 0: no limit' },
+          },
+        },
+      },
+    },
+    async ({ params: { topic }, query, headers }, reply) => {
+      if (running >= TAILS_MAX) throw new HttpError(503, `${TAILS_MAX} readers follow topics already: try again later`);
+      const signal = disconnectSignal(reply);
+      const { kafka } = context.services;
+      const last = headers['last-event-id'];
+      const filter = await readFilter(topic, query, context);
+      const start =
+        typeof last === 'string' && last !== ''
+          ? { cursor: last }
+          : { from: 'latest' as const, order: 'oldest' as const };
+      const { ranges } = await resolvePlace(kafka, topic, { ...query, ...start });
+      const positions = new Map(ranges.map(({ partition, from }) => [partition, from]));
+      // Nothing is opened before the first event is asked for: of a client that has left, nobody would close it.
+      const events = async function* (): AsyncGenerator<string, void> {
+        running++;
+        const client = new KafkaClient([context.services.node.facts.kafka], 'chronik-console-tail');
+        const chosen = query.partitions === undefined ? undefined : [...positions.keys()];
+        const reader = new TailReader(client, topic, positions, chosen);
+        const matcher = filter && (await makeFilter(filter, context.decoder));
+        try {
+          const mark = (): string => formatCursor('oldest', reader.positions);
+          yield* tailEvents({ reader, topic, decoder: context.decoder, matcher, query, signal, mark });
+        } finally {
+          running--;
+          client.close();
+        }
+      };
+      reply.headers({ 'cache-control': 'no-store', 'x-accel-buffering': 'no' });
+      // One event after the other: what the client has not taken yet stays in the topic.
+      return reply
+        .type('text/event-stream; charset=utf-8')
+        .send(Readable.from(events(), { objectMode: true, highWaterMark: 1 }));
+    },
+  );
+}

@@ -1,0 +1,49 @@
+import { HttpError } from '../api/index.ts';
+
+/** An answer with one of Confluent's error codes, whose first three digits are the HTTP status. */
+export class RegistryError extends HttpError {
+  readonly errorCode: number;
+  constructor(errorCode: number, message: string) {
+    super(errorCode < 1000 ? errorCode : Math.floor(errorCode / 100), message);
+    this.errorCode = errorCode;
+  }
+}
+
+/** The text is no schema of its type, or names others that are not there. */
+export class InvalidSchemaError extends RegistryError {
+  constructor(message: string) {
+    super(42201, `Invalid schema: ${message}`);
+  }
+}
+
+export const errors = {
+  noSubject: (subject: string) => new RegistryError(40401, `Subject '${subject}' not found.`),
+  noVersion: (version: number | string) => new RegistryError(40402, `Version ${version} not found.`),
+  noSchema: (what = 'Schema') => new RegistryError(40403, `${what} not found`),
+  subjectDeleted: (subject: string) =>
+    new RegistryError(40404, `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`),
+  subjectNotDeleted: (subject: string) =>
+    new RegistryError(40405, `Subject '${subject}' was not deleted first before being permanently deleted`),
+  versionDeleted: (subject: string, version: number) =>
+    new RegistryError(
+      40406,
+      `Subject '${subject}' Version ${version} was soft deleted. Set permanent=true to delete permanently`,
+    ),
+  versionNotDeleted: (subject: string, version: number) =>
+    new RegistryError(
+      40407,
+      `Subject '${subject}' Version ${version} was not deleted first before being permanently deleted`,
+    ),
+  noCompatibility: (subject: string) =>
+    new RegistryError(40408, `Subject '${subject}' does not have subject-level compatibility configured`),
+  noMode: (subject: string) =>
+    new RegistryError(40409, `Subject '${subject}' does not have subject-level mode configured`),
+  invalidVersion: (version: string) =>
+    new RegistryError(
+      42202,
+      `The specified version '${version}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`,
+    ),
+  notPermitted: (why: string) => new RegistryError(42205, why),
+  isReferenced: (subject: string, version: number) =>
+    new RegistryError(42206, `One or more references exist to version ${version} of subject '${subject}'`),
+};

@@ -1,0 +1,109 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { KafkaClient } from '../../../client/index.ts';
+import { errors } from '../errors.ts';
+import type { SchemaRegistry } from '../schema-registry.ts';
+import { effectiveMode, LEVELS, MODES } from '../state/settings.ts';
+import {
+  changeSettingsInConsole,
+  deleteSubjectInConsole,
+  deleteVersionInConsole,
+  registerInConsole,
+  type SettingsChange,
+} from './console-changes.ts';
+import { type ListQuery, listSubjects, rowOf } from './console-list.ts';
+import { parameter, schemaOf } from './requests.ts';
+import { schemaBody } from './route-schemas.ts';
+
+const listQuery = {
+  filter: { type: 'string', default: '', description: 'words that the name must contain' },
+  sort: { type: 'string', default: 'subject', description: 'a property of the subjects; -versions is descending' },
+  offset: { type: 'integer', minimum: 0, default: 0 },
+  limit: { type: 'integer', minimum: 1, maximum: 1000, default: 100 },
+  type: { type: 'string', default: '', enum: ['', 'AVRO', 'JSON', 'PROTOBUF'] },
+  deleted: { type: 'boolean', default: false, description: 'only deleted subjects, instead of the others' },
+};
+const dryRunQuery = { dryRun: { type: 'boolean', default: false, description: 'only says what would happen' } };
+const settings = {
+  compatibility: { type: 'string', nullable: true, enum: [...LEVELS, null] },
+  mode: { type: 'string', nullable: true, enum: [...MODES, null] },
+};
+
+/** What the page for schemas needs besides Confluent's interface. */
+export function consoleRoutes(app: FastifyInstance, registry: SchemaRegistry, kafka: KafkaClient): void {
+  const base = '/_api/schemas';
+  const schema = (summary: string, query: object, body?: object) => ({
+    tags: ['console: schemas'],
+    summary,
+    querystring: { type: 'object', properties: query },
+    ...(body === undefined ? {} : { body: { type: 'object', properties: body } }),
+  });
+  const isDryRun = (request: FastifyRequest): boolean => (request.query as { readonly dryRun: boolean }).dryRun;
+  const change = { config: { access: 'change' } } as const;
+
+  app.get(`${base}/subjects`, { schema: schema('List the subjects', listQuery) }, async (request) => {
+    const state = await registry.read();
+    return {
+      ...listSubjects(registry, state, request.query as ListQuery),
+      compatibility: state.config(null)?.compatibilityLevel ?? registry.defaultLevel,
+      mode: state.mode(null) ?? 'READWRITE',
+    };
+  });
+
+  app.get(`${base}/subjects/:subject`, { schema: schema('Read a subject with its versions', {}) }, async (request) => {
+    const subject = parameter(request, 'subject');
+    const state = await registry.read();
+    const versions = state.versions(subject);
+    if (versions.length === 0) throw errors.noSubject(subject);
+    const row = rowOf(registry, state, subject);
+    const { topics } = await kafka.metadata(row.topic === null ? [] : [row.topic]);
+    return {
+      ...row,
+      topic: topics[0]?.errorCode === 0 ? row.topic : null,
+      modeSource: effectiveMode(state, subject).source,
+      ownCompatibility: state.config(subject)?.compatibilityLevel ?? null,
+      ownMode: state.mode(subject) ?? null,
+      versions: versions.toReversed().map(({ version, id, type, isDeleted, value }) => ({
+        version,
+        id,
+        type,
+        isDeleted,
+        schema: value.schema,
+        references: value.references ?? [],
+        metadata: value.metadata ?? null,
+        ruleSet: value.ruleSet ?? null,
+        referencedBy: state
+          .referrers(subject, version)
+          .map((each) => ({ subject: each.subject, version: each.version, isDeleted: each.isDeleted })),
+        alsoIn: [...new Set(state.withId('.', id).map((each) => each.subject))].filter((each) => each !== subject),
+      })),
+    };
+  });
+
+  app.post(
+    `${base}/subjects/:subject/versions`,
+    { ...change, schema: schema('Register a schema', dryRunQuery, schemaBody) },
+    (request) => registerInConsole(registry, parameter(request, 'subject'), schemaOf(request), isDryRun(request)),
+  );
+  app.delete(
+    `${base}/subjects/:subject`,
+    { ...change, schema: schema('Delete a subject, for good if it is deleted already', dryRunQuery) },
+    (request) => deleteSubjectInConsole(registry, parameter(request, 'subject'), isDryRun(request)),
+  );
+  app.delete(
+    `${base}/subjects/:subject/versions/:version`,
+    { ...change, schema: schema('Delete a version, for good if it is deleted already', dryRunQuery) },
+    (request) => {
+      const version = Number(parameter(request, 'version'));
+      return deleteVersionInConsole(registry, parameter(request, 'subject'), version, isDryRun(request));
+    },
+  );
+  for (const path of ['/settings', '/subjects/:subject/settings'])
+    app.put(
+      `${base}${path}`,
+      { ...change, schema: schema('Set compatibility level and mode', dryRunQuery, settings) },
+      (request) => {
+        const subject = parameter(request, 'subject') || null;
+        return changeSettingsInConsole(registry, subject, request.body as SettingsChange, isDryRun(request));
+      },
+    );
+}

@@ -1,0 +1,46 @@
+import type { StoredSchema } from '../api/index.ts';
+import { InvalidSchemaError } from './errors.ts';
+import type { NamedText } from './schemas/index.ts';
+import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
+import type { Reference } from './storage/records.ts';
+
+/** Schemas that one may need, directly or not. */
+const REFERENCES_MAX = 1_000;
+/** Together, so that parsing them has a limit. */
+const CHARACTERS_MAX = 10_000_000;
+
+/**
+ * The schemas that references lead to, each once, after those that it needs itself. Throws InvalidSchemaError if one is not there.
+ */
+export function resolveReferences(state: SchemaState, references: readonly Reference[]): readonly NamedText[] {
+  const found: NamedText[] = [];
+  const seen = new Set<string>();
+  let characters = 0;
+  const visit = (reference: Reference): void => {
+    const { name, subject, version } = reference;
+    const key = JSON.stringify([name, subject, version]);
+    if (seen.has(key)) return;
+    seen.add(key);
+    const referenced = findReferenced(state, reference);
+    characters += referenced.value.schema.length;
+    if (seen.size > REFERENCES_MAX || characters > CHARACTERS_MAX)
+      throw new InvalidSchemaError('it references too many other schemas');
+    for (const next of referenced.value.references ?? []) visit(next);
+    found.push({ name, schema: referenced.value.schema });
+  };
+  for (const reference of references) visit(reference);
+  return found;
+}
+
+/** Deleted versions count: what needs them was registered before. */
+function findReferenced(state: SchemaState, { subject, version }: Reference): SchemaVersion {
+  const versions = state.versions(subject);
+  const found =
+    version === -1 ? versions.findLast((each) => !each.isDeleted) : versions.find((each) => each.version === version);
+  if (found !== undefined) return found;
+  throw new InvalidSchemaError(`No schema reference found for subject "${subject}" and version ${version}`);
+}
+
+export function toStored(state: SchemaState, { id, type, value }: SchemaVersion): StoredSchema {
+  return { id, type, schema: value.schema, references: resolveReferences(state, value.references ?? []) };
+}

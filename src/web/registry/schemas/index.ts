@@ -1,0 +1,40 @@
+import type { SchemaType } from '../../api/index.ts';
+import { InvalidSchemaError } from '../errors.ts';
+import type { NamedText, ParsedSchema } from './types.ts';
+
+export type { NamedText, ParsedSchema, Policy, Problem } from './types.ts';
+
+export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
+/** Of a schema's text; a record of the topic must hold it. */
+const CHARACTERS_MAX = 1_000_000;
+
+interface Engine {
+  parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema;
+}
+
+/** Each brings its own library, which is loaded at the first schema of its type. */
+const engines: Readonly<Record<SchemaType, () => Promise<Engine>>> = {
+  AVRO: () => import('./avro/index.ts'),
+  JSON: () => import('./json/index.ts'),
+  PROTOBUF: () => import('./protobuf/index.ts'),
+};
+
+/**
+ * Reads the text of a schema. `references` are all schemas that it needs, each after those that it needs itself. A new schema is checked
+ * more strictly than one that a registry has accepted before. Throws InvalidSchemaError.
+ */
+export async function parseSchema(
+  type: SchemaType,
+  text: string,
+  references: readonly NamedText[],
+  isNewSchema = false,
+): Promise<ParsedSchema> {
+  if (text.length > CHARACTERS_MAX) throw new InvalidSchemaError(`it is longer than ${CHARACTERS_MAX} characters`);
+  const engine = await engines[type]();
+  try {
+    return engine.parse(text, references, isNewSchema);
+  } catch (error) {
+    if (error instanceof RangeError) throw new InvalidSchemaError('it is nested too deeply');
+    throw error;
+  }
+}

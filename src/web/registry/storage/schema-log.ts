@@ -1,0 +1,281 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type BrokerConnection,
+  EARLIEST,
+  type KafkaClient,
+  KafkaError,
+  offsetsAt,
+  partitionKey,
+} from '../../../client/index.ts';
+import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
+import { fetchApi } from '../../../protocol/generated/fetch.ts';
+import { produceApi } from '../../../protocol/generated/produce.ts';
+import {
+  batchHeader,
+  buildBatch,
+  ErrorCode,
+  iterateBatches,
+  type KafkaRecord,
+  readRecords,
+} from '../../../protocol/index.ts';
+import { type Change, encodeChange, type KeyAndValue } from './records.ts';
+
+/**
+ * All registries of a cluster write as this one producer. Brokers give ids from 0 on and never come here ("REGIST" as a number).
+ */
+const PRODUCER_ID = 0x52_45_47_49_53_54;
+const READ_COMMITTED = 1;
+const ACKS_ALL = -1;
+const FETCH_BYTES = 4 * 1024 * 1024;
+const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
+/** The last versions that name topics instead of their ids. */
+const API_VERSION_MAX = 12;
+const TIMEOUT_MS = 15_000;
+/** How long a batch of another registry may be in the log without being committed, before its producer is fenced. */
+const REFUSED_MS_MAX = 1_000;
+const REFUSED_PAUSE_MS = 20;
+
+/** A place in the order of changes. */
+export interface Turn {
+  readonly epoch: number;
+  readonly sequence: number;
+  /** Offset up to which the log was read. */
+  readonly readTo: number;
+}
+
+export interface LogReader {
+  /** The topic is another one than before, or gone. */
+  reset(): void;
+  apply(key: Buffer | null, value: Buffer | null): void;
+}
+
+/**
+ * The topic _schemas. Every node reads all of it and may write.
+ *
+ * The rule that keeps nodes consistent: each change has a number, one more than that of the change before it, and a registry may only
+ * write the change that follows those it has read. The number is the producer's sequence number, which the partition's leader checks:
+ * of two nodes that write the same number it stores the first batch. The other node finds a different batch with that number when it
+ * reads on, and decides again. So a change is always based on all changes before it, whoever made them and wherever the leader was.
+ */
+export class SchemaLog {
+  readonly #kafka: KafkaClient;
+  readonly #topic: string;
+  readonly #reader: LogReader;
+  #leader: BrokerConnection | undefined;
+  #nextOffset = 0;
+  #next = { epoch: 0, sequence: 0 };
+  #reading: Promise<void> | undefined;
+  #readingNext: Promise<void> | undefined;
+  /** The change that this node is writing; `isFirst` is known when a batch with its number was read. */
+  #own: { readonly turn: Turn; readonly records: readonly KeyAndValue[]; isFirst: boolean | undefined } | undefined;
+
+  constructor(kafka: KafkaClient, topic: string, reader: LogReader) {
+    this.#kafka = kafka;
+    this.#topic = topic;
+    this.#reader = reader;
+  }
+
+  /** The number of the next change, if everything that was read is all there is. */
+  get turn(): Turn {
+    return { ...this.#next, readTo: this.#nextOffset };
+  }
+
+  /** Reads everything that was committed before the call. Calls at the same time share the work. */
+  refresh(): Promise<void> {
+    if (this.#reading === undefined) {
+      this.#reading = this.#readToEnd().finally(() => {
+        this.#reading = undefined;
+      });
+      return this.#reading;
+    }
+    // What runs already may have asked before the latest change.
+    this.#readingNext ??= this.#reading
+      .catch(() => {})
+      .then(() => {
+        this.#readingNext = undefined;
+        return this.refresh();
+      });
+    return this.#readingNext;
+  }
+
+  /** Writes changes as number `turn`, all or none. Returns false if another node was first: what it wrote has been read then. */
+  async append(changes: readonly Change[], turn: Turn): Promise<boolean> {
+    const records = changes.map(encodeChange);
+    const own = { turn, records, isFirst: undefined as boolean | undefined };
+    this.#own = own;
+    const startMs = performance.now();
+    try {
+      for (;;) {
+        const offset = await this.#produce(records, turn);
+        // The leader has had this number before, in a batch that is not in the log any more.
+        if (offset !== undefined && offset < turn.readTo) return await this.#startOver();
+        await this.refresh();
+        // A new leader may need a moment until it knows that the batch is committed.
+        while (offset !== undefined && own.isFirst === undefined && this.#nextOffset <= offset) {
+          if (performance.now() - startMs > TIMEOUT_MS) throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT);
+          await sleep(REFUSED_PAUSE_MS);
+          await this.refresh();
+        }
+        if (own.isFirst !== undefined) return own.isFirst;
+        if (offset !== undefined || this.#next.epoch !== turn.epoch || this.#next.sequence !== turn.sequence)
+          return false;
+        // The leader expects another number, but nothing new is committed yet.
+        if (performance.now() - startMs > REFUSED_MS_MAX) return await this.#startOver();
+        await sleep(REFUSED_PAUSE_MS);
+      }
+    } finally {
+      this.#own = undefined;
+    }
+  }
+
+  /**
+   * The leader knows a number that the log does not show any more. A higher epoch starts with 0 again, and what others still write in
+   * the old one is refused from then on.
+   */
+  async #startOver(): Promise<false> {
+    const noop = [encodeChange({ keytype: 'NOOP', value: null })];
+    for (let epoch = this.#next.epoch + 1; ; epoch++) {
+      const offset = await this.#produce(noop, { epoch, sequence: 0 });
+      if (offset === undefined) continue;
+      while (this.#nextOffset <= offset) await this.refresh();
+      return false;
+    }
+  }
+
+  /** Returns the offset, or undefined if the leader expects another number. A repeated request stores nothing twice. */
+  async #produce(
+    records: readonly KeyAndValue[],
+    { epoch, sequence }: Omit<Turn, 'readTo'>,
+  ): Promise<number | undefined> {
+    const timestamp = Date.now();
+    const batch = buildBatch(
+      records.map((record) => ({ ...record, timestamp })),
+      { producerId: PRODUCER_ID, producerEpoch: epoch, baseSequence: sequence },
+    );
+    const { INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER } = ErrorCode;
+    const topicData = [{ name: this.#topic, partitionData: [{ index: 0, records: batch }] }];
+    return this.#askLeader(async (leader) => {
+      if (leader === undefined) {
+        await this.#createTopic();
+        throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
+      }
+      const body = { acks: ACKS_ALL, timeoutMs: TIMEOUT_MS, topicData };
+      const { responses } = await leader.ask(produceApi, body, API_VERSION_MAX);
+      const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!;
+      if (errorCode === ErrorCode.NONE) return baseOffset;
+      const error = new KafkaError(errorCode, errorMessage, this.#topic);
+      if (error.is(INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER)) return undefined;
+      throw error;
+    });
+  }
+
+  async #readToEnd(): Promise<void> {
+    for (;;) {
+      const isAtEnd = await this.#askLeader(async (leader) => {
+        if (leader === undefined) {
+          this.#reset(0);
+          return true;
+        }
+        const fetchOffset = this.#nextOffset;
+        const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_BYTES }];
+        const body = {
+          maxWaitMs: 0,
+          minBytes: 0,
+          maxBytes: FETCH_BYTES,
+          isolationLevel: READ_COMMITTED,
+          topics: [{ topic: this.#topic, partitions }],
+          forgottenTopicsData: [],
+        };
+        const answer = await leader.ask(fetchApi, body, API_VERSION_MAX);
+        const found = answer.responses[0]?.partitions[0];
+        const errorCode = answer.errorCode || (found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+        if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+          // The topic was created anew, or its beginning was deleted.
+          this.#reset(await this.#firstOffset());
+          return false;
+        }
+        if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, this.#topic);
+        this.#read(found!.records ?? Buffer.alloc(0));
+        return this.#nextOffset === fetchOffset || this.#nextOffset >= found!.lastStableOffset;
+      });
+      if (isAtEnd) return;
+    }
+  }
+
+  async #firstOffset(): Promise<number> {
+    const partition = { topic: this.#topic, partition: 0 };
+    const offset = (await offsetsAt(this.#kafka, [partition], EARLIEST)).get(partitionKey(partition));
+    if (typeof offset === 'number') return offset;
+    throw offset ?? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, this.#topic);
+  }
+
+  #reset(offset: number): void {
+    if (this.#nextOffset !== 0) this.#reader.reset();
+    this.#nextOffset = offset;
+    this.#next = { epoch: 0, sequence: 0 };
+  }
+
+  #read(bytes: Buffer): void {
+    for (const at of iterateBatches(bytes)) {
+      if (batchHeader.lastOffset(bytes, at) < this.#nextOffset) continue;
+      const isControl = batchHeader.isControl(bytes, at);
+      const read = isControl ? [] : readRecords(bytes, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
+      const records = read.filter(({ offset }) => offset >= this.#nextOffset);
+      for (const { key, value } of records) this.#reader.apply(key, value);
+      this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
+      if (batchHeader.producerId(bytes, at) === PRODUCER_ID) this.#count(bytes, at, records);
+    }
+  }
+
+  #count(bytes: Buffer, at: number, records: readonly KafkaRecord[]): void {
+    const epoch = batchHeader.producerEpoch(bytes, at);
+    this.#next = { epoch, sequence: (batchHeader.lastSequence(bytes, at) + 1) & 0x7fffffff };
+    const own = this.#own;
+    if (own?.isFirst !== undefined || own?.turn.epoch !== epoch) return;
+    // Another node may have written the same: then it does not matter whose it is.
+    if (own.turn.sequence === batchHeader.baseSequence(bytes, at)) own.isFirst = isSame(records, own.records);
+  }
+
+  async #createTopic(): Promise<void> {
+    const configs = [{ name: 'cleanup.policy', value: 'compact' }];
+    const topic = { name: this.#topic, numPartitions: 1, replicationFactor: -1, assignments: [], configs };
+    const controller = await this.#kafka.controller();
+    const { topics } = await controller.ask(createTopicsApi, { topics: [topic], timeoutMs: TIMEOUT_MS });
+    const { errorCode, errorMessage } = topics[0]!;
+    if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
+      throw new KafkaError(errorCode, errorMessage, this.#topic);
+  }
+
+  /** Gives `work` the leader of the partition, or undefined if there is no topic, again while leaders change. */
+  #askLeader<Result>(work: (leader: BrokerConnection | undefined) => Promise<Result>): Promise<Result> {
+    return this.#kafka.retry(async () => {
+      try {
+        if (this.#leader?.isOpen !== true) this.#leader = await this.#findLeader();
+        return await work(this.#leader);
+      } catch (error) {
+        this.#leader = undefined;
+        if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return await work(undefined);
+        throw error;
+      }
+    }, TIMEOUT_MS);
+  }
+
+  async #findLeader(): Promise<BrokerConnection | undefined> {
+    const { topics, brokers } = await this.#kafka.metadata([this.#topic]);
+    const { errorCode, partitions } = topics[0]!;
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined;
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, this.#topic);
+    const leader = brokers.find(({ nodeId }) => nodeId === partitions[0]!.leaderId);
+    if (leader === undefined) throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, this.#topic);
+    return this.#kafka.broker(leader);
+  }
+}
+
+function isSame(read: readonly KafkaRecord[], written: readonly KeyAndValue[]): boolean {
+  const equals = (left: Buffer | null, right: Buffer | null): boolean =>
+    left === null || right === null ? left === right : left.equals(right);
+  return (
+    read.length === written.length &&
+    read.every(({ key, value }, index) => equals(key, written[index]!.key) && equals(value, written[index]!.value))
+  );
+}

@@ -1,0 +1,68 @@
+import { existingTopics, type KafkaClient, LATEST, type TopicPartition } from '../../client/index.ts';
+import { batchHeader, iterateBatches } from '../../protocol/index.ts';
+import { findOffsets } from './partition-offsets.ts';
+import { PartitionReader } from './reading/partition-reader.ts';
+import { readAside } from './reading/segment-file.ts';
+import { withClient } from './shared-client.ts';
+import type { ScanSource } from './types.ts';
+
+/**
+ * Reads the record batches of [from, to), oldest first, as raw bytes: each buffer has one or many whole batches (see iterateBatches) and
+ * belongs to the caller. The first may begin before `from`, the last may end behind `to`. As for a consumer with read_committed, there are no
+ * control batches and none of aborted transactions, and nothing that is not committed. Records that were deleted are left out. Throws KafkaError.
+ */
+export function readBatches(
+  source: ScanSource,
+  partition: TopicPartition,
+  from: number,
+  to: number,
+  signal?: AbortSignal,
+): AsyncGenerator<Buffer, void> {
+  return withClient(source, (kafka) => readWith(kafka, source, partition, from, to, signal));
+}
+
+async function* readWith(
+  kafka: KafkaClient,
+  { dataDir, flushedOffsets }: ScanSource,
+  { topic, partition }: TopicPartition,
+  from: number,
+  to: number,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Buffer, void> {
+  const [[description], ends] = await Promise.all([
+    existingTopics(kafka, [topic]),
+    findOffsets(kafka, topic, [partition], LATEST, false),
+  ]);
+  const flushedOffset = flushedOffsets?.[partition] ?? -1;
+  const reader = new PartitionReader(
+    kafka,
+    { topic, topicId: description!.topicId, partition, readUncommitted: false },
+    { from, to: Math.min(to, ends.get(partition)!.offset) },
+    dataDir === null ? undefined : { dataDir, flushedOffset, read: readAside, reusesBuffers: false },
+  );
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      const piece = await reader.next();
+      if (piece === undefined) return;
+      for (const view of piece.views) yield* intact(reader, view);
+    }
+  } finally {
+    reader.close();
+  }
+}
+
+/** Replaces batches that are damaged in a file by those of the leader, and leaves out those that were deleted meanwhile. */
+async function* intact(reader: PartitionReader, batches: Buffer): AsyncGenerator<Buffer, void> {
+  let from = 0;
+  for (const at of iterateBatches(batches)) {
+    const isThere = batchHeader.lastOffset(batches, at) >= reader.logStartOffset;
+    if (isThere && batchHeader.crc(batches, at) === batchHeader.computeCrc(batches, at)) continue;
+    if (at > from) yield batches.subarray(from, at);
+    from = at + batchHeader.sizeBytes(batches, at);
+    if (!isThere) continue;
+    const again = await reader.readAgain(batchHeader.baseOffset(batches, at));
+    if (again.length > 0) yield again;
+  }
+  if (from < batches.length) yield batches.subarray(from);
+}

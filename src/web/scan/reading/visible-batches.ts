@@ -1,0 +1,88 @@
+import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../../../protocol/index.ts';
+import type { AbortedTransaction } from './leader-reader.ts';
+
+/** Batches that follow each other, and what their headers say about transactions. */
+export class TransactionBatches {
+  readonly #batches: Buffer;
+  readonly #positions: number[] = [];
+  /** Offset of each producer's last marker. */
+  readonly #lastMarkers = new Map<number, number>();
+  /** Producers with records behind their last marker. */
+  readonly #open = new Set<number>();
+
+  constructor(batches: Buffer) {
+    this.#batches = batches;
+    for (const at of iterateBatches(batches)) {
+      this.#positions.push(at);
+      if (!batchHeader.isTransactional(batches, at)) continue;
+      const producerId = batchHeader.producerId(batches, at);
+      if (batchHeader.isControl(batches, at)) {
+        this.#lastMarkers.set(producerId, batchHeader.baseOffset(batches, at));
+        this.#open.delete(producerId);
+      } else this.#open.add(producerId);
+    }
+  }
+
+  /** Whether a transaction reaches beyond the end, so that only the leader knows what became of it. */
+  get isOpen(): boolean {
+    return this.#open.size > 0;
+  }
+
+  /**
+   * Returns the batches that a consumer gets, as few views: no control batches, and none of aborted transactions. `aborted` must have those that
+   * reach beyond the end, and may have others; undefined for read_uncommitted. Batches that end before `from` are left out.
+   */
+  visible(aborted: readonly AbortedTransaction[] | undefined, from = 0): Buffer[] {
+    const batches = this.#batches;
+    const aborting = new Set<number>();
+    const last = this.#positions.at(-1);
+    const lastOffset = last === undefined ? -1 : batchHeader.lastOffset(batches, last);
+    // Others ended before the producer's last marker, or begin behind the end, after a marker that is not here.
+    for (const { producerId, firstOffset } of aborted ?? []) {
+      if (firstOffset > (this.#lastMarkers.get(producerId) ?? -1) && firstOffset <= lastOffset)
+        aborting.add(producerId);
+    }
+    const views: Buffer[] = [];
+    let end = -1;
+    let next = batches.length;
+    // Backwards, because a marker says what the records before it are.
+    for (const at of this.#positions.toReversed()) {
+      if (
+        this.#isVisible(at, aborted === undefined ? undefined : aborting) &&
+        batchHeader.lastOffset(batches, at) >= from
+      ) {
+        if (end < 0) end = next;
+      } else if (end >= 0) {
+        views.push(batches.subarray(next, end));
+        end = -1;
+      }
+      next = at;
+    }
+    if (end >= 0) views.push(batches.subarray(next, end));
+    return views.reverse();
+  }
+
+  #isVisible(at: number, aborting: Set<number> | undefined): boolean {
+    const batches = this.#batches;
+    const isTransactional = batchHeader.isTransactional(batches, at);
+    const producerId = batchHeader.producerId(batches, at);
+    if (!batchHeader.isControl(batches, at)) return !isTransactional || aborting?.has(producerId) !== true;
+    if (!isTransactional || aborting === undefined) return false;
+    if (readControlRecord(batches, at).type === ControlType.Abort) aborting.add(producerId);
+    else aborting.delete(producerId);
+    return false;
+  }
+}
+
+/** Leaves out of the answers of Fetch what a consumer does not get. */
+export class VisibleBatches {
+  /** Returns the visible batches of [from, to), as few views. `aborted`: the transactions that Fetch reports with these records. */
+  of(records: Buffer, aborted: readonly AbortedTransaction[], from: number, to: number): Buffer[] {
+    let end = 0;
+    for (const at of iterateBatches(records)) {
+      if (batchHeader.baseOffset(records, at) >= to) break;
+      end = at + batchHeader.sizeBytes(records, at);
+    }
+    return new TransactionBatches(records.subarray(0, end)).visible(aborted, from);
+  }
+}

@@ -1,0 +1,127 @@
+import { Worker } from 'node:worker_threads';
+import { workerFile } from '../../../base/index.ts';
+import { HttpError, type SchemaSource, type StoredSchema } from '../../api/index.ts';
+import { CallWatch } from '../work/call-watch.ts';
+import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
+
+/** Of a worker's JavaScript heap, MB. Buffers are limited by the sizes of slices and batches. */
+const HEAP_MB_MAX = 512;
+/** How long a matcher may take for one record when nobody waits for the result any more. */
+const CANCELLED_CALL_MS_MAX = 1_000;
+
+/** The owner's side of a worker thread, which runs one slice at a time. */
+export class ScanWorker {
+  readonly #worker: Worker;
+  readonly #watch = new CallWatch();
+  readonly #schemas: SchemaSource;
+  readonly #callMsMax: number;
+  readonly #finishing = new Map<number, (summary: unknown) => void>();
+  #running:
+    | { readonly task: ScanTask; readonly outcome: PromiseWithResolvers<SliceResult>; partition: number }
+    | undefined;
+  #isEnding = false;
+  #call: { readonly number: number; readonly sinceMs: number } | undefined;
+
+  /** `callMsMax`: how long a matcher may take for one record. `onEnd` is called when the thread has ended, for whatever reason. */
+  constructor(schemas: SchemaSource, callMsMax: number, onEnd: () => void) {
+    this.#schemas = schemas;
+    this.#callMsMax = callMsMax;
+    this.#worker = new Worker(workerFile('web/scan/scan'), {
+      workerData: this.#watch.memory,
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+    });
+    this.#worker.unref();
+    this.#worker.on('message', (message: FromWorker) => this.#receive(message));
+    this.#worker.on('error', (error: NodeJS.ErrnoException) =>
+      this.#settle(
+        error.code === 'ERR_WORKER_OUT_OF_MEMORY'
+          ? new HttpError(507, `the scan needs more than ${HEAP_MB_MAX} MB of memory: look for less at once`)
+          : error,
+      ),
+    );
+    this.#worker.on('exit', () => {
+      this.#settle(new Error('the thread that looks through the topic has ended'));
+      for (const resolve of this.#finishing.values()) resolve(undefined);
+      this.#finishing.clear();
+      onEnd();
+    });
+  }
+
+  /** Whether it can't take a slice now. */
+  get isBusy(): boolean {
+    return this.#running !== undefined || this.#isEnding;
+  }
+
+  /** Rejects with an HttpError, or when the thread ends. */
+  run(order: SliceOrder): Promise<SliceResult> {
+    const outcome = Promise.withResolvers<SliceResult>();
+    this.#running = { task: order.task, partition: order.range.partition, outcome };
+    this.#watch.isCancelled = false;
+    try {
+      this.#tell({ kind: 'slice', order });
+    } catch (error) {
+      // The matcher's parameter is something that cannot be sent.
+      this.#settle(error as Error);
+    }
+    return outcome.promise;
+  }
+
+  /** Ends the running slice if it belongs to this scan. */
+  cancel(taskId: number): void {
+    if (this.#running?.task.id === taskId) this.#watch.isCancelled = true;
+  }
+
+  /** Forgets the matcher of a scan and resolves with its last summary. */
+  finish(taskId: number): Promise<unknown> {
+    return new Promise((resolve) => {
+      this.#finishing.set(taskId, resolve);
+      this.#tell({ kind: 'finish', taskId });
+    });
+  }
+
+  /** Ends the thread if its matcher does not come back. Call it now and then. */
+  check(nowMs: number): void {
+    const running = this.#running;
+    const { call } = this.#watch;
+    if (running === undefined || call === undefined) this.#call = undefined;
+    else if (call !== this.#call?.number) this.#call = { number: call, sinceMs: nowMs };
+    else if (nowMs - this.#call.sinceMs > (this.#watch.isCancelled ? CANCELLED_CALL_MS_MAX : this.#callMsMax)) {
+      const record = `offset ${this.#watch.offset} of ${running.task.topic}-${running.partition}`;
+      this.#isEnding = true;
+      this.#settle(new HttpError(400, `matching ${record} takes more than ${this.#callMsMax / 1000} s`));
+      void this.terminate();
+    }
+  }
+
+  async terminate(): Promise<void> {
+    this.#isEnding = true;
+    await this.#worker.terminate();
+  }
+
+  #tell(message: ToWorker): void {
+    this.#worker.postMessage(message);
+  }
+
+  #receive(message: FromWorker): void {
+    if (message.kind === 'schema') void this.#answer(message);
+    else if (message.kind === 'finished') {
+      this.#finishing.get(message.taskId)?.(message.summary);
+      this.#finishing.delete(message.taskId);
+    } else if (message.kind === 'done') this.#settle(message.result);
+    else this.#settle(new HttpError(message.failure.status, message.failure.message));
+  }
+
+  #settle(outcome: SliceResult | Error): void {
+    const running = this.#running;
+    this.#running = undefined;
+    this.#call = undefined;
+    if (outcome instanceof Error) running?.outcome.reject(outcome);
+    else running?.outcome.resolve(outcome);
+  }
+
+  async #answer({ id, question, parameter }: FromWorker & { kind: 'schema' }): Promise<void> {
+    const asked: Promise<StoredSchema | undefined> | undefined = this.#schemas[question]?.(parameter);
+    const schema = await asked?.catch(() => undefined);
+    this.#tell({ kind: 'schema', id, schema });
+  }
+}

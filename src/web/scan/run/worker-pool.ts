@@ -1,0 +1,115 @@
+import { availableParallelism } from 'node:os';
+import type { SchemaSource } from '../../api/index.ts';
+import type { SliceOrder, SliceResult } from '../work/messages.ts';
+import { ScanWorker } from './scan-worker.ts';
+
+/** More threads would only wait for the memory. */
+const THREADS_MAX = 6;
+const CHECK_MS = 250;
+/** Without work for so long, the threads end. */
+const IDLE_MS = 60_000;
+
+/** Gives out slices, and takes their results. */
+export interface SliceGiver {
+  readonly taskId: number;
+  /** Undefined if there is nothing to do now. `wake` the pool when that changes. */
+  nextSlice(): { readonly order: SliceOrder; settle(result: SliceResult, worker: unknown): void } | undefined;
+  fail(error: Error): void;
+}
+
+/** Worker threads that several scans share: each gets its turn. */
+export class WorkerPool {
+  readonly #schemas: SchemaSource;
+  readonly #matchMsMax: number;
+  readonly #sizeMax: number;
+  readonly #workers = new Set<ScanWorker>();
+  /** In the order of their turns. */
+  #scans: SliceGiver[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #lastUsedMs = 0;
+  #isClosed = false;
+
+  /** `threads`: how many there may be; undefined: what leaves the server a core. */
+  constructor(schemas: SchemaSource, matchMsMax: number, threads: number | undefined) {
+    this.#schemas = schemas;
+    this.#matchMsMax = matchMsMax;
+    this.#sizeMax = threads ?? Math.max(1, Math.min(THREADS_MAX, availableParallelism() - 1));
+  }
+
+  add(scan: SliceGiver): void {
+    this.#scans.push(scan);
+    this.wake();
+  }
+
+  /** Starts a thread if there is none, so that it is there when a scan needs it. */
+  warmUp(): void {
+    if (this.#workers.size === 0 && !this.#isClosed) this.#start();
+  }
+
+  /** Ends the work for a scan, and returns the last summaries of its matchers. */
+  async remove(scan: SliceGiver, wantsSummaries: boolean): Promise<unknown[]> {
+    if (!this.#scans.includes(scan)) return [];
+    this.#scans = this.#scans.filter((each) => each !== scan);
+    for (const worker of this.#workers) worker.cancel(scan.taskId);
+    const finishing = [...this.#workers].map((worker) => worker.finish(scan.taskId));
+    if (!wantsSummaries) return [];
+    return (await Promise.all(finishing)).filter((summary) => summary !== undefined);
+  }
+
+  wake(): void {
+    for (;;) {
+      const idle = [...this.#workers].find((worker) => !worker.isBusy);
+      if (this.#isClosed || (idle === undefined && this.#workers.size >= this.#sizeMax)) return;
+      if (!this.#giveSlice(idle)) return;
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    for (const scan of this.#scans) scan.fail(new Error('the server stops'));
+    await Promise.all([...this.#workers].map((worker) => worker.terminate()));
+  }
+
+  /** False if no scan has work. */
+  #giveSlice(idle: ScanWorker | undefined): boolean {
+    for (const scan of this.#scans) {
+      const slice = scan.nextSlice();
+      if (slice === undefined) continue;
+      this.#scans = [...this.#scans.filter((each) => each !== scan), scan];
+      const worker = idle ?? this.#start();
+      worker
+        .run(slice.order)
+        .then(
+          (result) => slice.settle(result, worker),
+          (error: Error) => scan.fail(error),
+        )
+        .finally(() => this.wake());
+      return true;
+    }
+    return false;
+  }
+
+  #start(): ScanWorker {
+    const worker = new ScanWorker(this.#schemas, this.#matchMsMax, () => {
+      this.#workers.delete(worker);
+      this.wake();
+    });
+    this.#workers.add(worker);
+    this.#timer ??= setInterval(() => this.#check(), CHECK_MS).unref();
+    return worker;
+  }
+
+  #check(): void {
+    const nowMs = performance.now();
+    for (const worker of this.#workers) worker.check(nowMs);
+    this.#lastUsedMs ||= nowMs;
+    if (this.#scans.length > 0) this.#lastUsedMs = nowMs;
+    else if (nowMs - this.#lastUsedMs > IDLE_MS) {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+      this.#lastUsedMs = 0;
+      for (const worker of this.#workers) void worker.terminate();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+// Worker thread of a Scanner: looks through one slice of a partition at a time.
+import { parentPort, workerData } from 'node:worker_threads';
+import { lowerThreadPriority } from '../../base/index.ts';
+import type { KafkaClient } from '../../client/index.ts';
+import { statusOf } from '../api/index.ts';
+import { BriefClient } from './brief-client.ts';
+import type { MakeMatcher, Matcher } from './matcher.ts';
+import { PartitionReader } from './reading/partition-reader.ts';
+import { readBlocking } from './reading/segment-file.ts';
+import { AskedSchemas } from './work/asked-schemas.ts';
+import { CallWatch } from './work/call-watch.ts';
+import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from './work/messages.ts';
+import { SliceScan } from './work/slice-scan.ts';
+import { WatchedMatcher } from './work/watched-matcher.ts';
+
+/** Added to the niceness of the web process, which is above that of the server. */
+const NICENESS = 5;
+/** Time between two summaries of a matcher. */
+const SUMMARY_MS = 250;
+
+interface TaskState {
+  readonly matcher: Promise<Matcher | undefined>;
+  summaryMs: number;
+}
+
+const tasks = new Map<number, TaskState>();
+const clients = new Map<string, KafkaClient>();
+const watch = new CallWatch(workerData as SharedArrayBuffer);
+const schemas = new AskedSchemas((id, question, parameter) => tell({ kind: 'schema', id, question, parameter }));
+
+function tell(message: FromWorker, transferred: ArrayBuffer[] = []): void {
+  parentPort!.postMessage(message, transferred);
+}
+
+function taskState(task: ScanTask): TaskState {
+  const known = tasks.get(task.id);
+  if (known !== undefined) return known;
+  const state = { matcher: makeMatcher(task), summaryMs: performance.now() };
+  tasks.set(task.id, state);
+  return state;
+}
+
+async function makeMatcher({ matcher }: ScanTask): Promise<Matcher | undefined> {
+  if (matcher === undefined) return undefined;
+  const program = (await import(matcher.program)) as { default: MakeMatcher };
+  return program.default(matcher.parameter, { schemas });
+}
+
+function clientOf({ address }: ScanTask['source']): KafkaClient {
+  const key = `${address.host}:${address.port}`;
+  const known = clients.get(key);
+  if (known !== undefined) return known;
+  const client = new BriefClient([address], 'chronik-scan');
+  clients.set(key, client);
+  return client;
+}
+
+async function scanSlice(order: SliceOrder): Promise<SliceResult> {
+  const { task, range } = order;
+  const { topic, topicId, readUncommitted, source } = task;
+  const state = taskState(task);
+  const matcher = await state.matcher;
+  const { partition } = range;
+  const flushedOffset = source.flushedOffsets?.[partition] ?? -1;
+  const { dataDir } = source;
+  const local = dataDir === null ? undefined : { dataDir, flushedOffset, read: readBlocking, reusesBuffers: true };
+  const read = { topic, topicId, partition, readUncommitted };
+  const reader = new PartitionReader(clientOf(source), read, range, local);
+  try {
+    const watched = new WatchedMatcher(matcher, watch, topic, partition);
+    const result = await new SliceScan(order, reader, watched).run();
+    if (matcher?.summary === undefined || performance.now() - state.summaryMs < SUMMARY_MS) return result;
+    state.summaryMs = performance.now();
+    return { ...result, summary: matcher.summary() };
+  } finally {
+    reader.close();
+  }
+}
+
+async function finish(taskId: number): Promise<void> {
+  const state = tasks.get(taskId);
+  tasks.delete(taskId);
+  const matcher = await state?.matcher.catch(() => undefined);
+  try {
+    tell({ kind: 'finished', taskId, summary: matcher?.summary?.() });
+  } catch {
+    // Something that cannot be sent; the owner waits for an answer all the same.
+    tell({ kind: 'finished', taskId, summary: undefined });
+  }
+}
+
+function fail(error: unknown): void {
+  const message = error instanceof Error ? error.message : String(error);
+  tell({ kind: 'failed', failure: { status: statusOf(error), message } });
+}
+
+parentPort!.on('message', (message: ToWorker) => {
+  if (message.kind === 'schema') schemas.answered(message.id, message.schema);
+  else if (message.kind === 'finish') finish(message.taskId).catch(fail);
+  else
+    scanSlice(message.order)
+      // What a matcher returned may be something that cannot be sent, which fails too.
+      .then((result) => tell({ kind: 'done', result }, [result.packed.bytes.buffer]))
+      .catch(fail);
+});
+
+lowerThreadPriority(NICENESS);

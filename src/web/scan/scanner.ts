@@ -1,0 +1,181 @@
+import { EARLIEST, existingTopics, KafkaError, LATEST } from '../../client/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { HttpError, type WebServices } from '../api/index.ts';
+import { findOffsets, MAX_TIMESTAMP } from './partition-offsets.ts';
+import { ScanRun } from './run/scan-run.ts';
+import { ScanThreads } from './run/scan-threads.ts';
+import { topicSource } from './scan-source.ts';
+import type { ScanEvent, ScanRange, ScanRequest } from './types.ts';
+import type { ScanTask } from './work/messages.ts';
+
+const EVENT_MS = 250;
+/** How often the log starts are looked up, because retention and DeleteRecords go on. */
+const STARTS_MS = 1_000;
+
+/** With more partitions, a scan begins with those that have the newest records. */
+const PARTITIONS_AT_ONCE = 16;
+
+const NOTHING_YET: ScanEvent = {
+  hits: [],
+  progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0, hits: 0, place: null },
+  isComplete: false,
+};
+
+export interface ScannerOptions {
+  /** A matcher that takes longer for one record ends its scan. */
+  readonly matchMsMax?: number;
+  /** Of a scan's hits that wait for others, or for the reader of the events. Beyond it, only what they wait for goes on. */
+  readonly waitingBytesMax?: number;
+  /** Default: one less than there are cores, and at most 6. */
+  readonly threads?: number;
+}
+
+/** Looks for records in topics: in worker threads, and in the segment files of this machine as far as possible. */
+export class Scanner {
+  readonly #services: WebServices;
+  readonly #threads: ScanThreads;
+  readonly #waitingBytesMax: number;
+  #isClosed = false;
+
+  /** The threads are those of other scanners with the same services. */
+  constructor(
+    services: WebServices,
+    { matchMsMax = 10_000, waitingBytesMax = 32 * 1024 * 1024, threads }: ScannerOptions = {},
+  ) {
+    this.#services = services;
+    this.#waitingBytesMax = waitingBytesMax;
+    this.#threads = ScanThreads.of(services, matchMsMax, threads);
+  }
+
+  /**
+   * Returns hits and progress, at least every 250 ms, until an event is complete; or nothing more when `signal` is aborted. While nobody takes
+   * the events, the scan pauses. Throws KafkaError and HttpError, such as for a matcher that throws: then the message names the record.
+   */
+  async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<ScanEvent, void> {
+    const entering = this.#threads.enter();
+    try {
+      yield* whileWaiting(entering, signal);
+      if (!signal.aborted) yield* this.#run(request, signal);
+    } finally {
+      void entering.then(() => this.#threads.leave());
+    }
+  }
+
+  /** To be called once nobody scans any more. The last scanner ends the threads. */
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    await this.#threads.release(this.#services);
+  }
+
+  async *#run(request: ScanRequest, signal: AbortSignal): AsyncGenerator<ScanEvent, void> {
+    const { pool } = this.#threads;
+    pool.warmUp();
+    const run = yield* whileWaiting(this.#prepare(request), signal);
+    if (run === undefined) return;
+    const event = (hits: ScanEvent['hits'], summaries: readonly unknown[], isComplete: boolean): ScanEvent => ({
+      hits,
+      progress: run.progress,
+      ...(summaries.length > 0 && { summaries }),
+      isComplete,
+    });
+    const stop = (): void => {
+      run.stop();
+      // At once, and not when somebody asks for the next event.
+      void pool.remove(run, false);
+    };
+    const startsTimer = setInterval(() => this.#noteStarts(run, request.topic), STARTS_MS);
+    signal.addEventListener('abort', stop);
+    pool.add(run);
+    try {
+      while (!signal.aborted) {
+        await run.news(EVENT_MS);
+        if (signal.aborted) return;
+        const hits = run.takeHits();
+        if (run.isComplete) {
+          const summaries = await pool.remove(run, request.matcher !== undefined);
+          yield event(hits, summaries, true);
+          return;
+        }
+        yield event(hits, run.summaries, false);
+        pool.wake();
+      }
+    } finally {
+      clearInterval(startsTimer);
+      signal.removeEventListener('abort', stop);
+      stop();
+    }
+  }
+
+  /** Looks up what is there. Throws KafkaError. */
+  async #prepare({ topic, ranges, order, matcher, hitsMax, readUncommitted = false }: ScanRequest): Promise<ScanRun> {
+    const { kafka } = this.#services;
+    const isNewestFirst = order === 'newest';
+    const partitions = ranges.map(({ partition }) => partition);
+    const [description] = await existingTopics(kafka, [topic]);
+    const { topicId } = description!;
+    const find = (timestamp: number) => findOffsets(kafka, topic, partitions, timestamp, readUncommitted);
+    // Few partitions show their newest records sooner than the broker can look them up.
+    const looksUpNewest = isNewestFirst && partitions.length > PARTITIONS_AT_ONCE;
+    const [starts, ends, newest, source] = await Promise.all([
+      find(EARLIEST),
+      find(LATEST),
+      // Up to the high watermark: below it, the broker may have to read a whole segment for this.
+      looksUpNewest ? findOffsets(kafka, topic, partitions, MAX_TIMESTAMP, true) : new Map<number, never>(),
+      topicSource(this.#services, topicId),
+    ]);
+    const task: ScanTask = {
+      id: this.#threads.nextTaskId(),
+      source,
+      topic,
+      topicId,
+      matcher: matcher && { program: matcher.program.href, parameter: matcher.parameter },
+      readUncommitted,
+      isNewestFirst,
+    };
+    const present = ranges.map(({ partition, from, to }): ScanRange => {
+      const first = Math.max(from, starts.get(partition)!.offset);
+      return { partition, from: first, to: Math.max(first, Math.min(to, ends.get(partition)!.offset)) };
+    });
+    const known = [...newest].filter(([, { timestamp }]) => timestamp >= 0);
+    return new ScanRun({
+      task,
+      ranges: present,
+      hitsMax,
+      waitingBytesMax: this.#waitingBytesMax,
+      edges: new Map(known.map(([partition, { timestamp }]) => [partition, timestamp])),
+    });
+  }
+
+  #noteStarts(run: ScanRun, topic: string): void {
+    findOffsets(this.#services.kafka, topic, run.open, EARLIEST, false).then(
+      (starts) => {
+        for (const [partition, { offset }] of starts) run.raiseStart(partition, offset);
+      },
+      (error: Error) => {
+        const isGone = error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        run.fail(isGone ? new HttpError(404, `the topic ${topic} was deleted during the scan`) : error);
+      },
+    );
+  }
+}
+
+/** Returns events without anything until the work is done. Undefined if the signal was aborted before. */
+async function* whileWaiting<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal,
+): AsyncGenerator<ScanEvent, Result | undefined> {
+  const done = work.then((result) => ({ result }));
+  for (;;) {
+    const end = Promise.withResolvers<undefined>();
+    const wake = (): void => end.resolve(undefined);
+    const timer = setTimeout(wake, EVENT_MS);
+    signal.addEventListener('abort', wake);
+    const found = await Promise.race([done, end.promise]);
+    clearTimeout(timer);
+    signal.removeEventListener('abort', wake);
+    if (signal.aborted) return undefined;
+    if (found !== undefined) return found.result;
+    yield NOTHING_YET;
+  }
+}

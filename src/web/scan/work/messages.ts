@@ -1,0 +1,59 @@
+import type { SchemaSource, StoredSchema } from '../../api/index.ts';
+import type { ScanRange, ScanSource } from '../types.ts';
+import type { PackedHits } from './hit-pack.ts';
+
+/** What a worker must know about a scan. */
+export interface ScanTask {
+  readonly id: number;
+  readonly source: ScanSource;
+  readonly topic: string;
+  readonly topicId: string;
+  readonly matcher: { readonly program: string; readonly parameter: unknown } | undefined;
+  readonly readUncommitted: boolean;
+  readonly isNewestFirst: boolean;
+}
+
+/** Looks for up to `hitsMax` hits in a part of a partition: its oldest, or its newest with isNewestFirst. */
+export interface SliceOrder {
+  readonly task: ScanTask;
+  readonly range: ScanRange;
+  readonly hitsMax: number;
+}
+
+export interface SliceResult {
+  /** The part that is done, which can be smaller: what is missing was too much at once. */
+  readonly range: ScanRange;
+  /** Oldest first. */
+  readonly packed: PackedHits;
+  /** Size of the batches, and of their records without compression. */
+  readonly bytes: number;
+  readonly uncompressedBytes: number;
+  readonly elapsedMs: number;
+  /** Largest timestamps of the first and the last batch; -1 without records. */
+  readonly firstTimestampMs: number;
+  readonly lastTimestampMs: number;
+  readonly summary?: unknown;
+  /** Batches that cannot be decoded. */
+  readonly unreadable?: { readonly count: number; readonly offset: number; readonly reason: string };
+}
+
+export interface Failure {
+  /** As an HTTP status. */
+  readonly status: number;
+  readonly message: string;
+}
+
+export type SchemaQuestion = keyof SchemaSource;
+
+export type ToWorker =
+  /** A slice of a scan. One at a time. */
+  | { readonly kind: 'slice'; readonly order: SliceOrder }
+  /** The scan has ended: return the matcher's last summary, and forget the matcher. */
+  | { readonly kind: 'finish'; readonly taskId: number }
+  | { readonly kind: 'schema'; readonly id: number; readonly schema: StoredSchema | undefined };
+
+export type FromWorker =
+  | { readonly kind: 'done'; readonly result: SliceResult }
+  | { readonly kind: 'failed'; readonly failure: Failure }
+  | { readonly kind: 'finished'; readonly taskId: number; readonly summary: unknown }
+  | { readonly kind: 'schema'; readonly id: number; readonly question: SchemaQuestion; readonly parameter: never };

@@ -1,0 +1,88 @@
+import type { KafkaRecord } from '../../../protocol/index.ts';
+import { Decimal, type Decoded, type Decoder, type Format } from '../../decoding/index.ts';
+
+/** Where a record is, and when. The index knows this much without reading the record. */
+export interface Place {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+}
+
+/** A record as searches see it. */
+export interface Document extends Place {
+  /** Decoded: see `Decoded` in src/decoding. */
+  readonly key: unknown;
+  readonly value: unknown;
+  /** Text by name; a list if there are several with this name. */
+  readonly headers: Readonly<Record<string, unknown>>;
+  /** Bytes in it are part of the buffer that was read, and change when that is used again. */
+  readonly hasBytes: boolean;
+}
+
+/** Formats whose values never contain bytes. */
+const WITHOUT_BYTES: ReadonlySet<Format> = new Set(['json', 'json-schema', 'text', 'null', 'empty']);
+const NO_HEADERS: Readonly<Record<string, unknown>> = Object.freeze({});
+
+/** Decodes a record. The result is a promise only while a schema is read for the first time. */
+export function toDocument(
+  record: KafkaRecord,
+  topic: string,
+  partition: number,
+  decoder: Decoder,
+): Document | Promise<Document> {
+  const key = decoder.key(record);
+  const value = decoder.value(record);
+  if (key instanceof Promise || value instanceof Promise)
+    return Promise.all([key, value]).then((decoded) => document(record, topic, partition, decoded[0], decoded[1]));
+  return document(record, topic, partition, key, value);
+}
+
+function document(
+  { offset, timestamp, headers }: KafkaRecord,
+  topic: string,
+  partition: number,
+  key: Decoded,
+  value: Decoded,
+): Document {
+  const hasBytes = !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format);
+  const place = { topic, partition, offset, timestamp };
+  return { ...place, key: key.value, value: value.value, headers: headersOf(headers), hasBytes };
+}
+
+/** A document that may outlive the buffer it was read from. */
+export function kept(document: Document): Document {
+  if (!document.hasBytes) return document;
+  return { ...document, key: copied(document.key), value: copied(document.value), hasBytes: false };
+}
+
+function copied(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || value instanceof Decimal) return value;
+  if (value instanceof Uint8Array) return new Uint8Array(value);
+  if (Array.isArray(value)) return value.map(copied);
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, copied(each)]));
+}
+
+function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unknown>> {
+  if (headers.length === 0) return NO_HEADERS;
+  // Without a prototype: a header may be called __proto__.
+  const named: Record<string, unknown> = Object.create(null);
+  for (const { key, value } of headers) {
+    const text = value === null ? null : value.toString('utf8');
+    const before = named[key];
+    named[key] = before === undefined ? text : Array.isArray(before) ? [...before, text] : [before, text];
+  }
+  return named;
+}
+
+/** The id of a document is the place of its record. */
+export function idOf({ topic, partition, offset }: Pick<Place, 'topic' | 'partition' | 'offset'>): string {
+  return `${topic}-${partition}-${offset}`;
+}
+
+/** Undefined if it is no id. Names of topics may contain hyphens and digits, so it is read from its end. */
+export function placeOf(id: string): Omit<Place, 'timestamp'> | undefined {
+  const found = /^(.+)-(\d{1,10})-(\d{1,16})$/s.exec(id);
+  if (found === null) return undefined;
+  return { topic: found[1]!, partition: Number(found[2]), offset: Number(found[3]) };
+}

@@ -1,0 +1,232 @@
+import { workerFile } from '../../../base/index.ts';
+import { KafkaError } from '../../../client/index.ts';
+import type { WebServices } from '../../api/index.ts';
+import { resolveRange, type Scanner, type ScanRange } from '../../scan/index.ts';
+import { type Findings, mergeFindings } from '../collect/collector.ts';
+import { boundsOf, mayMatchIn } from '../query/need.ts';
+import type { SearchRequest } from '../request/search-request.ts';
+import type { SearchTask } from '../request/task.ts';
+
+/** Topics that one search looks through at the same time. */
+const TOPICS_AT_ONCE = 3;
+/**
+ * A record may be written so much after others with later timestamps. A search by time looks for records that are later than that in no
+ * further place.
+ */
+const LATE_MS = 3_600_000;
+
+/** What an index contributes: findings in the ranges that it knows completely. */
+export interface IndexAnswer {
+  readonly findings: readonly Findings[];
+  /** Offsets that it has not answered for. */
+  readonly rest: readonly ScanRange[];
+  /** Records that it has answered for. */
+  readonly records: number;
+  /** False: there are more matches than were counted. */
+  readonly isComplete: boolean;
+}
+
+export interface SearchIndex {
+  /** Undefined if there is no index of this topic here. */
+  lookUp(task: SearchTask, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
+}
+
+export interface SearchProgress {
+  /** Records that were looked at, or left out because they cannot match, of `totalRecords`. */
+  scannedRecords: number;
+  scannedBytes: number;
+  /** Records for which an index answered. */
+  indexedRecords: number;
+  totalRecords: number;
+}
+
+export interface Failure {
+  readonly topic: string;
+  readonly error: Error;
+}
+
+interface TopicState {
+  readonly indexed: readonly Findings[];
+  readonly scanned: readonly Findings[];
+  readonly progress: SearchProgress;
+  /** No record that is still to come is newer (or older, if those come first). */
+  readonly reachedMs: number | undefined;
+}
+
+/** One search over some topics, from its start to its end. */
+export class RunningSearch {
+  readonly request: SearchRequest;
+  readonly partitions: number;
+  readonly failures: Failure[] = [];
+  isComplete = false;
+  isTimedOut = false;
+  readonly #services: WebServices;
+  readonly #scanner: Scanner;
+  readonly #index: SearchIndex | undefined;
+  readonly #topics: readonly string[];
+  readonly #task: Omit<SearchTask, 'topic'>;
+  readonly #states = new Map<string, TopicState>();
+  readonly #end = new AbortController();
+  /** An index has stopped counting. */
+  #isCut = false;
+
+  constructor(options: {
+    readonly services: WebServices;
+    readonly scanner: Scanner;
+    readonly index: SearchIndex | undefined;
+    readonly topics: readonly string[];
+    /** Of all topics that the request names. */
+    readonly partitions: number;
+    readonly request: SearchRequest;
+    readonly task: Omit<SearchTask, 'topic'>;
+  }) {
+    this.request = options.request;
+    this.#services = options.services;
+    this.#scanner = options.scanner;
+    this.#index = options.index;
+    this.#topics = options.topics;
+    this.#task = options.task;
+    this.partitions = options.partitions;
+  }
+
+  /** Resolves when everything was searched, enough was found, the time is up, or `signal` is aborted. */
+  async run(signal: AbortSignal): Promise<void> {
+    const timer = setTimeout(() => {
+      this.isTimedOut = true;
+      this.#end.abort();
+    }, this.request.timeoutMs);
+    const either = AbortSignal.any([signal, this.#end.signal]);
+    const waiting = [...this.#topics];
+    const work = async (): Promise<void> => {
+      for (let topic = waiting.shift(); topic !== undefined && !either.aborted; topic = waiting.shift())
+        await this.#search(topic, either);
+    };
+    try {
+      await Promise.all(Array.from({ length: Math.min(TOPICS_AT_ONCE, waiting.length) }, work));
+    } finally {
+      clearTimeout(timer);
+    }
+    this.isComplete = !either.aborted && !this.#isCut && this.failures.length === 0;
+    if (this.failures.length > 0 && this.failures.length === this.#topics.length) throw this.failures[0]!.error;
+  }
+
+  /** What was found so far. */
+  findings(): Findings {
+    return mergeFindings(
+      this.request,
+      [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]),
+    );
+  }
+
+  progress(): SearchProgress {
+    const sum = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: 0 };
+    for (const { progress } of this.#states.values())
+      for (const name of Object.keys(sum) as (keyof SearchProgress)[]) sum[name] += progress[name];
+    return sum;
+  }
+
+  async #search(topic: string, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#searchTopic(topic, signal);
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!(error instanceof KafkaError)) throw error;
+      this.failures.push({ topic, error });
+    }
+  }
+
+  async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
+    const ranges = await this.#ranges(topic);
+    const task = { ...this.#task, topic };
+    const countOf = (all: readonly ScanRange[]): number => all.reduce((sum, { from, to }) => sum + to - from, 0);
+    const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
+    if (progress.totalRecords === 0) return;
+    let state: TopicState = { indexed: [], scanned: [], progress, reachedMs: undefined };
+    this.#states.set(topic, state);
+    const answer = await this.#index?.lookUp(task, ranges, signal);
+    if (answer !== undefined) {
+      state = { ...state, indexed: answer.findings, progress: { ...progress, indexedRecords: answer.records } };
+      if (!answer.isComplete) this.#isCut = true;
+      this.#states.set(topic, state);
+    }
+    const rest = answer?.rest ?? ranges;
+    if (countOf(rest) === 0) return;
+    const matcher = { program: workerFile('web/search/matcher'), parameter: task };
+    const order = this.request.sort.time ?? 'newest';
+    // Each range is scanned by itself: a topic has at most one for each partition at a time.
+    for (const round of rounds(rest)) {
+      const before = state;
+      for await (const event of this.#scanner.scan(
+        { topic, ranges: round, order, matcher, hitsMax: Number.POSITIVE_INFINITY },
+        signal,
+      )) {
+        const { scannedRecords, scannedBytes, place } = event.progress;
+        state = {
+          ...before,
+          scanned: [...before.scanned, ...((event.summaries ?? []) as readonly Findings[])],
+          progress: {
+            ...before.progress,
+            scannedRecords: before.progress.scannedRecords + scannedRecords,
+            scannedBytes: before.progress.scannedBytes + scannedBytes,
+          },
+          reachedMs: place?.timestampMs,
+        };
+        this.#states.set(topic, state);
+        if (!event.isComplete && this.#hasEnough()) this.#end.abort();
+      }
+    }
+    this.#states.set(topic, { ...state, reachedMs: undefined });
+  }
+
+  /** The offsets at which a match can be. */
+  async #ranges(topic: string): Promise<readonly ScanRange[]> {
+    const { need } = this.request.clause;
+    const time = boundsOf(need, 'timestamp');
+    const offset = boundsOf(need, 'offset');
+    const partition = boundsOf(need, 'partition');
+    if (!mayMatchIn(need, topic) || time.min > time.max) return [];
+    const ranges = await resolveRange(this.#services.kafka, topic, {
+      from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
+      to: Number.isFinite(time.max) ? { timestampMs: time.max + 1 + LATE_MS } : 'latest',
+    });
+    return ranges
+      .filter((range) => range.partition >= partition.min && range.partition <= partition.max)
+      .map((range) => ({ ...range, from: Math.max(range.from, offset.min), to: Math.min(range.to, offset.max + 1) }))
+      .filter(({ from, to }) => from < to);
+  }
+
+  /**
+   * Whether the rest of the records cannot change the answer: they are sorted by time, and as many were counted as the request asks for.
+   */
+  #hasEnough(): boolean {
+    const { sort, aggregations, countMax, from, size } = this.request;
+    if (sort.time === undefined || !aggregations.isEmpty) return false;
+    const states = [...this.#states.values()];
+    const total = states.reduce((sum, { indexed, scanned }) => sum + totalOf(indexed) + totalOf(scanned), 0);
+    if (total < Math.max(countMax, from + size) || states.length < this.#topics.length) return false;
+    if (size === 0) return true;
+    const worst = this.findings().hits.at(-1)?.sort[0] as number | undefined;
+    if (worst === undefined) return false;
+    return states.every(({ reachedMs }) => {
+      if (reachedMs === undefined) return true;
+      return sort.time === 'newest' ? reachedMs <= worst : reachedMs >= worst;
+    });
+  }
+}
+
+function totalOf(all: readonly Findings[]): number {
+  return all.reduce((sum, { total }) => sum + total, 0);
+}
+
+/** Ranges in rounds, each with at most one for a partition, the newest first. */
+function rounds(ranges: readonly ScanRange[]): readonly (readonly ScanRange[])[] {
+  const found: ScanRange[][] = [];
+  const counts = new Map<number, number>();
+  for (const range of [...ranges].sort((a, b) => b.from - a.from)) {
+    const round = counts.get(range.partition) ?? 0;
+    counts.set(range.partition, round + 1);
+    found[round] ??= [];
+    found[round].push(range);
+  }
+  return found;
+}

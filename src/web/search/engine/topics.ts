@@ -1,0 +1,101 @@
+import {
+  EARLIEST,
+  existingTopics,
+  type KafkaClient,
+  LATEST,
+  offsetsAt,
+  partitionKey,
+  type TopicPartition,
+} from '../../../client/index.ts';
+import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { SearchError } from '../request/search-error.ts';
+
+export interface TopicChoice {
+  /** A name that does not exist is left out instead of refused. */
+  readonly ignoresUnavailable?: boolean | undefined;
+}
+
+/**
+ * The topics that an expression such as `orders,log-*,-log-old` names. Patterns do not find internal topics. Throws SearchError for a name
+ * that does not exist.
+ */
+export async function chosenTopics(
+  kafka: KafkaClient,
+  expression: string,
+  { ignoresUnavailable = false }: TopicChoice = {},
+): Promise<readonly MetadataResponseTopic[]> {
+  const parts = expression
+    .split(',')
+    .map((part) => part.trim())
+    .filter((part) => part !== '');
+  const all = parts.length === 0 ? ['*'] : parts.map((part) => (part === '_all' ? '*' : part));
+  if (all.some((part) => part.includes('*') || part.startsWith('-'))) return matching(kafka, all, ignoresUnavailable);
+  const names = [...new Set(all)];
+  if (!ignoresUnavailable)
+    return existingTopics(kafka, names).catch((error: unknown) => {
+      throw notFound(error, names);
+    });
+  const { topics } = await kafka.metadata(names);
+  return topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+}
+
+async function matching(
+  kafka: KafkaClient,
+  parts: readonly string[],
+  ignoresUnavailable: boolean,
+): Promise<readonly MetadataResponseTopic[]> {
+  const { topics } = await kafka.metadata(null);
+  const chosen = new Set<MetadataResponseTopic>();
+  for (const part of parts) {
+    const isExcluded = part.startsWith('-');
+    const name = isExcluded ? part.slice(1) : part;
+    if (!name.includes('*')) {
+      const topic = topics.find((each) => each.name === name);
+      if (isExcluded && topic !== undefined) chosen.delete(topic);
+      else if (topic !== undefined) chosen.add(topic);
+      else if (!ignoresUnavailable && !isExcluded) throw unknownIndex(name);
+      continue;
+    }
+    const pattern = new RegExp(`^${name.split('*').map(escaped).join('.*')}$`);
+    for (const topic of topics) {
+      if (!pattern.test(topic.name ?? '')) continue;
+      if (isExcluded) chosen.delete(topic);
+      else if (!topic.isInternal && !topic.name!.startsWith('__')) chosen.add(topic);
+    }
+  }
+  return [...chosen].sort((a, b) => (a.name! < b.name! ? -1 : 1));
+}
+
+const escaped = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&');
+
+function unknownIndex(name: string): SearchError {
+  return new SearchError(`no such index [${name}]: there is no topic with this name`, 'index_not_found_exception', 404);
+}
+
+function notFound(error: unknown, names: readonly string[]): unknown {
+  const { code, message } = error as { readonly code?: number; readonly message?: string };
+  if (code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && code !== ErrorCode.INVALID_TOPIC_EXCEPTION) return error;
+  return unknownIndex(names.find((name) => message?.includes(name) === true) ?? names[0]!);
+}
+
+/** With more topics than this, one request for all offsets is worth it. */
+const FEW_TOPICS = 5;
+
+/** Leaves out topics without records: where there are thousands of topics, most searches need few of them. */
+export async function withRecords(
+  kafka: KafkaClient,
+  topics: readonly MetadataResponseTopic[],
+): Promise<readonly MetadataResponseTopic[]> {
+  if (topics.length <= FEW_TOPICS) return topics;
+  const partitionsOf = ({ name, partitions }: MetadataResponseTopic): TopicPartition[] =>
+    partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex }));
+  const all = topics.flatMap(partitionsOf);
+  const [starts, ends] = await Promise.all([offsetsAt(kafka, all, EARLIEST), offsetsAt(kafka, all, LATEST)]);
+  // A partition without a leader may have records, and is reported by the search.
+  const isEmpty = (partition: TopicPartition): boolean => {
+    const [start, end] = [starts.get(partitionKey(partition)), ends.get(partitionKey(partition))];
+    return typeof start === 'number' && typeof end === 'number' && start >= end;
+  };
+  return topics.filter((topic) => !partitionsOf(topic).every(isEmpty));
+}

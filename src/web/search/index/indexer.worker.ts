@@ -1,0 +1,133 @@
+// Worker thread that writes the search indexes of this node, behind everything else that runs.
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parentPort, workerData } from 'node:worker_threads';
+import { lowerThreadPriority } from '../../../base/index.ts';
+import type { SearchablePartition } from '../../api/index.ts';
+import { Decoder } from '../../decoding/index.ts';
+import { DiskSpace } from './disk-space.ts';
+import type { FromIndexer, ToIndexer, WorkerSetup } from './messages.ts';
+import { PartitionIndex } from './partition-index.ts';
+import { RecordFetcher } from './record-fetcher.ts';
+import { WorkerSchemas } from './worker-schemas.ts';
+
+/** While nothing comes in, files are closed after this time. */
+const RELEASE_MS = 30_000;
+/** A partition that is not named for so long has left this node, or needs no index any more. */
+const FORGET_MS = 60_000;
+const PAUSE_WITHOUT_RECORDS_MS = 500;
+const PAUSE_AFTER_ERROR_MS = 5_000;
+const REPORT_MS = 1_000;
+
+interface Followed {
+  readonly index: PartitionIndex;
+  namedMs: number;
+  busyMs: number;
+  /** After an error nothing is tried until then. */
+  pausedUntilMs: number;
+}
+
+const { folder, source, sliceRecords } = workerData as WorkerSetup;
+const schemas = new WorkerSchemas();
+const decoder = new Decoder(schemas);
+const tools = { source, records: new RecordFetcher(source.address, decoder), decoder, sliceRecords };
+const followed = new Map<string, Followed>();
+lowerThreadPriority();
+const signal = new AbortController().signal;
+let wake = Promise.withResolvers<void>();
+
+function tell(message: FromIndexer): void {
+  parentPort!.postMessage(message);
+}
+
+function nameOf({ topicId, partition }: SearchablePartition): string {
+  return `${topicId}-${partition}`;
+}
+
+function update(partitions: readonly SearchablePartition[]): void {
+  const nowMs = performance.now();
+  for (const partition of partitions) {
+    const name = nameOf(partition);
+    let entry = followed.get(name);
+    if (entry === undefined) {
+      const index = new PartitionIndex(join(folder, name), partition, tools);
+      entry = { index, namedMs: nowMs, busyMs: nowMs, pausedUntilMs: 0 };
+      followed.set(name, entry);
+    }
+    entry.namedMs = nowMs;
+    entry.index.update(partition);
+  }
+  for (const [name, { index, namedMs }] of followed) {
+    if (nowMs - namedMs < FORGET_MS) continue;
+    index.delete();
+    followed.delete(name);
+  }
+  if (nowMs > FORGET_MS) deleteStrangers();
+}
+
+/** Folders of partitions that left this node while it was not running. */
+function deleteStrangers(): void {
+  for (const name of readdirSync(folder))
+    if (!followed.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
+}
+
+parentPort!.on('message', (message: ToIndexer) => {
+  if (message.kind === 'schema') schemas.answered(message);
+  else {
+    try {
+      if (message.kind === 'partitions') update(message.partitions);
+      else for (const { index } of followed.values()) index.dropPath(message.path);
+    } catch (error) {
+      tell({ kind: 'problem', message: `cannot use the search index in ${folder}: ${(error as Error).message}` });
+    }
+  }
+  wake.resolve();
+});
+
+const space = new DiskSpace(folder, (hasRoom) => {
+  const message = hasRoom
+    ? 'search indexes go on'
+    : 'search indexes wait: the disk is almost full, and new records are scanned';
+  tell({ kind: 'problem', message });
+});
+
+/** One step for each partition that has something to do. Returns whether any had. */
+async function round(): Promise<boolean> {
+  let isBusy = false;
+  if (followed.size === 0 || !space.hasRoom()) return false;
+  for (const [name, entry] of followed) {
+    const nowMs = performance.now();
+    if (entry.pausedUntilMs > nowMs) continue;
+    try {
+      if (entry.index.isBehind) {
+        const hasAdvanced = await entry.index.follow(signal);
+        entry.busyMs = performance.now();
+        if (hasAdvanced) isBusy = true;
+        else entry.pausedUntilMs = entry.busyMs + PAUSE_WITHOUT_RECORDS_MS;
+      } else if (nowMs - entry.busyMs > RELEASE_MS) entry.index.release();
+    } catch (error) {
+      entry.index.release();
+      entry.pausedUntilMs = performance.now() + PAUSE_AFTER_ERROR_MS;
+      tell({ kind: 'problem', message: `the search index of ${name} does not advance: ${(error as Error).message}` });
+    }
+  }
+  return isBusy;
+}
+
+let reportedMs = 0;
+for (;;) {
+  const isBusy = await round();
+  const mayTidy = !isBusy && followed.size > 0 && space.hasRoom();
+  const isTidying = mayTidy && [...followed.values()].some(({ index }) => index.tidy());
+  if (performance.now() - reportedMs >= REPORT_MS) {
+    tell({ kind: 'states', states: [...followed.values()].map(({ index }) => index.state()) });
+    reportedMs = performance.now();
+  }
+  // Messages are only read between the steps.
+  if (isBusy || isTidying) await sleep(0);
+  else {
+    wake = Promise.withResolvers();
+    await wake.promise;
+  }
+}

@@ -1,0 +1,43 @@
+// Looks for documents beside the data, in the threads of src/web/scan/. Counts, sorts and aggregates there, and reports what it has found as the
+// summary of the scan: no record is a hit for the scan itself.
+
+import type { KafkaRecord } from '../../protocol/index.ts';
+import { Decoder } from '../decoding/index.ts';
+import type { MakeMatcher } from '../scan/index.ts';
+import { Collector } from './collect/collector.ts';
+import { type Document, toDocument } from './document/document.ts';
+import { arePlain, isPlain } from './query/plain-batches.ts';
+import { rawFilter } from './query/raw-words.ts';
+import { compileRequest } from './request/search-request.ts';
+import { parseBody, type SearchTask } from './request/task.ts';
+
+const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
+  const { topic, body, nowMs } = parameter as SearchTask;
+  const request = compileRequest(parseBody(body), nowMs);
+  const collector = new Collector(request);
+  const decoder = new Decoder(schemas);
+  const mayMatch = rawFilter(request.clause.need);
+
+  const isRelevant = ({ key, value, headers }: KafkaRecord): boolean => {
+    if (mayMatch === undefined || !isPlain(key) || !isPlain(value)) return true;
+    const parts = [key, value, ...headers.map((header) => header.value)];
+    return (
+      mayMatch(parts.filter((part) => part !== null)) || headers.some((header) => header.key.endsWith('_schema_id'))
+    );
+  };
+  const add = (document: Document): false => {
+    collector.add(document);
+    return false;
+  };
+  return {
+    ...(mayMatch === undefined ? {} : { canSkip: (batches) => !mayMatch([batches]) && arePlain(batches) }),
+    match(record, partition) {
+      if (!isRelevant(record)) return false;
+      const document = toDocument(record, topic, partition, decoder);
+      return document instanceof Promise ? document.then(add) : add(document);
+    },
+    summary: () => collector.findings(),
+  };
+};
+
+export default makeMatcher;

@@ -1,0 +1,178 @@
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { EARLIEST, type KafkaClient, KafkaError, LATEST, offsetsAt, partitionKey } from '../../../client/index.ts';
+import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
+import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import type { SearchEngine } from '../engine/engine.ts';
+import { chosenTopics } from '../engine/topics.ts';
+import type { IndexStatus } from '../index/status.ts';
+import { isObject, Options } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import { arranged, tableText } from './cat-table.ts';
+import { sendJson } from './elastic.ts';
+import { mappingOf } from './mapping.ts';
+
+const TAGS = ['Search'];
+const CREATE_TIMEOUT_MS = 30_000;
+/** Topics whose fields are looked up at a time. */
+const MAPPINGS_MAX = 50;
+
+/** What there is to search: topics as indices, and their fields. */
+export function catalogueRoutes(
+  app: FastifyInstance,
+  engine: SearchEngine,
+  { kafka }: WebServices,
+  statusOf: (topic: string) => IndexStatus | undefined,
+): void {
+  const mapping = async (expression: string, reply: FastifyReply): Promise<FastifyReply> => {
+    const signal = disconnectSignal(reply);
+    const topics = await chosenTopics(kafka, expression);
+    const entries: [string, unknown][] = [];
+    for (const { name } of topics.slice(0, MAPPINGS_MAX))
+      entries.push([name!, { mappings: await mappingOf(engine, name!, signal) }]);
+    return sendJson(reply, JSON.stringify(Object.fromEntries(entries)));
+  };
+  app.get(
+    '/_mapping',
+    { schema: { tags: TAGS, summary: 'Fields of all topics, from their newest records' } },
+    (_, reply) => mapping('', reply),
+  );
+  app.get<{ Params: { topic: string } }>(
+    '/:topic/_mapping',
+    { schema: { tags: TAGS, summary: 'Fields of topics, from their newest records' } },
+    ({ params }, reply) => mapping(params.topic, reply),
+  );
+
+  const list = async (
+    expression: string,
+    query: Readonly<Record<string, string>>,
+    reply: FastifyReply,
+  ): Promise<FastifyReply> => {
+    const topics = await chosenTopics(kafka, expression);
+    const counts = await recordCounts(kafka, topics);
+    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!) ?? 0, statusOf(topic.name!)));
+    const rows = arranged(all, query);
+    if (query['format'] === 'json') return sendJson(reply, JSON.stringify(rows));
+    return reply
+      .type('text/plain; charset=utf-8')
+      .send(tableText(rows, query['v'] !== undefined && query['v'] !== 'false'));
+  };
+  const catSchema = {
+    tags: TAGS,
+    summary: 'Topics with the size and lag of their search index',
+    querystring: {
+      type: 'object',
+      properties: { format: { type: 'string' }, v: { type: 'string', description: 'with names of the columns' } },
+    },
+  };
+  app.get<{ Querystring: Record<string, string> }>('/_cat/indices', { schema: catSchema }, ({ query }, reply) =>
+    list('', query, reply),
+  );
+  app.get<{ Params: { topic: string }; Querystring: Record<string, string> }>(
+    '/_cat/indices/:topic',
+    { schema: catSchema },
+    ({ params, query }, reply) => list(params.topic, query, reply),
+  );
+
+  app.head<{ Params: { topic: string } }>(
+    '/:topic',
+    { schema: { tags: TAGS, summary: 'Whether topics exist' } },
+    async ({ params }, reply) => {
+      await chosenTopics(kafka, params.topic);
+      return reply.send();
+    },
+  );
+
+  app.put<{ Params: { topic: string } }>(
+    '/:topic',
+    { schema: { tags: TAGS, summary: 'Create a searchable topic' }, config: { access: 'change' } },
+    async ({ params: { topic }, body }) => {
+      const options = new Options(body ?? {}, 'create index');
+      const settings = options.any('settings') ?? {};
+      options.end();
+      const inner = isObject(settings) && isObject(settings['index']) ? settings['index'] : settings;
+      const own = new Options(inner, 'settings');
+      const numPartitions = own.integer('number_of_shards', 1, 10_000) ?? -1;
+      const replicas = own.integer('number_of_replicas', 0, 10);
+      own.end();
+      await createTopic(kafka, topic, numPartitions, replicas === undefined ? -1 : replicas + 1);
+      return { acknowledged: true, shards_acknowledged: true, index: topic };
+    },
+  );
+  app.delete(
+    '/:topic',
+    { schema: { tags: TAGS, summary: 'Refused', hide: true }, config: { access: 'read' } },
+    async () => {
+      throw new SearchError(
+        'topics are not deleted here: use the console or `chronik topic delete`',
+        'illegal_argument_exception',
+      );
+    },
+  );
+}
+
+async function createTopic(
+  kafka: KafkaClient,
+  name: string,
+  numPartitions: number,
+  replicationFactor: number,
+): Promise<void> {
+  const configs = [{ name: 'searchable', value: 'true' }];
+  const request = {
+    topics: [{ name, numPartitions, replicationFactor, assignments: [], configs }],
+    timeoutMs: CREATE_TIMEOUT_MS,
+  };
+  const { topics } = await (await kafka.controller()).ask(createTopicsApi, request);
+  const { errorCode, errorMessage } = topics[0]!;
+  if (errorCode === ErrorCode.NONE) return;
+  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new KafkaError(errorCode, errorMessage);
+  const isThere = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS;
+  const reason = errorMessage ?? `the topic ${name} cannot be created`;
+  throw new SearchError(reason, isThere ? 'resource_already_exists_exception' : 'illegal_argument_exception');
+}
+
+async function recordCounts(
+  kafka: KafkaClient,
+  topics: readonly MetadataResponseTopic[],
+): Promise<ReadonlyMap<string, number>> {
+  const partitions = topics.flatMap(({ name, partitions: all }) =>
+    all.map((each) => ({ topic: name!, partition: each.partitionIndex })),
+  );
+  const [starts, ends] = await Promise.all([
+    offsetsAt(kafka, partitions, EARLIEST),
+    offsetsAt(kafka, partitions, LATEST),
+  ]);
+  const counts = new Map<string, number>();
+  for (const partition of partitions) {
+    const [start, end] = [starts.get(partitionKey(partition)), ends.get(partitionKey(partition))];
+    if (typeof start === 'number' && typeof end === 'number')
+      counts.set(partition.topic, (counts.get(partition.topic) ?? 0) + end - start);
+  }
+  return counts;
+}
+
+function rowOf(
+  topic: MetadataResponseTopic,
+  records: number,
+  status: IndexStatus | undefined,
+): Readonly<Record<string, string>> {
+  const { partitions } = topic;
+  const isLed = partitions.every(({ leaderId }) => leaderId >= 0);
+  const isComplete = partitions.every(({ replicaNodes, isrNodes }) => isrNodes.length >= replicaNodes.length);
+  const size = `${status?.sizeBytes ?? 0}b`;
+  return {
+    health: isLed ? (isComplete ? 'green' : 'yellow') : 'red',
+    status: 'open',
+    index: topic.name!,
+    uuid: topic.topicId,
+    pri: String(partitions.length),
+    rep: String(Math.max(0, (partitions[0]?.replicaNodes.length ?? 1) - 1)),
+    'docs.count': String(records),
+    'docs.deleted': '0',
+    'store.size': size,
+    'pri.store.size': size,
+    searchable: String(status !== undefined),
+    'index.lag': status === undefined ? '-' : String(status.lagRecords),
+  };
+}

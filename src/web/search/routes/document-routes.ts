@@ -1,0 +1,131 @@
+import { randomInt } from 'node:crypto';
+import type { FastifyInstance } from 'fastify';
+import { groupByLeader, type KafkaClient, KafkaError } from '../../../client/index.ts';
+import { produceApi } from '../../../protocol/generated/produce.ts';
+import { buildBatch, ErrorCode, partitionForKey } from '../../../protocol/index.ts';
+import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import { toJson } from '../../decoding/index.ts';
+import { idOf, placeOf } from '../document/document.ts';
+import type { SearchEngine } from '../engine/engine.ts';
+import { chosenTopics } from '../engine/topics.ts';
+import { SearchError } from '../request/search-error.ts';
+import { sendJson } from './elastic.ts';
+
+const ACKS_ALL = -1;
+const TIMEOUT_MS = 30_000;
+/** The last version that names topics instead of their ids. */
+const PRODUCE_VERSION_MAX = 12;
+
+const idParameters = {
+  type: 'object',
+  properties: { topic: { type: 'string' }, id: { type: 'string', description: 'topic-partition-offset' } },
+} as const;
+
+/** Single documents: reading one by its id, and appending one to its topic. */
+export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kafka }: WebServices): void {
+  const tags = ['Search'];
+  const find = async (topic: string, id: string, signal: AbortSignal): Promise<string | undefined> => {
+    const place = placeOf(id);
+    if (place === undefined || place.topic !== topic) return undefined;
+    const body = { query: { ids: { values: [id] } }, size: 1, track_total_hits: 1 };
+    const text = await engine.answer(topic, body, signal);
+    const [, source] = /"_source":(.*),"sort":\[[^[\]]*\]\}\]\}\}$/s.exec(text) ?? [];
+    return source;
+  };
+
+  app.get<{ Params: { topic: string; id: string } }>(
+    '/:topic/_doc/:id',
+    { schema: { tags, summary: 'A record as a document', params: idParameters } },
+    async ({ params: { topic, id } }, reply) => {
+      const source = await find(topic, id, disconnectSignal(reply));
+      const head = `"_index":${JSON.stringify(topic)},"_id":${JSON.stringify(id)}`;
+      if (source === undefined) return sendJson(reply.code(404), `{${head},"found":false}`);
+      const offset = placeOf(id)!.offset;
+      return sendJson(
+        reply,
+        `{${head},"_version":1,"_seq_no":${offset},"_primary_term":1,"found":true,"_source":${source}}`,
+      );
+    },
+  );
+  app.get<{ Params: { topic: string; id: string } }>(
+    '/:topic/_source/:id',
+    { schema: { tags, summary: 'The content of a record', params: idParameters } },
+    async ({ params: { topic, id } }, reply) => {
+      const source = await find(topic, id, disconnectSignal(reply));
+      if (source === undefined)
+        throw new SearchError(
+          `there is no record [${id}]: ids are topic-partition-offset`,
+          'resource_not_found_exception',
+          404,
+        );
+      return sendJson(reply, source);
+    },
+  );
+  app.post<{ Params: { topic: string }; Querystring: { routing?: string } }>(
+    '/:topic/_doc',
+    {
+      schema: {
+        tags,
+        summary: 'Append a record with this JSON as its value',
+        querystring: { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } },
+      },
+      config: { access: 'change' },
+    },
+    async ({ params, query, body }, reply) => {
+      if (body === undefined || body === null) throw new SearchError('a document must be JSON');
+      const [topic] = await chosenTopics(kafka, params.topic);
+      const key = query.routing === undefined ? null : Buffer.from(query.routing);
+      const count = topic!.partitions.length;
+      const partition = key === null ? randomInt(count) : partitionForKey(key, count);
+      const offset = await append(kafka, topic!.name!, partition, key, Buffer.from(toJson(body)));
+      const id = idOf({ topic: topic!.name!, partition, offset });
+      return reply.code(201).send({
+        _index: topic!.name,
+        _id: id,
+        _version: 1,
+        result: 'created',
+        _shards: { total: 1, successful: 1, failed: 0 },
+        _seq_no: offset,
+        _primary_term: 1,
+      });
+    },
+  );
+  app.route({
+    method: ['PUT', 'POST', 'DELETE'],
+    url: '/:topic/_doc/:id',
+    schema: { tags, summary: 'Refused: records never change', hide: true },
+    config: { access: 'read' },
+    handler: async () => {
+      throw new SearchError(
+        'records never change, and their ids are their places: append a document with POST /{topic}/_doc, and let a compacted topic keep the newest of each key (routing)',
+        'illegal_argument_exception',
+      );
+    },
+  });
+}
+
+/** Returns the offset of the record. */
+async function append(
+  kafka: KafkaClient,
+  topic: string,
+  partition: number,
+  key: Buffer | null,
+  value: Buffer,
+): Promise<number> {
+  const records = buildBatch([{ key, value, timestamp: Date.now() }]);
+  return kafka.retry(async () => {
+    const leaders = await groupByLeader(kafka, [{ topic, partition }], (_, error) => {
+      throw error;
+    });
+    const [leader] = leaders.keys();
+    const request = {
+      acks: ACKS_ALL,
+      timeoutMs: TIMEOUT_MS,
+      topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
+    };
+    const { responses } = await (await kafka.broker(leader!)).ask(produceApi, request, PRODUCE_VERSION_MAX);
+    const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!;
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorMessage, `${topic}-${partition}`);
+    return baseOffset;
+  });
+}

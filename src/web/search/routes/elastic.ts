@@ -1,0 +1,45 @@
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { KafkaError } from '../../../client/index.ts';
+import { statusOf, type WebServices } from '../../api/index.ts';
+import { SearchError } from '../request/search-error.ts';
+import { parseBody } from '../request/task.ts';
+
+const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
+const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
+
+/** Makes routes talk as clients of Elasticsearch expect: their content types, the header that they check, and the form of errors. */
+export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
+  app.removeAllContentTypeParsers();
+  // Numbers keep all their digits, which JSON.parse would not do.
+  app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) =>
+    parseBody(text),
+  );
+  app.addContentTypeParser(LINES_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) => text);
+  app.addHook('onRequest', async (_, reply) => void reply.header('x-elastic-product', 'Elasticsearch'));
+  app.setErrorHandler((error: Error, request, reply) => {
+    const answer = errorAnswer(error);
+    if (answer.status === 500) logger.error({ err: error, url: request.url }, 'cannot answer a search');
+    void sendJson(reply.code(answer.status), JSON.stringify(answer));
+  });
+}
+
+export interface ErrorAnswer {
+  readonly error: { readonly root_cause: readonly unknown[]; readonly type: string; readonly reason: string };
+  readonly status: number;
+}
+
+export function errorAnswer(error: Error): ErrorAnswer {
+  const type = error instanceof SearchError ? error.type : typeOf(error, statusOf(error));
+  const cause = { type, reason: error.message };
+  return { error: { root_cause: [cause], ...cause }, status: statusOf(error) };
+}
+
+function typeOf(error: Error, status: number): string {
+  if (status === 404) return error instanceof KafkaError ? 'index_not_found_exception' : 'resource_not_found_exception';
+  if (status === 400) return 'illegal_argument_exception';
+  return status === 403 ? 'security_exception' : 'exception';
+}
+
+export function sendJson(reply: FastifyReply, text: string): FastifyReply {
+  return reply.type('application/json; charset=utf-8').send(text);
+}

@@ -1,0 +1,113 @@
+import { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { disconnectSignal } from '../../api/index.ts';
+import type { SearchEngine } from '../engine/engine.ts';
+import { streamAnswer } from '../engine/stream.ts';
+import { isObject } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import { parseBody } from '../request/task.ts';
+import { errorAnswer, sendJson } from './elastic.ts';
+import { choiceIn, parameterSchema, requestBody } from './search-parameters.ts';
+
+type Query = Readonly<Record<string, string | undefined>>;
+type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Query }>;
+
+const TAGS = ['Search'];
+const topicParameter = {
+  type: 'object',
+  properties: { topic: { type: 'string', description: 'Topics, separated by commas; * stands for any text' } },
+} as const;
+/** Of one `_msearch`. */
+const REQUESTS_MAX = 100;
+
+/** `_search`, `_count` and `_msearch`. */
+export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
+  const search = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
+    const { query, params, body } = request;
+    const signal = disconnectSignal(reply);
+    const expression = params.topic ?? '';
+    const joined = requestBody(query, body);
+    if (query['stream'] !== undefined && query['stream'] !== 'false') {
+      const prepared = await engine.prepare(expression, joined, choiceIn(query));
+      const lines = withErrors(streamAnswer(engine, prepared, signal, query['values'] === 'text'));
+      return reply.type('application/x-ndjson').header('cache-control', 'no-store').send(Readable.from(lines));
+    }
+    return sendJson(reply, await engine.answer(expression, joined, signal, choiceIn(query)));
+  };
+  const count = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
+    const { query, params, body } = request;
+    const given = requestBody(query, body) as Readonly<Record<string, unknown>>;
+    const [unknown] = Object.keys(given).filter(
+      (name) => !['query', 'min_score', 'terminate_after', 'timeout'].includes(name),
+    );
+    if (unknown !== undefined) throw new SearchError(`[count] does not support [${unknown}]`);
+    const counting = { track_total_hits: true, ...given, size: 0 };
+    const text = await engine.answer(params.topic ?? '', counting, disconnectSignal(reply), choiceIn(query));
+    const { hits, timed_out: isTimedOut, _shards } = JSON.parse(text);
+    if (isTimedOut)
+      throw new SearchError(
+        'counting took too long: give more time with timeout=5m, or ask for less',
+        'timeout_exception',
+        504,
+      );
+    return sendJson(reply, JSON.stringify({ count: hits.total.value, _shards }));
+  };
+  const several = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
+    const signal = disconnectSignal(reply);
+    const startMs = performance.now();
+    const answers: string[] = [];
+    for (const { expression, body } of pairs(String(request.body ?? ''), request.params.topic ?? '')) {
+      if (signal.aborted) break;
+      try {
+        answers.push(
+          `${(await engine.answer(expression, requestBody(request.query, body), signal)).slice(0, -1)},"status":200}`,
+        );
+      } catch (error) {
+        answers.push(JSON.stringify(errorAnswer(error as Error)));
+      }
+    }
+    return sendJson(reply, `{"took":${Math.round(performance.now() - startMs)},"responses":[${answers.join(',')}]}`);
+  };
+
+  const config = { access: 'read' } as const;
+  for (const prefix of ['', '/:topic']) {
+    const schema = (summary: string): object => ({
+      tags: TAGS,
+      summary: `${summary} ${prefix === '' ? 'all topics' : 'some topics'}`,
+      ...(prefix === '' ? {} : { params: topicParameter }),
+    });
+    const found = { ...schema('Search'), querystring: parameterSchema };
+    app.route({ method: ['GET', 'POST'], url: `${prefix}/_search`, schema: found, config, handler: search });
+    app.route({
+      method: ['GET', 'POST'],
+      url: `${prefix}/_count`,
+      schema: schema('Count matches in'),
+      config,
+      handler: count,
+    });
+    app.post(`${prefix}/_msearch`, { schema: schema('Several searches in'), config }, several);
+  }
+}
+
+/** Once lines are sent, an error can only be one of them. */
+async function* withErrors(lines: AsyncIterable<string>): AsyncGenerator<string, void> {
+  try {
+    yield* lines;
+  } catch (error) {
+    yield `${JSON.stringify(errorAnswer(error as Error))}\n`;
+  }
+}
+
+/** Lines with a header and a body in turn. */
+function* pairs(text: string, topics: string): Generator<{ expression: string; body: unknown }, void> {
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  if (lines.length % 2 === 1)
+    throw new SearchError('[_msearch] needs two lines for each search: a header, which may be {}, and the request');
+  if (lines.length > 2 * REQUESTS_MAX) throw new SearchError(`[_msearch] may have ${REQUESTS_MAX} searches`);
+  for (let at = 0; at < lines.length; at += 2) {
+    const header = parseBody(lines[at]!);
+    const index = isObject(header) ? header['index'] : undefined;
+    const expression = index === undefined ? topics : [index].flat().join(',');
+    yield { expression, body: parseBody(lines[at + 1]!) };
+  }
+}

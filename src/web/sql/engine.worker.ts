@@ -1,0 +1,128 @@
+// The process of the SQL engine. It runs one query at a time, with little priority, and can crash or be killed without harm to others.
+import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
+import { mkdir, rm, stat } from 'node:fs/promises';
+import { getPriority, setPriority } from 'node:os';
+import { join } from 'node:path';
+import { KafkaClient } from '../../client/index.ts';
+import { statusOf } from '../api/index.ts';
+import { Decoder } from '../decoding/index.ts';
+import type { ScanSource } from '../scan/index.ts';
+import { Catalog } from './engine/catalog.ts';
+import { DuckThread } from './engine/duck-thread.ts';
+import type { EngineParts } from './engine/parts.ts';
+import { QueryRun } from './engine/query-run.ts';
+import { Questions } from './engine/questions.ts';
+import type { EngineQuery, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
+import { SqlError } from './sql-error.ts';
+
+const THREADS = '/proc/self/task';
+const FILE_PIECE_BYTES = 256 * 1024;
+/** Pieces of a file that may be on their way. */
+const PIECES_MAX = 4;
+
+const questions = new Questions(send);
+let parts: Promise<EngineParts> | undefined;
+let running: AbortController | undefined;
+let folder = '';
+let underWay = 0;
+let onTaken = (): void => {};
+
+process.on('message', (message: ToEngine) => {
+  if (message.kind === 'start') {
+    parts = open(message.start);
+    // The next query says what is wrong.
+    parts.catch(() => {});
+  } else if (message.kind === 'query') void run(message.query);
+  else if (message.kind === 'cancel') running?.abort();
+  else if (message.kind === 'answer') questions.answered(message);
+  else {
+    underWay--;
+    onTaken();
+    void parts?.then(({ duck }) => duck.taken());
+  }
+});
+process.on('disconnect', () => {
+  // The parent removes the folder itself, unless it has ended suddenly.
+  if (folder !== '') rmSync(folder, { recursive: true, force: true });
+  process.exit(0);
+});
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
+
+function send(message: FromEngine): void {
+  // False or an error: the parent is gone, and `disconnect` follows.
+  process.send?.(message, undefined, undefined, () => {});
+}
+
+async function open({ address, limits, folder: own }: EngineStart): Promise<EngineParts> {
+  folder = own;
+  const results = join(own, 'results');
+  await mkdir(results, { recursive: true });
+  const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
+  const kafka = new KafkaClient([address], 'chronik-sql');
+  const decoder = new Decoder({ byId: questions.schema, byGuid: questions.schema });
+  await duck.ready;
+  // Not before: on a busy machine, loading the engine would take longer than the first query may.
+  lowerPriority(limits.niceness);
+  const findSource = (topic: string): Promise<ScanSource> => questions.ask('source', topic);
+  return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder) };
+}
+
+/** Linux has a priority for each thread; those that are started later take it over. */
+function lowerPriority(niceness: number): void {
+  const threads = existsSync(THREADS) ? readdirSync(THREADS).map(Number) : [process.pid];
+  for (const thread of threads) {
+    try {
+      setPriority(thread, Math.max(niceness, getPriority(thread)));
+    } catch {
+      // It has ended, or this is not allowed.
+    }
+  }
+}
+
+async function run(query: EngineQuery): Promise<void> {
+  const controller = new AbortController();
+  running = controller;
+  const file = join(folder, 'results', 'result.parquet');
+  const watch = query.format === 'parquet' ? watchSize(file, query.bytesMax, controller) : undefined;
+  try {
+    const end = await new QueryRun(await parts!, query, file, controller.signal).run();
+    if (query.format === 'parquet') await sendFile(file, controller.signal);
+    send({ kind: 'end', end });
+  } catch (error) {
+    send({ kind: 'failed', failure: failureOf(controller.signal.aborted ? controller.signal.reason : error) });
+  } finally {
+    clearInterval(watch);
+    if (query.format === 'parquet') await rm(file, { force: true });
+  }
+}
+
+function failureOf(error: unknown): SqlFailure {
+  if (error instanceof SqlError) return error.failure;
+  const message = error instanceof Error ? error.message : String(error);
+  return { status: statusOf(error), type: 'QueryError', message };
+}
+
+function watchSize(file: string, bytesMax: number, controller: AbortController): NodeJS.Timeout {
+  return setInterval(async () => {
+    const size = await stat(file).then(
+      (found) => found.size,
+      () => 0,
+    );
+    const message = `the Parquet file is larger than ${Math.round(bytesMax / 1024 / 1024)} MB`;
+    if (size > bytesMax) controller.abort(new SqlError({ status: 400, type: 'ResultTooLarge', message }));
+  }, 500);
+}
+
+async function sendFile(file: string, signal: AbortSignal): Promise<void> {
+  underWay = 0;
+  signal.addEventListener('abort', () => onTaken(), { once: true });
+  for await (const piece of createReadStream(file, { highWaterMark: FILE_PIECE_BYTES, signal })) {
+    send({ kind: 'rows', bytes: piece as Buffer, rowCount: 0 });
+    underWay++;
+    while (underWay >= PIECES_MAX && !signal.aborted) {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      onTaken = resolve;
+      await promise;
+    }
+  }
+}

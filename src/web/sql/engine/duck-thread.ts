@@ -1,0 +1,90 @@
+import { type MessagePort, Worker } from 'node:worker_threads';
+import { workerFile } from '../../../base/index.ts';
+import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
+
+/** An error of the engine, as it says it. */
+class DuckError extends Error {}
+
+/** The thread with the SQL engine. */
+export class DuckThread {
+  readonly #worker: Worker;
+  readonly #signal: Int32Array<SharedArrayBuffer>;
+  readonly #answers = new Map<number, PromiseWithResolvers<readonly (readonly (string | null)[])[]>>();
+  readonly #ready = Promise.withResolvers<void>();
+  #lastId = 0;
+  /** Gets what the running query sends. */
+  onMessage: (message: FromDuck) => void = () => {};
+
+  constructor(start: Omit<DuckStart, 'signal'>) {
+    const signal = new SharedArrayBuffer(Signal.length * 4);
+    this.#signal = new Int32Array(signal);
+    this.#worker = new Worker(workerFile('web/sql/duck'), { workerData: { ...start, signal } satisfies DuckStart });
+    this.#worker.on('message', (message: FromDuck) => {
+      if (message.kind === 'ready') this.#ready.resolve();
+      else if (message.kind !== 'answer') this.onMessage(message);
+      else if (message.error === undefined)
+        this.#answers.get(message.id)?.resolve(message.rows as readonly (readonly (string | null)[])[]);
+      else this.#answers.get(message.id)?.reject(new DuckError(message.error));
+    });
+    let isReady = false;
+    this.#ready.promise.then(
+      () => {
+        isReady = true;
+      },
+      () => {},
+    );
+    this.#worker.on('error', (error) => {
+      this.#ready.reject(new Error(`the SQL engine can't start: ${error.message}`, { cause: error }));
+      // A thread that fails later leaves nothing that could go on.
+      if (isReady) process.exit(1);
+    });
+  }
+
+  get ready(): Promise<void> {
+    return this.#ready.promise;
+  }
+
+  /** Runs a short statement of ours and returns its rows as texts. Throws DuckError. */
+  async ask(sql: string, values: readonly string[] = []): Promise<readonly (readonly (string | null)[])[]> {
+    const id = ++this.#lastId;
+    const answer = Promise.withResolvers<readonly (readonly (string | null)[])[]>();
+    this.#answers.set(id, answer);
+    this.#send({ kind: 'ask', id, sql, values });
+    try {
+      return await answer.promise;
+    } finally {
+      this.#answers.delete(id);
+    }
+  }
+
+  /** The tables of the next query. */
+  setTables(tables: readonly ScanTable[]): void {
+    Atomics.store(this.#signal, Signal.isCancelled, 0);
+    this.#send({ kind: 'tables', tables });
+  }
+
+  run(message: ToDuck & { readonly kind: 'run' }): void {
+    this.#send(message);
+  }
+
+  taken(): void {
+    this.#send({ kind: 'taken' });
+  }
+
+  /** Ends the running query, also while it waits for records. */
+  interrupt(): void {
+    Atomics.store(this.#signal, Signal.isCancelled, 1);
+    this.wake();
+    this.#send({ kind: 'interrupt' });
+  }
+
+  /** Tells the thread that there is a message for one of its scans. */
+  wake(): void {
+    Atomics.add(this.#signal, Signal.messages, 1);
+    Atomics.notify(this.#signal, Signal.messages);
+  }
+
+  #send(message: ToDuck, transfer: readonly MessagePort[] = []): void {
+    this.#worker.postMessage(message, transfer);
+  }
+}

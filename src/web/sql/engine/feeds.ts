@@ -1,0 +1,127 @@
+import type { MessagePort } from 'node:worker_threads';
+import { iterateBatches } from '../../../protocol/index.ts';
+import type { Decoder } from '../../decoding/index.ts';
+import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
+import type { FeedMessage, Page, ScanColumn, TextType } from '../duck/types.ts';
+import type { SqlProgress } from '../messages.ts';
+import type { DuckThread } from './duck-thread.ts';
+import { PageBuilder } from './page-builder.ts';
+import { readAhead } from './read-ahead.ts';
+
+/** Pages of one scan that wait for the engine. */
+const PAGES_MAX = 2;
+const PARTITIONS_AHEAD = 3;
+
+export interface FeedSource {
+  readonly topic: string;
+  readonly source: ScanSource;
+  ranges: readonly ScanRange[];
+  readonly keyType: TextType;
+  readonly valueType: TextType;
+}
+
+/** Reads topics for the scans of one query. */
+export class Feeds {
+  readonly #decoder: Decoder;
+  readonly #duck: DuckThread;
+  readonly #signal: AbortSignal;
+  #scannedRecords = 0;
+  #scannedBytes = 0;
+  #totalRecords = 0;
+  /** The first failure, as the engine only passes its text on. */
+  failure: Error | undefined;
+  failedTopic: string | undefined;
+
+  constructor(decoder: Decoder, duck: DuckThread, signal: AbortSignal) {
+    this.#decoder = decoder;
+    this.#duck = duck;
+    this.#signal = signal;
+  }
+
+  get progress(): SqlProgress {
+    return {
+      scannedRecords: this.#scannedRecords,
+      scannedBytes: this.#scannedBytes,
+      totalRecords: this.#totalRecords,
+    };
+  }
+
+  /** Sends all records of the source to a scan, until the query is over. */
+  async feed(from: FeedSource, columns: readonly ScanColumn[], port: MessagePort): Promise<void> {
+    let room = PAGES_MAX;
+    let onRoom = (): void => {};
+    const stop = (): void => onRoom();
+    this.#signal.addEventListener('abort', stop, { once: true });
+    port.on('message', () => {
+      room++;
+      onRoom();
+    });
+    const send = (message: FeedMessage): void => {
+      port.postMessage(message, 'page' in message ? buffersOf(message.page) : []);
+      this.#duck.wake();
+    };
+    try {
+      for await (const page of this.#pages(from, columns)) {
+        while (room === 0 && !this.#signal.aborted) {
+          const { promise, resolve } = Promise.withResolvers<void>();
+          onRoom = resolve;
+          await promise;
+        }
+        if (this.#signal.aborted) break;
+        room--;
+        send({ page });
+      }
+      send({ end: true });
+    } catch (error) {
+      if (this.failure === undefined && !this.#signal.aborted) {
+        this.failure = error as Error;
+        this.failedTopic = from.topic;
+      }
+      send({ failure: (error as Error).message });
+    } finally {
+      this.#signal.removeEventListener('abort', stop);
+      port.close();
+    }
+  }
+
+  async *#pages(from: FeedSource, columns: readonly ScanColumn[]): AsyncGenerator<Page, void> {
+    const { topic, source, ranges, keyType, valueType } = from;
+    const needs = { columns: new Set(columns), keyType, valueType, decoder: this.#decoder };
+    this.#totalRecords += ranges.reduce((sum, range) => sum + range.to - range.from, 0);
+    const sources = ranges.map(
+      ({ partition, from, to }) =>
+        () =>
+          readBatches(source, { topic, partition }, from, to, this.#signal),
+    );
+    let next = 0;
+    for (const pieces of readAhead(sources, PARTITIONS_AHEAD)) {
+      const { partition, from, to } = ranges[next++]!;
+      const builder = new PageBuilder(partition, needs);
+      let done = from;
+      for await (const batches of pieces) {
+        this.#scannedBytes += batches.length;
+        for (const at of iterateBatches(batches)) {
+          const page = await builder.add(batches, at, from, to);
+          if (page === undefined) continue;
+          this.#scannedRecords += page.rowCount;
+          done += page.rowCount;
+          yield page;
+        }
+      }
+      const last = await builder.take();
+      if (last !== undefined) yield last;
+      // Offsets without a record count as well, or the end would never be reached.
+      this.#scannedRecords += to - done;
+    }
+  }
+}
+
+/** The memory of a page, which is handed over instead of copied. */
+function buffersOf(page: Page): ArrayBuffer[] {
+  const arrays = [page.offsets, page.timestamps, page.appendTimes];
+  for (const text of [page.key, page.value, page.headers, page.json])
+    arrays.push(
+      ...(text === undefined ? [] : ([text.bytes, text.starts, text.lengths] as unknown as Uint8Array<ArrayBuffer>[])),
+    );
+  return [...new Set(arrays.filter((each) => each !== undefined).map(({ buffer }) => buffer))];
+}

@@ -1,0 +1,119 @@
+import { availableParallelism } from 'node:os';
+import type { WebServices } from '../api/index.ts';
+import { type EngineEvent, EngineProcess } from './engine-process.ts';
+import { assertInstalled } from './installed.ts';
+import type { EngineQuery } from './messages.ts';
+import { SqlError } from './sql-error.ts';
+
+/** A process without work ends after so long. */
+const IDLE_MS = 60_000;
+/** Queries that wait for others to end. */
+const WAITING_MAX = 50;
+
+/** The engine processes: one for each query at a time, up to a limit. The others wait. */
+export class Engines {
+  readonly #services: WebServices;
+  readonly #processes = new Map<EngineProcess, NodeJS.Timeout | undefined>();
+  readonly #waiting: (() => void)[] = [];
+  #starting = 0;
+
+  constructor(services: WebServices) {
+    this.#services = services;
+  }
+
+  get processIds(): number[] {
+    return [...this.#processes.keys()].flatMap(({ pid }) => pid ?? []);
+  }
+
+  /** See EngineProcess.run. `timeoutMs` includes the time of waiting. */
+  async *run(query: EngineQuery, timeoutMs: number, client: AbortSignal): AsyncGenerator<EngineEvent, void> {
+    assertInstalled();
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(timeout(timeoutMs)), timeoutMs);
+    const signal = AbortSignal.any([client, late.signal]);
+    try {
+      const engine = await this.#take(signal);
+      try {
+        yield* engine.run(query, signal);
+      } finally {
+        if (!engine.isBusy) this.#free(engine);
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#processes.keys()].map((engine) => this.#end(engine)));
+  }
+
+  async #take(signal: AbortSignal): Promise<EngineProcess> {
+    const { config } = this.#services;
+    for (;;) {
+      signal.throwIfAborted();
+      const free = [...this.#processes.keys()].find((engine) => !engine.isBusy && !engine.hasEnded);
+      if (free !== undefined) {
+        free.isBusy = true;
+        clearTimeout(this.#processes.get(free));
+        return free;
+      }
+      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start();
+      if (this.#waiting.length >= WAITING_MAX) throw busy();
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.#waiting.push(resolve);
+      signal.addEventListener('abort', () => resolve(), { once: true });
+      await promise;
+      const index = this.#waiting.indexOf(resolve);
+      if (index >= 0) this.#waiting.splice(index, 1);
+    }
+  }
+
+  async #start(): Promise<EngineProcess> {
+    const { config } = this.#services;
+    this.#starting++;
+    try {
+      const engine = await EngineProcess.start(this.#services, {
+        memoryBytes: config.number('sql.memory.bytes'),
+        threads: Math.max(1, Math.floor(availableParallelism() / 2)),
+        niceness: config.number('sql.niceness'),
+        spillBytes: config.number('sql.spill.bytes'),
+      });
+      engine.isBusy = true;
+      engine.onFree = () => this.#free(engine);
+      this.#processes.set(engine, undefined);
+      return engine;
+    } finally {
+      this.#starting--;
+    }
+  }
+
+  #free(engine: EngineProcess): void {
+    if (!this.#processes.has(engine)) return;
+    clearTimeout(this.#processes.get(engine));
+    if (engine.hasEnded) void this.#end(engine);
+    else this.#processes.set(engine, setTimeout(() => void this.#end(engine), IDLE_MS).unref());
+    this.#waiting.shift()?.();
+  }
+
+  async #end(engine: EngineProcess): Promise<void> {
+    clearTimeout(this.#processes.get(engine));
+    this.#processes.delete(engine);
+    await engine.close();
+  }
+}
+
+function timeout(ms: number): SqlError {
+  const message = `the query took longer than ${Math.round(ms / 1_000)} s`;
+  const hint = 'raise timeout_secs, or read less: conditions on _timestamp, _offset and _partition limit what is read';
+  return new SqlError({ status: 504, type: 'Timeout', message, hint });
+}
+
+function busy(): SqlError {
+  const message = 'too many queries are waiting';
+  return new SqlError({
+    status: 503,
+    type: 'ServiceUnavailable',
+    message,
+    hint: 'try again later, or raise sql.queries.max',
+  });
+}

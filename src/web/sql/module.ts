@@ -1,0 +1,144 @@
+import { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { disconnectSignal, type MakeWebModule, type WebServices } from '../api/index.ts';
+import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
+import type { EngineEvent } from './engine-process.ts';
+import { Engines } from './engines.ts';
+import type { EngineQuery, RowFormat } from './messages.ts';
+import { METADATA_TABLES } from './metadata-names.ts';
+import { type AnswerFormat, describe, explain, type QueryInput, queryByGet, queryByPost, tables } from './routes.ts';
+import { SqlError } from './sql-error.ts';
+import { quoted, tableEntries } from './table-names.ts';
+
+const MIB = 1024 * 1024;
+/** Of answers that are kept until they are complete: here, or in a browser. */
+const KEPT_BYTES_MAX = 64 * MIB;
+
+const TYPES: Readonly<Record<AnswerFormat, string>> = {
+  json: 'application/json; charset=utf-8',
+  ndjson: 'application/x-ndjson',
+  csv: 'text/csv; charset=utf-8',
+  parquet: 'application/vnd.apache.parquet',
+  events: 'application/x-ndjson',
+};
+const ROW_FORMATS: Readonly<Record<AnswerFormat, RowFormat>> = {
+  json: 'json',
+  ndjson: 'ndjson',
+  csv: 'csv',
+  parquet: 'parquet',
+  events: 'cells',
+};
+
+/** SQL over topics. */
+export const sqlModule: MakeWebModule = (services) => {
+  const engines = new Engines(services);
+  return {
+    routes(app) {
+      app.setErrorHandler((error, _, reply) => {
+        if (!(error instanceof SqlError)) throw error;
+        void reply.code(error.statusCode).send(errorBody(error));
+      });
+      const queries = new QueryRoutes(services, engines);
+      app.post('/_sql', { schema: queryByPost, config: { access: 'read' } }, (request, reply) =>
+        queries.answer(request.body as QueryInput, request, reply),
+      );
+      // Other web pages could make browsers run expensive queries by a link to a picture.
+      app.get('/_sql', { schema: queryByGet, config: { access: 'program' } }, (request, reply) =>
+        queries.answer(request.query as QueryInput, request, reply),
+      );
+      addTableRoutes(app, services, queries);
+    },
+    close: () => engines.close(),
+  };
+};
+
+class QueryRoutes {
+  readonly #services: WebServices;
+  readonly #engines: Engines;
+
+  constructor(services: WebServices, engines: Engines) {
+    this.#services = services;
+    this.#engines = engines;
+  }
+
+  async answer(input: QueryInput, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+    const format = input.format ?? acceptedFormat(request.headers.accept);
+    const events = this.#run(input, ROW_FORMATS[format], disconnectSignal(reply));
+    // Only set for rows: a failure is JSON in any case.
+    const type = TYPES[format];
+    if (format === 'json') {
+      const text = await jsonAnswer(events);
+      return reply.type(type).send(text);
+    }
+    if (format === 'events')
+      return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error))));
+    const pieces = plainAnswer(events);
+    // A query that fails before its first row has an error status; one that fails later ends in the middle.
+    const first = await pieces.next();
+    if (request.method === 'GET') reply.header('content-disposition', `attachment; filename="query.${format}"`);
+    const all = async function* (): AsyncGenerator<Uint8Array, void> {
+      if (first.done !== true) yield first.value;
+      yield* pieces;
+    };
+    return reply.type(type).send(Readable.from(all(), { objectMode: false }));
+  }
+
+  /** The rows of a short query of ours, as texts. */
+  async rows(query: string, reply: FastifyReply): Promise<(string | null)[][]> {
+    let text = '';
+    for await (const event of this.#run({ query }, 'cells', disconnectSignal(reply)))
+      if (event.kind === 'rows') text += Buffer.from(event.bytes).toString();
+    return JSON.parse(`[${text.trimEnd().replaceAll('\n', ',')}]`) as (string | null)[][];
+  }
+
+  #run(input: QueryInput, format: RowFormat, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
+    const { query: sql, parameters = [], limit = null } = input;
+    const { config } = this.#services;
+    const isKept = format === 'json' || format === 'cells';
+    const bytesMax = isKept ? KEPT_BYTES_MAX : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
+    const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax };
+    return this.#engines.run(query, (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000, signal);
+  }
+
+  #explain(error: unknown): object {
+    if (error instanceof SqlError) return errorBody(error);
+    this.#services.logger.error({ err: error }, 'cannot run a SQL query');
+    return { error: (error as Error).message, error_type: 'QueryError', status: 500 };
+  }
+}
+
+function addTableRoutes(app: FastifyInstance, { kafka }: WebServices, queries: QueryRoutes): void {
+  app.post('/_sql/explain', { schema: explain, config: { access: 'read' } }, async (request, reply) => {
+    const { query, physical = false } = request.body as { readonly query: string; readonly physical?: boolean };
+    const plans = new Map((await queries.rows(`explain ${query}`, reply)).map(([name, plan]) => [name, plan]));
+    return {
+      logical_plan: plans.get('logical_opt'),
+      ...(physical ? { physical_plan: plans.get('physical_plan') } : {}),
+    };
+  });
+  app.get('/_sql/tables', { schema: tables }, async (request) => {
+    const { filter = '', limit = Infinity } = request.query as { readonly filter?: string; readonly limit?: number };
+    const { topics } = await kafka.metadata(null);
+    const names = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name ?? '');
+    const all = [
+      ...tableEntries(names.sort()).map((each) => ({ ...each, table_type: 'TOPIC' })),
+      ...METADATA_TABLES.map((name) => ({ name: `chronik.${name}`, topic: null, table_type: 'METADATA' })),
+    ];
+    const wanted = filter.toLowerCase();
+    const found = all.filter(({ name, topic }) => `${name} ${topic}`.toLowerCase().includes(wanted));
+    return { total: found.length, tables: found.slice(0, limit) };
+  });
+  app.get('/_sql/describe/:table', { schema: describe }, async (request, reply) => {
+    const { table } = request.params as { readonly table: string };
+    const metadata = /^chronik\.(\w+)$/.exec(table);
+    const name = metadata === null ? quoted(table.replace(/^"(.*)"$/, '$1')) : `chronik.${metadata[1]}`;
+    const columns = await queries.rows(`describe select * from ${name}`, reply);
+    return { table, columns: columns.map(([name, type]) => ({ name, data_type: type, nullable: true })) };
+  });
+}
+
+function acceptedFormat(accept = ''): AnswerFormat {
+  if (accept.includes('ndjson') || accept.includes('jsonlines')) return 'ndjson';
+  if (accept.includes('text/csv')) return 'csv';
+  return accept.includes('parquet') ? 'parquet' : 'json';
+}

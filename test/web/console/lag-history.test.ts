@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { PartitionLag } from '../../../src/client/index.ts';
+import { LagHistory } from '../../../src/web/console/groups/lag-history.ts';
+import { LagTrends } from '../../../src/web/console/groups/lag-trends.ts';
+import { problemOf } from '../../../src/web/console/groups/list-problems.ts';
+import type { GroupSummary } from '../../../src/web/console/groups/summaries.ts';
+import { partitionRanges, roughly } from '../../../src/web/console/words.ts';
+
+const MINUTE_MS = 60_000;
+
+function lags(committed: number, endOffset: number, count = 1): PartitionLag[] {
+  return Array.from({ length: count }, (_, partition) => ({
+    topic: 'orders',
+    partition,
+    committed,
+    logStartOffset: 0,
+    endOffset,
+    lag: endOffset - committed,
+    member: null,
+  }));
+}
+
+test('the history has rates of reading and writing, and when an offset has last moved', () => {
+  const history = new LagHistory();
+  history.note('g', 0, lags(0, 100), true);
+  assert.deepEqual(history.rates('g').lagPerSecond, null, 'one sample has no rate');
+  history.note('g', 10_000, lags(50, 200), true);
+  history.note('g', 20_000, lags(50, 300), true);
+  assert.deepEqual(history.rates('g'), { readPerSecond: 2.5, writtenPerSecond: 10, lagPerSecond: 7.5 });
+  assert.equal(history.stillSince('g', lags(50, 300)[0]!), 10_000);
+  assert.deepEqual(history.chart('g', 5), {
+    times: [0, 10_000, 20_000],
+    lag: [100, 150, 250],
+    read: [null, 5, 0],
+    written: [null, 10, 10],
+    partitions: [{ partition: 'orders-0', lag: [100, 150, 250] }],
+    partitionsKept: 1,
+  });
+});
+
+test('the history keeps an hour, and samples ten seconds apart', () => {
+  const history = new LagHistory();
+  for (let ms = 0; ms <= 90 * MINUTE_MS; ms += 3_000) history.note('g', ms, lags(0, ms), true);
+  const { times } = history.chart('g', 5);
+  assert.ok(times.length > 250 && times.length <= 362, String(times.length));
+  assert.ok(times[0]! >= 30 * MINUTE_MS);
+  assert.equal(times.at(-1), 90 * MINUTE_MS, 'the newest sample is always there');
+  assert.equal(history.followed(90 * MINUTE_MS)[0]?.group, 'g');
+  assert.deepEqual(history.followed(151 * MINUTE_MS), [], 'nobody has looked for an hour');
+});
+
+test('memory is fixed: the group that nobody has looked at for longest is forgotten', () => {
+  const history = new LagHistory(40_000);
+  const many = lags(0, 10, 600);
+  for (let group = 0; group < 10; group++)
+    for (let sample = 0; sample < 10; sample++) history.note(`g${group}`, group + sample * 10_000, many, true);
+  const kept = Array.from({ length: 10 }, (_, group) => history.chart(`g${group}`, 1).times.length > 0);
+  assert.deepEqual(kept, [false, false, ...Array<boolean>(8).fill(true)]);
+  assert.equal(history.chart('g9', 1).partitionsKept, 500, 'of more partitions only the sum is kept');
+});
+
+test('the list knows how the lag of each group has changed', () => {
+  const trends = new LagTrends();
+  const summary = (lag: number, committed = 0) => ({ group: 'g', lag, committed, members: 1 }) as GroupSummary;
+  for (let ms = 1; ms < 400_000; ms += 2_000) trends.note(ms, [summary(ms / 100)]);
+  assert.equal(Math.round(trends.perSecond('g')!), 10);
+  assert.ok(trends.lagsOf('g').length <= 31);
+  assert.equal(trends.isStill('g'), true);
+  trends.note(410_000, [summary(4_100, 1)]);
+  assert.equal(trends.isStill('g'), false, 'it has committed something');
+  trends.note(500_000, []);
+  assert.deepEqual(trends.lagsOf('g'), [], 'a group that is gone is forgotten');
+});
+
+test('consumers that have left lately are a problem, and a group that nobody uses is none', () => {
+  const trends = new LagTrends();
+  const group = (members: number) => ({ group: 'g', state: 'EMPTY', lag: 5, committed: 0, members }) as GroupSummary;
+  trends.note(1_000, [group(0)]);
+  assert.deepEqual(problemOf(group(0), trends, 1_000), { problem: 'no consumer runs', isUrgent: false });
+  trends.note(10_000, [group(2)]);
+  trends.note(250_000, [group(0)]);
+  assert.deepEqual(problemOf(group(0), trends, 250_000), { problem: 'consumers left 4 min ago', isUrgent: true });
+  assert.equal(problemOf({ ...group(0), lag: 0 }, trends, 250_000).problem, null, 'nothing waits for them');
+});
+
+test('partitions and times are told in few words', () => {
+  assert.equal(partitionRanges([7, 0, 2, 5, 6]), '0,2,5-7');
+  assert.deepEqual([1_400, 119_000, 245_000, 10_000_000].map(roughly), ['1 s', '1 min 59 s', '4 min', '3 h']);
+});

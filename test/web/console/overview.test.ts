@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import type { ClusterFacts, MemberFacts, NodeHistory } from '../../../src/web/api/index.ts';
+import { overviewModule } from '../../../src/web/console/index.ts';
+import { problemsOf } from '../../../src/web/console/overview/problems.ts';
+import { startWeb } from '../host/support/web.ts';
+
+const member = (nodeId: number, change: Partial<MemberFacts> = {}): MemberFacts => ({
+  nodeId,
+  state: 'up',
+  host: `kafka-${nodeId}`,
+  port: 9092,
+  raftHost: '',
+  raftPort: 0,
+  rack: null,
+  release: '0.2.0',
+  isController: nodeId === 1,
+  metadataRole: 'voter',
+  hasLostMetadata: false,
+  partitions: 3,
+  partitionsLed: 1,
+  lagEntriesMax: null,
+  lagMsMax: null,
+  ...change,
+});
+
+const healthy: ClusterFacts = {
+  clusterId: 'test',
+  controllerId: 1,
+  controllerEpoch: 1,
+  members: [member(1), member(2), member(3)],
+  topics: 1,
+  partitions: 3,
+  underReplicated: [],
+  leaderless: [],
+  reassignments: [],
+};
+const partition = { topic: 'orders', partition: 2, replicas: [1, 2, 3], leaderId: 1, isr: [1, 2] };
+
+suite('the overview', () => {
+  test('names what is wrong, the worst first, with the place to look at', () => {
+    const cluster: ClusterFacts = {
+      ...healthy,
+      members: [member(1), member(2), member(3, { state: 'fenced' })],
+      underReplicated: [partition, { ...partition, partition: 3, leaderId: -1, isr: [] }],
+      leaderless: [{ ...partition, partition: 3, leaderId: -1, isr: [] }],
+    };
+    const disk = { nodeId: 2, host: '', port: 0, rack: null, diskBytes: 100, diskFreeBytes: 10, logBytes: 50 };
+    const busy = { nodeId: 1, metrics: { loopBusy: Array(6).fill(0.97) } } as unknown as NodeHistory;
+    assert.deepEqual(
+      problemsOf(cluster, [disk], [busy]).map(({ tone, text, path }) => `${tone} ${text} /${path.join('/')}`),
+      [
+        'bad orders-3 has no leader /topics/orders',
+        'bad Node 3 does not answer /nodes',
+        'warn The disk of node 2 is 90% full /topics',
+        'warn 1 partition lacks a replica in sync /topics/orders',
+        'warn Node 1 is at its limit /nodes',
+      ],
+    );
+  });
+
+  test('has no problems to report if there are none', () => {
+    assert.deepEqual(problemsOf(healthy, [], [{ nodeId: 2, missing: 'no answer' }]), []);
+  });
+
+  test('tells a new user where clients connect', async () => {
+    await using web = await startWeb([overviewModule], {}, {}, { clusterStatus: () => healthy, history: () => [] });
+    const { body } = await web.request('/_api/overview');
+    assert.deepEqual([body.topics, body.bootstrap], [0, [web.chronik.bootstrapServers]]);
+  });
+});

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { commitOffsets, KafkaClient, sendRecords } from '../../../src/client/index.ts';
+import { Chronik } from '../../../src/server/index.ts';
+import { Pictures } from '../../../src/web/console/picture/pictures.ts';
+import { eventually } from '../../patience.ts';
+
+/** Counts how often the cluster is looked at. */
+class WatchedClient extends KafkaClient {
+  looks = 0;
+  override metadata(topics: readonly string[] | null) {
+    if (topics === null) this.looks++;
+    return super.metadata(topics);
+  }
+}
+
+let chronik: Chronik;
+let client: WatchedClient;
+before(async () => {
+  chronik = await Chronik.start({ topics: [{ name: 'orders', partitions: 2 }, 'idle'] });
+  client = new WatchedClient([{ host: '127.0.0.1', port: chronik.port }]);
+});
+after(async () => {
+  client.close();
+  await chronik.stop();
+});
+
+const send = (count: number): Promise<unknown> => {
+  const record = { key: null, value: Buffer.from('x'.repeat(100)), timestamp: Date.now() };
+  return sendRecords(client, { topic: 'orders', partition: 1 }, Array(count).fill(record));
+};
+
+test('many visitors share one picture, which has records, rates and lag', async () => {
+  await send(10);
+  await commitOffsets(client, 'billing', 'orders', [{ partition: 1, after: 4 }]);
+  await commitOffsets(client, 'reports', 'orders', [{ partition: 1, after: 1 }]);
+  const pictures = new Pictures(client);
+  client.looks = 0;
+  const [first] = await Promise.all(Array.from({ length: 20 }, () => pictures.latest()));
+  assert.equal(client.looks, 1);
+  const orders = first!.topics.get('orders')!;
+  assert.deepEqual([orders.records, orders.partitions.length, orders.leaderless], [10, 2, 0]);
+  assert.ok(orders.sizeBytes > 0);
+  assert.deepEqual(first!.readersOf('orders'), [
+    { group: 'reports', lag: 9 },
+    { group: 'billing', lag: 6 },
+  ]);
+  assert.equal(first!.rateOf('orders'), undefined, 'one picture says nothing of a rate');
+
+  await send(50);
+  const next = await pictures.renew();
+  assert.ok(next.rateOf('orders')! > 0);
+  assert.deepEqual([next.rateOf('orders', 0), next.rateOf('idle')], [0, 0]);
+});
+
+test('rates are there soon after the first look', async () => {
+  const pictures = new Pictures(client);
+  await pictures.latest();
+  await eventually(async () => (await pictures.latest()).rateOf('idle') !== undefined, 'a picture with rates');
+});
+
+test('a cluster that does not answer is an error', async () => {
+  const away = new KafkaClient([{ host: '127.0.0.1', port: 1 }]);
+  await assert.rejects(new Pictures(away).latest());
+  away.close();
+});

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { after, suite, test } from 'node:test';
+import { Validator } from '@seriousme/openapi-schema-validator';
+import type { RouteOptions } from 'fastify';
+import { modules, WebServer } from '../../../src/web/host/index.ts';
+import { lonelyServices } from './support/web.ts';
+
+const services = lonelyServices();
+const server = await WebServer.create(services, modules);
+
+/**
+ * Questions that are not asked with GET, and changes that are always refused. Everyone may send them from everywhere: before a route is
+ * added here, make sure that it changes nothing.
+ */
+const HARMLESS = [
+  /^\/(:topic\/)?_(search|msearch|count)$/,
+  /^\/_sql(\/explain)?$/,
+  /^(\/contexts\/:context)?\/(compatibility\/subjects\/:subject\/versions(\/:version)?|subjects\/:subject)$/,
+  /^\/:topic(\/_doc\/:id)?$/,
+];
+
+/** Each route by its method and address, without the HEAD that belongs to every GET. */
+const routes = server.description.routes.flatMap((route): [string, string, RouteOptions][] =>
+  [route.method].flat().flatMap((method) => (method === 'HEAD' ? [] : [[method, route.url, route]])),
+);
+
+async function ask(method: string, url: string, headers: Record<string, string>): Promise<string> {
+  const path = url.replaceAll(/:\w+(\([^)]*\))?/g, '1').replace('*', 'x');
+  const answer = await server.app.inject({ method: method as 'GET', url: path, headers, remoteAddress: '127.0.0.1' });
+  return `${answer.statusCode} ${answer.body}`;
+}
+
+suite('every route of the web process', () => {
+  after(async () => {
+    await server.close();
+    services.kafka.close();
+  });
+
+  test('has a summary and a tag', () => {
+    const bare = routes.filter(
+      ([, , { schema }]) => schema?.hide !== true && !(schema?.summary && schema.tags?.length),
+    );
+    assert.deepEqual(
+      bare.map(([method, url]) => `${method} ${url}`),
+      [],
+    );
+  });
+
+  test('is part of a valid OpenAPI description', async () => {
+    const description = JSON.parse((await ask('GET', '/openapi.json', {})).slice(4));
+    const { valid, errors } = await new Validator().validate(description);
+    assert.ok(valid, JSON.stringify(errors, null, 1));
+    assert.ok(Object.keys(description.paths).length > 2);
+  });
+
+  test('changes something only if it says so', () => {
+    const open = routes.filter(([method, , { config }]) => method !== 'GET' && config?.access === 'read');
+    const unknown = open.filter(([, url]) => !HARMLESS.some((pattern) => pattern.test(url)));
+    assert.deepEqual(
+      unknown.map(([method, url]) => `${method} ${url}`),
+      [],
+    );
+  });
+
+  test('refuses pages of other sites', async () => {
+    const page = { host: 'localhost:11092', 'user-agent': 'Mozilla/5.0', origin: 'http://other.example' };
+    const form = { ...page, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' };
+    for (const [method, url] of routes) {
+      assert.match(await ask(method, url, page), /^403 .*another site/, `${method} ${url}`);
+      if (method !== 'GET') assert.match(await ask(method, url, form), /^403 .*another site/, `${method} ${url}`);
+    }
+  });
+
+  test('refuses browsers that know this machine by a name of somebody else', async () => {
+    const headers = { host: 'other.example:11092', 'user-agent': 'Mozilla/5.0' };
+    for (const [method, url] of routes)
+      assert.match(await ask(method, url, headers), /^403 .*console\.host\.names/, `${method} ${url}`);
+  });
+});

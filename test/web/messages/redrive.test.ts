@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { sendRecords } from '../../../src/client/index.ts';
+import { messagesModule } from '../../../src/web/messages/index.ts';
+import { startWeb, type TestWeb } from '../host/support/web.ts';
+
+let web: TestWeb;
+before(async () => {
+  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead'] });
+});
+after(() => web[Symbol.asyncDispose]());
+
+const headers = (prefix: string, values: Record<string, Buffer | string>) =>
+  Object.entries(values).map(([key, value]) => ({ key: prefix + key, value: Buffer.from(value) }));
+const java = (value: bigint, bytes: 4 | 8): Buffer => Buffer.from(value.toString(16).padStart(2 * bytes, '0'), 'hex');
+
+test('dead letters of share groups, Spring and Connect go back once, as they were', async () => {
+  const { kafka } = web.services;
+  const own = { key: 'source', value: Buffer.from('web') };
+  await sendRecords(kafka, { topic: 'orders', partition: 0 }, [{ value: Buffer.from('original'), headers: [own] }]);
+  await sendRecords(kafka, { topic: 'dead', partition: 0 }, [
+    { headers: headers('__dlq.errors.', { topic: 'orders', partition: '0', offset: '0', group: 'jobs' }) },
+    {
+      value: Buffer.from('of spring'),
+      headers: [
+        own,
+        ...headers('kafka_dlt-', {
+          'original-topic': 'payments',
+          'original-partition': java(0n, 4),
+          'original-offset': java(7n, 8),
+          'exception-message': 'no',
+        }),
+      ],
+    },
+    {
+      value: Buffer.from('of connect'),
+      headers: headers('__connect.errors.', { topic: 'payments', partition: '0', offset: '8', stage: 'TASK_PUT' }),
+    },
+    { value: Buffer.from('no dead letter') },
+  ]);
+
+  const redrive = async (query: string) =>
+    (await web.request(`/_api/topics/dead/redrive${query}`, { method: 'POST' })).body;
+  const effects = ['1 record sent to orders', '2 records sent to payments'];
+  assert.deepEqual(await redrive('?dryRun=true'), { effects, warnings: [] });
+  assert.deepEqual(await redrive(''), { effects, warnings: [] });
+  assert.deepEqual(await redrive(''), { effects: [], warnings: [] }, 'each is sent back once');
+
+  const read = async (topic: string) => (await web.request(`/_api/topics/${topic}/records?order=oldest`)).body.records;
+  const [, again] = await read('orders');
+  assert.deepEqual([again.value, again.headers], ['original', { source: 'web' }]);
+  const payments = await read('payments');
+  assert.deepEqual(
+    payments.map((each: { value: string; headers: object }) => [each.value, each.headers]),
+    [
+      ['of spring', { source: 'web' }],
+      ['of connect', {}],
+    ],
+  );
+});
