@@ -1,25 +1,25 @@
 import { Command, CommanderError, Option } from 'commander';
 import { version } from '../base/index.ts';
-import { addAclCommands } from './acl.ts';
-import { addClientCommands } from './client.ts';
-import { chooseCluster, DEFAULT_BOOTSTRAP } from './cluster-choice.ts';
-import { addBootstrapAliases, clusterFlags, commandConfigOf } from './cluster-flags.ts';
-import { securityOf } from './command-config.ts';
-import { addCompletionCommand } from './completion.ts';
-import { addConfigCommands } from './config.ts';
-import { addContextCommands } from './context.ts';
-import { readContexts } from './contexts.ts';
-import { displayLines, reflow } from './display-text.ts';
+import { addAclCommands } from './commands/acl.ts';
+import { addClientCommands } from './commands/client.ts';
+import { addCompletionCommand } from './commands/completion.ts';
+import { addConfigCommands } from './commands/config.ts';
+import { addContextCommands } from './commands/context.ts';
+import { addGroupCommands } from './commands/group/group.ts';
+import { addShareGroupCommands } from './commands/group/share-group.ts';
+import { addQuotaCommands } from './commands/quota.ts';
+import { addSecureCommand } from './commands/secure.ts';
+import { addSqlCommand, SQL_OUTPUTS } from './commands/sql/sql.ts';
+import { addTopicCommands } from './commands/topic/topic.ts';
+import { addTransactionCommands } from './commands/transaction/transaction.ts';
+import { addUserCommands } from './commands/user.ts';
+import { chooseCluster, DEFAULT_BOOTSTRAP } from './connection/cluster-choice.ts';
+import { addBootstrapAliases, clusterFlags, commandConfigOf } from './connection/cluster-flags.ts';
+import { securityOf } from './connection/command-config.ts';
+import { readContexts } from './connection/contexts.ts';
 import { CommandError, EXIT_INTERRUPTED, explain, InterruptedError, UsageError } from './failure.ts';
-import { addGroupCommands } from './group.ts';
-import { addQuotaCommands } from './quota.ts';
-import { addSecureCommand } from './secure.ts';
-import { addShareGroupCommands } from './share-group.ts';
-import { addSqlCommand, SQL_OUTPUTS } from './sql.ts';
-import { terminal } from './terminal.ts';
-import { addTopicCommands } from './topic.ts';
-import { addTransactionCommands } from './transaction.ts';
-import { addUserCommands } from './user.ts';
+import { displayLines, reflow } from './output/display-text.ts';
+import { terminal } from './output/terminal.ts';
 
 /** Of what is no terminal, for --help. */
 const COLUMNS_DEFAULT = 80;
@@ -101,8 +101,8 @@ async function createProgram(args: readonly string[]): Promise<Command> {
   const isLight = args.some((arg) => LIGHT.has(arg)) && !args.some((arg) => HEAVY.has(arg));
   if (!isLight) {
     const [{ addProduceCommand }, { addConsumeCommand }] = await Promise.all([
-      import('./produce.ts'),
-      import('./consume.ts'),
+      import('./commands/produce.ts'),
+      import('./commands/consume.ts'),
     ]);
     addProduceCommand(program, recordInput);
     addConsumeCommand(program, recordOutput);
@@ -114,13 +114,13 @@ async function createProgram(args: readonly string[]): Promise<Command> {
   addSecureCommand(program);
   addAclCommands(program);
   addQuotaCommands(program);
-  if (!isLight) (await import('./bench.ts')).addBenchCommand(program);
-  if (!isLight || args.includes('cluster')) (await import('./cluster.ts')).addClusterCommands(program);
+  if (!isLight) (await import('./commands/bench/bench.ts')).addBenchCommand(program);
+  if (!isLight || args.includes('cluster')) (await import('./commands/cluster/cluster.ts')).addClusterCommands(program);
   const isAboutRecords = args.some((arg) => RECORDS.has(arg));
   if (args.some((arg) => BACKUP.has(arg)) || !(isLight || isAboutRecords)) {
     const [{ addBackupCommands }, { addRestoreCommand }] = await Promise.all([
-      import('./backup.ts'),
-      import('./restore.ts'),
+      import('./commands/backup/backup.ts'),
+      import('./commands/backup/restore.ts'),
     ]);
     addBackupCommands(program);
     addRestoreCommand(program);
@@ -172,7 +172,7 @@ async function nameCluster(program: Command, command: Command): Promise<void> {
   const isAskedByRaftAddress = path[1] === 'cluster' && path[2] !== 'info';
   if (cluster.bootstrap !== undefined) program.setOptionValue('bootstrap', cluster.bootstrap);
   else if (!isAskedByRaftAddress) {
-    const { brokerAddresses } = await import('./cluster-session.ts');
+    const { brokerAddresses } = await import('./connection/cluster-session.ts');
     program.setOptionValue('bootstrap', await brokerAddresses(command.optsWithGlobals()));
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
-import { GroupMember } from '../../src/cli/group-member.ts';
+import { GroupMember } from '../../src/cli/records/group-member.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../free-port.ts';
 import { eventually } from '../patience.ts';

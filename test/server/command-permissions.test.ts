@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { type ChannelCredentials, Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { methods } from '../../src/admin/methods.ts';
-import { type ClusterOptions, nodeAddresses } from '../../src/cli/cluster-session.ts';
+import { type ClusterOptions, nodeAddresses } from '../../src/cli/connection/cluster-session.ts';
 import { readProperties } from '../../src/config/index.ts';
 import { secureNode } from '../../src/security/index.ts';
 import { startTestCluster } from '../../src/server/testing.ts';

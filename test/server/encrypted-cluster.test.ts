@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Kafka, logLevel } from 'kafkajs';
-import { type ClusterOptions, nodeAddresses, withCluster } from '../../src/cli/cluster-session.ts';
+import { type ClusterOptions, nodeAddresses, withCluster } from '../../src/cli/connection/cluster-session.ts';
 import type { ConnectionSecurity } from '../../src/client/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { nodeEncryption } from '../../src/security/index.ts';

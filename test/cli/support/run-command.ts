@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
+import { type Terminal, withTerminal } from '../../../src/cli/output/terminal.ts';
 import { runCommand } from '../../../src/cli/program.ts';
-import { type Terminal, withTerminal } from '../../../src/cli/terminal.ts';
 
 export interface Outcome {
   readonly code: number;

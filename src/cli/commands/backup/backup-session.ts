@@ -1,0 +1,70 @@
+import { BackupError, type BucketAccess, LocationError, openBackup, openSource } from '../../../backup/index.ts';
+import { KafkaClient } from '../../../client/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../../object-store/index.ts';
+import { RemoteFormatError } from '../../../tiering/index.ts';
+import { bootstrapBrokers } from '../../connection/addresses.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { CommandError, InterruptedError, UsageError } from '../../failure.ts';
+import { terminal } from '../../output/terminal.ts';
+
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+
+export function clientsOf(options: GlobalOptions): () => KafkaClient {
+  return () => new KafkaClient(bootstrapBrokers(options), undefined, options.security);
+}
+
+export interface StoreOptions extends GlobalOptions {
+  readonly instanceRole?: boolean;
+}
+
+/** What a node of a cluster with tiered topics has in its environment works here too. */
+function bucketAccess({ instanceRole = false }: StoreOptions): BucketAccess {
+  const {
+    S3_ENDPOINT: endpoint,
+    S3_REGION: region,
+    S3_ACCESS_KEY: accessKeyId,
+    S3_SECRET_KEY: secretAccessKey,
+    S3_SESSION_TOKEN: sessionToken,
+  } = terminal().environment;
+  return {
+    mayAskInstance: instanceRole,
+    ...(endpoint ? { endpoint } : {}),
+    ...(region ? { region } : {}),
+    ...(accessKeyId && secretAccessKey
+      ? { keys: { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}) } }
+      : {}),
+  };
+}
+
+/**
+ * Runs `work` with the store of a backup. Ctrl-C ends the work in order, so that it can be continued; a second one ends the process.
+ */
+export async function withBackup<Result>(
+  location: string,
+  options: StoreOptions,
+  use: 'read' | 'write',
+  work: (store: ObjectStore, signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const interruption = new AbortController();
+  const interrupt = (): void => interruption.abort();
+  const { interrupted } = terminal();
+  if (interrupted?.aborted === true) interrupt();
+  interrupted?.addEventListener('abort', interrupt, { once: true });
+  for (const signal of ENDING_SIGNALS) process.once(signal, interrupt);
+  let store: ObjectStore | undefined;
+  try {
+    store = await (use === 'read' ? openSource : openBackup)(location, bucketAccess(options));
+    return await work(store, interruption.signal);
+  } catch (error) {
+    if (interruption.signal.aborted) throw new InterruptedError('interrupted; the same command continues');
+    const isForUsers =
+      error instanceof BackupError || error instanceof ObjectStoreError || error instanceof RemoteFormatError;
+    if (!isForUsers) throw error;
+    if (error instanceof LocationError) throw new UsageError(error.message);
+    throw new CommandError(error.message);
+  } finally {
+    for (const signal of ENDING_SIGNALS) process.off(signal, interrupt);
+    interrupted?.removeEventListener('abort', interrupt);
+    await store?.close();
+  }
+}

@@ -1,0 +1,196 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import {
+  type Backup,
+  backUp,
+  listBackup,
+  Transfer,
+  type VerifiedPartition,
+  verifyBackup,
+} from '../../../backup/index.ts';
+import { wholeNumber } from '../../arguments.ts';
+import { CommandError, UsageError } from '../../failure.ts';
+import { note, printJson, printRecords, printTable } from '../../output/output.ts';
+import { bytesText } from '../topic/topic-describe.ts';
+import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
+import { withProgress } from './transfer-line.ts';
+
+const PARALLEL = 4;
+const PARALLEL_MAX = 64;
+const INSTANCE_ROLE = [
+  '--instance-role',
+  'take the keys for the bucket from the role of this machine at Amazon',
+] as const;
+
+const PLACES = `
+FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
+?endpoint=https://storage.googleapis.com. Keys are those of S3_ACCESS_KEY and S3_SECRET_KEY, or found as by Amazon's tools
+(AWS_ACCESS_KEY_ID, AWS_PROFILE, …).`;
+
+interface BackupOptions extends StoreOptions {
+  readonly to?: string;
+  readonly all?: boolean;
+  readonly groups?: readonly string[];
+  readonly parallel: number;
+}
+
+interface SourceOptions extends StoreOptions {
+  readonly from: string;
+  readonly parallel: number;
+}
+
+/** `chronik backup …` */
+export function addBackupCommands(program: Command): void {
+  const backup = program
+    .command('backup')
+    .argument('[topic...]', 'topics to copy')
+    .description('copy topics to a folder or bucket: records, offsets, transactions, settings')
+    .option('--to <folder>', 'where the backup is, or is to be')
+    .option('--all', 'all topics but internal ones')
+    .option('-g, --groups <list>', 'the committed offsets of these groups too, divided by commas', names)
+    .option('--parallel <count>', 'partitions at a time; each takes about 40 MB of memory', parallel, PARALLEL)
+    .option(...INSTANCE_ROLE)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  chronik backup orders payments --to /mnt/backup --groups billing
+  chronik backup --all --to s3://backups/kafka
+  chronik backup verify --from s3://backups/kafka
+  chronik restore orders --from /mnt/backup --as orders-of-monday
+
+A repeated backup adds what is new, and keeps what the topic has deleted since. An interrupted one continues. Works with any broker
+that speaks the Kafka protocol.
+${PLACES}`,
+    )
+    .action((topics: string[], _: unknown, command: Command) => backUpTopics(topics, command.optsWithGlobals()));
+
+  source(backup.command('verify').argument('[topic...]', 'only these topics'))
+    .description('read a whole backup and check it: no server is needed')
+    .addHelpText(
+      'after',
+      `
+Checks every record batch against the checksum that its producer computed, and offsets, counts and indexes against the manifest.
+MISSING counts offsets that the topic did not have when it was copied, although it is not compacted.
+${PLACES}`,
+    )
+    .action((topics: string[], _: unknown, command: Command) => verify(topics, command.optsWithGlobals()));
+
+  backup
+    .command('list')
+    .description('show the topics of a backup')
+    .requiredOption('--from <folder>', 'where the backup is')
+    .option(...INSTANCE_ROLE)
+    .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
+}
+
+/** Options of what reads a backup. */
+export function source(command: Command): Command {
+  return command
+    .requiredOption('--from <folder>', 'where the backup is')
+    .option('--parallel <count>', 'partitions at a time', parallel, PARALLEL)
+    .option(...INSTANCE_ROLE);
+}
+
+function parallel(text: string): number {
+  return wholeNumber(1, PARALLEL_MAX)(text);
+}
+
+function names(text: string): string[] {
+  const found = text.split(',').filter((name) => name !== '');
+  if (found.length === 0) throw new InvalidArgumentError('must be names, divided by commas.');
+  return [...new Set(found)];
+}
+
+async function backUpTopics(topics: readonly string[], options: BackupOptions): Promise<void> {
+  const { to, all = false, groups = [], parallel } = options;
+  if (to === undefined)
+    throw new UsageError('say where the backup is to be, with --to FOLDER or --to s3://BUCKET/PREFIX');
+  if (all === topics.length > 0) throw new UsageError('name topics, or copy all with --all');
+  const transfer = new Transfer();
+  const result = await withBackup(to, options, 'write', (store, signal) =>
+    withProgress('copied', transfer, () =>
+      backUp(clientsOf(options), store, { topics: all ? null : topics, groups, parallel, signal, transfer }),
+    ),
+  );
+  if (options.output === 'json') printJson(result);
+  else printBackup(result);
+  for (const { topic, partitions, pendingRecords } of result.topics) {
+    if (pendingRecords > 0)
+      note(
+        `${topic}: ${pendingRecords} records are left for the next backup, since they come after the start of an open transaction`,
+      );
+    for (const { partition, missing } of partitions) {
+      const [first] = missing;
+      if (first !== undefined)
+        note(
+          `${topic}-${partition}: there are no records with offsets ${first[0]} to ${first[1]}${missing.length > 1 ? `, nor in ${missing.length - 1} other ranges` : ''}: they were deleted before they could be copied`,
+        );
+    }
+  }
+}
+
+function printBackup({ topics, groups }: Backup): void {
+  printTable(
+    ['TOPIC', 'PARTITIONS', 'ADDED RECORDS', 'ADDED BYTES', 'OFFSETS'],
+    topics.map(({ topic, partitions }) => [
+      topic,
+      partitions.length,
+      partitions.reduce((sum, { addedRecords }) => sum + addedRecords, 0),
+      bytesText(partitions.reduce((sum, { addedBytes }) => sum + addedBytes, 0)),
+      partitions.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0),
+    ]),
+  );
+  for (const { group, partitions } of groups) note(`saved the offsets of group ${group} in ${partitions} partitions`);
+}
+
+async function verify(topics: readonly string[], options: SourceOptions): Promise<void> {
+  const transfer = new Transfer();
+  const partitions = await withBackup(options.from, options, 'read', (store, signal) =>
+    withProgress('checked', transfer, () =>
+      verifyBackup(store, {
+        topics: topics.length === 0 ? null : topics,
+        parallel: options.parallel,
+        signal,
+        transfer,
+      }),
+    ),
+  );
+  if (options.output === 'json') printJson(partitions);
+  else printVerified(partitions);
+  const damaged = partitions.filter(({ error }) => error !== null);
+  for (const { error } of damaged.slice(0, -1)) note(`chronik: ${error}`);
+  if (damaged.length > 0) throw new CommandError(damaged.at(-1)!.error!);
+}
+
+function printVerified(partitions: readonly VerifiedPartition[]): void {
+  printTable(
+    ['TOPIC', 'PARTITION', 'START', 'END', 'RECORDS', 'SIZE', 'MISSING', 'STATE'],
+    partitions.map((each) => [
+      each.topic,
+      each.partition,
+      each.startOffset,
+      each.endOffset,
+      each.records,
+      bytesText(each.bytes),
+      each.missingOffsets,
+      each.error === null ? 'ok' : 'damaged',
+    ]),
+    (row, column) => (column === 7 ? (partitions[row]!.error === null ? 'green' : 'red') : undefined),
+  );
+}
+
+async function list(options: SourceOptions): Promise<void> {
+  const topics = await withBackup(options.from, options, 'read', (store, signal) => listBackup(store, signal));
+  const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests }) => ({
+    topic,
+    partitions: manifests.length,
+    offsets: manifests.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0),
+    sizeBytes: manifests.reduce(
+      (sum, { segments }) => segments.reduce((bytes, { recordsBytes }) => bytes + recordsBytes, sum),
+      0,
+    ),
+    saved: savedMs === 0 ? null : new Date(savedMs).toISOString(),
+    id: topicId,
+  }));
+  printRecords(options.output, rows, ['topic', 'partitions', 'offsets', 'sizeBytes', 'saved', 'id']);
+}

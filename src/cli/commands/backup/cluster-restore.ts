@@ -1,0 +1,22 @@
+import { formatAddress } from '../../../base/index.ts';
+import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
+import { followRestore, printClusterReport } from './restore-report.ts';
+
+export interface ClusterRestoreOptions extends ClusterOptions {
+  readonly from?: string;
+  readonly cluster?: string;
+  readonly dryRun?: boolean;
+}
+
+/** `chronik cluster restore --from URL [--cluster ID] [--dry-run]` */
+export async function restoreCluster(options: ClusterRestoreOptions): Promise<void> {
+  const { from = '', cluster: clusterId = '', dryRun = false } = options;
+  const report = await withCluster(options, async (client) => {
+    const { members, controllerId } = await client.status();
+    const controller = members.filter(({ nodeId }) => nodeId === controllerId);
+    await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
+    const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, dryRun }, signal);
+    return await followRestore(begin, 'interrupted: the same command continues the restore');
+  });
+  printClusterReport(options.output, report);
+}

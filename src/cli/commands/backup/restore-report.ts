@@ -1,0 +1,90 @@
+import { AdminError } from '../../../admin/index.ts';
+import type { RestoredPartition, RestoreReport, RestoreStep } from '../../../cluster/index.ts';
+import { CommandError, InterruptedError } from '../../failure.ts';
+import { note, type OutputFormat, printJson, printLine, printTable } from '../../output/output.ts';
+import { StepProgress } from '../../output/progress.ts';
+
+/** Shows the steps of a restore and returns its report. Ctrl-C ends the work. */
+export async function followRestore(
+  begin: (signal: AbortSignal) => AsyncIterable<RestoreStep>,
+  interrupted: string,
+): Promise<RestoreReport> {
+  const abort = new AbortController();
+  const interrupt = (): void => abort.abort();
+  const progress = new StepProgress();
+  let hasBegun = false;
+  let report: RestoreReport | undefined;
+  process.once('SIGINT', interrupt);
+  try {
+    for await (const step of begin(abort.signal)) {
+      hasBegun = true;
+      progress.step(step);
+      report = step.report ?? report;
+    }
+  } catch (error) {
+    const isBroken = hasBegun && error instanceof AdminError && error.kafkaErrorCode === undefined;
+    throw isBroken ? new CommandError(`${error.message}: repeat the command when the cluster is there again`) : error;
+  } finally {
+    process.off('SIGINT', interrupt);
+    progress.end();
+  }
+  if (abort.signal.aborted) throw new InterruptedError(interrupted);
+  if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
+  return report;
+}
+
+/** Records that the partition had and that are not there; null if that is not known. */
+function lostRecords({ endOffset, lastKnownEnd, lostAtStart }: RestoredPartition): number | null {
+  return lastKnownEnd === -1 ? null : lostAtStart + Math.max(0, lastKnownEnd - endOffset);
+}
+
+/** Prints what was found and lost of a cluster. */
+export function printClusterReport(format: OutputFormat, report: RestoreReport): void {
+  const { partitions, groups, users, acls, quotas, settings, notes, copiedMs, clusterId } = report;
+  const copiedAt = copiedMs === -1 ? null : new Date(copiedMs).toISOString();
+  if (format === 'json') {
+    const found = partitions.map((each) => ({ ...each, lost: lostRecords(each) }));
+    printJson({ clusterId, copiedAt, partitions: found, groups, users, acls, quotas, settings, notes });
+    return;
+  }
+  printPartitions(partitions, true);
+  if (groups.length > 0) {
+    printLine();
+    printTable(
+      ['GROUP', 'OFFSETS', 'SET BACK'],
+      groups.map(({ group, offsets, setBack }) => [group, offsets, setBack]),
+    );
+  }
+  printLine();
+  printTable(
+    ['CLUSTER', 'METADATA OF', 'USERS', 'ACLS', 'QUOTAS', 'OTHER SETTINGS'],
+    [[clusterId || null, copiedAt, users, acls, quotas, settings]],
+  );
+  for (const text of notes) note(text);
+}
+
+/** Prints what a topic has that was restored under another name. */
+export function printTopicReport(format: OutputFormat, { partitions, notes }: RestoreReport): void {
+  if (format === 'json') {
+    const found = partitions.map(({ lastKnownEnd: sourceEndOffset, ...each }) => ({ ...each, sourceEndOffset }));
+    printJson({ partitions: found, notes });
+    return;
+  }
+  printPartitions(partitions, false);
+  for (const text of notes) note(text);
+}
+
+function printPartitions(partitions: readonly RestoredPartition[], showsLost: boolean): void {
+  printTable(
+    ['TOPIC', 'PARTITION', 'START', 'END', ...(showsLost ? ['LOST'] : []), 'NOTE'],
+    partitions.map((each) => [
+      each.topic,
+      each.partition,
+      each.startOffset,
+      each.endOffset,
+      ...(showsLost ? [lostRecords(each)] : []),
+      each.problem,
+    ]),
+    (row, column) => (showsLost && column === 4 && (lostRecords(partitions[row]!) ?? 0) > 0 ? 'red' : undefined),
+  );
+}

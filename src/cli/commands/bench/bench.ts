@@ -1,0 +1,149 @@
+import { randomBytes } from 'node:crypto';
+import { type Admin, GenericError } from '@platformatic/kafka';
+import { type Command, Option } from 'commander';
+import { acksOption, compressionOption, wholeNumber } from '../../arguments.ts';
+import { withAdmin } from '../../connection/session.ts';
+import { CommandError, explain, InterruptedError } from '../../failure.ts';
+import { printJson, printTable } from '../../output/output.ts';
+import { DEFAULT_SECONDS, type Measured, type MeasureOptions, measure, type Read } from './bench-measure.ts';
+import type { Written } from './bench-write.ts';
+
+/** Some of them are in memory at a time. Few brokers take larger ones. */
+const RECORD_BYTES_MAX = 16 * 1024 * 1024;
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+const HELP = `
+What it does to the cluster: it makes a topic (chronik-bench-…), writes to it as fast as the brokers take it, reads everything back and
+deletes the topic, also after Ctrl-C. In these seconds others get less of the brokers, and their disks hold some GB more. A topic that
+--topic names must exist, and stays, with the records.
+
+The figures are those of the brokers, the network and this one client together: where the client is what is busy, brokers can do more.
+Latency is from sending a batch to its acknowledgement. At full speed batches wait for each other; look at it with a steady --rate.
+
+Examples:
+  chronik bench
+  chronik bench --rate 1000 --record-size 200
+  chronik bench --records 1000000 --record-size 100 --partitions 12 --replication-factor 3 --output json`;
+
+interface BenchOptions extends MeasureOptions {
+  readonly topic?: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+}
+
+/** `chronik bench` */
+export function addBenchCommand(program: Command): void {
+  const ofOwnTopic = (flags: string, text: string): Option =>
+    new Option(flags, text).argParser(wholeNumber(1)).conflicts('topic');
+  program
+    .command('bench')
+    .description('measure what the cluster does from here: writes records to a topic of its own, and reads them back')
+    .option(
+      '-s, --seconds <seconds>',
+      `write for so long (default: ${DEFAULT_SECONDS}, or as --records says)`,
+      wholeNumber(1),
+    )
+    .option('-n, --records <count>', 'write so many', wholeNumber(1))
+    .option('--record-size <bytes>', 'bytes of each record’s value', wholeNumber(1, RECORD_BYTES_MAX), 1_000)
+    .option('--rate <count>', 'records a second, evenly, instead of as many as possible', wholeNumber(1))
+    .addOption(acksOption())
+    .addOption(compressionOption())
+    .addOption(ofOwnTopic('-p, --partitions <count>', 'partitions of the topic').default(6))
+    .addOption(ofOwnTopic('-r, --replication-factor <count>', 'replicas of each partition').default(-1, 'the broker’s'))
+    .option('-t, --topic <topic>', 'write to this topic instead, and leave it there')
+    .addHelpText('after', HELP)
+    .action((_: unknown, command: Command) => bench(command.optsWithGlobals()));
+}
+
+async function bench(options: BenchOptions): Promise<void> {
+  await interruptible((signal) =>
+    withAdmin(options, async (admin) => {
+      const work = async (topic: string): Promise<void> => {
+        try {
+          report(options, await measure(admin, topic, options, signal));
+        } catch (error) {
+          throw signal.aborted ? signal.reason : error;
+        }
+      };
+      await (options.topic === undefined ? withOwnTopic(admin, options, work) : work(options.topic));
+    }),
+  );
+}
+
+/** The first signal to end aborts `work`, which cleans up; another one ends the process at once. */
+async function interruptible(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const abort = new AbortController();
+  const interrupt = (): void => abort.abort(new InterruptedError('stopped before the end'));
+  for (const signal of ENDING_SIGNALS) process.once(signal, interrupt);
+  try {
+    await work(abort.signal);
+  } finally {
+    for (const signal of ENDING_SIGNALS) process.off(signal, interrupt);
+  }
+}
+
+/** Makes a topic for `work` and deletes it, however that ends. */
+async function withOwnTopic(
+  admin: Admin,
+  options: BenchOptions,
+  work: (topic: string) => Promise<void>,
+): Promise<void> {
+  // Where no broker answers there is nothing to clean up.
+  await admin.metadata({ topics: [] });
+  const topic = `chronik-bench-${randomBytes(4).toString('hex')}`;
+  const left = `topic ${topic} could not be deleted: do it with chronik topic delete ${topic}`;
+  try {
+    await admin.createTopics({ topics: [topic], partitions: options.partitions, replicas: options.replicationFactor });
+    await work(topic);
+  } catch (error) {
+    if (await deleted(admin, topic)) throw error;
+    throw new CommandError(`${explain(error, options.bootstrap)}; ${left}`);
+  }
+  if (!(await deleted(admin, topic))) throw new CommandError(left);
+}
+
+/** Deletes the topic; false when it may still be there. */
+async function deleted(admin: Admin, topic: string): Promise<boolean> {
+  try {
+    await admin.deleteTopics({ topics: [topic] });
+    return true;
+  } catch (error) {
+    return (
+      GenericError.isGenericError(error as Error) &&
+      (error as GenericError).findBy('apiId', 'UNKNOWN_TOPIC_OR_PARTITION') !== null
+    );
+  }
+}
+
+function report(options: BenchOptions, { written, read }: Measured): void {
+  const figures = ({ records, seconds }: Written | Read, bytes: number) => ({
+    records,
+    seconds: threeDigits(seconds),
+    recordsPerSecond: threeDigits(records / seconds),
+    megabytesPerSecond: threeDigits(bytes / seconds / 1e6),
+  });
+  const { p50, p99, max } = written.latencyMs;
+  const write = {
+    ...figures(written, written.records * options.recordSize),
+    // Nobody acknowledges with acks=0.
+    latencyMs: options.acks === 0 ? null : { p50: threeDigits(p50), p99: threeDigits(p99), max: threeDigits(max) },
+  };
+  const result = { write, read: figures(read, read.bytes) };
+  if (options.output === 'json') {
+    printJson(result);
+    return;
+  }
+  const latencies = write.latencyMs === null ? [] : Object.values(write.latencyMs);
+  printTable(
+    ['', 'RECORDS', 'RECORDS/S', 'MB/S', 'P50 MS', 'P99 MS', 'MAX MS'],
+    [
+      ['write', write.records, write.recordsPerSecond, write.megabytesPerSecond, ...latencies],
+      ['read', result.read.records, result.read.recordsPerSecond, result.read.megabytesPerSecond],
+    ],
+  );
+}
+
+/** More digits would be those of chance. */
+function threeDigits(value: number): number {
+  return Number(value.toPrecision(3));
+}

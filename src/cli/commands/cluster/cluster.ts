@@ -1,0 +1,132 @@
+import { type Command, Option } from 'commander';
+import { formatAddress } from '../../../base/index.ts';
+import { wholeNumber } from '../../arguments.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
+import { printJson, printLine, printTable } from '../../output/output.ts';
+import { watchable } from '../../output/watch.ts';
+import { restoreCluster } from '../backup/cluster-restore.ts';
+import { addNode, reassign, rebalance, removeNode, transferLeader } from './cluster-changes.ts';
+import { showStatus } from './cluster-status.ts';
+
+const HELP = `
+Any member answers for all. --node takes Raft addresses, tried in turn, as in --node node1:9093,node2:9093. Without it the cluster is the
+one of all commands (see chronik --help), whose brokers name their Raft ports.
+
+Examples:
+  chronik cluster status --check
+  chronik cluster status --watch
+  chronik cluster add-node 4 --timeout 120
+  chronik cluster rebalance --dry-run
+  chronik cluster rebalance --replication-factor 3
+  chronik cluster transfer-leader orders 0 --to 2
+  chronik cluster reassign orders:0=2,3,1 orders:1=3,1,2
+  chronik cluster remove-node 4
+  chronik cluster restore --from s3://production --dry-run
+
+Ctrl-C ends the watching: what was begun goes on in the cluster.`;
+
+/** `chronik cluster …` */
+export function addClusterCommands(program: Command): void {
+  const cluster = onNodes(program.command('cluster'))
+    .description('look at the cluster and change its members')
+    .addHelpText('after', HELP);
+
+  cluster
+    .command('info')
+    .description('cluster id, brokers, controller, and what they hold; from any broker by the Kafka protocol')
+    .action((_: unknown, command: Command) => showCluster(command.optsWithGlobals()));
+
+  watchable(onNodes(cluster.command('status')))
+    .description('members, their state and lag, and partitions that are not as they should be')
+    .option('--check', 'exit with 1 when something is not as it should be')
+    .action((_: unknown, command: Command) => showStatus(command.optsWithGlobals()));
+
+  onNodes(cluster.command('add-node').argument('<id>', 'id of the node', nodeId))
+    .description('wait until a node that was started with this cluster\u2019s peers takes part')
+    .option('--timeout <seconds>', 'give up after so long', wholeNumber(1), 60)
+    .action((id: number, _: unknown, command: Command) => addNode(id, command.optsWithGlobals()));
+
+  onNodes(cluster.command('remove-node').argument('<id>', 'id of the node', nodeId))
+    .description('move everything away from a node, then forget it')
+    .option('--cancel', 'let a node stay whose removal is under way')
+    .action((id: number, _: unknown, command: Command) => removeNode(id, command.optsWithGlobals()));
+
+  onNodes(cluster.command('rebalance'))
+    .description('spread replicas and leaders evenly with few moves')
+    .option('--dry-run', 'only show what would move')
+    .option('-r, --replication-factor <count>', 'raise partitions with fewer replicas to so many', wholeNumber(1))
+    .action((_: unknown, command: Command) => rebalance(command.optsWithGlobals()));
+
+  onNodes(cluster.command('transfer-leader'))
+    .argument('<topic>', 'name of the topic')
+    .argument('<partition>', 'number of the partition', wholeNumber(0))
+    .description('hand the leadership of a partition to another of its replicas')
+    .requiredOption('--to <id>', 'the node that is to lead', nodeId)
+    .option('--timeout <seconds>', 'give up after so long', wholeNumber(1), 10)
+    .action((topic: string, partition: number, _: unknown, command: Command) =>
+      transferLeader(topic, partition, command.optsWithGlobals()),
+    );
+
+  onNodes(cluster.command('reassign <topic:partition=nodes...>'))
+    .description('set the replicas of partitions, the preferred leader first; also another replication factor')
+    .option('--cancel', 'stop moves that are under way; then without =nodes')
+    .option('--no-wait', 'do not wait until the replicas are in their places')
+    .action((words: string[], _: unknown, command: Command) => reassign(words, command.optsWithGlobals()));
+
+  onNodes(cluster.command('restore'))
+    .description('restore a lost cluster, from its object store, as this new and empty one')
+    .option('--from <url>', 's3://bucket/prefix or file:///folder; else the object store of this cluster')
+    .option('--cluster <id>', 'the lost cluster, if the store has several')
+    .option('--dry-run', 'only show what would be restored and what is lost')
+    .action((_: unknown, command: Command) => restoreCluster(command.optsWithGlobals()));
+}
+
+function onNodes(command: Command): Command {
+  return command.addOption(new Option('--node <host:port,...>', 'Raft addresses of members to ask, tried in turn'));
+}
+
+function nodeId(text: string): number {
+  return wholeNumber(0)(text);
+}
+
+async function showCluster(options: GlobalOptions): Promise<void> {
+  await withKafka(options, async (client) => {
+    const metadata = await client.metadata(null);
+    const topics = metadata.topics.filter(({ isInternal }) => !isInternal);
+    const partitions = topics.flatMap((topic) => topic.partitions);
+    const brokers = metadata.brokers.map(({ nodeId, host, port, rack }) => ({
+      nodeId,
+      host,
+      port,
+      rack,
+      controller: nodeId === metadata.controllerId,
+      leads: partitions.filter(({ leaderId }) => leaderId === nodeId).length,
+      replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(nodeId)).length,
+    }));
+    const summary = {
+      clusterId: metadata.clusterId,
+      topics: topics.length,
+      partitions: partitions.length,
+      leaderless: partitions.filter(({ leaderId }) => leaderId < 0).length,
+      underReplicated: partitions.filter(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length).length,
+    };
+    if (options.output === 'json') {
+      printJson({ ...summary, brokers });
+      return;
+    }
+    printTable(['CLUSTER', 'TOPICS', 'PARTITIONS', 'LEADERLESS', 'UNDER-REPLICATED'], [Object.values(summary)]);
+    printLine();
+    printTable(
+      ['NODE', 'ADDRESS', 'RACK', 'CONTROLLER', 'LEADS', 'REPLICAS'],
+      brokers.map((each) => [
+        each.nodeId,
+        formatAddress(each.host, each.port),
+        each.rack,
+        each.controller ? 'yes' : '',
+        each.leads,
+        each.replicas,
+      ]),
+    );
+  });
+}

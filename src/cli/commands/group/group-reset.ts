@@ -1,0 +1,77 @@
+import {
+  type CommittedOffset,
+  chosenPartitions,
+  commitOffsets,
+  committedOffsets,
+  type KafkaClient,
+  type OffsetTarget,
+  partitionKey,
+  planOffsets,
+} from '../../../client/index.ts';
+import { moment } from '../../arguments.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
+import { UsageError } from '../../failure.ts';
+import { note, printRecords } from '../../output/output.ts';
+
+export interface ResetOptions extends GlobalOptions {
+  readonly topic: string;
+  readonly partitions?: readonly number[];
+  readonly toEarliest?: boolean;
+  readonly toLatest?: boolean;
+  readonly toOffset?: number;
+  readonly toTime?: string;
+  readonly shiftBy?: number;
+  readonly dryRun?: boolean;
+}
+
+/** Where a group has its offsets. */
+export interface GroupOffsets {
+  readonly read: (client: KafkaClient, group: string) => Promise<readonly CommittedOffset[]>;
+  readonly write: (
+    client: KafkaClient,
+    group: string,
+    topic: string,
+    rows: readonly { readonly partition: number; readonly after: number }[],
+  ) => Promise<void>;
+}
+
+/** `chronik group reset-offsets NAME --topic TOPIC --to-…` */
+export async function resetOffsets(
+  name: string,
+  options: ResetOptions,
+  offsets: GroupOffsets = { read: committedOffsets, write: commitOffsets },
+): Promise<void> {
+  const target = parseTarget(options);
+  await withKafka(options, async (client) => {
+    const [partitions, committed] = await Promise.all([
+      chosenPartitions(client, options.topic, options.partitions),
+      offsets.read(client, name),
+    ]);
+    const before = new Map(committed.map((each) => [partitionKey(each), each.committed]));
+    const planned = await planOffsets(client, partitions, target, before);
+    const rows = planned.map(({ topic, partition, before, after }) => ({ topic, partition, before, after }));
+    if (options.dryRun !== true) await offsets.write(client, name, options.topic, rows);
+    printRecords(options.output, rows, ['topic', 'partition', 'before', 'after']);
+    if (options.dryRun === true) note('nothing was changed (--dry-run)');
+  });
+}
+
+/** Where the partitions are to go; exactly one of the --to-… options must say it. */
+function parseTarget({ toEarliest, toLatest, toOffset, toTime, shiftBy }: ResetOptions): OffsetTarget {
+  const given = [toEarliest, toLatest, toOffset, toTime, shiftBy].filter((each) => each !== undefined);
+  if (given.length !== 1)
+    throw new UsageError('give one of --to-earliest, --to-latest, --to-offset, --to-time, --shift-by');
+  if (toEarliest === true) return { to: 'earliest' };
+  if (toLatest === true) return { to: 'latest' };
+  if (toOffset !== undefined) return { to: 'offset', offset: toOffset };
+  if (shiftBy !== undefined) return { to: 'shift', by: shiftBy };
+  return { to: 'time', timestampMs: parseTime(toTime ?? '') };
+}
+
+export function parseTime(text: string): number {
+  const timestampMs = moment(text, Date.now());
+  if (timestampMs === undefined)
+    throw new UsageError(`"${text}" is no time: use an ISO date, milliseconds since 1970, or an age such as 2h`);
+  return timestampMs;
+}

@@ -1,0 +1,46 @@
+import { describeSettings, type KafkaClient, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
+import { CommandError } from '../../failure.ts';
+import { note, report } from '../../output/output.ts';
+
+const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
+
+interface RedriveOptions extends GlobalOptions {
+  readonly from?: string;
+  readonly again?: boolean;
+  readonly dryRun?: boolean;
+}
+
+/** `chronik share-group redrive NAME` */
+export async function redrive(name: string, options: RedriveOptions): Promise<void> {
+  await withKafka(options, async (client) => {
+    const topic = options.from ?? (await deadLetterTopic(client, name));
+    const redriven = await redriveDeadLetters(client, {
+      topic,
+      memory: `${name}.redrive`,
+      accepts: (letter) => letter.source === 'share-group' && letter.name === name,
+      isAgain: options.again === true,
+      isDryRun: options.dryRun === true,
+    });
+    const sent = redriven.reduce((total, each) => total + each.sent, 0);
+    const lost = redriven.reduce((total, each) => total + each.lost, 0);
+    const records = `${sent} record${sent === 1 ? '' : 's'}`;
+    if (lost > 0) note(`${lost} more cannot be sent: their originals are deleted, and the dead letters have no copy`);
+    if (options.dryRun === true)
+      report(
+        options.output,
+        { topic, sent: 0, found: sent, lost, dryRun: true },
+        `${records} would be sent (--dry-run)`,
+      );
+    else report(options.output, { topic, sent, lost }, `sent ${records} back from ${topic}`);
+  });
+}
+
+async function deadLetterTopic(client: KafkaClient, name: string): Promise<string> {
+  const resource = { resourceType: ResourceType.Group, resourceName: name };
+  const [settings] = await describeSettings(client, [resource], [TOPIC_SETTING]);
+  const topic = settings?.[0]?.value ?? '';
+  if (topic !== '') return topic;
+  throw new CommandError(`share group ${name} has no topic for dead letters (${TOPIC_SETTING}): name one with --from`);
+}

@@ -1,0 +1,42 @@
+import { type KafkaClient, partitionNames, shareGroupState, shareProgress, stateName } from '../../../client/index.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
+import { CommandError } from '../../failure.ts';
+import { note, type OutputFormat, printJson, printLine, printRecords } from '../../output/output.ts';
+import { type WatchOptions, watch } from '../../output/watch.ts';
+
+/** `chronik share-group describe NAME` */
+export function describeShareGroup(name: string, options: GlobalOptions & WatchOptions): Promise<void> {
+  return withKafka(options, (client) => watch(options, () => showShareGroup(client, name, options.output)));
+}
+
+/** Shows the members of a share group, and how far it is. */
+export async function showShareGroup(client: KafkaClient, name: string, output: OutputFormat): Promise<void> {
+  const group = await shareGroupState(client, name);
+  if (group === undefined) throw new CommandError(`share group ${name} does not exist`);
+  const offsets = await shareProgress(client, name);
+  const totalLag = offsets.reduce((total, { lag }) => total + (lag ?? 0), 0);
+  const state = stateName(group.groupState);
+  const members = group.members.map(({ memberId, clientId, clientHost, assignment }) => {
+    const assigned = assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
+      partitions.map((partition) => ({ topic, partition })),
+    );
+    return { member: memberId, client: clientId, host: clientHost, partitions: partitionNames(assigned) };
+  });
+  if (output === 'json') {
+    printJson({ group: name, state, type: 'share', members, totalLag, offsets });
+    return;
+  }
+  printLine(`${name}  ${state}  share`);
+  if (offsets.length > 0) {
+    printLine();
+    printRecords('table', offsets, ['topic', 'partition', 'start', 'lag']);
+    printLine(`total lag ${totalLag} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
+  }
+  if (members.length === 0) {
+    note('the group has no members');
+    return;
+  }
+  printLine();
+  printRecords('table', members, ['member', 'client', 'host', 'partitions']);
+}

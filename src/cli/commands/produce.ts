@@ -1,0 +1,208 @@
+import type { Readable } from 'node:stream';
+import { ConfigResourceTypes, Producer } from '@platformatic/kafka';
+import { type Command, Option } from 'commander';
+import { noPartition } from '../../client/index.ts';
+import { acksOption, type Compression, compressionOption, nameValue, wholeNumber } from '../arguments.ts';
+import { clientOptions, type GlobalOptions, whenLed, withAdmin } from '../connection/session.ts';
+import { CommandError, UsageError } from '../failure.ts';
+import { note, printJson } from '../output/output.ts';
+import { Progress } from '../output/progress.ts';
+import { delimiter, separator } from '../records/escapes.ts';
+import { checkedRecords, openInput, type ProduceInput } from '../records/produce-input.ts';
+import { INPUT_FORMATS, type InputFormat, type InputOptions, type InputRecord } from '../records/record-input.ts';
+import { DELIVERY_MS, type Destination, type RecordProducer, RecordSender } from '../records/record-sender.ts';
+import { checkEncoding } from '../records/text-input.ts';
+
+const RETRY_MS = 250;
+
+interface ProduceOptions extends GlobalOptions {
+  readonly file?: string;
+  readonly format: InputFormat;
+  readonly json?: boolean;
+  readonly encoding: string;
+  readonly delimiter: string;
+  readonly null?: string;
+  readonly keySeparator?: string;
+  readonly key?: string;
+  readonly header?: readonly (readonly [string, string])[];
+  readonly partition?: number;
+  readonly timestamp?: number;
+  readonly compression: Compression;
+  readonly acks: number;
+  readonly idempotent?: boolean;
+}
+
+/** `chronik produce …` */
+export function addProduceCommand(program: Command, standardInput: Readable = process.stdin): void {
+  program
+    .command('produce <topic>')
+    .description('send records: each line of standard input (or a file) is one')
+    .option('-f, --file <path>', 'read this file instead of standard input')
+    .addOption(
+      new Option(
+        '--format <format>',
+        'value: a line is a value; json, binary: as consume writes them; file: all is one value',
+      )
+        .choices(INPUT_FORMATS)
+        .default('value'),
+    )
+    .option('--json', 'the same as --format json')
+    .option(
+      '-e, --encoding <name>',
+      'of text: utf-8, utf-16le, windows-1252, …; of keys and values: hex, base64; binary: take bytes as they are',
+      'utf-8',
+    )
+    .option('-D, --delimiter <character>', 'what ends a line', delimiter, '\n')
+    .option(
+      '-K, --key-separator <text>',
+      String.raw`what stands before its first occurrence in a line is the key; \t is a tab`,
+      separator,
+    )
+    .option('--null <text>', 'a key or value that is this text is null')
+    .option('-k, --key <key>', 'the key of every record that has none')
+    .option('-H, --header <name=value>', 'a header of every record that has none; may be repeated', nameValue)
+    .option('-p, --partition <partition>', 'send to this partition', wholeNumber(0))
+    .option('--timestamp <ms>', 'milliseconds since 1970', wholeNumber(0))
+    .addOption(compressionOption())
+    .addOption(acksOption())
+    .option('--idempotent', 'never write a record twice, also when a request is sent again')
+    .addHelpText(
+      'after',
+      String.raw`
+Whatever consume writes with --format json or binary, produce reads back without a difference. Lines cannot hold every record: choose
+--encoding base64 on both sides for values with line ends. The input is checked before its first record is sent: all of a file, a pipe
+until it pauses.
+
+Examples:
+  chronik produce orders -K '\t' < orders.tsv
+  chronik produce names --encoding windows-1252 < names.txt
+  chronik consume orders --format json | chronik produce copy --format json
+  chronik produce pictures --format file --key cat < cat.jpg`,
+    )
+    .action((topic: string, _: unknown, command: Command) => produce(topic, command.optsWithGlobals(), standardInput));
+}
+
+async function produce(topic: string, options: ProduceOptions, standardInput: Readable): Promise<void> {
+  const inputOptions = readingOptions(options);
+  if (options.idempotent === true && options.acks !== -1) throw new UsageError('--idempotent needs --acks all');
+  const input = openInput(options.file, standardInput);
+  if (input.kind === 'terminal') note('Type records, one a line; Ctrl-D ends the input.');
+  const sent = await produceAll(topic, options, input, inputOptions);
+  if (options.output === 'json') printJson({ topic, sent });
+  else note(`sent ${sent} record${sent === 1 ? '' : 's'} to ${topic}`);
+}
+
+function readingOptions(options: ProduceOptions): InputOptions {
+  const format = options.json === true ? 'json' : options.format;
+  const { encoding, keySeparator } = options;
+  if (encoding !== 'hex' && encoding !== 'base64') checkEncoding(encoding);
+  if (format !== 'value' && keySeparator !== undefined)
+    throw new UsageError(`--key-separator does not go with --format ${format}`);
+  if (format === 'json' && ['hex', 'base64', 'binary'].includes(encoding)) {
+    throw new UsageError(`--encoding ${encoding} does not go with --format json, which has keyBase64 and valueBase64`);
+  }
+  return {
+    format,
+    encoding,
+    keySeparator,
+    delimiter: options.delimiter,
+    null: options.null,
+    key: options.key === undefined ? undefined : Buffer.from(options.key),
+    headers: options.header?.map(([name, value]) => [name, Buffer.from(value)] as const),
+    timestamp: options.timestamp === undefined ? undefined : BigInt(options.timestamp),
+    partition: options.partition,
+    warn: note,
+  };
+}
+
+async function produceAll(
+  topic: string,
+  options: ProduceOptions,
+  input: ProduceInput,
+  inputOptions: InputOptions,
+): Promise<number> {
+  let found: Promise<Destination> | undefined;
+  const check = async (records: readonly InputRecord[]): Promise<void> => {
+    found ??= findTopic(topic, options);
+    checkRecords(records, await found, options);
+  };
+  const progress = new Progress('sent');
+  let sent = 0;
+  let producer: RecordProducer | undefined;
+  let sender: RecordSender | undefined;
+  try {
+    for await (const records of checkedRecords(input, inputOptions, check)) {
+      producer ??= createProducer(options);
+      sender ??= new RecordSender(producer, await found!, (more) => {
+        sent += more;
+        progress.count(more);
+      });
+      for (const record of records) await sender.add(record);
+    }
+    await sender?.flush();
+    return sent;
+  } catch (error) {
+    // What was read before the mistake is on its way already. Its own failure is the error above, or comes second.
+    await sender?.flush().catch(() => undefined);
+    progress.end();
+    // Who tries again must know what is there already.
+    if (sent > 0) note(`${sent} record${sent === 1 ? ' was' : 's were'} sent before this:`);
+    throw error;
+  } finally {
+    progress.end();
+    await producer?.close();
+  }
+}
+
+function createProducer(options: ProduceOptions): RecordProducer {
+  return new Producer<Buffer, Buffer, Buffer, Buffer>({
+    ...clientOptions(options),
+    retries: DELIVERY_MS / RETRY_MS,
+    retryDelay: RETRY_MS,
+    compression: options.compression,
+    idempotent: options.idempotent ?? false,
+  });
+}
+
+/** What must be known of the topic before the first record is sent. A topic that does not exist is created, if the broker does that. */
+async function findTopic(topic: string, options: ProduceOptions): Promise<Destination> {
+  return withAdmin(options, async (admin) => {
+    const metadata = await whenLed(() => admin.metadata({ topics: [topic], autocreateTopics: true }));
+    const described = await admin
+      .describeConfigs({
+        resources: [
+          { resourceType: ConfigResourceTypes.TOPIC, resourceName: topic, configurationKeys: ['max.message.bytes'] },
+        ],
+        includeSynonyms: false,
+        includeDocumentation: false,
+      })
+      // Who may write to a topic may not always read its settings: the broker judges then.
+      .catch(() => []);
+    const batchBytesMax = described[0]?.configs.find(({ name }) => name === 'max.message.bytes')?.value;
+    const partitions = metadata.topics.get(topic)?.partitionsCount;
+    if (partitions === undefined) throw new CommandError(`topic ${topic} is internal: records cannot be sent to it`);
+    return {
+      topic,
+      partitions,
+      acks: options.acks,
+      batchBytesMax: batchBytesMax == null ? undefined : Number(batchBytesMax),
+    };
+  });
+}
+
+/** Refuses a partition that the topic does not have, which the client library would take for another one, and what is too large. */
+function checkRecords(
+  records: readonly InputRecord[],
+  { topic, partitions, batchBytesMax = Number.POSITIVE_INFINITY }: Destination,
+  options: ProduceOptions,
+): void {
+  for (const record of records) {
+    const { partition = 0, place } = record;
+    if (partition < 0 || partition >= partitions) throw noPartition(topic, partitions, partition);
+    // Compression may make it fit. Without acknowledgements nobody asks.
+    if (options.compression !== 'none' || options.acks === 0) continue;
+    const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    if (bytes <= batchBytesMax) continue;
+    throw new CommandError(`${place} has ${bytes} bytes; ${topic} takes ${batchBytesMax} at most (max.message.bytes)`);
+  }
+}

@@ -1,0 +1,148 @@
+import {
+  describeSettings,
+  EARLIEST,
+  existingTopics,
+  LATEST,
+  type OffsetOrError,
+  offsetsAt,
+  type PartitionSize,
+  partitionKey,
+  partitionSizes,
+  ResourceType,
+  type Setting,
+  type TopicPartition,
+} from '../../../client/index.ts';
+import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
+import type { GlobalOptions } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
+import { note, printJson, printLine, printTable } from '../../output/output.ts';
+import { type WatchOptions, watch } from '../../output/watch.ts';
+
+/** The source of a setting that was made for the topic itself. */
+const SOURCE_TOPIC = 1;
+
+/** `chronik topic describe NAME…` */
+export function describeTopics(names: readonly string[], options: GlobalOptions & WatchOptions): Promise<void> {
+  return withKafka(options, (client) =>
+    watch(options, async () => {
+      const topics = await existingTopics(client, [...new Set(names)]);
+      const partitions = topics.flatMap((topic) => partitionsOf(topic));
+      const resources = topics.map(({ name }) => ({ resourceType: ResourceType.Topic, resourceName: name! }));
+      const [starts, ends, sizes, settings] = await Promise.all([
+        offsetsAt(client, partitions, EARLIEST),
+        offsetsAt(client, partitions, LATEST),
+        partitionSizes(client, partitions),
+        describeSettings(client, resources),
+      ]);
+      const described = topics.map((topic, index) => describe(topic, { starts, ends, sizes }, settings[index]!));
+      if (options.output === 'json') printJson(described.map(({ isCompacted: _, ...topic }) => topic));
+      else for (const each of described) printTopic(each, each !== described[0]);
+    }),
+  );
+}
+
+export function partitionsOf({ name, partitions }: MetadataResponseTopic): TopicPartition[] {
+  return partitions.map(({ partitionIndex: partition }) => ({ topic: name!, partition }));
+}
+
+const UNKNOWN_SIZE = { sizeBytes: null, remoteSizeBytes: null, localStartOffset: null };
+
+interface Measured {
+  readonly starts: ReadonlyMap<string, OffsetOrError>;
+  readonly ends: ReadonlyMap<string, OffsetOrError>;
+  readonly sizes: ReadonlyMap<string, PartitionSize>;
+}
+
+function describe(topic: MetadataResponseTopic, { starts, ends, sizes }: Measured, settings: readonly Setting[]) {
+  const partitions = topic.partitions
+    .map((each) => {
+      const key = partitionKey({ topic: topic.name!, partition: each.partitionIndex });
+      const [start, end] = [numberOrNull(starts.get(key)), numberOrNull(ends.get(key))];
+      return {
+        partition: each.partitionIndex,
+        leader: each.leaderId,
+        leaderEpoch: each.leaderEpoch,
+        replicas: each.replicaNodes,
+        isr: each.isrNodes,
+        startOffset: start,
+        endOffset: end,
+        records: start === null || end === null ? null : end - start,
+        ...(sizes.get(key) ?? UNKNOWN_SIZE),
+      };
+    })
+    .sort((a, b) => a.partition - b.partition);
+  const own = settings.filter(({ configSource }) => configSource === SOURCE_TOPIC);
+  const cleanupPolicy = settings.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
+  return {
+    topic: topic.name!,
+    id: topic.topicId,
+    configs: Object.fromEntries(own.map(({ name, value }) => [name, value ?? ''])),
+    records: partitions.reduce((total, { records }) => total + (records ?? 0), 0),
+    sizeBytes: partitions.reduce((total, { sizeBytes }) => total + (sizeBytes ?? 0), 0),
+    remoteSizeBytes: sumOrNull(partitions.map(({ remoteSizeBytes }) => remoteSizeBytes)),
+    partitions,
+    isCompacted: cleanupPolicy.includes('compact'),
+  };
+}
+
+/** Null if nobody has told anything. */
+export function sumOrNull(numbers: readonly (number | null)[]): number | null {
+  const known = numbers.filter((each) => each !== null);
+  return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0);
+}
+
+function numberOrNull(offset: OffsetOrError | undefined): number | null {
+  return typeof offset === 'number' ? offset : null;
+}
+
+type Described = ReturnType<typeof describe>;
+
+function printTopic(topic: Described, gapBefore: boolean): void {
+  if (gapBefore) printLine();
+  printLine(`${topic.topic}  ${topic.id}`);
+  for (const [name, value] of Object.entries(topic.configs)) printLine(`  ${name}=${value}`);
+  const isTiered = topic.remoteSizeBytes !== null;
+  printTable(
+    [
+      'PARTITION',
+      'LEADER',
+      'REPLICAS',
+      'ISR',
+      'START',
+      'END',
+      'RECORDS',
+      'SIZE',
+      ...(isTiered ? ['LOCAL START', 'IN STORE'] : []),
+    ],
+    topic.partitions.map((each) => [
+      each.partition,
+      each.leader === -1 ? null : each.leader,
+      each.replicas.join(','),
+      each.isr.join(','),
+      each.startOffset,
+      each.endOffset,
+      each.records,
+      bytesOrNull(each.sizeBytes),
+      ...(isTiered ? [each.localStartOffset, bytesOrNull(each.remoteSizeBytes)] : []),
+    ]),
+  );
+  const atMost = topic.isCompacted ? 'at most ' : '';
+  const inStore = topic.remoteSizeBytes === null ? '' : `, ${bytesText(topic.remoteSizeBytes)} in the object store`;
+  printLine(`${atMost}${topic.records} records, ${bytesText(topic.sizeBytes)} on the leaders' disks${inStore}`);
+  const leaderless = topic.partitions.filter(({ leader }) => leader === -1).length;
+  if (leaderless > 0) note(`${leaderless} of the partitions of ${topic.topic} have no leader now`);
+}
+
+export function bytesOrNull(bytes: number | null): string | null {
+  return bytes === null ? null : bytesText(bytes);
+}
+
+const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
+
+/** A size for people, in powers of 1000. */
+export function bytesText(bytes: number): string {
+  let value = bytes;
+  let unit = 0;
+  for (; value >= 999.5 && unit < UNITS.length - 1; unit++) value /= 1_000;
+  return `${unit > 0 && value < 9.95 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
+}

@@ -1,0 +1,68 @@
+import type { Readable } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
+import type { Command } from 'commander';
+import { changePasswords, listUsers } from '../../client/index.ts';
+import type { GlobalOptions } from '../connection/session.ts';
+import { withKafka } from '../connection/with-kafka.ts';
+import { CommandError, UsageError } from '../failure.ts';
+import { note, printRecords, report } from '../output/output.ts';
+import { terminal } from '../output/terminal.ts';
+
+const HELP = `
+Users log in on listeners with SASL, with SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN. What they may do is up to chronik acl.
+
+Examples:
+  chronik user set alice < password.txt
+  CHRONIK_PASSWORD=… chronik user set alice
+  chronik acl add --principal User:alice --operation Read --topic orders`;
+
+/** `chronik user …` */
+export function addUserCommands(program: Command, input: Readable = process.stdin): void {
+  const user = program.command('user').description('users and their passwords').addHelpText('after', HELP);
+
+  user
+    .command('list')
+    .description('users who have a password')
+    .action((_: unknown, command: Command) => showUsers(command.optsWithGlobals()));
+
+  user
+    .command('set <name>')
+    .description('create a user, or give one a new password: from CHRONIK_PASSWORD or the first line of standard input')
+    .action((name: string, _: unknown, command: Command) => setPassword(name, input, command.optsWithGlobals()));
+
+  user
+    .command('delete <name>')
+    .description('delete a user; connections that are open go on until they log in again')
+    .action((name: string, _: unknown, command: Command) => deleteUser(name, command.optsWithGlobals()));
+}
+
+async function showUsers(options: GlobalOptions): Promise<void> {
+  const users = await withKafka(options, listUsers);
+  const records = users.map(({ name, mechanisms }) => ({ user: name, mechanisms: mechanisms.join(' ') }));
+  printRecords(options.output, options.output === 'json' ? (users as never) : records, ['user', 'mechanisms']);
+  if (users.length === 0 && options.output === 'table') note('there are none; create one with: chronik user set NAME');
+}
+
+async function setPassword(name: string, input: Readable, options: GlobalOptions): Promise<void> {
+  const password = await readPassword(input);
+  await withKafka(options, (client) => changePasswords(client, name, password));
+  report(options.output, { user: name }, `${name} can log in with the new password`);
+}
+
+async function readPassword(input: Readable): Promise<string> {
+  const variable = terminal().environment['CHRONIK_PASSWORD'];
+  if (variable !== undefined && variable !== '') return variable;
+  if ((input as { isTTY?: boolean }).isTTY === true) note('password, then Enter and Ctrl-D (it is visible):');
+  const [line = ''] = (await readText(input)).replace(/^\ufeff/, '').split(/\r?\n/);
+  if (line === '') throw new UsageError('there is no password: set CHRONIK_PASSWORD, or write it to standard input');
+  return line;
+}
+
+async function deleteUser(name: string, options: GlobalOptions): Promise<void> {
+  await withKafka(options, async (client) => {
+    const users = await listUsers(client);
+    if (!users.some((each) => each.name === name)) throw new CommandError(`there is no user ${name}`);
+    await changePasswords(client, name, null);
+  });
+  report(options.output, { deleted: name }, `deleted ${name}`);
+}

@@ -1,0 +1,117 @@
+import { AdminClient, AdminError } from '../../admin/index.ts';
+import { formatAddress } from '../../base/index.ts';
+import { KafkaError } from '../../client/index.ts';
+import { parseHostPort, parseRaftPeers, splitList } from '../../config/index.ts';
+import { describeConfigsApi } from '../../protocol/generated/describe-configs.ts';
+import { ErrorCode, errorInfo } from '../../protocol/index.ts';
+import { CommandError, UsageError } from '../failure.ts';
+import type { GlobalOptions } from './session.ts';
+import { withKafka } from './with-kafka.ts';
+
+/** What every command has that talks to the nodes themselves. */
+export interface ClusterOptions extends GlobalOptions {
+  /** Raft addresses as --node gives them, divided by commas. */
+  readonly node?: string;
+  /** Raft addresses of the chosen cluster, if they are known. */
+  readonly nodes?: readonly string[];
+}
+
+/** Where to ask: --node, else the members of the chosen cluster, which its brokers name if nothing else does. */
+export async function nodeAddresses(options: ClusterOptions): Promise<readonly string[]> {
+  if (options.node !== undefined) return checkedAddresses(splitList(options.node), '--node');
+  if (options.nodes !== undefined) return checkedAddresses(options.nodes, 'a node');
+  const found = await raftAddresses(options);
+  if (found.length > 0) return found;
+  throw new CommandError(
+    `the broker at ${options.bootstrap} names no Raft port: a standalone server has none, see chronik cluster info. Else name a member with --node HOST:PORT`,
+  );
+}
+
+function checkedAddresses(addresses: readonly string[], label: string): string[] {
+  return addresses.map((address) => {
+    try {
+      const { host, port } = parseHostPort(address, label);
+      return formatAddress(host, port);
+    } catch {
+      throw new UsageError(`"${address}" for ${label} must be HOST:PORT, the port being the node's Raft port`);
+    }
+  });
+}
+
+const BROKER = 4;
+const RAFT_SETTINGS = ['cluster.peers', 'raft.peers', 'raft.addr', 'raft.port'];
+
+/** Raft addresses that the brokers have in their configuration. */
+function raftAddresses(options: GlobalOptions): Promise<string[]> {
+  return withKafka(options, async (client) => {
+    const { brokers } = await client.metadata([]);
+    const found = new Set<string>();
+    for (const broker of brokers) {
+      const resources = [{ resourceType: BROKER, resourceName: `${broker.nodeId}`, configurationKeys: RAFT_SETTINGS }];
+      const { results } = await (await client.broker(broker)).ask(describeConfigsApi, { resources });
+      const refused = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+      if (refused !== undefined)
+        throw new KafkaError(
+          refused.errorCode,
+          'cannot ask for the Raft ports of the nodes; name one with --node HOST:PORT',
+        );
+      const settings = new Map(results.flatMap(({ configs }) => configs.map(({ name, value }) => [name, value ?? ''])));
+      const list = (name: string): readonly string[] => splitList(settings.get(name) ?? '');
+      // The broker's own name is the one that works from here; its peers' may be known only among themselves.
+      const own =
+        /:(\d+)$/.exec(settings.get('raft.addr') ?? '')?.[1] ||
+        settings.get('raft.port') ||
+        list('cluster.peers')[broker.nodeId - 1]?.split(':').at(-1);
+      if (own !== undefined) found.add(formatAddress(broker.host, Number(own)));
+      for (const peer of parseRaftPeers(list('raft.peers'), 'raft.peers'))
+        found.add(formatAddress(peer.host, peer.raftPort));
+    }
+    return [...found];
+  });
+}
+
+/** Runs `work` with a connection to the first node that answers, and closes it in any case. */
+export async function withCluster<Result>(
+  options: ClusterOptions,
+  work: (client: AdminClient) => Promise<Result>,
+): Promise<Result> {
+  const addresses = await nodeAddresses(options);
+  let client: AdminClient | undefined;
+  try {
+    client = await connect(addresses, options);
+    return await work(client);
+  } catch (error) {
+    if (error instanceof AdminError) throw new CommandError(explainAdmin(error, client === undefined));
+    throw error;
+  } finally {
+    client?.close();
+  }
+}
+
+/** With a certificate, nodes that encrypt are tried first: whether these do is not known here. */
+async function connect(addresses: readonly string[], { security }: ClusterOptions): Promise<AdminClient> {
+  const tls = security?.tls;
+  if (tls?.cert !== undefined || tls?.pfx !== undefined) {
+    try {
+      return await AdminClient.connect(addresses, tls);
+    } catch (error) {
+      if (!(error instanceof AdminError)) throw error;
+    }
+  }
+  return AdminClient.connect(addresses);
+}
+
+/** Kafka addresses of the members, from one that is known by its Raft address. */
+export async function brokerAddresses(options: ClusterOptions): Promise<string> {
+  const { members } = await withCluster(options, (client) => client.status());
+  return members.map(({ host, port }) => formatAddress(host, port)).join(',');
+}
+
+function explainAdmin(error: AdminError, unconnected: boolean): string {
+  if (unconnected) {
+    return `${error.message}. Name the Raft port of a running member with --node HOST:PORT; a standalone server has none: see chronik cluster info`;
+  }
+  const { kafkaErrorCode } = error;
+  const name = kafkaErrorCode === undefined ? undefined : errorInfo.get(kafkaErrorCode)?.name;
+  return name === undefined ? error.message : `${error.message} (${name})`;
+}

@@ -1,0 +1,261 @@
+import {
+  type ClusterMetadata,
+  Consumer,
+  cooperativeStickyAssigner,
+  type GroupPartitionsAssigner,
+} from '@platformatic/kafka';
+import { KafkaClient } from '../../client/index.ts';
+import { metadataApi } from '../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { bootstrapBrokers } from '../connection/addresses.ts';
+import { clientOptions, type GlobalOptions, withAdmin } from '../connection/session.ts';
+import { CommandError } from '../failure.ts';
+import { batchRecords, fetchBatches, hasProperty, type Position, type RecordConsumer } from './partition-reader.ts';
+import type { ConsumedRecord } from './record.ts';
+import { EARLIEST, LATEST, topicMetadata } from './topic-facts.ts';
+
+/** How often a member commits what was printed, milliseconds. */
+const COMMIT_INTERVAL_MS = 1_000;
+/** How often a member that reads nothing looks whether its topic still exists, milliseconds. */
+const TOPIC_CHECK_MS = 5_000;
+
+/** So long a group may be without a coordinator. */
+const COORDINATOR_MS = 60_000;
+const RETRY_MS = 250;
+
+/** What Java's consumers offer, so that a group with any of these takes this member; the first is their default. */
+const ASSIGNORS = ['range', 'cooperative-sticky', 'sticky', 'roundrobin'];
+const SUBSCRIPTION_VERSION = 3;
+
+/**
+ * Assigns for every assignor, since a leader's way is its own; this one also keeps the rules of cooperative members. Topics that only
+ * others have subscribed to are theirs.
+ */
+const assign: GroupPartitionsAssigner = (current, members, _ownTopics, metadata) =>
+  cooperativeStickyAssigner(current, members, new Set(metadata.topics.keys()), metadata);
+
+type Subscribed = Awaited<ReturnType<RecordConsumer['consume']>>;
+
+/** Reads a topic as a member of a consumer group, classic or of the newer protocol, whichever the group has. */
+export class GroupMember {
+  readonly #options: GlobalOptions;
+  readonly #consumer: RecordConsumer;
+  readonly #client: KafkaClient;
+  readonly #metadata: ClusterMetadata;
+  readonly #topic: string;
+  readonly #from: 'earliest' | 'latest';
+  #positions: readonly Position[] = [];
+  /** The assignment that the positions are of. */
+  #assignment: unknown;
+  /** The assignment that a rebalance ends; nothing is read until there is another. */
+  #ending: unknown;
+  #generation = 0;
+  /** By partition: the offset after the last printed record, or where reading began. */
+  #reached = new Map<number, bigint>();
+  /** The same, of what was printed since the last commit. */
+  readonly #uncommitted = new Map<number, bigint>();
+  #committedMs = performance.now();
+  #topicSeenMs = performance.now();
+  #failure: { readonly error: unknown } | undefined;
+  #isStopped = false;
+
+  private constructor(
+    options: GlobalOptions,
+    consumer: RecordConsumer,
+    metadata: ClusterMetadata,
+    topic: string,
+    from: 'earliest' | 'latest',
+  ) {
+    this.#options = options;
+    this.#consumer = consumer;
+    this.#client = new KafkaClient(bootstrapBrokers(options));
+    this.#metadata = metadata;
+    this.#topic = topic;
+    this.#from = from;
+    consumer.on('error', (error: unknown) => this.#fail(error));
+    // Before the partitions go to somebody else, who continues after what is committed.
+    consumer.on('consumer:group:rebalance', () => {
+      this.#ending = consumer.assignments;
+      void this.#commit().catch(() => undefined);
+    });
+  }
+
+  /** Joins the group; without committed offsets it begins at `from`. */
+  static async join(
+    options: GlobalOptions,
+    topic: string,
+    group: string,
+    from: 'earliest' | 'latest',
+  ): Promise<GroupMember> {
+    const { metadata, isNewer } = await withAdmin(options, async (admin) => ({
+      metadata: await topicMetadata(admin, [topic]),
+      isNewer: (await admin.listGroups({ types: ['consumer'] })).has(group),
+    }));
+    const consumer: RecordConsumer = new Consumer({
+      ...clientOptions(options),
+      groupId: group,
+      // The group's coordinator may have moved meanwhile.
+      retries: COORDINATOR_MS / RETRY_MS,
+      retryDelay: RETRY_MS,
+      ...(isNewer ? { groupProtocol: 'consumer' as const } : {}),
+    });
+    const member = new GroupMember(options, consumer, metadata, topic, from);
+    try {
+      const subscribing = consumer.consume({
+        topics: [topic],
+        mode: 'committed',
+        fallbackMode: from,
+        autocommit: false,
+        ...(isNewer
+          ? {}
+          : {
+              protocols: ASSIGNORS.map((name) => ({ name, version: SUBSCRIPTION_VERSION })),
+              partitionAssigner: assign,
+            }),
+      });
+      const stream: Subscribed = await member.#whileTopicExists(subscribing);
+      // It only keeps the membership; what it would read could not be committed record by record.
+      stream.on('error', (error: unknown) => member.#fail(error));
+      return member;
+    } catch (error) {
+      member.#client.close();
+      await consumer.close(true);
+      throw error;
+    }
+  }
+
+  /** The records of the partitions that this member has, until `stop`. */
+  async *records(): AsyncGenerator<readonly ConsumedRecord[]> {
+    const next = (): Promise<readonly Position[] | undefined> => this.#next();
+    for await (const { batch, position } of fetchBatches(this.#options, this.#metadata, [this.#topic], next)) {
+      if (this.owns(position)) yield batchRecords(batch, position);
+    }
+  }
+
+  /** Whether the partition is still this member's to read. */
+  owns({ partition }: { readonly partition: number }): boolean {
+    const isSteady = this.#consumer.assignments === this.#assignment && this.#assignment !== this.#ending;
+    return isSteady && !this.#isStopped && this.#positions.some((position) => position.partition === partition);
+  }
+
+  /** The record was printed: it is committed soon, and with `close` at the latest. */
+  async printed({ partition, offset }: ConsumedRecord): Promise<void> {
+    this.#reached.set(partition, offset + 1n);
+    this.#uncommitted.set(partition, offset + 1n);
+    if (performance.now() - this.#committedMs >= COMMIT_INTERVAL_MS) await this.#commit();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Commits what was printed and leaves the group. */
+  async close(): Promise<void> {
+    this.stop();
+    try {
+      await this.#commit();
+    } finally {
+      this.#client.close();
+      // Whatever failed: as a member it would keep its partitions to itself, and the process alive.
+      await this.#consumer.close(true);
+    }
+  }
+
+  /** The client library repeats questions about a deleted topic for as long as a group may be without a coordinator. */
+  async #whileTopicExists<Result>(work: Promise<Result>): Promise<Result> {
+    const deleted = Promise.withResolvers<never>();
+    const timer = setInterval(() => this.#throwIfTopicDeleted().catch(deleted.reject), TOPIC_CHECK_MS);
+    try {
+      return await Promise.race([work, deleted.promise]);
+    } catch (error) {
+      await this.#throwIfTopicDeleted();
+      throw error;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #throwIfTopicDeleted(): Promise<void> {
+    if (await this.#isTopicDeleted()) throw new CommandError(`Unknown topic ${this.#topic}.`);
+  }
+
+  async #isTopicDeleted(): Promise<boolean> {
+    try {
+      const broker = await this.#client.anyBroker();
+      const question = { topics: [{ name: this.#topic }], allowAutoTopicCreation: false };
+      const { topics } = await broker.ask(metadataApi, question);
+      return topics[0]?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    } catch {
+      // Without an answer the topic counts as existing: brokers may be restarting.
+      return false;
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  async #next(): Promise<readonly Position[] | undefined> {
+    if (this.#isStopped) return undefined;
+    if (this.#failure !== undefined) {
+      await this.#throwIfTopicDeleted();
+      throw this.#failure.error;
+    }
+    if (this.#consumer.assignments === this.#ending && this.#ending !== undefined) return [];
+    if (this.#consumer.assignments !== this.#assignment) await this.#whileTopicExists(this.#takeOver());
+    if (performance.now() - this.#committedMs >= COMMIT_INTERVAL_MS) await this.#commit();
+    if (this.#positions.length === 0 && performance.now() - this.#topicSeenMs > TOPIC_CHECK_MS) {
+      await this.#throwIfTopicDeleted();
+      this.#topicSeenMs = performance.now();
+    }
+    return this.#positions;
+  }
+
+  /** Finds where to read the partitions of a new assignment. */
+  async #takeOver(): Promise<void> {
+    const { assignments, generationId } = this.#consumer;
+    const partitions = (assignments ?? []).flatMap((each) => (each.topic === this.#topic ? each.partitions : []));
+    // Nobody else can have had a partition that this member has in two generations in a row.
+    const kept = generationId - this.#generation <= 1 ? this.#reached : new Map<number, bigint>();
+    const [committed, starts] = await Promise.all([
+      partitions.length === 0
+        ? undefined
+        : this.#consumer.listCommittedOffsets({ topics: [{ topic: this.#topic, partitions }] }),
+      this.#consumer.listOffsets({ topics: [this.#topic], timestamp: this.#from === 'latest' ? LATEST : EARLIEST }),
+    ]);
+    this.#reached = new Map(
+      partitions.map((partition) => {
+        const offset = committed?.get(this.#topic)?.[partition] ?? -1n;
+        const own = kept.get(partition) ?? -1n;
+        const known = offset > own ? offset : own;
+        return [partition, known >= 0n ? known : (starts.get(this.#topic)?.[partition] ?? 0n)];
+      }),
+    );
+    for (const partition of this.#uncommitted.keys()) {
+      if (!kept.has(partition) || !this.#reached.has(partition)) this.#uncommitted.delete(partition);
+    }
+    this.#positions = [...this.#reached].map(
+      ([partition, offset]): Position => ({ topic: this.#topic, partition, offset, endOffset: undefined }),
+    );
+    this.#generation = generationId;
+    this.#assignment = assignments;
+  }
+
+  async #commit(): Promise<void> {
+    this.#committedMs = performance.now();
+    const offsets = [...this.#uncommitted].map(([partition, offset]) => ({
+      topic: this.#topic,
+      partition,
+      offset,
+      leaderEpoch: -1,
+    }));
+    this.#uncommitted.clear();
+    if (offsets.length === 0 || (await this.#isTopicDeleted())) return;
+    try {
+      await this.#consumer.commit({ offsets });
+    } catch (error) {
+      // The partitions went to another member meanwhile, which prints these records again.
+      if (!hasProperty(error, 'needsRejoin', true)) throw error;
+    }
+  }
+}

@@ -1,0 +1,189 @@
+import { CommandError } from '../failure.ts';
+import type { Header, RecordContent } from './record.ts';
+import { RECORD_BYTES_MAX, RecordBinaryError, recordFromBinary } from './record-binary.ts';
+import { RecordJsonError, recordFromJson } from './record-json.ts';
+import { type Line, readLines } from './text-input.ts';
+
+/** How `produce` reads records; `consume` has the same names for writing them. */
+export const INPUT_FORMATS = ['value', 'json', 'binary', 'file'] as const;
+export type InputFormat = (typeof INPUT_FORMATS)[number];
+
+export interface InputOptions {
+  readonly format: InputFormat;
+  readonly encoding: string;
+  readonly delimiter: string;
+  readonly keySeparator?: string | undefined;
+  /** The text that stands for null. */
+  readonly null?: string | undefined;
+  /** What every record has that does not say otherwise. */
+  readonly key?: Buffer | undefined;
+  readonly headers?: readonly Header[] | undefined;
+  readonly timestamp?: bigint | undefined;
+  readonly partition?: number | undefined;
+  /** Is told what was left out. */
+  readonly warn?: ((text: string) => void) | undefined;
+}
+
+/** A record and where in the input it was, for messages. */
+export interface InputRecord extends RecordContent {
+  readonly place: string;
+}
+
+/** Reads records, those of each chunk of input together. Throws CommandError with the place of what it cannot read. */
+export async function* readRecords(
+  input: AsyncIterable<Buffer>,
+  options: InputOptions,
+): AsyncGenerator<readonly InputRecord[]> {
+  const complete = (place: string, content: RecordContent): InputRecord => ({
+    place,
+    key: content.key ?? options.key ?? null,
+    value: content.value,
+    headers: content.headers.length > 0 ? content.headers : (options.headers ?? []),
+    timestamp: content.timestamp ?? options.timestamp,
+    partition: options.partition ?? content.partition,
+  });
+  if (options.format === 'binary') {
+    for await (const records of readBinary(input)) yield records.map(([place, record]) => complete(place, record));
+    return;
+  }
+  if (options.format === 'file') {
+    yield [complete('the input', { key: null, value: await whole(input), headers: [] })];
+    return;
+  }
+  const fields = fieldReader(options);
+  const textEncoding = isFieldEncoding(options.encoding) ? 'utf-8' : options.encoding;
+  const lines = readLines(input, textEncoding, options.delimiter);
+  for await (const each of options.format === 'value' ? contentLines(lines, options) : lines) {
+    const records: InputRecord[] = [];
+    for (const line of each) {
+      const place = `line ${line.number}`;
+      if (options.format === 'value') records.push(complete(place, fields(line)));
+      // Editors and people leave empty lines; no record looks so.
+      else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line)));
+    }
+    if (records.length > 0) yield records;
+  }
+}
+
+/**
+ * Leaves out empty lines that stand for no record: those at the end of a text, which editors and people leave there, and all of them where
+ * a key belongs in each line.
+ */
+async function* contentLines(
+  source: AsyncIterable<readonly Line[]>,
+  { encoding, keySeparator, warn }: InputOptions,
+): AsyncGenerator<readonly Line[]> {
+  const isExact = encoding === 'binary' || isFieldEncoding(encoding);
+  let hasContent = false;
+  // Their numbers are enough: there may be many.
+  let empty: { readonly first: number; readonly count: number } | undefined;
+  for await (const lines of source) {
+    const content: Line[] = [];
+    for (const line of lines) {
+      if (line.bytes.length === 0 && keySeparator !== undefined) continue;
+      if (line.bytes.length === 0 && hasContent && !isExact) {
+        empty = { first: empty?.first ?? line.number, count: (empty?.count ?? 0) + 1 };
+        continue;
+      }
+      for (let index = 0; index < (empty?.count ?? 0); index++) {
+        content.push({ number: empty!.first + index, bytes: line.bytes.subarray(0, 0) });
+      }
+      empty = undefined;
+      hasContent ||= line.bytes.length > 0;
+      content.push(line);
+    }
+    if (content.length > 0) yield content;
+  }
+  if (empty === undefined) return;
+  const lines = empty.count === 1 ? 'an empty line' : `${empty.count} empty lines`;
+  warn?.(`left out ${lines} at the end of the input; --encoding binary sends everything`);
+}
+
+/** Encodings of keys and values, where lines are text in any case. */
+export function isFieldEncoding(encoding: string): encoding is 'hex' | 'base64' {
+  return encoding === 'hex' || encoding === 'base64';
+}
+
+function ofJson({ number, bytes }: Line): RecordContent {
+  try {
+    return recordFromJson(bytes.toString());
+  } catch (error) {
+    if (!(error instanceof RecordJsonError)) throw error;
+    throw new CommandError(`line ${number}${error.message.startsWith(':') ? '' : ' '}${error.message}`);
+  }
+}
+
+/** Takes a line apart at the first separator, and the fields out of their encoding. */
+function fieldReader(options: InputOptions): (line: Line) => RecordContent {
+  const separator = options.keySeparator === undefined ? undefined : Buffer.from(options.keySeparator);
+  const nothing = options.null === undefined ? undefined : Buffer.from(options.null);
+  const field = (bytes: Buffer, { number }: Line): Buffer | null => {
+    if (nothing?.equals(bytes) === true) return null;
+    if (!isFieldEncoding(options.encoding)) return bytes;
+    const text = bytes.toString('latin1').trim();
+    const pattern = options.encoding === 'hex' ? /^(?:[0-9a-f]{2})*$/i : /^[\w+/-]*={0,2}$/;
+    const decoded = Buffer.from(text, options.encoding);
+    const isWhole =
+      options.encoding === 'hex' || decoded.length === Math.floor((text.replace(/=+$/, '').length * 3) / 4);
+    if (pattern.test(text) && isWhole) return decoded;
+    throw new CommandError(`line ${number} is no ${options.encoding}: ${text.slice(0, 60)}`);
+  };
+  return (line) => {
+    const at = separator === undefined ? -1 : line.bytes.indexOf(separator);
+    if (at < 0) return { key: null, value: field(line.bytes, line), headers: [] };
+    const value = line.bytes.subarray(at + separator!.length);
+    return { key: field(line.bytes.subarray(0, at), line), value: field(value, line), headers: [] };
+  };
+}
+
+async function whole(input: AsyncIterable<Buffer>): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of input) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > RECORD_BYTES_MAX)
+      throw new CommandError(`the input has more than ${RECORD_BYTES_MAX} bytes, which no broker takes as a record`);
+  }
+  return Buffer.concat(chunks);
+}
+
+async function* readBinary(input: AsyncIterable<Buffer>): AsyncGenerator<(readonly [string, RecordContent])[]> {
+  let number = 0;
+  let chunks: Buffer[] = [];
+  let bytes = 0;
+  let needed = 4;
+  for await (const chunk of input) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes < needed) continue;
+    let rest = Buffer.concat(chunks);
+    const records: (readonly [string, RecordContent])[] = [];
+    for (;;) {
+      needed = rest.length < 4 ? 4 : 4 + rest.readInt32BE();
+      const place = `record ${number + 1}`;
+      if (needed < 4 || needed > RECORD_BYTES_MAX) {
+        throw new CommandError(
+          `${place} has a length of ${needed - 4}: this is not what consume --format binary writes`,
+        );
+      }
+      if (rest.length < needed) break;
+      records.push([place, ofBinary(rest.subarray(4, needed), place)]);
+      number++;
+      rest = rest.subarray(needed);
+    }
+    chunks = [rest];
+    bytes = rest.length;
+    if (records.length > 0) yield records;
+  }
+  if (bytes > 0) throw new CommandError(`the input ends within record ${number + 1}`);
+}
+
+function ofBinary(bytes: Buffer, place: string): RecordContent {
+  try {
+    return recordFromBinary(bytes);
+  } catch (error) {
+    if (!(error instanceof RecordBinaryError)) throw error;
+    throw new CommandError(`${place} ${error.message}: this is not what consume --format binary writes`);
+  }
+}

@@ -1,0 +1,61 @@
+import type { ClusterMetadata } from '@platformatic/kafka';
+import type { GlobalOptions } from '../connection/session.ts';
+import { max, type Position, readPartitions } from './partition-reader.ts';
+import type { ConsumedRecord } from './record.ts';
+
+/** More records than these are not kept in memory. */
+export const TAIL_RECORDS_MAX = 10_000;
+/** By how much further back a partition is read that gave too few records, for offsets may be empty after compaction. */
+const WIDENING = 4n;
+
+/** What there is of a partition: from its first record to its end. */
+export interface PartitionRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly first: bigint;
+  readonly end: bigint;
+}
+
+/** The last records of all these partitions together, in the order of their times; those of one partition stay in theirs. */
+export async function lastRecords(
+  options: GlobalOptions,
+  metadata: ClusterMetadata,
+  ranges: readonly PartitionRange[],
+  count: number,
+): Promise<ConsumedRecord[]> {
+  const tails = ranges.map((range) => ({ ...range, start: range.end, records: [] as ConsumedRecord[] }));
+  for (let width = BigInt(count); ; width *= WIDENING) {
+    const open = tails.filter(({ start, first, records }) => start > first && records.length < count);
+    if (open.length === 0)
+      return newest(
+        tails.map(({ records }) => records),
+        count,
+      );
+    const read = new Map(open.map(({ partition }) => [partition, [] as ConsumedRecord[]]));
+    const positions = open.map((tail): Position => {
+      const endOffset = tail.start;
+      tail.start = max(endOffset - width, tail.first);
+      return { topic: tail.topic, partition: tail.partition, offset: tail.start, endOffset };
+    });
+    for await (const records of readPartitions(options, metadata, positions)) {
+      for (const record of records) read.get(record.partition)!.push(record);
+      for (const kept of read.values()) if (kept.length > count) kept.splice(0, kept.length - count);
+    }
+    for (const tail of open) tail.records = [...read.get(tail.partition)!, ...tail.records].slice(-count);
+  }
+}
+
+/** Takes the newest record again and again, from the ends of the lists. */
+function newest(lists: readonly ConsumedRecord[][], count: number): ConsumedRecord[] {
+  const taken: ConsumedRecord[] = [];
+  const rest = lists.filter((records) => records.length > 0);
+  while (taken.length < count && rest.length > 0) {
+    let last = 0;
+    for (const [index, records] of rest.entries()) {
+      if (records.at(-1)!.timestamp > rest[last]!.at(-1)!.timestamp) last = index;
+    }
+    taken.push(rest[last]!.pop()!);
+    if (rest[last]!.length === 0) rest.splice(last, 1);
+  }
+  return taken.reverse();
+}
