@@ -10,6 +10,8 @@ export interface DeadLetter {
   /** The group whose member gave up, or the connector; empty if it is not named. */
   readonly name: string;
   readonly origin: TopicPartition;
+  /** Id of the topic that the record came from, if the letter has it: Chronik's share groups add it. */
+  readonly originId: string | undefined;
   /** Of the original record. */
   readonly offset: number;
   readonly record: KafkaRecord;
@@ -73,7 +75,8 @@ export function deadLetterOf(record: KafkaRecord): DeadLetter | undefined {
     );
     if (!Number.isSafeInteger(partition) || !Number.isSafeInteger(offset)) return undefined;
     const name = header(form.name)?.toString() ?? '';
-    return { source: form.source, name, origin: { topic, partition: partition! }, offset: offset!, record };
+    const originId = header('topic.id')?.toString();
+    return { source: form.source, name, origin: { topic, partition: partition! }, originId, offset: offset!, record };
   }
   return undefined;
 }

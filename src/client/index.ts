@@ -24,7 +24,6 @@ export {
   partitionNames,
 } from './group-state.ts';
 export { KafkaClient } from './kafka-client.ts';
-export { fetchLoaded } from './loaded-records.ts';
 export {
   abortInPartition,
   endInPartition,
@@ -36,17 +35,23 @@ export {
 export {
   EARLIEST,
   existingTopics,
+  findOffsets,
   groupByLeader,
   LATEST,
+  MAX_TIMESTAMP,
   type OffsetOrError,
   offsetsAt,
   partitionKey,
   type TopicPartition,
 } from './partition-offsets.ts';
-export { fetchRecords, sendRecords } from './partition-records.ts';
+export { firstRecord, sendRecords } from './partition-records.ts';
 export { type PartitionSize, partitionSizes } from './partition-sizes.ts';
 export { changeQuotas, listQuotas, type QuotaEntry } from './quotas.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './raw-batches.ts';
+export { batchRecords, type Fetched, type ReadPosition, visibleBatches, visibleRecords } from './reading/fetched.ts';
+export { Fetcher } from './reading/fetcher.ts';
+export type { ReadNetwork } from './reading/leaders.ts';
+export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';
 export {
   deleteRecordsBefore,
   planRecordDeletion,

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { backoffMs } from '../base/index.ts';
 import { findCoordinatorApi } from '../protocol/generated/find-coordinator.ts';
 import { type MetadataResponse, metadataApi } from '../protocol/generated/metadata.ts';
 import { type Api, ErrorCode, errorInfo } from '../protocol/index.ts';
@@ -32,7 +33,7 @@ export function isRetriable(code: number): boolean {
 }
 
 /** None of the bootstrap brokers could be asked. */
-class NobodyAnswersError extends AggregateError {
+export class NobodyAnswersError extends AggregateError {
   override readonly name = 'NobodyAnswersError';
 }
 
@@ -116,7 +117,8 @@ export class KafkaClient {
   /** Repeats `work` while it fails in a way that passes: a broker that stops, a leader or coordinator that moves. */
   async retry<Result>(work: () => Promise<Result>, patienceMs = PATIENCE_MS): Promise<Result> {
     const startMs = performance.now();
-    for (let delayMs = RETRY_DELAY_MS; ; delayMs = Math.min(2 * delayMs, RETRY_DELAY_MAX_MS)) {
+    for (let failures = 1; ; failures++) {
+      const delayMs = backoffMs(failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS);
       try {
         return await work();
       } catch (error) {

@@ -7,6 +7,21 @@ import { isRetriable, type KafkaClient } from './kafka-client.ts';
 /** Timestamps of ListOffsets with a meaning of their own. */
 export const EARLIEST = -2;
 export const LATEST = -1;
+/** The record with the highest timestamp (KIP-734). */
+export const MAX_TIMESTAMP = -3;
+/** The first record that the leader need not load from an object store (KIP-405). */
+export const EARLIEST_LOCAL = -4;
+
+/** The field of Fetch and ListOffsets. */
+export function isolationLevel(isReadCommitted: boolean): number {
+  return isReadCommitted ? 1 : 0;
+}
+
+/** An offset and the timestamp of its record; both -1 if there is none. */
+export interface FoundOffset {
+  readonly offset: number;
+  readonly timestamp: number;
+}
 
 export interface TopicPartition {
   readonly topic: string;
@@ -18,6 +33,7 @@ export type OffsetOrError = number | KafkaError;
 
 /** How long a report waits for a partition that has no leader. */
 const REPORT_PATIENCE_MS = 3_000;
+const ELECTION_TIMEOUT_MS = 15_000;
 const { NONE, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
 export function partitionKey({ topic, partition }: TopicPartition): string {
@@ -39,9 +55,39 @@ export async function offsetsAt(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  { patienceMs = REPORT_PATIENCE_MS, isStable = false }: OffsetsOptions = {},
+  options: OffsetsOptions = {},
 ): Promise<Map<string, OffsetOrError>> {
-  const found = new Map<string, OffsetOrError>();
+  const found = await listOffsets(client, partitions, timestamp, options);
+  return new Map([...found].map(([key, each]) => [key, each instanceof KafkaError ? each : each.offset]));
+}
+
+/** The offset at a timestamp in partitions of one topic, by partition. Throws KafkaError unless all of them answer. */
+export async function findOffsets(
+  client: KafkaClient,
+  topic: string,
+  indexes: readonly number[],
+  timestamp: number,
+  readUncommitted: boolean,
+): Promise<Map<number, FoundOffset>> {
+  const partitions = indexes.map((partition) => ({ topic, partition }));
+  const options = { patienceMs: ELECTION_TIMEOUT_MS, isStable: !readUncommitted };
+  const found = await listOffsets(client, partitions, timestamp, options);
+  return new Map(
+    partitions.map((each) => {
+      const answer = found.get(partitionKey(each)) ?? new KafkaError(LEADER_NOT_AVAILABLE);
+      if (answer instanceof KafkaError) throw new KafkaError(answer.code, undefined, `${topic}-${each.partition}`);
+      return [each.partition, answer];
+    }),
+  );
+}
+
+async function listOffsets(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+  { patienceMs = REPORT_PATIENCE_MS, isStable = false }: OffsetsOptions,
+): Promise<Map<string, FoundOffset | KafkaError>> {
+  const found = new Map<string, FoundOffset | KafkaError>();
   if (partitions.length === 0) return found;
   const isOpen = (each: TopicPartition): boolean => {
     const answer = found.get(partitionKey(each));
@@ -64,9 +110,10 @@ async function askLeaders(
   partitions: readonly TopicPartition[],
   timestamp: number,
   isStable: boolean,
-): Promise<Map<string, OffsetOrError>> {
-  const found = new Map<string, OffsetOrError>();
-  const answer = (each: TopicPartition, result: OffsetOrError): void => void found.set(partitionKey(each), result);
+): Promise<Map<string, FoundOffset | KafkaError>> {
+  const found = new Map<string, FoundOffset | KafkaError>();
+  const answer = (each: TopicPartition, result: FoundOffset | KafkaError): void =>
+    void found.set(partitionKey(each), result);
   const byLeader = await groupByLeader(client, partitions, answer);
   await Promise.all(
     [...byLeader].map(async ([leader, led]) => {
@@ -77,12 +124,15 @@ async function askLeaders(
       try {
         const answered = await (await client.broker(leader)).ask(listOffsetsApi, {
           replicaId: -1,
-          isolationLevel: isStable ? 1 : 0,
+          isolationLevel: isolationLevel(isStable),
           topics,
         });
         for (const { name, partitions } of answered.topics)
-          for (const { partitionIndex, errorCode, offset } of partitions)
-            answer({ topic: name, partition: partitionIndex }, errorCode === NONE ? offset : new KafkaError(errorCode));
+          for (const { partitionIndex, errorCode, offset, timestamp } of partitions)
+            answer(
+              { topic: name, partition: partitionIndex },
+              errorCode === NONE ? { offset, timestamp } : new KafkaError(errorCode),
+            );
       } catch {
         // The metadata may name another leader in a moment.
         for (const each of led) answer(each, new KafkaError(LEADER_NOT_AVAILABLE));

@@ -1,13 +1,24 @@
-import { ErrorCode, type RecordInput } from '../protocol/index.ts';
+import { batchHeader, ErrorCode, iterateBatches, type KafkaRecord, type RecordInput } from '../protocol/index.ts';
 import { type DeadLetter, deadLetterOf, originalHeaders } from './dead-letters.ts';
-import { KafkaError } from './errors.ts';
-import { chosenPartitions, commitOffsets, offsetsOrThrow } from './group-offsets.ts';
-import { committedOffsets } from './group-state.ts';
+import { ExplainedError, KafkaError } from './errors.ts';
+import { commitOffsets } from './group-offsets.ts';
+import { type CommittedOffset, committedOffsets } from './group-state.ts';
 import type { KafkaClient } from './kafka-client.ts';
-import { EARLIEST, LATEST, partitionKey, type TopicPartition } from './partition-offsets.ts';
-import { fetchRecords, sendRecords } from './partition-records.ts';
+import { existingTopics, findOffsets, LATEST, partitionKey, type TopicPartition } from './partition-offsets.ts';
+import { sendRecords } from './partition-records.ts';
+import { type Fetched, type ReadPosition, visibleRecords } from './reading/fetched.ts';
+import { Fetcher } from './reading/fetcher.ts';
 
-type Content = Pick<RecordInput, 'key' | 'value' | 'headers'>;
+const FETCH_BYTES = 1024 * 1024;
+
+type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>;
+
+/** The record that is now at the offset that a letter names. */
+interface Original {
+  readonly topicId: string;
+  readonly record: KafkaRecord;
+  readonly isAborted: boolean;
+}
 
 interface RedriveOptions {
   /** The topic with the dead letters. */
@@ -35,49 +46,93 @@ export interface Redriven {
  */
 export async function redriveDeadLetters(client: KafkaClient, options: RedriveOptions): Promise<Redriven[]> {
   const { topic, memory, accepts, isDryRun, signal } = options;
-  const partitions = await chosenPartitions(client, topic, undefined);
-  const [starts, ends, committed] = await Promise.all([
-    offsetsOrThrow(client, partitions, EARLIEST),
-    offsetsOrThrow(client, partitions, LATEST),
+  const { topicId, partitions } = (await existingTopics(client, [topic]))[0]!;
+  const indexes = [...partitions.keys()];
+  const [ends, committed] = await Promise.all([
+    findOffsets(client, topic, indexes, LATEST, false),
     options.isAgain === true ? [] : committedOffsets(client, memory),
   ]);
-  const done = new Map(committed.map((each) => [partitionKey(each), each.committed]));
+  const progress = new Map(committed.map((each) => [partitionKey(each), each]));
+  const fetcher = new Fetcher(client);
   const counts = new Map<string, { sent: number; lost: number }>();
-  for (const each of partitions) {
-    const key = partitionKey(each);
-    let offset = Math.max(starts.get(key)!, done.get(key) ?? 0);
-    while (offset < ends.get(key)!) {
+  for (const partition of indexes) {
+    const place = { topic, topicId, partition };
+    const end = ends.get(partition)!.offset;
+    for (let offset = await resumeOffset(fetcher, place, progress.get(partitionKey(place))); offset < end; ) {
       signal?.throwIfAborted();
-      const { records, nextOffset } = await fetchRecords(client, each, offset);
-      if (nextOffset === offset) break;
+      const fetched = await fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
+      const records = [...visibleRecords(fetched)].flat();
       const letters = records.flatMap((record) => deadLetterOf(record) ?? []).filter(accepts);
       for (const mine of Map.groupBy(letters, ({ origin }) => partitionKey(origin)).values()) {
         const { origin } = mine[0]!;
-        const inputs = await originals(client, mine);
+        const { inputs, lost } = await recordsToSend(fetcher, mine);
         if (!isDryRun) await sendRecords(client, origin, inputs);
         const count = counts.get(origin.topic) ?? { sent: 0, lost: 0 };
-        counts.set(origin.topic, count);
-        count.sent += inputs.length;
-        count.lost += mine.length - inputs.length;
+        counts.set(origin.topic, { sent: count.sent + inputs.length, lost: count.lost + lost });
       }
-      if (!isDryRun) await commitOffsets(client, memory, topic, [{ partition: each.partition, after: nextOffset }]);
-      offset = nextOffset;
+      offset = fetched.nextOffset;
+      const metadata = `${topicId} ${lastChecksum(fetched)}`;
+      if (!isDryRun) await commitOffsets(client, memory, topic, [{ partition, after: offset, metadata }]);
     }
   }
   return [...counts].map(([origin, count]) => ({ origin, ...count }));
 }
 
+/**
+ * Where an earlier run stopped. Its offset applies to the topic whose id it was committed with, and to a restored copy,
+ * which has another id but the same batch before that offset.
+ */
+async function resumeOffset(
+  fetcher: Fetcher,
+  place: Omit<ReadPosition, 'offset'>,
+  progress: CommittedOffset | undefined,
+): Promise<number> {
+  if (progress === undefined) return 0;
+  const [topicId, checksum] = progress.metadata?.split(' ') ?? [];
+  if (checksum === undefined || topicId === place.topicId) return progress.committed;
+  const last = await readIfPresent(fetcher, { ...place, offset: progress.committed - 1 }, 1);
+  return last !== undefined && last.bytes.length > 0 && lastChecksum(last) === checksum ? progress.committed : 0;
+}
+
+function lastChecksum({ bytes }: Fetched): string {
+  const last = [...iterateBatches(bytes)].at(-1);
+  return last === undefined ? 'none' : String(batchHeader.crc(bytes, last));
+}
+
 /** What to send for letters from one partition, in their order. */
-async function originals(client: KafkaClient, letters: readonly DeadLetter[]): Promise<RecordInput[]> {
+async function recordsToSend(
+  fetcher: Fetcher,
+  letters: readonly DeadLetter[],
+): Promise<{ readonly inputs: RecordInput[]; readonly lost: number }> {
   const timestamp = Date.now();
-  // Only share groups write letters without the record.
-  const isComplete = letters.every(({ source }) => source !== 'share-group');
-  const offsets = new Set(letters.map(({ offset }) => offset));
-  const found = isComplete ? new Map<number, Content>() : await recordsAt(client, letters[0]!.origin, offsets);
-  return letters.flatMap((letter): RecordInput[] => {
-    const original = found.get(letter.offset) ?? copyIn(letter);
-    return original === undefined ? [] : [{ ...original, timestamp }];
-  });
+  // Only share groups write letters without the complete record.
+  const offsets = new Set(letters.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
+  const originals = await recordsAt(fetcher, letters[0]!.origin, offsets);
+  const inputs: RecordInput[] = [];
+  let lost = 0;
+  for (const letter of letters) {
+    const found = letter.source === 'share-group' ? originals.get(letter.offset) : undefined;
+    const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
+    // A share group with read_uncommitted also gets records of aborted transactions. They must stay invisible.
+    if (original?.isAborted === true) continue;
+    const content = original?.record ?? copyIn(letter);
+    if (content === undefined) lost++;
+    else inputs.push({ key: content.key, value: content.value, headers: content.headers, timestamp });
+  }
+  return { inputs, lost };
+}
+
+/** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */
+function isOriginalOf(letter: DeadLetter, { topicId, record }: Original): boolean {
+  if (letter.originId === topicId) return true;
+  const copy = copyIn(letter);
+  if (copy !== undefined) return isSame(copy.key, record.key) && isSame(copy.value, record.value);
+  // Letters of Apache Kafka and of release 0.2 have no topic id, but a letter is never older than its original.
+  return letter.originId === undefined && record.timestamp <= letter.record.timestamp;
+}
+
+function isSame(left: Buffer | null, right: Buffer | null): boolean {
+  return left === null || right === null ? left === right : left.equals(right);
 }
 
 function copyIn(letter: DeadLetter): Content | undefined {
@@ -86,24 +141,36 @@ function copyIn(letter: DeadLetter): Content | undefined {
   return isCopy ? { key, value, headers: originalHeaders(letter) } : undefined;
 }
 
-/** The records at these offsets, as far as they still exist. */
+/** The records at these offsets, as far as they still exist. Throws KafkaError for one whose transaction is open. */
 async function recordsAt(
-  client: KafkaClient,
+  fetcher: Fetcher,
   origin: TopicPartition,
   offsets: ReadonlySet<number>,
-): Promise<Map<number, Content>> {
-  const found = new Map<number, Content>();
-  let read = 0;
+): Promise<Map<number, Original>> {
+  const found = new Map<number, Original>();
+  let next = 0;
   for (const offset of [...offsets].sort((a, b) => a - b)) {
-    if (offset < read) continue;
-    const fetched = await fetchRecords(client, origin, offset).catch((error: unknown) => {
-      if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE)) return undefined;
-      throw error;
-    });
-    for (const { offset: at, key, value, headers } of fetched?.records ?? []) {
-      if (offsets.has(at)) found.set(at, { key, value, headers });
-    }
-    read = fetched?.nextOffset ?? offset + 1;
+    if (offset < next) continue;
+    const fetched = await readIfPresent(fetcher, { ...origin, offset }, FETCH_BYTES);
+    if (fetched === undefined) break;
+    if (offset >= fetched.lastStableOffset && offset < fetched.highWatermark)
+      throw new ExplainedError(
+        ErrorCode.CONCURRENT_TRANSACTIONS,
+        `a transaction is open at or before offset ${offset} of ${origin.topic}-${origin.partition}: try again when it has ended`,
+      );
+    const committed = new Set([...visibleRecords(fetched)].flat().map((record) => record.offset));
+    for (const record of [...visibleRecords({ ...fetched, aborted: undefined })].flat())
+      if (offsets.has(record.offset))
+        found.set(record.offset, { topicId: fetched.topicId, record, isAborted: !committed.has(record.offset) });
+    next = fetched.nextOffset;
   }
   return found;
+}
+
+/** Undefined for an offset beyond the end of the log. */
+function readIfPresent(fetcher: Fetcher, position: ReadPosition, maxBytes: number): Promise<Fetched | undefined> {
+  return fetcher.read(position, { maxBytes, maxWaitMs: 0 }).catch((error: unknown) => {
+    if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE)) return undefined;
+    throw error;
+  });
 }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { GroupMember } from '../../src/cli/records/group-member.ts';
+import { KafkaClient } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../free-port.ts';
 import { eventually } from '../patience.ts';
@@ -154,11 +155,19 @@ test('consume with a group leaves it and ends when the topic is deleted', async 
 test('a member names its topic if that is deleted before the member has found its offsets', async () => {
   await chronik(['topic', 'create', 'early']);
   const options = { bootstrap: server.bootstrapServers, output: 'json' } as const;
-  const member = await GroupMember.join(options, 'early', 'too-late', 'earliest');
+  const client = new KafkaClient([{ host: '127.0.0.1', port: server.port }]);
+  const member = await GroupMember.join(
+    { client, bootstrap: options.bootstrap },
+    options,
+    'early',
+    'too-late',
+    'earliest',
+  );
   try {
     await chronik(['topic', 'delete', 'early']);
     await assert.rejects(member.records().next(), { message: 'Unknown topic early.' });
   } finally {
     await member.close();
+    client.close();
   }
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger, ZERO_UUID } from '../../src/base/index.ts';
+import { visibleBatches } from '../../src/client/index.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
 import {
   ApiKey,
@@ -17,7 +18,7 @@ import type { GuardedProducer, Partition } from '../../src/replication/index.ts'
 import type { Server } from '../../src/server/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { startServer } from '../../src/server/server.ts';
-import { readBatches, VisibleBatches } from '../../src/web/scan/index.ts';
+import { readBatches } from '../../src/web/scan/index.ts';
 import { WireClient } from '../broker/support/wire-client.ts';
 import { eventually } from '../patience.ts';
 import { withFolder } from './process.ts';
@@ -125,7 +126,7 @@ async function consume({ kafka }: Server, from: number, to: number, bytesMax: nu
     const aborted = abortedTransactions ?? [];
     const names = aborted.map(({ producerId, firstOffset }) => `${producerId} ${firstOffset}`);
     assert.equal(new Set(names).size, names.length, 'each aborted transaction is reported once');
-    found.push(...offsetsOf(new VisibleBatches().of(bytes, aborted, offset, to)));
+    found.push(...offsetsOf(visibleBatches({ bytes, aborted, offset }, to)));
     for (const at of iterateBatches(bytes)) offset = Number(bytes.readBigInt64BE(at)) + bytes.readInt32BE(at + 23) + 1;
   }
   client.close();

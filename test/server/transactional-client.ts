@@ -12,6 +12,7 @@ import {
   iterateBatches,
   type OffsetFetchResponse,
   type ProduceResponse,
+  type RecordInput,
   readRecords,
   type TxnOffsetCommitResponse,
 } from '../../src/protocol/index.ts';
@@ -89,13 +90,17 @@ export class TransactionalClient {
     topic: string,
     partition: number,
     value: string,
-    { key, timestamp = Date.now() }: { readonly key?: string; readonly timestamp?: number } = {},
+    {
+      key,
+      timestamp = Date.now(),
+      headers = [],
+    }: { readonly key?: string } & Pick<RecordInput, 'timestamp' | 'headers'> = {},
   ): Promise<number> {
     const { producerId, producerEpoch } = this;
     const place = `${topic}/${partition}`;
     const baseSequence = this.#sequences.get(place) ?? 0;
     const records = buildBatch(
-      [{ key: key === undefined ? null : Buffer.from(key), value: Buffer.from(value), timestamp }],
+      [{ key: key === undefined ? null : Buffer.from(key), value: Buffer.from(value), timestamp, headers }],
       {
         producerId,
         producerEpoch,

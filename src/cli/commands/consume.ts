@@ -1,19 +1,18 @@
 import type { Writable } from 'node:stream';
-import type { Admin } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
-import { noPartition } from '../../client/index.ts';
+import { EARLIEST, findOffsets, type KafkaClient, LATEST, noPartition } from '../../client/index.ts';
 import { moment, partitionList, wholeNumber } from '../arguments.ts';
-import { type GlobalOptions, withAdmin } from '../connection/session.ts';
+import type { GlobalOptions } from '../connection/session.ts';
+import { withKafka } from '../connection/with-kafka.ts';
 import { UsageError } from '../failure.ts';
 import { note } from '../output/output.ts';
 import { Printer } from '../output/printer.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { GroupMember } from '../records/group-member.ts';
-import { type Position, readPartitions } from '../records/partition-reader.ts';
+import { consumedTopic, type Position, type RecordSource, readPartitions } from '../records/partition-reader.ts';
 import type { ConsumedRecord } from '../records/record.ts';
 import { type OutputOptions, recordWriter } from '../records/record-output.ts';
 import { lastRecords, type PartitionRange, TAIL_RECORDS_MAX } from '../records/tail.ts';
-import { EARLIEST, indexes, LATEST, offsetsAt, topicMetadata } from '../records/topic-facts.ts';
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
@@ -91,10 +90,12 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
   const printer = new Printer(output);
   // Elsewhere the process ends at once when the reader of its output is gone; a member must leave its group first.
   if (group !== undefined) output.removeAllListeners('error').on('error', () => undefined);
-  const shown =
-    group === undefined
-      ? await print(printer, withoutGroup(topic, options), matches, render, options.max)
-      : await printAsMember(printer, topic, group, from as 'earliest' | 'latest', matches, render, options);
+  const shown = await withKafka(options, (client) => {
+    const source = { client, bootstrap: options.bootstrap };
+    return group === undefined
+      ? print(printer, withoutGroup(source, topic, options), matches, render, options.max)
+      : printAsMember(printer, source, topic, group, matches, render, options);
+  });
   if (process.stderr.isTTY === true) note(`${shown} record${shown === 1 ? '' : 's'}`);
 }
 
@@ -119,14 +120,14 @@ async function print(
 /** Prints record by record, so that no other is committed than was printed. */
 async function printAsMember(
   printer: Printer,
+  source: RecordSource,
   topic: string,
   group: string,
-  from: 'earliest' | 'latest',
   matches: (record: ConsumedRecord) => boolean,
   render: (record: ConsumedRecord) => Buffer,
   { max = Number.POSITIVE_INFINITY, ...options }: ConsumeOptions,
 ): Promise<number> {
-  const member = await GroupMember.join(options, topic, group, from);
+  const member = await GroupMember.join(source, options, topic, group, options.from as 'earliest' | 'latest');
   const stop = (): void => member.stop();
   for (const signal of ENDING_SIGNALS) process.once(signal, stop);
   let shown = 0;
@@ -149,59 +150,64 @@ async function printAsMember(
   }
 }
 
-async function* withoutGroup(topic: string, options: ConsumeOptions): AsyncGenerator<readonly ConsumedRecord[]> {
-  const { metadata, ranges, starts, stops } = await withAdmin(options, async (admin) => {
-    const found = await topicMetadata(admin, [topic]);
-    const count = found.topics.get(topic)!.partitions.length;
-    const partitions = options.partitions ?? indexes(count);
-    const missing = partitions.find((partition) => partition >= count);
-    if (missing !== undefined) throw noPartition(topic, count, missing);
-    const known = await partitionRanges(admin, topic, partitions);
-    return {
-      metadata: found,
-      ranges: known,
-      starts: await offsetsOf('--from', options.from, admin, known),
-      stops: options.to === undefined ? undefined : await offsetsOf('--to', options.to, admin, known),
-    };
-  });
-  if (options.tail !== undefined) yield await lastRecords(options, metadata, ranges, options.tail);
+async function* withoutGroup(
+  source: RecordSource,
+  topic: string,
+  options: ConsumeOptions,
+): AsyncGenerator<readonly ConsumedRecord[]> {
+  const { client } = source;
+  const ranges = await partitionRanges(client, topic, options.partitions);
+  const starts = await offsetsOf('--from', options.from, client, ranges);
+  const stops = options.to === undefined ? undefined : await offsetsOf('--to', options.to, client, ranges);
+  if (options.tail !== undefined) yield await lastRecords(source, ranges, options.tail);
   if (options.tail !== undefined && options.follow !== true) return;
   const positions = ranges.map(
-    ({ partition, end }, index): Position => ({
+    ({ topicId, partition, end }, index): Position => ({
       topic,
+      topicId,
       partition,
       offset: options.tail === undefined ? starts[index]! : end,
       endOffset: options.follow === true ? undefined : (stops?.[index] ?? end),
     }),
   );
-  yield* readPartitions(options, metadata, positions);
+  yield* readPartitions(source, positions);
 }
 
-async function partitionRanges(admin: Admin, topic: string, partitions: readonly number[]): Promise<PartitionRange[]> {
-  const asked = new Map([[topic, partitions]]);
+async function partitionRanges(
+  client: KafkaClient,
+  topic: string,
+  chosen: readonly number[] | undefined,
+): Promise<PartitionRange[]> {
+  const { topicId, partitions: all } = await consumedTopic(client, topic);
+  const partitions = chosen ?? [...all.keys()];
+  const missing = partitions.find((partition) => partition >= all.length);
+  if (missing !== undefined) throw noPartition(topic, all.length, missing);
   const [firsts, ends] = await Promise.all([
-    offsetsAt(admin, asked, EARLIEST),
-    offsetsAt(admin, asked, LATEST, { committed: true }),
+    findOffsets(client, topic, partitions, EARLIEST, false),
+    findOffsets(client, topic, partitions, LATEST, false),
   ]);
-  return partitions.map((partition) => {
-    const key = `${topic}:${partition}`;
-    return { topic, partition, first: firsts.get(key) ?? 0n, end: ends.get(key) ?? 0n };
-  });
+  return partitions.map((partition) => ({
+    topic,
+    topicId,
+    partition,
+    first: firsts.get(partition)!.offset,
+    end: ends.get(partition)!.offset,
+  }));
 }
 
 /** The offset that `where` means in each partition, within what there is. */
 async function offsetsOf(
   option: string,
   where: string,
-  admin: Admin,
+  client: KafkaClient,
   ranges: readonly PartitionRange[],
-): Promise<bigint[]> {
-  const within = ({ first, end }: PartitionRange, offset: bigint): bigint =>
+): Promise<number[]> {
+  const within = ({ first, end }: PartitionRange, offset: number): number =>
     offset < first ? first : offset > end ? end : offset;
   if (where === 'earliest') return ranges.map(({ first }) => first);
   if (where === 'latest') return ranges.map(({ end }) => end);
-  if (/^\d{1,11}$/.test(where)) return ranges.map((range) => within(range, BigInt(where)));
-  if (/^-\d{1,18}$/.test(where)) return ranges.map((range) => within(range, range.end + BigInt(where)));
+  if (/^\d{1,11}$/.test(where)) return ranges.map((range) => within(range, Number(where)));
+  if (/^-\d{1,18}$/.test(where)) return ranges.map((range) => within(range, range.end + Number(where)));
   const timestampMs = moment(where, Date.now());
   if (timestampMs === undefined) {
     throw new UsageError(
@@ -210,11 +216,11 @@ async function offsetsOf(
   }
   const partitions = ranges.map(({ partition }) => partition);
   const topic = ranges[0]?.topic ?? '';
-  const found = await offsetsAt(admin, new Map([[topic, partitions]]), BigInt(timestampMs));
+  const found = await findOffsets(client, topic, partitions, timestampMs, true);
   return ranges.map((range) => {
-    const offset = found.get(`${topic}:${range.partition}`) ?? -1n;
+    const { offset } = found.get(range.partition)!;
     // No record is so late.
-    return offset < 0n ? range.end : within(range, offset);
+    return offset < 0 ? range.end : within(range, offset);
   });
 }
 

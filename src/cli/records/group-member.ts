@@ -1,25 +1,18 @@
-import {
-  type ClusterMetadata,
-  Consumer,
-  cooperativeStickyAssigner,
-  type GroupPartitionsAssigner,
-} from '@platformatic/kafka';
-import { KafkaClient } from '../../client/index.ts';
+import { Consumer, cooperativeStickyAssigner, type GroupPartitionsAssigner } from '@platformatic/kafka';
+import { EARLIEST, findOffsets, groupState, LATEST } from '../../client/index.ts';
 import { metadataApi } from '../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { bootstrapBrokers } from '../connection/addresses.ts';
-import { clientOptions, type GlobalOptions, withAdmin } from '../connection/session.ts';
+import { clientOptions, type GlobalOptions } from '../connection/session.ts';
 import { CommandError } from '../failure.ts';
-import { batchRecords, fetchBatches, hasProperty, type Position, type RecordConsumer } from './partition-reader.ts';
+import { consumedRecords, consumedTopic, type Position, type RecordSource, readBatches } from './partition-reader.ts';
 import type { ConsumedRecord } from './record.ts';
-import { EARLIEST, LATEST, topicMetadata } from './topic-facts.ts';
 
 /** How often a member commits what was printed, milliseconds. */
 const COMMIT_INTERVAL_MS = 1_000;
 /** How often a member that reads nothing looks whether its topic still exists, milliseconds. */
 const TOPIC_CHECK_MS = 5_000;
 
-/** So long a group may be without a coordinator. */
+/** Timeout for finding a coordinator. */
 const COORDINATOR_MS = 60_000;
 const RETRY_MS = 250;
 
@@ -34,14 +27,14 @@ const SUBSCRIPTION_VERSION = 3;
 const assign: GroupPartitionsAssigner = (current, members, _ownTopics, metadata) =>
   cooperativeStickyAssigner(current, members, new Set(metadata.topics.keys()), metadata);
 
+type RecordConsumer = Consumer<Buffer, Buffer, Buffer, Buffer>;
 type Subscribed = Awaited<ReturnType<RecordConsumer['consume']>>;
 
 /** Reads a topic as a member of a consumer group, classic or of the newer protocol, whichever the group has. */
 export class GroupMember {
-  readonly #options: GlobalOptions;
+  readonly #source: RecordSource;
   readonly #consumer: RecordConsumer;
-  readonly #client: KafkaClient;
-  readonly #metadata: ClusterMetadata;
+  readonly #topicId: string;
   readonly #topic: string;
   readonly #from: 'earliest' | 'latest';
   #positions: readonly Position[] = [];
@@ -60,16 +53,15 @@ export class GroupMember {
   #isStopped = false;
 
   private constructor(
-    options: GlobalOptions,
+    source: RecordSource,
     consumer: RecordConsumer,
-    metadata: ClusterMetadata,
+    topicId: string,
     topic: string,
     from: 'earliest' | 'latest',
   ) {
-    this.#options = options;
+    this.#source = source;
     this.#consumer = consumer;
-    this.#client = new KafkaClient(bootstrapBrokers(options));
-    this.#metadata = metadata;
+    this.#topicId = topicId;
     this.#topic = topic;
     this.#from = from;
     consumer.on('error', (error: unknown) => this.#fail(error));
@@ -82,15 +74,14 @@ export class GroupMember {
 
   /** Joins the group; without committed offsets it begins at `from`. */
   static async join(
+    source: RecordSource,
     options: GlobalOptions,
     topic: string,
     group: string,
     from: 'earliest' | 'latest',
   ): Promise<GroupMember> {
-    const { metadata, isNewer } = await withAdmin(options, async (admin) => ({
-      metadata: await topicMetadata(admin, [topic]),
-      isNewer: (await admin.listGroups({ types: ['consumer'] })).has(group),
-    }));
+    const { topicId } = await consumedTopic(source.client, topic);
+    const isNewer = (await groupState(source.client, group))?.type === 'consumer';
     const consumer: RecordConsumer = new Consumer({
       ...clientOptions(options),
       groupId: group,
@@ -99,7 +90,7 @@ export class GroupMember {
       retryDelay: RETRY_MS,
       ...(isNewer ? { groupProtocol: 'consumer' as const } : {}),
     });
-    const member = new GroupMember(options, consumer, metadata, topic, from);
+    const member = new GroupMember(source, consumer, topicId, topic, from);
     try {
       const subscribing = consumer.consume({
         topics: [topic],
@@ -118,7 +109,6 @@ export class GroupMember {
       stream.on('error', (error: unknown) => member.#fail(error));
       return member;
     } catch (error) {
-      member.#client.close();
       await consumer.close(true);
       throw error;
     }
@@ -127,8 +117,12 @@ export class GroupMember {
   /** The records of the partitions that this member has, until `stop`. */
   async *records(): AsyncGenerator<readonly ConsumedRecord[]> {
     const next = (): Promise<readonly Position[] | undefined> => this.#next();
-    for await (const { batch, position } of fetchBatches(this.#options, this.#metadata, [this.#topic], next)) {
-      if (this.owns(position)) yield batchRecords(batch, position);
+    try {
+      for await (const { records, position } of readBatches(this.#source, next))
+        if (this.owns(position)) yield consumedRecords(records, position);
+    } catch (error) {
+      await this.#throwIfTopicDeleted();
+      throw error;
     }
   }
 
@@ -155,7 +149,6 @@ export class GroupMember {
     try {
       await this.#commit();
     } finally {
-      this.#client.close();
       // Whatever failed: as a member it would keep its partitions to itself, and the process alive.
       await this.#consumer.close(true);
     }
@@ -181,10 +174,13 @@ export class GroupMember {
 
   async #isTopicDeleted(): Promise<boolean> {
     try {
-      const broker = await this.#client.anyBroker();
+      const broker = await this.#source.client.anyBroker();
       const question = { topics: [{ name: this.#topic }], allowAutoTopicCreation: false };
       const { topics } = await broker.ask(metadataApi, question);
-      return topics[0]?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      const { errorCode, topicId } = topics[0]!;
+      return errorCode === ErrorCode.NONE
+        ? topicId !== this.#topicId
+        : errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     } catch {
       // Without an answer the topic counts as existing: brokers may be restarting.
       return false;
@@ -221,21 +217,27 @@ export class GroupMember {
       partitions.length === 0
         ? undefined
         : this.#consumer.listCommittedOffsets({ topics: [{ topic: this.#topic, partitions }] }),
-      this.#consumer.listOffsets({ topics: [this.#topic], timestamp: this.#from === 'latest' ? LATEST : EARLIEST }),
+      findOffsets(this.#source.client, this.#topic, partitions, this.#from === 'latest' ? LATEST : EARLIEST, false),
     ]);
     this.#reached = new Map(
       partitions.map((partition) => {
         const offset = committed?.get(this.#topic)?.[partition] ?? -1n;
         const own = kept.get(partition) ?? -1n;
         const known = offset > own ? offset : own;
-        return [partition, known >= 0n ? known : (starts.get(this.#topic)?.[partition] ?? 0n)];
+        return [partition, known >= 0n ? known : BigInt(starts.get(partition)!.offset)];
       }),
     );
     for (const partition of this.#uncommitted.keys()) {
       if (!kept.has(partition) || !this.#reached.has(partition)) this.#uncommitted.delete(partition);
     }
     this.#positions = [...this.#reached].map(
-      ([partition, offset]): Position => ({ topic: this.#topic, partition, offset, endOffset: undefined }),
+      ([partition, offset]): Position => ({
+        topic: this.#topic,
+        topicId: this.#topicId,
+        partition,
+        offset: Number(offset),
+        endOffset: undefined,
+      }),
     );
     this.#generation = generationId;
     this.#assignment = assignments;
@@ -258,4 +260,10 @@ export class GroupMember {
       if (!hasProperty(error, 'needsRejoin', true)) throw error;
     }
   }
+}
+
+/** Whether an error of the client library, or one inside it, has this property. */
+function hasProperty(error: unknown, property: string, value: unknown): boolean {
+  const { findBy } = error as { findBy?: (property: string, value: unknown) => unknown };
+  return findBy?.call(error, property, value) != null;
 }

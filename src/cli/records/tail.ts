@@ -1,30 +1,28 @@
-import type { ClusterMetadata } from '@platformatic/kafka';
-import type { GlobalOptions } from '../connection/session.ts';
-import { max, type Position, readPartitions } from './partition-reader.ts';
+import { type Position, type RecordSource, readPartitions } from './partition-reader.ts';
 import type { ConsumedRecord } from './record.ts';
 
 /** More records than these are not kept in memory. */
 export const TAIL_RECORDS_MAX = 10_000;
 /** By how much further back a partition is read that gave too few records, for offsets may be empty after compaction. */
-const WIDENING = 4n;
+const WIDENING = 4;
 
 /** What there is of a partition: from its first record to its end. */
 export interface PartitionRange {
   readonly topic: string;
+  readonly topicId: string;
   readonly partition: number;
-  readonly first: bigint;
-  readonly end: bigint;
+  readonly first: number;
+  readonly end: number;
 }
 
 /** The last records of all these partitions together, in the order of their times; those of one partition stay in theirs. */
 export async function lastRecords(
-  options: GlobalOptions,
-  metadata: ClusterMetadata,
+  source: RecordSource,
   ranges: readonly PartitionRange[],
   count: number,
 ): Promise<ConsumedRecord[]> {
   const tails = ranges.map((range) => ({ ...range, start: range.end, records: [] as ConsumedRecord[] }));
-  for (let width = BigInt(count); ; width *= WIDENING) {
+  for (let width = count; ; width *= WIDENING) {
     const open = tails.filter(({ start, first, records }) => start > first && records.length < count);
     if (open.length === 0)
       return newest(
@@ -34,10 +32,10 @@ export async function lastRecords(
     const read = new Map(open.map(({ partition }) => [partition, [] as ConsumedRecord[]]));
     const positions = open.map((tail): Position => {
       const endOffset = tail.start;
-      tail.start = max(endOffset - width, tail.first);
-      return { topic: tail.topic, partition: tail.partition, offset: tail.start, endOffset };
+      tail.start = Math.max(endOffset - width, tail.first);
+      return { topic: tail.topic, topicId: tail.topicId, partition: tail.partition, offset: tail.start, endOffset };
     });
-    for await (const records of readPartitions(options, metadata, positions)) {
+    for await (const records of readPartitions(source, positions)) {
       for (const record of records) read.get(record.partition)!.push(record);
       for (const kept of read.values()) if (kept.length > count) kept.splice(0, kept.length - count);
     }

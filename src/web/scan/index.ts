@@ -1,6 +1,5 @@
 export type { MakeMatcher, Match, Matcher } from './matcher.ts';
 export { readBatches } from './read-batches.ts';
-export { VisibleBatches } from './reading/visible-batches.ts';
 export { type RangeOptions, type RangePoint, resolveRange } from './resolve-range.ts';
 export { scanSource } from './scan-source.ts';
 export { Scanner } from './scanner.ts';

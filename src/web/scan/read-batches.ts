@@ -1,6 +1,5 @@
-import { existingTopics, type KafkaClient, LATEST, type TopicPartition } from '../../client/index.ts';
+import { existingTopics, findOffsets, type KafkaClient, LATEST, type ReadPosition } from '../../client/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { findOffsets } from './partition-offsets.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readAside } from './reading/segment-file.ts';
 import { withClient } from './shared-client.ts';
@@ -13,7 +12,7 @@ import type { ScanSource } from './types.ts';
  */
 export function readBatches(
   source: ScanSource,
-  partition: TopicPartition,
+  partition: Omit<ReadPosition, 'offset'>,
   from: number,
   to: number,
   signal?: AbortSignal,
@@ -24,7 +23,7 @@ export function readBatches(
 async function* readWith(
   kafka: KafkaClient,
   { dataDir, flushedOffsets }: ScanSource,
-  { topic, partition }: TopicPartition,
+  { topic, topicId, partition }: Omit<ReadPosition, 'offset'>,
   from: number,
   to: number,
   signal: AbortSignal | undefined,
@@ -36,7 +35,7 @@ async function* readWith(
   const flushedOffset = flushedOffsets?.[partition] ?? -1;
   const reader = new PartitionReader(
     kafka,
-    { topic, topicId: description!.topicId, partition, readUncommitted: false },
+    { topic, topicId: topicId ?? description!.topicId, partition, readUncommitted: false },
     { from, to: Math.min(to, ends.get(partition)!.offset) },
     dataDir === null ? undefined : { dataDir, flushedOffset, read: readAside, reusesBuffers: false },
   );

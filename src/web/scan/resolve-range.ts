@@ -1,5 +1,4 @@
-import { EARLIEST, existingTopics, type KafkaClient, LATEST } from '../../client/index.ts';
-import { findOffsets } from './partition-offsets.ts';
+import { EARLIEST, existingTopics, findOffsets, type KafkaClient, LATEST } from '../../client/index.ts';
 import type { ScanRange } from './types.ts';
 
 /**

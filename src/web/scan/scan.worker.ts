@@ -3,8 +3,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { lowerThreadPriority } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import { statusOf } from '../api/index.ts';
-import { BriefClient } from './brief-client.ts';
 import type { MakeMatcher, Matcher } from './matcher.ts';
+import { MetadataCachingClient } from './metadata-caching-client.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readBlocking } from './reading/segment-file.ts';
 import { AskedSchemas } from './work/asked-schemas.ts';
@@ -50,7 +50,7 @@ function clientOf({ address }: ScanTask['source']): KafkaClient {
   const key = `${address.host}:${address.port}`;
   const known = clients.get(key);
   if (known !== undefined) return known;
-  const client = new BriefClient([address], 'chronik-scan');
+  const client = new MetadataCachingClient([address], 'chronik-scan');
   clients.set(key, client);
   return client;
 }

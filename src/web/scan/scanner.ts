@@ -1,7 +1,6 @@
-import { EARLIEST, existingTopics, KafkaError, LATEST } from '../../client/index.ts';
+import { EARLIEST, existingTopics, findOffsets, KafkaError, LATEST, MAX_TIMESTAMP } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { HttpError, type WebServices } from '../api/index.ts';
-import { findOffsets, MAX_TIMESTAMP } from './partition-offsets.ts';
 import { ScanRun } from './run/scan-run.ts';
 import { ScanThreads } from './run/scan-threads.ts';
 import { topicSource } from './scan-source.ts';

@@ -1,5 +1,5 @@
 import type { KafkaClient } from '../../client/index.ts';
-import { BriefClient } from './brief-client.ts';
+import { MetadataCachingClient } from './metadata-caching-client.ts';
 import type { ScanSource } from './types.ts';
 
 /** Readers often follow each other, so their connections stay open for so long. */
@@ -20,7 +20,7 @@ export async function* withClient<Value>(
   work: (kafka: KafkaClient) => AsyncGenerator<Value, void>,
 ): AsyncGenerator<Value, void> {
   const client = shared.get(source) ?? {
-    kafka: new BriefClient([source.address], 'chronik-scan'),
+    kafka: new MetadataCachingClient([source.address], 'chronik-scan'),
     users: 0,
     timer: undefined,
   };

@@ -85,7 +85,7 @@ test('a dead letter tells where the record comes from, and contains it only if t
   const [{ nodeId, index, records }] = queue.produced as [(typeof queue.produced)[0]];
   assert.deepEqual([nodeId, index], [2, 1]);
   assert.deepEqual(headersOf(records), [
-    '__dlq.errors.topic=t __dlq.errors.partition=3 __dlq.errors.offset=1 __dlq.errors.group=g __dlq.errors.delivery.count=5',
+    '__dlq.errors.topic=t __dlq.errors.partition=3 __dlq.errors.offset=1 __dlq.errors.group=g __dlq.errors.delivery.count=5 __dlq.errors.topic.id=id-of-t',
   ]);
   assert.deepEqual(
     recordsIn(records).map(({ value }) => value),

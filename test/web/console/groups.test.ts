@@ -252,7 +252,9 @@ test('dead letters of a share group go back to their topic, once', async () => {
     key: `__dlq.errors.${key}`,
     value: Buffer.from(value),
   }));
-  await sendRecords(kafka, { topic: 'dlq.jobs', partition: 0 }, [{ timestamp: 1, key: null, value: null, headers }]);
+  await sendRecords(kafka, { topic: 'dlq.jobs', partition: 0 }, [
+    { timestamp: Date.now(), key: null, value: null, headers },
+  ]);
   const end = async () => (await offsetsAt(kafka, [{ topic: 'jobs', partition: 0 }], LATEST)).get('jobs:0');
   const preview = await post(`${redrive}?dryRun=true`, {});
   assert.deepEqual(preview.body.effects, ['1 record goes back to jobs']);

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { sendRecords } from '../../../src/client/index.ts';
+import { existingTopics, sendRecords } from '../../../src/client/index.ts';
 import type { KafkaRecord, RecordInput } from '../../../src/protocol/index.ts';
 import type { WebServices } from '../../../src/web/api/index.ts';
 import { Decoder, toJson } from '../../../src/web/decoding/index.ts';
@@ -54,9 +54,10 @@ before(async () => {
       documents.push(await toDocument(read, TOPIC, partition, decoder));
     }
   }
+  const { topicId } = (await existingTopics(web.services.kafka, [TOPIC]))[0]!;
   const searchable = [0, 1].map((partition) => ({
     topic: TOPIC,
-    topicId: 'id',
+    topicId,
     partition,
     from: 0,
     to: RECORDS,
@@ -69,7 +70,7 @@ before(async () => {
   indexing = new SearchEngine(services, indexes);
   scanning = new SearchEngine(services, undefined);
   await eventually(() => indexes.statusOf(TOPIC)?.indexedRecords === 2 * RECORDS, 'the index has all records');
-  assert.ok(readdirSync(join(folder, 'search', 'id-0')).filter((name) => name.endsWith('.db')).length > 2);
+  assert.ok(readdirSync(join(folder, 'search', `${topicId}-0`)).filter((name) => name.endsWith('.db')).length > 2);
 });
 
 after(async () => {

@@ -71,6 +71,8 @@ function headersOf(
     header('offset', offset),
     header('group', groupId),
     header('delivery.count', letters.deliveryCount),
+    // Not in Kafka. Without it, redrive cannot tell the topic from a later one of the same name.
+    header('topic.id', source.topicId),
   ];
 }
 

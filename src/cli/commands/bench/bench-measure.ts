@@ -1,9 +1,9 @@
-import { type Admin, type ClusterMetadata, Producer } from '@platformatic/kafka';
+import { Producer } from '@platformatic/kafka';
+import { existingTopics, findOffsets, type KafkaClient, LATEST } from '../../../client/index.ts';
 import type { Compression } from '../../arguments.ts';
 import { clientOptions, type GlobalOptions } from '../../connection/session.ts';
 import { Progress } from '../../output/progress.ts';
-import { leaderOf, type Position, readBatches } from '../../records/partition-reader.ts';
-import { indexes, LATEST, offsetsAt, topicMetadata } from '../../records/topic-facts.ts';
+import { type Position, type RecordSource, readBatches, unfinished } from '../../records/partition-reader.ts';
 import { type BenchProducer, type Load, type Written, writeRecords } from './bench-write.ts';
 
 /** How long to write when neither a time nor a number of records is given. */
@@ -32,41 +32,48 @@ export interface Measured {
 
 /** Writes to the topic, then reads back what was written. Fails soon after the signal. */
 export async function measure(
-  admin: Admin,
+  client: KafkaClient,
   topic: string,
   options: MeasureOptions,
   signal: AbortSignal,
 ): Promise<Measured> {
-  const metadata = await topicMetadata(admin, [topic]);
-  const { partitions } = metadata.topics.get(topic)!;
-  const asked = new Map([[topic, indexes(partitions.length)]]);
+  const { topicId, partitions } = (await existingTopics(client, [topic]))[0]!;
+  const endOffsets = () => findOffsets(client, topic, [...partitions.keys()], LATEST, true);
   const load: Load = {
     topic,
     partitions: partitions.length,
-    leaders: new Set(partitions.map(({ leader }) => leader)).size,
+    leaders: new Set(partitions.map(({ leaderId }) => leaderId)).size,
     acks: options.acks,
     recordBytes: options.recordSize,
     seconds: options.seconds ?? (options.records === undefined ? DEFAULT_SECONDS : Number.POSITIVE_INFINITY),
     records: options.records ?? Number.POSITIVE_INFINITY,
     rate: options.rate ?? Number.POSITIVE_INFINITY,
   };
-  let starts = new Map<string, bigint>();
+  let starts = await endOffsets();
   const written = await withProducer(options, signal, async (producer) => {
     // So that connecting does not count as latency.
     await touch(producer, load);
-    starts = await offsetsAt(admin, asked, LATEST);
+    starts = await endOffsets();
     const result = await counted('written', (count) => writeRecords(producer, load, count));
     // Brokers take the requests of a connection in turn: once these are acknowledged, all before them were taken.
     if (load.acks === 0) await touch(producer, load);
     return result;
   });
-  const ends = await offsetsAt(admin, asked, LATEST);
-  const touched = load.acks === 0 ? 1n : 0n;
-  const positions = indexes(partitions.length).map((partition): Position => {
-    const key = `${topic}:${partition}`;
-    return { topic, partition, offset: starts.get(key) ?? 0n, endOffset: (ends.get(key) ?? 0n) - touched };
-  });
-  return { written, read: await counted('read', (count) => readBack(options, metadata, positions, signal, count)) };
+  const ends = await endOffsets();
+  const touched = load.acks === 0 ? 1 : 0;
+  const byLeader = [...Map.groupBy(partitions, ({ leaderId }) => leaderId).values()].map((led) =>
+    led.map(({ partitionIndex: partition }): Position => {
+      return {
+        topic,
+        topicId,
+        partition,
+        offset: starts.get(partition)!.offset,
+        endOffset: ends.get(partition)!.offset - touched,
+      };
+    }),
+  );
+  const source = { client, bootstrap: options.bootstrap };
+  return { written, read: await counted('read', (count) => readBack(source, byLeader, signal, count)) };
 }
 
 /** A producer that the signal closes, so that nothing waits for a broker any more. */
@@ -94,24 +101,26 @@ async function withProducer<Result>(
 
 /** Writes a record to each partition and waits for its acknowledgement. */
 async function touch(producer: BenchProducer, { topic, partitions, acks }: Load): Promise<void> {
-  const messages = indexes(partitions).map((partition) => ({ topic, partition, value: Buffer.from('-') }));
+  const messages = Array.from({ length: partitions }, (_, partition) => ({
+    topic,
+    partition,
+    value: Buffer.from('-'),
+  }));
   await producer.send({ messages, acks: acks === 0 ? 1 : acks });
 }
 
 /** Reads from all leaders at a time. */
 async function readBack(
-  options: MeasureOptions,
-  metadata: ClusterMetadata,
-  positions: readonly Position[],
+  source: RecordSource,
+  byLeader: readonly (readonly Position[])[],
   signal: AbortSignal,
   onRead: (records: number) => void,
 ): Promise<Read> {
   const startMs = performance.now();
   let records = 0;
   let bytes = 0;
-  const leaders = Map.groupBy(positions, (position) => leaderOf(metadata, position));
-  const readers = [...leaders.values()].map(async (led) => {
-    for await (const { batch } of readBatches(options, metadata, led)) {
+  const readers = byLeader.map(async (led) => {
+    for await (const batch of readBatches(source, unfinished(led))) {
       signal.throwIfAborted();
       records += batch.records.length;
       for (const { value } of batch.records) bytes += value?.length ?? 0;

@@ -3,6 +3,7 @@ import { type Admin, GenericError } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
 import { acksOption, compressionOption, wholeNumber } from '../../arguments.ts';
 import { withAdmin } from '../../connection/session.ts';
+import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, explain, InterruptedError } from '../../failure.ts';
 import { printJson, printTable } from '../../output/output.ts';
 import { DEFAULT_SECONDS, type Measured, type MeasureOptions, measure, type Read } from './bench-measure.ts';
@@ -60,7 +61,7 @@ async function bench(options: BenchOptions): Promise<void> {
     withAdmin(options, async (admin) => {
       const work = async (topic: string): Promise<void> => {
         try {
-          report(options, await measure(admin, topic, options, signal));
+          report(options, await withKafka(options, (client) => measure(client, topic, options, signal)));
         } catch (error) {
           throw signal.aborted ? signal.reason : error;
         }

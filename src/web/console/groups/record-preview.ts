@@ -1,4 +1,4 @@
-import { fetchRecords, type KafkaClient, type TopicPartition } from '../../../client/index.ts';
+import { firstRecord, type KafkaClient, type TopicPartition } from '../../../client/index.ts';
 import { type Decoder, toJson } from '../../decoding/index.ts';
 
 /** Characters of a key or value; the record's own page has all of them. */
@@ -18,8 +18,7 @@ export async function recordAt(
   partition: TopicPartition,
   offset: number,
 ): Promise<RecordPreview | null> {
-  const fetched = await fetchRecords(client, partition, offset).catch(() => undefined);
-  const record = fetched?.records[0];
+  const record = await firstRecord(client, { ...partition, offset }).catch(() => undefined);
   if (record === undefined) return null;
   const [key, value] = await Promise.all([decoder.key(record), decoder.value(record)]);
   const { offset: at, timestamp } = record;

@@ -1,11 +1,9 @@
-import { fetchRecords, type KafkaClient, partitionKey } from '../../../client/index.ts';
+import { firstRecord, type KafkaClient, partitionKey } from '../../../client/index.ts';
 import type { GroupPartition } from './findings.ts';
 
 /** Partitions that are looked at, those with the largest lag. */
 const PARTITIONS_MAX = 3;
 const KEPT_MAX = 10_000;
-/** The broker returns a whole batch all the same. */
-const BYTES = 1;
 
 /** How old the records are that a group reads next: what its delay means for those who wait. */
 export class UnreadAge {
@@ -35,8 +33,8 @@ export class UnreadAge {
     const key = partitionKey(partition);
     const known = this.#known.get(key);
     if (known?.offset === offset) return known.timestampMs;
-    const fetched = await fetchRecords(this.#client, partition, offset, BYTES).catch(() => undefined);
-    const timestampMs = fetched?.records[0]?.timestamp ?? null;
+    const record = await firstRecord(this.#client, { ...partition, offset }).catch(() => undefined);
+    const timestampMs = record?.timestamp ?? null;
     if (this.#known.size >= KEPT_MAX) this.#known.clear();
     this.#known.set(key, { offset, timestampMs });
     return timestampMs;

@@ -1,10 +1,8 @@
-import type { KafkaClient } from '../../../client/index.ts';
+import { type KafkaClient, MAX_TIMESTAMP } from '../../../client/index.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { Picture, TopicPicture } from '../picture/index.ts';
 
-/** Asks for the newest record by its time. */
-const MAX_TIMESTAMP = -3;
 const KEPT_MAX = 50_000;
 
 interface Known {

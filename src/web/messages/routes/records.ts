@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { fetchRecords, KafkaError } from '../../../client/index.ts';
+import { firstRecord, KafkaError } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { disconnectSignal, HttpError } from '../../api/index.ts';
 import type { Format } from '../../decoding/index.ts';
@@ -90,7 +90,7 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
       },
     },
     async ({ params: { topic, partition, offset }, query }, reply) => {
-      const { records } = await fetchRecords(services.kafka, { topic, partition }, offset).catch((error: unknown) => {
+      const record = await firstRecord(services.kafka, { topic, partition, offset }).catch((error: unknown) => {
         if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE))
           throw new HttpError(
             404,
@@ -98,8 +98,7 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
           );
         throw error;
       });
-      const record = records.find((each) => each.offset === offset);
-      if (record === undefined) throw new HttpError(404, missing(topic, partition, offset, records[0]?.offset));
+      if (record?.offset !== offset) throw new HttpError(404, missing(topic, partition, offset, record?.offset));
       if (query.raw !== undefined) {
         const bytes = record[query.raw];
         if (bytes === null) throw new HttpError(404, `the record has no ${query.raw}`);
@@ -125,7 +124,7 @@ async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place
 
 function missing(topic: string, partition: number, offset: number, next: number | undefined): string {
   const place = `${topic}-${partition} has no record at offset ${offset}`;
-  const reason = 'it was removed by compaction, or belongs to a transaction';
+  const reason = 'it is deleted, was removed by compaction, or belongs to a transaction';
   return next === undefined
     ? `${place}: ${reason}, or does not exist yet`
     : `${place}: ${reason}. The next one is at ${next}`;

@@ -1,34 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type BrokerConnection,
-  EARLIEST,
+  batchRecords,
+  type Fetched,
+  Fetcher,
   type KafkaClient,
   KafkaError,
-  offsetsAt,
-  partitionKey,
+  visibleBatches,
 } from '../../../client/index.ts';
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
-import { fetchApi } from '../../../protocol/generated/fetch.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
-import {
-  batchHeader,
-  buildBatch,
-  ErrorCode,
-  iterateBatches,
-  type KafkaRecord,
-  readRecords,
-} from '../../../protocol/index.ts';
+import { batchHeader, buildBatch, ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { type Change, encodeChange, type KeyAndValue } from './records.ts';
 
 /**
  * All registries of a cluster write as this one producer. Brokers give ids from 0 on and never come here ("REGIST" as a number).
  */
 const PRODUCER_ID = 0x52_45_47_49_53_54;
-const READ_COMMITTED = 1;
 const ACKS_ALL = -1;
 const FETCH_BYTES = 4 * 1024 * 1024;
-const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
-/** The last versions that name topics instead of their ids. */
+/** The last version that names topics instead of their ids. */
 const API_VERSION_MAX = 12;
 const TIMEOUT_MS = 15_000;
 /** How long a batch of another registry may be in the log without being committed, before its producer is fenced. */
@@ -61,6 +52,8 @@ export class SchemaLog {
   readonly #kafka: KafkaClient;
   readonly #topic: string;
   readonly #reader: LogReader;
+  readonly #fetcher: Fetcher;
+  #topicId: string | undefined;
   #leader: BrokerConnection | undefined;
   #nextOffset = 0;
   #next = { epoch: 0, sequence: 0 };
@@ -71,6 +64,7 @@ export class SchemaLog {
 
   constructor(kafka: KafkaClient, topic: string, reader: LogReader) {
     this.#kafka = kafka;
+    this.#fetcher = new Fetcher(kafka);
     this.#topic = topic;
     this.#reader = reader;
   }
@@ -171,42 +165,26 @@ export class SchemaLog {
 
   async #readToEnd(): Promise<void> {
     for (;;) {
-      const isAtEnd = await this.#askLeader(async (leader) => {
-        if (leader === undefined) {
-          this.#reset(0);
-          return true;
-        }
-        const fetchOffset = this.#nextOffset;
-        const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_BYTES }];
-        const body = {
-          maxWaitMs: 0,
-          minBytes: 0,
-          maxBytes: FETCH_BYTES,
-          isolationLevel: READ_COMMITTED,
-          topics: [{ topic: this.#topic, partitions }],
-          forgottenTopicsData: [],
-        };
-        const answer = await leader.ask(fetchApi, body, API_VERSION_MAX);
-        const found = answer.responses[0]?.partitions[0];
-        const errorCode = answer.errorCode || (found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-        if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-          // The topic was created anew, or its beginning was deleted.
-          this.#reset(await this.#firstOffset());
-          return false;
-        }
-        if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, this.#topic);
-        this.#read(found!.records ?? Buffer.alloc(0));
-        return this.#nextOffset === fetchOffset || this.#nextOffset >= found!.lastStableOffset;
-      });
-      if (isAtEnd) return;
+      const position = { topic: this.#topic, partition: 0, offset: this.#nextOffset };
+      let fetched: Fetched;
+      try {
+        fetched = await this.#fetcher.read(position, { maxBytes: FETCH_BYTES, maxWaitMs: 0 });
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error;
+        if (error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return this.#reset(0);
+        if (!error.is(ErrorCode.OFFSET_OUT_OF_RANGE)) throw error;
+        this.#reset(0);
+        continue;
+      }
+      const isOtherTopic = fetched.topicId !== this.#topicId && position.offset > 0;
+      this.#topicId = fetched.topicId;
+      if (isOtherTopic) this.#reset(0);
+      else if (fetched.logStartOffset > position.offset) this.#reset(fetched.logStartOffset);
+      else {
+        this.#read(fetched);
+        if (fetched.nextOffset >= fetched.lastStableOffset) return;
+      }
     }
-  }
-
-  async #firstOffset(): Promise<number> {
-    const partition = { topic: this.#topic, partition: 0 };
-    const offset = (await offsetsAt(this.#kafka, [partition], EARLIEST)).get(partitionKey(partition));
-    if (typeof offset === 'number') return offset;
-    throw offset ?? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, this.#topic);
   }
 
   #reset(offset: number): void {
@@ -215,16 +193,16 @@ export class SchemaLog {
     this.#next = { epoch: 0, sequence: 0 };
   }
 
-  #read(bytes: Buffer): void {
-    for (const at of iterateBatches(bytes)) {
-      if (batchHeader.lastOffset(bytes, at) < this.#nextOffset) continue;
-      const isControl = batchHeader.isControl(bytes, at);
-      const read = isControl ? [] : readRecords(bytes, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
-      const records = read.filter(({ offset }) => offset >= this.#nextOffset);
-      for (const { key, value } of records) this.#reader.apply(key, value);
-      this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
-      if (batchHeader.producerId(bytes, at) === PRODUCER_ID) this.#count(bytes, at, records);
+  #read(fetched: Fetched): void {
+    for (const bytes of visibleBatches(fetched)) {
+      for (const at of iterateBatches(bytes)) {
+        const records = batchRecords(bytes, at, this.#nextOffset);
+        for (const { key, value } of records) this.#reader.apply(key, value);
+        this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
+        if (batchHeader.producerId(bytes, at) === PRODUCER_ID) this.#count(bytes, at, records);
+      }
     }
+    this.#nextOffset = fetched.nextOffset;
   }
 
   #count(bytes: Buffer, at: number, records: readonly KafkaRecord[]): void {

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
-import type { KafkaClient } from '../../../client/index.ts';
+import { type AbortedTransaction, type KafkaClient, TransactionBatches } from '../../../client/index.ts';
 import { batchHeader } from '../../../protocol/index.ts';
 import { findBatch } from './batch-search.ts';
 import { spanBatches, TRANSACTION_BITS } from './batch-span.ts';
-import { type AbortedTransaction, LeaderReader, type ReadPartition } from './leader-reader.ts';
+import { LeaderReader, type ReadPartition } from './leader-reader.ts';
 import type { ReadFile, SegmentFile } from './segment-file.ts';
 import { SegmentFolder } from './segment-folder.ts';
-import { TransactionBatches } from './visible-batches.ts';
 
 /** Read at once from a file: fits into the processor's cache, so that the bytes need not come from memory again. */
 const PIECE_BYTES = 512 * 1024;
@@ -105,7 +104,7 @@ export class PartitionReader {
 
   /** The batch with this offset from the leader, or none if it was deleted or compacted away. */
   async readAgain(offset: number): Promise<Buffer> {
-    const { records } = await this.#leader.read(offset, 1);
+    const { bytes: records } = await this.#leader.read(offset, 1);
     return records.length === 0 || batchHeader.baseOffset(records, 0) > offset ? records.subarray(0, 0) : records;
   }
 
@@ -149,14 +148,18 @@ export class PartitionReader {
   async #readLeader(): Promise<Piece | undefined> {
     const from = this.#offset;
     if (from >= this.#toOffset) return undefined;
-    const { records, aborted, logStartOffset, endOffset } = await this.#leader.read(from, this.#leaderBytes);
+    const {
+      bytes: records,
+      aborted = [],
+      logStartOffset,
+      nextOffset,
+    } = await this.#leader.read(from, this.#leaderBytes);
     this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
     if (records.length === 0) {
-      if (logStartOffset > from) this.#offset = logStartOffset;
-      else if (endOffset >= this.#toOffset) this.#offset = this.#toOffset;
+      if (nextOffset > from) this.#offset = nextOffset;
       // Else the leader is so new that it does not know yet what is committed.
       else if (++this.#emptyReads > EMPTY_READS_MAX)
-        throw new Error(`offset ${from} can't be read: the leader says that the log ends at ${endOffset}`);
+        throw new Error(`offset ${from} can't be read: the leader says that the log ends before it`);
       return undefined;
     }
     this.#emptyReads = 0;
@@ -208,7 +211,7 @@ export class PartitionReader {
 
   /** The aborted transactions that were open at this offset. */
   async #abortedAt(offset: number): Promise<readonly AbortedTransaction[]> {
-    const { aborted, logStartOffset } = await this.#leader.read(offset, 1);
+    const { aborted = [], logStartOffset } = await this.#leader.read(offset, 1);
     this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
     return aborted;
   }

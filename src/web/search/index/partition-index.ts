@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { batchHeader, iterateBatches, readRecords } from '../../../protocol/index.ts';
+import { batchRecords } from '../../../client/index.ts';
+import { batchHeader, iterateBatches } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
 import { readBatches, type ScanSource } from '../../scan/index.ts';
@@ -15,7 +16,6 @@ const SLICE_MS = 86_400_000;
 const COMMIT_RECORDS = 20_000;
 const COMMIT_MS = 500;
 const NOTHING = Buffer.alloc(0);
-const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Fewer records are asked for without opening files. */
 const TAIL_RECORDS = 20_000;
@@ -89,8 +89,7 @@ export class PartitionIndex {
     const { topic, partition } = this.#partition;
     for await (const { batches, next } of this.#read(from, to, signal)) {
       for (const at of iterateBatches(batches)) {
-        for (const record of readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX })) {
-          if (record.offset < done || record.offset >= to) continue;
+        for (const record of batchRecords(batches, at, done, to)) {
           const document = toDocument(record, topic, partition, this.#decoder);
           writer.add(document instanceof Promise ? await document : document);
           count++;
@@ -117,17 +116,17 @@ export class PartitionIndex {
     to: number,
     signal: AbortSignal,
   ): AsyncGenerator<{ readonly batches: Buffer; readonly next: number }, void> {
-    const { topic, partition, flushedOffset } = this.#partition;
+    const { topic, topicId, partition, flushedOffset } = this.#partition;
     let isEmpty = true;
     if (to - from > TAIL_RECORDS) {
       const source = { ...this.#source, flushedOffsets: { [partition]: flushedOffset } };
-      for await (const batches of readBatches(source, { topic, partition }, from, to, signal)) {
+      for await (const batches of readBatches(source, { topic, topicId, partition }, from, to, signal)) {
         isEmpty = false;
         yield { batches, next: from };
       }
     }
     for (let offset = from; isEmpty && offset < to; ) {
-      const found = await this.#records.next({ topic, partition }, offset, to);
+      const found = await this.#records.next({ topic, topicId, partition }, offset, to);
       if (found.next === offset) return;
       offset = found.next;
       for (const batches of found.batches) yield { batches, next: from };

@@ -5,7 +5,7 @@ import type { MetadataResponse } from '../../protocol/index.ts';
 const METADATA_MS = 500;
 
 /** For many short reads: asks for the metadata of the same topics once in a while, and not for each read. */
-export class BriefClient extends KafkaClient {
+export class MetadataCachingClient extends KafkaClient {
   readonly #answers = new Map<string, { readonly answer: Promise<MetadataResponse>; readonly sinceMs: number }>();
 
   override metadata(topics: readonly string[] | null): Promise<MetadataResponse> {

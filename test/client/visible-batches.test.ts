@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { batchHeader, buildBatch, buildTransactionMarker, iterateBatches } from '../../../src/protocol/index.ts';
-import { VisibleBatches } from '../../../src/web/scan/index.ts';
+import { visibleBatches } from '../../src/client/index.ts';
+import { batchHeader, buildBatch, buildTransactionMarker, iterateBatches } from '../../src/protocol/index.ts';
 
 const PRODUCER = 7;
 
@@ -34,7 +34,10 @@ test('what is visible does not depend on where a read ends', () => {
         for (let end = to; end <= log.length; end++) {
           // The leader reports what overlaps the records that it sends, which may be more than what was asked for.
           const reported = aborted.filter(() => first <= 5 && end > 2);
-          const views = new VisibleBatches().of(Buffer.concat(log.slice(first, end)), reported, from, to);
+          const views = visibleBatches(
+            { bytes: Buffer.concat(log.slice(first, end)), aborted: reported, offset: from },
+            to,
+          );
           const offsets = views.flatMap((view) =>
             [...iterateBatches(view)].map((at) => batchHeader.baseOffset(view, at)),
           );

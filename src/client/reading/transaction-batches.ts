@@ -1,5 +1,10 @@
-import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../../../protocol/index.ts';
-import type { AbortedTransaction } from './leader-reader.ts';
+import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../../protocol/index.ts';
+
+/** `firstOffset` is that of the transaction's first record in the partition. */
+export interface AbortedTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
 
 /** Batches that follow each other, and what their headers say about transactions. */
 export class TransactionBatches {
@@ -71,18 +76,5 @@ export class TransactionBatches {
     if (readControlRecord(batches, at).type === ControlType.Abort) aborting.add(producerId);
     else aborting.delete(producerId);
     return false;
-  }
-}
-
-/** Leaves out of the answers of Fetch what a consumer does not get. */
-export class VisibleBatches {
-  /** Returns the visible batches of [from, to), as few views. `aborted`: the transactions that Fetch reports with these records. */
-  of(records: Buffer, aborted: readonly AbortedTransaction[], from: number, to: number): Buffer[] {
-    let end = 0;
-    for (const at of iterateBatches(records)) {
-      if (batchHeader.baseOffset(records, at) >= to) break;
-      end = at + batchHeader.sizeBytes(records, at);
-    }
-    return new TransactionBatches(records.subarray(0, end)).visible(aborted, from);
   }
 }

@@ -1,0 +1,296 @@
+import { backoffMs, type Clock, systemClock, ZERO_UUID } from '../../base/index.ts';
+import { type FetchResponsePartitionData, fetchApi } from '../../protocol/generated/fetch.ts';
+import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import type { BrokerConnection } from '../broker-connection.ts';
+import { BrokerUnavailableError, KafkaError } from '../errors.ts';
+import { isRetriable, NobodyAnswersError } from '../kafka-client.ts';
+import { EARLIEST, EARLIEST_LOCAL, isolationLevel, partitionKey } from '../partition-offsets.ts';
+import { type Fetched, type ReadPosition, wholeBatches } from './fetched.ts';
+import { Leaders, type ReadNetwork, type Route } from './leaders.ts';
+
+const RETRY_TIMEOUT_MS = 15_000;
+const RETRY_DELAY_MS = 100;
+const RETRY_DELAY_MAX_MS = 1_000;
+/** Metadata can lag behind for a moment, so a topic id counts as deleted only after this time. */
+const DELETED_TOPIC_MS = 600;
+/** Timeout for a leader that loads records from an object store. */
+const LOAD_TIMEOUT_MS = 60_000;
+const WAIT_MS = 500;
+/** A leader without new records delays the results of the others. */
+const WAIT_WITH_OTHER_LEADERS_MS = 100;
+const FETCH_VERSION_MAX = 17;
+/** The last version that names topics instead of their ids. */
+const FETCH_BY_NAME_VERSION = 12;
+const NO_BYTES = Buffer.alloc(0);
+
+const { NONE, NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE, REQUEST_TIMED_OUT } = ErrorCode;
+/** From a leader these mean that its metadata differs from ours. The next Metadata response decides. */
+const UNKNOWN_TOPIC: readonly number[] = [
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.INCONSISTENT_TOPIC_ID,
+];
+
+/** Unlike those of `systemClock`, its timers keep a command alive while it waits for a retry. */
+const commandClock: Clock = {
+  ...systemClock,
+  setTimer(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
+export interface FetcherOptions {
+  readonly readUncommitted?: boolean;
+  readonly clock?: Clock;
+  /** How long a partition may fail with retriable errors. */
+  readonly retryTimeoutMs?: number;
+  /** Also retries while no broker of the cluster can be reached. */
+  readonly waitsForCluster?: boolean;
+  /** Called for each error that is retried, with the time since the partition began to fail. */
+  readonly onRetry?: (error: Error, failingMs: number) => void;
+}
+
+export interface FetchLimits {
+  /** For the response of each leader. The first batch may exceed it. */
+  readonly maxBytes: number;
+  readonly partitionMaxBytes?: number;
+  /** How long a leader waits for new records. */
+  readonly maxWaitMs?: number;
+}
+
+/** A partition whose last fetch had no result. */
+interface Stall {
+  readonly offset: number;
+  failures: number;
+  failingSinceMs?: number;
+  loadingSinceMs?: number;
+  /** The end offset in a response that had no records although the partition did not end at `offset`. */
+  gapEnd?: number;
+}
+
+/** One fetch from all leaders. */
+interface Round<Position extends ReadPosition> {
+  readonly stallOf: (position: Position) => Stall;
+  readonly results: Fetched<Position>[];
+  readonly failures: { readonly position: Position; readonly error: unknown }[];
+}
+
+type Target<Position> = Route & { readonly position: Position };
+type Broker = Pick<BrokerConnection, 'ask'>;
+
+/**
+ * Reads partitions from their leaders, as a consumer without a group does. It follows leaders, retries, tells a topic
+ * from a deleted one of the same name, waits for records in an object store, and skips deleted records and gaps.
+ */
+export class Fetcher {
+  readonly #network: ReadNetwork;
+  readonly #options: FetcherOptions;
+  readonly #clock: Clock;
+  readonly #leaders: Leaders;
+  readonly #stalls = new Map<string, Stall>();
+  #rounds = 0;
+
+  constructor(network: ReadNetwork, options: FetcherOptions = {}) {
+    this.#network = network;
+    this.#options = options;
+    this.#clock = options.clock ?? commandClock;
+    this.#leaders = new Leaders(network);
+  }
+
+  /** Reads one partition. Throws KafkaError, with OFFSET_OUT_OF_RANGE for an offset beyond the end of the log. */
+  async read(position: ReadPosition, limits: FetchLimits): Promise<Fetched> {
+    const stalls = new Map<string, Stall>();
+    for (;;) {
+      const [fetched] = await this.#round([position], limits, stalls);
+      if (fetched !== undefined) return fetched;
+    }
+  }
+
+  /**
+   * Sends one request to each leader; one call at a time. A partition that cannot be read now is missing from the result
+   * and does not delay the others. Throws as `read` does, and when a partition reaches the retry timeout.
+   */
+  poll<Position extends ReadPosition>(
+    positions: readonly Position[],
+    limits: FetchLimits,
+  ): Promise<Fetched<Position>[]> {
+    // Leaders fill a response in the order of the request, so each partition gets its turn at the front.
+    const first = this.#rounds++ % Math.max(1, positions.length);
+    return this.#round([...positions.slice(first), ...positions.slice(0, first)], limits, this.#stalls);
+  }
+
+  async #round<Position extends ReadPosition>(
+    positions: readonly Position[],
+    limits: FetchLimits,
+    stalls: Map<string, Stall>,
+  ): Promise<Fetched<Position>[]> {
+    const before = new Map(stalls);
+    stalls.clear();
+    const stallOf = (position: Position): Stall => {
+      const key = partitionKey(position);
+      const known = stalls.get(key) ?? before.get(key);
+      const stall = known?.offset === position.offset ? known : { offset: position.offset, failures: 0 };
+      stalls.set(key, stall);
+      return stall;
+    };
+    const round: Round<Position> = { stallOf, results: [], failures: [] };
+    const routes = await this.#leaders.find(positions).catch((error: Error) => positions.map(() => error));
+    const targets: Target<Position>[] = [];
+    for (const [index, route] of routes.entries()) {
+      if (route instanceof Error) round.failures.push({ position: positions[index]!, error: route });
+      else targets.push({ ...route, position: positions[index]! });
+    }
+    const byLeader = [...Map.groupBy(targets, ({ leader }) => `${leader.host}:${leader.port}`).values()];
+    const maxWaitMs = limits.maxWaitMs ?? (byLeader.length > 1 ? WAIT_WITH_OTHER_LEADERS_MS : WAIT_MS);
+    await Promise.all(
+      byLeader.map((led) =>
+        this.#fetchFrom(led, { ...limits, maxWaitMs }, round).catch((error: unknown) => {
+          for (const { position } of led) round.failures.push({ position, error });
+        }),
+      ),
+    );
+    await this.#handleFailures(round);
+    return round.results;
+  }
+
+  /** Throws unless all failures can be retried. Waits before the retry if there is nothing else to do. */
+  async #handleFailures<Position extends ReadPosition>({ failures, results, stallOf }: Round<Position>): Promise<void> {
+    if (failures.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    let delayMs = RETRY_DELAY_MAX_MS;
+    for (const { position } of failures) this.#leaders.forget(position.topic);
+    for (const { position, error } of failures) {
+      const stall = stallOf(position);
+      stall.failingSinceMs ??= nowMs;
+      if (nowMs - stall.failingSinceMs >= this.#timeoutFor(error)) throw error;
+      this.#options.onRetry?.(error as Error, nowMs - stall.failingSinceMs);
+      delayMs = Math.min(delayMs, backoffMs(++stall.failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS));
+    }
+    if (results.length === 0) await new Promise<void>((resolve) => this.#clock.setTimer(delayMs, resolve));
+  }
+
+  #timeoutFor(error: unknown): number {
+    const { retryTimeoutMs = RETRY_TIMEOUT_MS, waitsForCluster = false } = this.#options;
+    if (error instanceof NobodyAnswersError) return waitsForCluster ? retryTimeoutMs : 0;
+    if (error instanceof BrokerUnavailableError) return retryTimeoutMs;
+    if (!(error instanceof KafkaError) || error instanceof LoadTimeoutError) return 0;
+    if (error.is(ErrorCode.UNKNOWN_TOPIC_ID)) return DELETED_TOPIC_MS;
+    return isRetriable(error.code) ? retryTimeoutMs : 0;
+  }
+
+  async #fetchFrom<Position extends ReadPosition>(
+    targets: readonly Target<Position>[],
+    { maxBytes, partitionMaxBytes = maxBytes, maxWaitMs }: FetchLimits & { readonly maxWaitMs: number },
+    round: Round<Position>,
+  ): Promise<void> {
+    const broker = await this.#network.broker(targets[0]!.leader);
+    const topics = [...Map.groupBy(targets, ({ position }) => position.topic)].map(([topic, same]) => ({
+      topic,
+      topicId: same[0]!.topicId,
+      partitions: same.map(({ position }) => ({
+        partition: position.partition,
+        fetchOffset: position.offset,
+        partitionMaxBytes,
+      })),
+    }));
+    const isolation = isolationLevel(this.#options.readUncommitted !== true);
+    const request = { maxWaitMs, minBytes: maxWaitMs > 0 ? 1 : 0, maxBytes, isolationLevel: isolation, topics };
+    const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID);
+    const response = await broker.ask(fetchApi, request, hasIds ? FETCH_VERSION_MAX : FETCH_BY_NAME_VERSION);
+    if (response.errorCode !== NONE) throw new KafkaError(response.errorCode);
+    const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]));
+    const answers = new Map<string, FetchResponsePartitionData>();
+    for (const { topic, topicId, partitions } of response.responses)
+      for (const each of partitions)
+        answers.set(partitionKey({ topic: topic || (names.get(topicId) ?? ''), partition: each.partitionIndex }), each);
+    const isThrottled = response.throttleTimeMs > 0;
+    // Otherwise a partition may be empty because of the size limit or a quota.
+    const isEmpty = !isThrottled && [...answers.values()].every(({ records }) => (records?.length ?? 0) === 0);
+    for (const target of targets) {
+      const { position } = target;
+      const answer = answers.get(partitionKey(position));
+      try {
+        if (answer === undefined && !isThrottled) throw partitionError(NOT_LEADER_OR_FOLLOWER, position);
+        const fetched = answer && (await this.#resultOf(broker, target, answer, isEmpty, round));
+        if (fetched !== undefined) round.results.push(fetched);
+        // Keeps the timeouts running.
+        else round.stallOf(position);
+      } catch (error) {
+        round.failures.push({ position, error });
+      }
+    }
+  }
+
+  /** Undefined if the partition has to be fetched again. */
+  async #resultOf<Position extends ReadPosition>(
+    broker: Broker,
+    { position, topicId }: Target<Position>,
+    answer: FetchResponsePartitionData,
+    isResponseEmpty: boolean,
+    { stallOf }: Round<Position>,
+  ): Promise<Fetched<Position> | undefined> {
+    const { offset } = position;
+    const { errorCode, logStartOffset, lastStableOffset, highWatermark } = answer;
+    const readUncommitted = this.#options.readUncommitted === true;
+    const aborted = readUncommitted ? undefined : (answer.abortedTransactions ?? []);
+    const empty = {
+      position,
+      offset,
+      topicId,
+      aborted,
+      logStartOffset,
+      lastStableOffset,
+      highWatermark,
+      bytes: NO_BYTES,
+    };
+    if (errorCode === OFFSET_OUT_OF_RANGE) {
+      const start = await offsetAt(broker, position, EARLIEST);
+      if (start <= offset) throw partitionError(errorCode, position);
+      // The response has no end offsets in this case.
+      const end = Number.POSITIVE_INFINITY;
+      return { ...empty, nextOffset: start, logStartOffset: start, lastStableOffset: end, highWatermark: end };
+    }
+    if (errorCode !== NONE) throw partitionError(errorCode, position);
+    const { bytes, nextOffset } = wholeBatches(answer.records ?? NO_BYTES);
+    if (bytes.length > 0) return { ...empty, bytes, nextOffset: Math.max(offset, nextOffset) };
+    const endOffset = readUncommitted ? highWatermark : lastStableOffset;
+    if (offset >= endOffset) return { ...empty, nextOffset: offset };
+    if (!isResponseEmpty) return undefined;
+    const stall = stallOf(position);
+    if (offset < (await offsetAt(broker, position, EARLIEST_LOCAL))) {
+      const nowMs = this.#clock.monotonicMs();
+      stall.loadingSinceMs ??= nowMs;
+      if (nowMs - stall.loadingSinceMs > LOAD_TIMEOUT_MS) throw new LoadTimeoutError(position);
+      return undefined;
+    }
+    // Records may have been committed while the response was made, so only a second empty response proves a gap.
+    if (stall.gapEnd !== undefined) return { ...empty, nextOffset: stall.gapEnd };
+    stall.gapEnd = endOffset;
+    return undefined;
+  }
+}
+
+class LoadTimeoutError extends KafkaError {
+  constructor({ topic, partition, offset }: ReadPosition) {
+    super(REQUEST_TIMED_OUT, `the object store does not return offset ${offset}`, `${topic}-${partition}`);
+  }
+}
+
+function partitionError(code: number, { topic, partition }: ReadPosition): KafkaError {
+  const message =
+    code === ErrorCode.KAFKA_STORAGE_ERROR
+      ? 'the broker cannot read its disk, or the object store with older records; its log says why'
+      : undefined;
+  return new KafkaError(UNKNOWN_TOPIC.includes(code) ? NOT_LEADER_OR_FOLLOWER : code, message, `${topic}-${partition}`);
+}
+
+async function offsetAt(broker: Broker, position: ReadPosition, timestamp: number): Promise<number> {
+  const topics = [{ name: position.topic, partitions: [{ partitionIndex: position.partition, timestamp }] }];
+  const found = (await broker.ask(listOffsetsApi, { replicaId: -1, topics })).topics[0]?.partitions[0];
+  // Brokers without tiered storage have every record on their disk.
+  if (found?.errorCode === ErrorCode.UNSUPPORTED_VERSION && timestamp === EARLIEST_LOCAL) return 0;
+  if (found?.errorCode !== NONE) throw partitionError(found?.errorCode ?? NOT_LEADER_OR_FOLLOWER, position);
+  return found.offset;
+}

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import {
+  commitOffsets,
+  committedOffsets,
+  createTopics,
+  deleteTopics,
+  existingTopics,
+  Fetcher,
+  KafkaClient,
+  redriveDeadLetters,
+  sendRecords,
+  visibleRecords,
+} from '../../src/client/index.ts';
+import { Chronik } from '../../src/server/index.ts';
+import { eventually } from '../patience.ts';
+import { TransactionalClient } from '../server/transactional-client.ts';
+
+let chronik: Chronik;
+let kafka: KafkaClient;
+before(async () => {
+  chronik = await Chronik.start();
+  kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+});
+after(async () => {
+  kafka.close();
+  await chronik.stop();
+});
+
+/** Returns the id of the topic. */
+async function create(name: string, isAgain = false): Promise<string> {
+  if (isAgain) await deleteTopics(kafka, [name]);
+  await createTopics(kafka, [{ name, partitions: 1, replicationFactor: 1, settings: [] }]);
+  return (await existingTopics(kafka, [name]))[0]!.topicId;
+}
+
+const send = (topic: string, value: string | null, headers = letterHeaders({}), timestamp = Date.now()) =>
+  sendRecords(kafka, { topic, partition: 0 }, [
+    { value: value === null ? null : Buffer.from(value), headers, timestamp },
+  ]);
+
+function letterHeaders(fields: Record<string, string | number>) {
+  return Object.entries(fields).map(([key, value]) => ({ key: `__dlq.errors.${key}`, value: Buffer.from(`${value}`) }));
+}
+
+const letterOf = (topic: string, offset: number, topicId?: string) =>
+  letterHeaders({ topic, partition: 0, offset, ...(topicId !== undefined && { 'topic.id': topicId }) });
+
+const redrive = (topic: string) =>
+  redriveDeadLetters(kafka, { topic, memory: `${topic}.redrive`, accepts: () => true, isDryRun: false });
+
+async function values(topic: string): Promise<string[]> {
+  const fetched = await new Fetcher(kafka).read({ topic, partition: 0, offset: 0 }, { maxBytes: 1e6, maxWaitMs: 0 });
+  return [...visibleRecords(fetched)].flat().map(({ value }) => String(value));
+}
+
+test('neither aborted dead letters nor aborted originals are sent back', async (t) => {
+  const id = await create('a');
+  await create('a.dead');
+  const producer = await TransactionalClient.start(chronik.port, 'a', 2);
+  t.after(() => producer.close());
+  await producer.produce('a', 0, 'aborted original');
+  await send('a.dead', 'aborted original', letterOf('a', 0, id));
+  await assert.rejects(redrive('a.dead'), /a transaction is open/);
+  await producer.produce('a.dead', 0, 'aborted letter', { headers: letterOf('a', 99, id) });
+  await producer.end(false);
+  await send('a.dead', 'committed letter', letterOf('a', 99, id));
+  await send('a', 'later');
+  await eventually(
+    async () => (await values('a.dead')).length === 2 && (await values('a')).length === 1,
+    'the markers',
+  );
+  await redrive('a.dead');
+  assert.deepEqual(await values('a'), ['later', 'committed letter']);
+});
+
+test('a record of a later topic of the same name is not taken for the original', async () => {
+  const id = await create('b');
+  await create('b.dead');
+  await send('b.dead', 'copy', letterOf('b', 0, id));
+  await send('b.dead', null, letterOf('b', 0, id), Date.now() + 1_000);
+  await send('b.dead', null, letterOf('b', 0), Date.now() - 1_000);
+  await create('b', true);
+  await send('b', 'new');
+  assert.deepEqual(await redrive('b.dead'), [{ origin: 'b', sent: 1, lost: 2 }]);
+  assert.deepEqual(await values('b'), ['new', 'copy']);
+});
+
+test('progress applies to a restored copy of the dead-letter topic, but not to another topic of its name', async () => {
+  await create('c');
+  await create('c.dead');
+  const timestamp = Date.now();
+  await send('c.dead', 'first', letterOf('c', 9), timestamp);
+  await redrive('c.dead');
+  const { committed, metadata } = (await committedOffsets(kafka, 'c.dead.redrive'))[0]!;
+  for (const value of ['first', 'second']) {
+    await create('c.dead', true);
+    await send('c.dead', value, letterOf('c', 9), timestamp);
+    await commitOffsets(kafka, 'c.dead.redrive', 'c.dead', [{ partition: 0, after: committed, metadata: metadata! }]);
+    await redrive('c.dead');
+  }
+  assert.deepEqual(await values('c'), ['first', 'second']);
+});
