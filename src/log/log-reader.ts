@@ -1,4 +1,5 @@
 import { assert, type Clock } from '../base/index.ts';
+import { batchHeader } from '../protocol/index.ts';
 import type { Index, Term } from '../raft/index.ts';
 import { DiskError } from './disk/disk.ts';
 import type { EntryLog } from './entries/entry-log.ts';
@@ -125,8 +126,12 @@ export class LogReader {
     return read instanceof Promise ? read.then((found) => this.#orNext(request, found)) : this.#orNext(request, read);
   }
 
-  /** Goes on behind a gap that compaction has left. */
-  #orNext(request: LogReadRequest, read: LogRead): LogRead | Promise<LogRead> {
+  /**
+   * Goes on behind a gap that compaction has left. Leaves out what this node has itself: the copy may be compacted further,
+   * and lack the markers of transactions that this node reports as aborted.
+   */
+  #orNext(request: LogReadRequest, remote: LogRead): LogRead | Promise<LogRead> {
+    const read = readBefore(remote, Math.max(request.offset, this.#segments.startOffset));
     if (read.sizeBytes > 0 || read.nextOffset <= request.offset) return read;
     read.release();
     return this.read({ ...request, offset: read.nextOffset });
@@ -140,7 +145,7 @@ export class LogReader {
   async offsetForTimestamp(timestamp: TimestampMs, endOffset: Offset): Promise<TimestampOffset | undefined> {
     this.#entryLog.throwIfFailed();
     const to = Math.min(endOffset, this.#copiedTo);
-    const older = this.#hasOlder
+    const older = this.hasOlder
       ? await this.#remoteSegments().offsetForTimestamp(timestamp, this.startOffset, to)
       : undefined;
     return (
@@ -153,7 +158,7 @@ export class LogReader {
     this.#entryLog.throwIfFailed();
     const to = Math.min(endOffset, this.#copiedTo);
     const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(), endOffset));
-    if (!this.#hasOlder) return local;
+    if (!this.hasOlder) return local;
     // Of two records with the same timestamp, the older one counts.
     return (await this.#remoteSegments().maxTimestamp(this.startOffset, to, local?.timestamp ?? 0)) ?? local;
   }
@@ -173,7 +178,7 @@ export class LogReader {
     to: Offset,
   ): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]> {
     const local = this.#entryLog.state.transactions.abortedIn(from, to);
-    if (!this.#hasOlder || from >= this.#segments.startOffset) return local;
+    if (!this.hasOlder || from >= this.#segments.startOffset) return local;
     return this.#withRemote(local, from, to);
   }
 
@@ -190,7 +195,7 @@ export class LogReader {
   }
 
   /** Whether there are records that only the object store has. */
-  get #hasOlder(): boolean {
+  get hasOlder(): boolean {
     return this.startOffset < this.#copiedTo;
   }
 
@@ -337,6 +342,23 @@ function endOfRemoteEpoch({ epochs, endOffset }: RemoteHead, leaderEpoch: Leader
 /** The file of a segment is missing, although the checkpoint says that it was written and synced. */
 function isMissing(error: unknown): error is DiskError {
   return error instanceof DiskError && error.code === 'ENOENT';
+}
+
+/** `read` without the batches from `offset` on. */
+function readBefore(read: LogRead, offset: Offset): LogRead {
+  if (read.nextOffset <= offset) return read;
+  const buffers: Buffer[] = [];
+  let nextOffset = offset;
+  for (const buffer of read.buffers) {
+    let end = 0;
+    while (end < buffer.length && batchHeader.baseOffset(buffer, end) < offset) {
+      nextOffset = batchHeader.lastOffset(buffer, end) + 1;
+      end += batchHeader.sizeBytes(buffer, end);
+    }
+    if (end > 0) buffers.push(buffer.subarray(0, end));
+  }
+  const sizeBytes = buffers.reduce((sum, { length }) => sum + length, 0);
+  return { buffers, sizeBytes, nextOffset, release: () => read.release() };
 }
 
 function releaseNothing(): void {}

@@ -3,7 +3,7 @@ import type { RaftLogStorage } from './raft-log-storage.ts';
 import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
-import type { LeaderEpoch, LogId, LogSettings, Offset } from './types.ts';
+import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs } from './types.ts';
 
 /**
  * The log of one partition: a Raft log whose data entries are Kafka record batches. Raft reads it by index,
@@ -22,6 +22,13 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   copySegments(from: Offset, withOpen?: boolean): Promise<SegmentCopies>;
   /** Closes the open segment if it has records, so that it can be copied. Rejects with LogError. */
   closeSegment(): Promise<void>;
+  /**
+   * Closes the segments that are full, or have been open for `segment.ms`. Otherwise that waits for the next flush, which
+   * a quiet log may never need. Resolves with the time at which the open one is due. Rejects with LogError.
+   */
+  closeDueSegments(): Promise<TimestampMs>;
+  /** Compaction may have removed records of this node before this offset, and none from it on. */
+  readonly compactedTo: Offset;
   /** The leader epochs of the records in [from, to), as in RemoteHead. */
   epochsIn(from: Offset, to: Offset): readonly (readonly [LeaderEpoch, Offset])[];
   /** Size of the segments with records at or behind `offset`. */

@@ -270,6 +270,19 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.snapshots.copySegments(from, withOpen);
   }
 
+  get compactedTo(): Offset {
+    return this.segments.compactedTo;
+  }
+
+  /** Whether the log begins with records that this node does not have. */
+  get beginsInStore(): boolean {
+    return this.reader.hasOlder;
+  }
+
+  closeDueSegments(): Promise<TimestampMs> {
+    return this.snapshots.closeDueSegments();
+  }
+
   closeSegment(): Promise<void> {
     return this.snapshots.closeSegment();
   }

@@ -315,7 +315,14 @@ test('a restart does not restore an aborted transaction that compaction has remo
 test('compaction keeps the marker of an aborted transaction as long as readers need it', async () => {
   let isTold = true;
   const pace = { isDue: () => false, turn: async () => undefined };
-  const rules = { latestOffsetOf: () => -1, endOffset: 10, isAborted: () => isTold, deleteRetentionMs: 10, pace };
+  const rules = {
+    latestOffsetOf: () => -1,
+    endOffset: 10,
+    isAborted: () => isTold,
+    beginsInStore: false,
+    deleteRetentionMs: 10,
+    pace,
+  };
   const abort = marker({ baseOffset: 5, producerId: 7, producerEpoch: 0 }, false);
   const { bytes } = (await new BatchCompactor({ ...rules, nowMs: 2_000 }).compact(abort))!;
   const later = new BatchCompactor({ ...rules, nowMs: 3_000 });

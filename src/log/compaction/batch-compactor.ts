@@ -20,6 +20,11 @@ export interface CompactionRules {
    * Whether the producer's batch at `offset` belongs to an aborted transaction that is reported to readers, or ends one.
    */
   isAborted(producerId: number, offset: Offset): boolean;
+  /**
+   * The log begins with records that the pass cannot remove, because only an object store has them. Any tombstone may
+   * delete one of them, and any marker may end their transaction, so all of these stay.
+   */
+  readonly beginsInStore: boolean;
   readonly nowMs: TimestampMs;
   readonly deleteRetentionMs: number;
   readonly pace: ScanPace;
@@ -64,6 +69,7 @@ export class BatchCompactor {
   async #compactMarker(batch: Buffer, producerId: number): Promise<CompactedBatch | undefined> {
     // Only markers of transactions can be removed, not other control batches.
     if (!batchHeader.isTransactional(batch, 0) || this.#withRecords.delete(producerId)) return asIs(batch);
+    if (this.#rules.beginsInStore) return asIs(batch);
     if (!batchHeader.hasDeleteHorizon(batch, 0)) return this.#rebuilt(batch, () => true, this.#newHorizonMs());
     // Readers that know of an aborted transaction skip the producer's batches up to its marker, so they need it.
     const isNeeded = this.#rules.isAborted(producerId, batchHeader.baseOffset(batch, 0));
@@ -72,7 +78,8 @@ export class BatchCompactor {
 
   async #compactRecords(batch: Buffer): Promise<CompactedBatch | undefined> {
     const count = batchHeader.recordsCount(batch, 0);
-    const keepsTombstones = !this.#isPastHorizon(batch);
+    const { beginsInStore } = this.#rules;
+    const keepsTombstones = beginsInStore || !this.#isPastHorizon(batch);
     const kept = new Uint8Array((count >> 3) + 1);
     let at = 0;
     let keptCount = 0;
@@ -89,7 +96,7 @@ export class BatchCompactor {
     // The time for which tombstones are kept starts with the pass that removes the records they delete. If this pass
     // ends within the batch, that is the next one for some of its tombstones.
     const isWhole = batchHeader.lastOffset(batch, 0) < this.#rules.endOffset;
-    const needsHorizon = hasTombstone && isWhole && !batchHeader.hasDeleteHorizon(batch, 0);
+    const needsHorizon = hasTombstone && isWhole && !beginsInStore && !batchHeader.hasDeleteHorizon(batch, 0);
     if (keptCount === count && !needsHorizon) return asIs(batch);
     const isKeptAt = (index: number): boolean => (kept[index >> 3]! & (1 << (index & 7))) !== 0;
     return this.#rebuilt(batch, isKeptAt, needsHorizon ? this.#newHorizonMs() : undefined);

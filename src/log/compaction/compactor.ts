@@ -135,11 +135,13 @@ export class Compactor {
     if (plan.segments.length === 0) return [];
     segments.forgetCleanedTransactions();
     const { latest, endOffset } = await this.#mapKeys(log, plan);
+    const { beginsInStore } = log;
     const compactor = new BatchCompactor({
       latestOffsetOf: (bytes, from, to) => latest.get(bytes, from, to),
       endOffset,
       pace: this.#pace,
       isAborted: (producerId, offset) => log.entryLog.state.transactions.isAborted(producerId, offset),
+      beginsInStore,
       nowMs,
       deleteRetentionMs: segments.settings.deleteRetentionMs,
     });
@@ -149,7 +151,10 @@ export class Compactor {
     for (const [at, group] of groups.entries()) {
       this.#throwIfStopped();
       const isLast = at === groups.length - 1;
-      if (!(await this.#rewrite(log, group, compactor, isLast ? endOffset : segments.cleanOffset))) break;
+      const cleanOffset = isLast ? endOffset : segments.cleanOffset;
+      // After a change of the policy, segments can leave the node during the pass.
+      const isValid = (): boolean => beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore);
+      if (!(await this.#rewrite(log, group, compactor, cleanOffset, isValid))) break;
       replaced.push(...group);
     }
     const bases = new Set(segments.all.map((segment) => segment.baseOffset));
@@ -203,6 +208,7 @@ export class Compactor {
     group: readonly Segment[],
     compactor: BatchCompactor,
     cleanOffset: Offset,
+    isValid: () => boolean,
   ): Promise<boolean> {
     const { files, disk, flusher, slots } = this.#options;
     const { folder, installCount, settings } = log.segments;
@@ -246,7 +252,7 @@ export class Compactor {
       };
       await disk.syncFolder(folder);
       isHandedOver = true;
-      if (!(await log.swapSegments(swap))) {
+      if (!isValid() || !(await log.swapSegments(swap))) {
         await this.#remove(target);
         return false;
       }

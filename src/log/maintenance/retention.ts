@@ -3,7 +3,7 @@ import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import { isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
-import type { Offset, TimestampMs } from '../types.ts';
+import type { LogSettings, Offset, TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import type { Flusher } from './flusher.ts';
 import type { SegmentRemoval } from './segment-removal.ts';
@@ -33,10 +33,13 @@ export class Retention {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
-    const start = await queue.run(() => decideStart(log, writer, clock.wallMs()));
+    const { start, isFinal } = await queue.run(() => decideStart(log, writer, clock.wallMs()));
     // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
     // may need for it.
-    if (start > segments.startOffset) await log.expireBefore(start);
+    if (start > segments.startOffset) {
+      if (isFinal) await log.deleteRecordsBefore(start);
+      await log.expireBefore(start);
+    }
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
@@ -47,30 +50,58 @@ export class Retention {
   }
 }
 
+interface Start {
+  readonly start: Offset;
+  /** The records before it must not be read from an object store either. */
+  readonly isFinal: boolean;
+}
+
 /**
  * Returns the log start that retention requires. Flushes and rolls segments first, so it runs in the maintenance queue.
  */
-async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<Offset> {
-  const { settings, startOffset } = log.segments;
-  // Compaction needs all segments, even if an object store has a copy.
-  const keepsCopied = settings.cleanupCompact;
-  const expiredRemotely = keepsCopied ? 0 : startWithoutExpired(log);
-  if (!settings.cleanupDelete && (keepsCopied || !settings.remoteEnabled)) return startOffset;
+async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<Start> {
+  const { segments } = log;
   try {
-    await prepare(log, writer, nowMs);
+    if (isCopied(segments.settings) && log.flushedOffset < log.highWatermark) await writer.rollIfDue(log);
+    if (hasRetention(segments.settings)) await prepare(log, writer, nowMs);
   } catch (error) {
     // On a full disk, segments that exist can still expire, and freeing space is most important then.
     if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
   }
-  return Math.max(log.segments.startOffset, expiredRemotely, startAfterRetention(log, nowMs));
+  const { settings, startOffset, compactedTo } = segments;
+  if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
+  const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
+  const retained = startAfterRetention(log, nowMs);
+  // The store may still have values whose tombstones compaction has removed here. So it must not take the place of only
+  // some of the compacted segments.
+  if (movesToStore(settings)) {
+    return { start: Math.max(startOffset, expiredRemotely, retained < compactedTo ? 0 : retained), isFinal: false };
+  }
+  const usesStore = settings.remoteEnabled || log.remoteHead !== undefined;
+  const isFinal = usesStore && !log.beginsInStore && (settings.cleanupCompact || compactedTo > 0);
+  return { start: Math.max(startOffset, expiredRemotely, retained), isFinal };
+}
+
+function hasRetention({ cleanupDelete, cleanupCompact, remoteEnabled }: LogSettings): boolean {
+  return cleanupDelete || (remoteEnabled && !cleanupCompact);
+}
+
+function isCopied({ remoteEnabled, remoteCopyDisabled }: LogSettings): boolean {
+  return remoteEnabled && !remoteCopyDisabled;
+}
+
+/** Whether segments leave the node after the local retention. Compaction needs all, even if the store has a copy. */
+function movesToStore(settings: LogSettings): boolean {
+  return isCopied(settings) && !settings.cleanupCompact;
 }
 
 /** Flushes expired entries, and those that make the log too large, so that their segments can be removed. */
 async function prepare(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<void> {
-  const { retentionMs, retentionBytes, segmentBytesMax } = log.segments.settings;
+  const { retentionMs, retentionBytes } = limitsOf(log);
+  const { segmentBytesMax } = log.segments.settings;
   const tooLarge =
     retentionBytes >= 0 && log.sizeBytes > retentionBytes && log.entryLog.unflushedBytes > segmentBytesMax;
-  const newest = newestTimestamp(log);
+  const newest = newestTimestamp(log, nowMs);
   const allExpired = newest !== undefined && isExpired(retentionMs, newest, nowMs);
   // A segment is sealed only when entries behind it are flushed, which can take long if little is written.
   const isOverdue = isExpired(retentionMs, oldestTimestamp(log) ?? Number.POSITIVE_INFINITY, nowMs);
@@ -89,9 +120,7 @@ interface Limits {
 function limitsOf({ segments, remoteHead }: UnifiedLog): Limits {
   const { settings } = segments;
   const { retentionMs, retentionBytes, localRetentionMs, localRetentionBytes } = settings;
-  if (!settings.remoteEnabled || settings.remoteCopyDisabled || settings.cleanupCompact) {
-    return { retentionMs, retentionBytes, removableTo: Number.POSITIVE_INFINITY };
-  }
+  if (!movesToStore(settings)) return { retentionMs, retentionBytes, removableTo: Number.POSITIVE_INFINITY };
   return {
     retentionMs: localRetentionMs,
     retentionBytes: localRetentionBytes,
@@ -116,9 +145,10 @@ function startAfterRetention(log: UnifiedLog, nowMs: TimestampMs): Offset {
   for (const [at, segment] of log.segments.all.entries()) {
     if (!segment.sealed || segment.nextOffset > removableTo) break;
     const tooMuch = retentionBytes >= 0 && excessBytes >= segment.sizeBytes;
-    if (!tooMuch && !isExpired(retentionMs, timestampOf(segment), nowMs)) break;
+    const next = log.segments.all[at + 1];
+    if (!tooMuch && !isExpired(retentionMs, agesFrom(log, segment, next, nowMs), nowMs)) break;
     excessBytes -= segment.sizeBytes;
-    start = log.segments.all[at + 1]?.baseOffset ?? log.entryLog.flushedOffset;
+    start = next?.baseOffset ?? log.entryLog.flushedOffset;
   }
   return start;
 }
@@ -131,6 +161,15 @@ function timestampOf(segment: Segment): TimestampMs {
   return segment.maxTimestamp >= 0 ? segment.maxTimestamp : segment.createdMs;
 }
 
+/**
+ * The time from which the age of a segment counts. As in Kafka (KAFKA-20609), a timestamp in the future keeps no segment
+ * on the node that an object store gets: its last write counts then. After a restart, the next segment tells when that was.
+ */
+function agesFrom(log: UnifiedLog, segment: Segment, next: Segment | undefined, nowMs: TimestampMs): TimestampMs {
+  if (segment.maxTimestamp <= nowMs || !movesToStore(log.segments.settings)) return timestampOf(segment);
+  return segment.writtenMs ?? (next ?? segment).createdMs;
+}
+
 /** Of the open segment, or else of the first unflushed records; undefined if unknown. */
 function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
   const { open } = log.segments;
@@ -140,9 +179,9 @@ function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
 }
 
 /** Of the open segment and the unflushed records; undefined if both are empty. */
-function newestTimestamp(log: UnifiedLog): TimestampMs | undefined {
+function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | undefined {
   const { open } = log.segments;
-  let newest = open === undefined || open.sizeBytes === 0 ? undefined : timestampOf(open);
+  let newest = open === undefined || open.sizeBytes === 0 ? undefined : agesFrom(log, open, undefined, nowMs);
   for (const { kind, maxTimestamp } of log.entryLog.unflushed()) {
     if (kind !== EntryKind.Data) continue;
     // Records without a timestamp never count as expired.

@@ -22,18 +22,24 @@ export class RollPolicy {
   mustRoll(settings: LogSettings, segment: Segment, entry: TailEntry, sizeBytes: number): boolean {
     if (entry.segmentBase !== -1) return entry.segmentBase !== segment.baseOffset;
     if (entry.kind !== EntryKind.Data || sizeBytes === 0) return false;
-    const { segmentBytesMax, segmentMsMax, indexBytesMax, cleanupCompact, maxCompactionLagMs } = settings;
+    const { segmentBytesMax, indexBytesMax } = settings;
     if (sizeBytes + entry.sizeBytes > segmentBytesMax || !segment.canAddress(entry.nextOffset, entry.index))
       return true;
     if (segment.index !== undefined && segment.index.offsetBytes >= indexBytesMax) return true;
-    if (segmentMsMax < 0) return false;
-    // The open segment is not compacted, so it must not stay open for longer than records may wait for compaction.
-    const limitMs = cleanupCompact ? Math.min(segmentMsMax, maxCompactionLagMs) : segmentMsMax;
     const ageMs =
       segment.firstTimestamp >= 0 && entry.maxTimestamp >= 0
         ? entry.maxTimestamp - segment.firstTimestamp
         : this.#clock.wallMs() - segment.createdMs;
-    return ageMs > limitMs - this.#jitterOf(settings, segment);
+    return ageMs > this.ageMsMax(settings, segment);
+  }
+
+  /** How long `segment` may be open. */
+  ageMsMax(settings: LogSettings, segment: Segment): number {
+    const { segmentMsMax, cleanupCompact, maxCompactionLagMs } = settings;
+    if (segmentMsMax < 0) return Number.POSITIVE_INFINITY;
+    // The open segment is not compacted, so it must not stay open for longer than records may wait for compaction.
+    const limitMs = cleanupCompact ? Math.min(segmentMsMax, maxCompactionLagMs) : segmentMsMax;
+    return limitMs - this.#jitterOf(settings, segment);
   }
 
   #jitterOf({ segmentJitterMs, segmentMsMax }: LogSettings, segment: Segment): number {

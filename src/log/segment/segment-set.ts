@@ -32,6 +32,14 @@ type SegmentFacts = Required<
 >;
 
 /**
+ * Whether a node must keep all segments of a snapshot, even those that it had left to an object store: the store may have
+ * values whose tombstones compaction has removed from them.
+ */
+export function isNeededWhole({ remote, cleanOffset }: Pick<LogFacts, 'remote' | 'cleanOffset'>): boolean {
+  return remote !== undefined && cleanOffset > 0;
+}
+
+/**
  * The segments of one log, and where the log starts. Whoever changes them makes the change durable first: `LogStart`,
  * `Swap` and `Install` frames of the write-ahead log repeat it at the next start.
  */
@@ -139,6 +147,14 @@ export class SegmentSet {
   /** First offset that can be read. */
   get startOffset(): Offset {
     return this.#startOffset;
+  }
+
+  /** Compaction may have removed records before this offset, and none from it on. */
+  get compactedTo(): Offset {
+    if (this.cleanCount === 0 && this.cleanOffset === 0 && this.#all[0]?.compacted !== true) return 0;
+    // Not `cleanOffset`, which an interrupted pass does not raise.
+    const offset = this.#all.find(({ compacted }) => !compacted)?.baseOffset ?? this.#tail.flushed.nextOffset;
+    return offset > this.#startOffset ? offset : 0;
   }
 
   /** Adds a new segment, to which entries are flushed from now on. */
@@ -269,12 +285,13 @@ export class SegmentSet {
 
   /** Replaces all segments by those of a snapshot, and with them the log start. `segments`: undefined during replay. */
   install(
-    image: Pick<LogFacts, 'firstIndex' | 'logStartOffset' | 'cleanOffset' | 'installCount' | 'segments'>,
+    image: Pick<LogFacts, 'firstIndex' | 'logStartOffset' | 'cleanOffset' | 'installCount' | 'segments' | 'remote'>,
     segments: readonly Segment[] = image.segments.map((segment) => this.#fromImage(segment)),
   ): void {
     this.#firstIndex = image.firstIndex;
     // Records may have been deleted since the snapshot was made.
-    this.#startOffset = Math.max(this.#startOffset, image.logStartOffset);
+    const ownStart = isNeededWhole(image) ? this.deletedOffset : this.#startOffset;
+    this.#startOffset = Math.max(ownStart, image.logStartOffset);
     this.cleanOffset = image.cleanOffset;
     this.installCount = image.installCount ?? 0;
     this.#replaceAll([...segments]);

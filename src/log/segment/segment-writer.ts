@@ -109,6 +109,18 @@ export class SegmentWriter {
     });
   }
 
+  /** When the open segment has been open for `segment.ms`; Infinity if it has no records. */
+  dueMs({ open, settings }: SegmentSet): TimestampMs {
+    if (open === undefined || open.sizeBytes === 0) return Number.POSITIVE_INFINITY;
+    return open.createdMs + this.rollPolicy.ageMsMax(settings, open);
+  }
+
+  /** Flushes `log`, and seals its open segment if that is due, without waiting for another record. Errors: DiskError. */
+  async rollIfDue(log: FlushableLog): Promise<void> {
+    await this.flush(log);
+    if (this.dueMs(log.segments) <= this.nowMs()) await this.roll(log);
+  }
+
   /** Runs `write` while nothing else is written to the log's segments. */
   async #alone({ segments }: FlushableLog, write: () => Promise<void>): Promise<void> {
     while (segments.directWrite !== undefined) await segments.directWrite;
@@ -337,6 +349,7 @@ export class SegmentWriter {
   #noteWritten(log: FlushableLog, segment: Segment, entries: readonly TailEntry[], position: number): void {
     let last: TailEntry | undefined;
     let bytes = 0;
+    const sizeBefore = segment.sizeBytes;
     for (const entry of entries) {
       const size = entry.kind === EntryKind.Data ? entry.sizeBytes : 0;
       if (segment.sizeBytes + size > position) break;
@@ -344,6 +357,7 @@ export class SegmentWriter {
       last = entry;
       bytes += entry.sizeBytes;
     }
+    if (segment.sizeBytes > sizeBefore) segment.writtenMs = this.nowMs();
     if (last !== undefined && !last.dropped) log.entryLog.onFlushed(last, bytes);
   }
 }

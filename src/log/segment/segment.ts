@@ -62,6 +62,8 @@ export class Segment {
   isDirect = false;
   /** Whether the file's name survives a power loss, so that the write-ahead log may refer to it. */
   isNameDurable = false;
+  /** When this process last added records; undefined if it has added none. */
+  writtenMs: TimestampMs | undefined;
   #bytesSincePlace = 0;
 
   constructor(folder: string, image: SegmentImage, epochAt: (offset: Offset) => LeaderEpoch = () => 0) {

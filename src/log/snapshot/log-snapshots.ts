@@ -8,11 +8,11 @@ import type { LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
 import { finishSwaps, removeReplaced } from '../segment/segment-names.ts';
-import type { SegmentSet } from '../segment/segment-set.ts';
+import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
-import { LogError, type Offset } from '../types.ts';
+import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { CopiedSegment } from './copied-segment.ts';
 import { LogExport } from './log-export.ts';
 import { LogImport } from './log-import.ts';
@@ -85,7 +85,9 @@ export class LogSnapshots {
     const { entryLog, segments } = this.#log;
     // Compaction needs all segments.
     const isEnough = this.#context.openRemote !== undefined && !segments.settings.cleanupCompact;
-    return isEnough ? (entryLog.state.remote.head?.endOffset ?? 0) : 0;
+    const endOffset = entryLog.state.remote.head?.endOffset ?? 0;
+    // The store may have values whose tombstones are gone from the compacted segments.
+    return isEnough && endOffset >= segments.compactedTo ? endOffset : 0;
   }
 
   /** See PartitionLog.copySegments. */
@@ -123,6 +125,22 @@ export class LogSnapshots {
       release();
       throw toLogError(error, entryLog.name);
     }
+  }
+
+  /** See PartitionLog.closeDueSegments. */
+  async closeDueSegments(): Promise<TimestampMs> {
+    const { maintain, writer } = this.#context;
+    const { entryLog, segments } = this.#log;
+    entryLog.throwIfFailed();
+    try {
+      if (entryLog.flushedOffset < entryLog.highWatermark || writer.dueMs(segments) <= writer.nowMs())
+        await maintain(() => writer.rollIfDue(this.#log));
+    } catch (error) {
+      const failure = toLogError(error, entryLog.name);
+      // Copying the segments that are closed already is what frees the disk.
+      if (failure.reason !== 'disk-full') throw failure;
+    }
+    return entryLog.flushedOffset < entryLog.highWatermark ? writer.nowMs() : writer.dueMs(segments);
   }
 
   /** See PartitionLog.closeSegment. */
@@ -181,12 +199,15 @@ export class LogSnapshots {
     received: readonly Segment[],
     hardState: HardState | undefined,
   ): Promise<void> {
-    const { entryLog, segments } = this.#log;
+    const { entryLog, segments, reader } = this.#log;
     entryLog.throwIfFailed();
     entryLog.isBeingReplaced = true;
     const own = {
       hardState: hardState ?? entryLog.hardState,
-      logStartOffset: segments.startOffset,
+      logStartOffset: Math.min(
+        segments.startOffset,
+        isNeededWhole(manifest) ? reader.startOffset : Number.POSITIVE_INFINITY,
+      ),
       installCount: segments.lastReceived,
     };
     const image = imageFrom(manifest, own, received);

@@ -39,13 +39,16 @@ export class CompactedSegments {
     let isOverdue = nextCopyMs(this.#partition, contents, nowMs) <= nowMs;
     let copiedTo = contents.endOffset;
     for (;;) {
-      // Of a log that was not always compacted.
-      const older = contents.segments.filter(({ nextOffset }) => nextOffset <= log.localStartOffset);
-      const copies = await log.copySegments(older.at(-1)?.nextOffset ?? 0, isOverdue || copiedTo > this.#closedTo);
+      const { localStartOffset } = log;
+      const older = this.#olderOf(contents);
+      const copyFrom = older.at(-1)?.nextOffset ?? log.logStartOffset;
+      const copies = await log.copySegments(copyFrom, isOverdue || copiedTo > this.#closedTo);
       try {
+        if (log.localStartOffset !== localStartOffset) continue;
         const { segments } = copies;
         const { present, missing } = await this.#compare(segments, isOverdue ? Number.POSITIVE_INFINITY : copiedTo);
-        const endOffset = present.at(-1)?.nextOffset ?? copiedTo;
+        // Compaction may have removed the last records. The end stays, because other nodes continue from there.
+        const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
         const expiry = expiryOf(retained, log.extentFrom(endOffset).sizeBytes, settings, nowMs);
         const expiryMs = expiry.nextMs;
@@ -81,9 +84,19 @@ export class CompactedSegments {
     this.#restUntilMs = nowMs + (rewrittenBytes * 1_000) / REWRITTEN_BYTES_PER_SECOND;
   }
 
-  /** End of the closed segments. */
+  /**
+   * The objects with records that this node does not have, from a time when the log was not compacted. They stay as they
+   * are, including one that ends within the node's segments.
+   */
+  #olderOf({ segments }: RemoteContents): readonly RemoteSegment[] {
+    const { logStartOffset, localStartOffset } = this.#partition.log;
+    return logStartOffset < localStartOffset ? segments.filter(({ baseOffset }) => baseOffset < localStartOffset) : [];
+  }
+
+  /** End of the closed segments without open transactions. */
   get #closedTo(): Offset {
-    return this.#partition.log.extentFrom(0).closed.at(-1)?.nextOffset ?? 0;
+    const { log } = this.#partition;
+    return log.extentFrom(0).closed.findLast(({ nextOffset }) => nextOffset <= log.lastStableOffset)?.nextOffset ?? 0;
   }
 
   /**
@@ -108,15 +121,19 @@ export class CompactedSegments {
   /** The objects with the beginning of a segment. None if compaction has changed it, which always makes it smaller. */
   async #storedOf(copy: SegmentCopy): Promise<readonly RemoteSegment[]> {
     const found: RemoteSegment[] = [];
-    let [end, sizeBytes] = [copy.baseOffset, 0];
-    for (;;) {
-      const next = end < copy.nextOffset ? this.#stored.get(end) : undefined;
-      if (next === undefined || next.nextOffset > copy.nextOffset) break;
+    let sizeBytes = 0;
+    for (let end = copy.baseOffset; end < copy.nextOffset; ) {
+      // After a gap, the next object begins with the next batch.
+      const rest = found.length === 0 ? copy : await copy.from(end);
+      const next = this.#stored.get(Math.max(end, rest.baseOffset)) ?? this.#stored.get(end);
+      if (next === undefined || next.nextOffset > copy.nextOffset) {
+        sizeBytes += rest.sizeBytes;
+        break;
+      }
       found.push(next);
       end = next.nextOffset;
       sizeBytes += next.recordsBytes;
     }
-    if (found.length > 0 && end < copy.nextOffset) sizeBytes += (await copy.from(end)).sizeBytes;
     return sizeBytes === copy.sizeBytes ? found : [];
   }
 

@@ -26,7 +26,9 @@ export function dueSegments(
   for (const [at, segment] of segments.entries()) {
     following -= segment.sizeBytes;
     const dueMs = timestampOf(segment) + lagMs;
-    if (lagMs > 0 && dueMs > nowMs && following < lagBytes) return { count: at, nextMs: dueMs };
+    // A timestamp in the future would hold back all later segments too.
+    const isYoung = dueMs > nowMs && segment.maxTimestamp <= nowMs;
+    if (lagMs > 0 && isYoung && following < lagBytes) return { count: at, nextMs: dueMs };
   }
   return { count: segments.length, nextMs: Number.POSITIVE_INFINITY };
 }

@@ -2,7 +2,7 @@ import type { TopicSettings } from '../../config/index.ts';
 import type { RemoteHead, TimestampMs } from '../../log/index.ts';
 import type { Round } from './appended-segments.ts';
 import { dueIn, endOfInterval } from './copy-plan.ts';
-import { type CopiedPartition, mayCopy } from './types.ts';
+import { type CopiedPartition, isCopiedWhole, mayCopy } from './types.ts';
 
 /**
  * Remembers what decides whether a partition has something to copy or to delete, so that the manifest need not be read
@@ -26,9 +26,10 @@ export class IdleCheck {
   }
 
   /** When there will be something to do if nothing changes; undefined if there may be now. */
-  idleUntil({ log, settings, remoteHead: head }: CopiedPartition, nowMs: TimestampMs): TimestampMs | undefined {
+  idleUntil(partition: CopiedPartition, nowMs: TimestampMs): TimestampMs | undefined {
+    const { log, settings, remoteHead: head } = partition;
     // Compaction changes segments that were copied before.
-    if (head === undefined || head !== this.#head || settings !== this.#settings || settings.cleanupCompact)
+    if (head === undefined || head !== this.#head || settings !== this.#settings || isCopiedWhole(partition))
       return undefined;
     const { retentionBytes, cleanupDelete, remoteCopyIntervalMs } = settings;
     const behind = log.extentFrom(head.endOffset);
@@ -38,9 +39,7 @@ export class IdleCheck {
     let nextMs = this.#expiryMs;
     if (mayCopy(settings)) {
       const due = dueIn(behind, settings, nowMs);
-      // So much is more than an open segment, and is closed when it is flushed.
-      const mayClose = behind.closed.length === 0 && behind.sizeBytes > settings.segmentBytesMax;
-      if (due.count > 0 || mayClose) return undefined;
+      if (due.count > 0) return undefined;
       const isWaiting = remoteCopyIntervalMs > 0 && log.highWatermark > head.endOffset;
       const overdueMs = isWaiting
         ? endOfInterval(this.#copiedMs, remoteCopyIntervalMs, nowMs)

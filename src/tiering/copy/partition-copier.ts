@@ -15,7 +15,7 @@ import { CompactedSegments } from './compacted-segments.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { UnneededObject } from './object-removals.ts';
 import { epochsOf } from './remote-epochs.ts';
-import { type CopiedPartition, type CopyServices, mayCopy, type RemoteContents } from './types.ts';
+import { type CopiedPartition, type CopyServices, isCopiedWhole, mayCopy, type RemoteContents } from './types.ts';
 import { Uploads } from './uploads.ts';
 
 /** When a new leader looks for orphans: late writes of its predecessor have ended by then. */
@@ -109,17 +109,21 @@ export class PartitionCopier {
 
   #look(): readonly unknown[] {
     const { settings, remoteHead, log } = this.partition;
-    // Compaction changes the size alone.
-    return [settings, remoteHead, log.highWatermark, log.logStartOffset, log.localStartOffset, log.sizeBytes];
+    const { highWatermark, logStartOffset, localStartOffset, sizeBytes } = log;
+    // Compaction changes the size alone, and retention closes segments of logs without new records.
+    const closed = log.extentFrom(remoteHead?.endOffset ?? 0).closed.length;
+    return [settings, remoteHead, highWatermark, logStartOffset, localStartOffset, sizeBytes, closed];
   }
 
   async #copy(head: RemoteHead | undefined, signal: AbortSignal): Promise<boolean> {
     const { partition } = this;
     const { clock } = this.#services;
+    const closeMs = mayCopy(partition.settings) ? await partition.log.closeDueSegments() : Number.POSITIVE_INFINITY;
+    signal.throwIfAborted();
     const nowMs = clock.wallMs();
     const idleUntilMs = this.#idleCheck.idleUntil(partition, nowMs);
     if (idleUntilMs !== undefined) {
-      this.#nextMs = idleUntilMs;
+      this.#nextMs = Math.min(idleUntilMs, closeMs);
       return false;
     }
     if (head === undefined) await this.#services.check.confirm(signal);
@@ -127,7 +131,7 @@ export class PartitionCopier {
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
     let round: Round;
     try {
-      if (partition.settings.cleanupCompact) {
+      if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
         round = await this.#compacted.copy(previous, uploads, nowMs);
       } else {
@@ -137,7 +141,7 @@ export class PartitionCopier {
     } finally {
       for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
     }
-    this.#nextMs = round.nextMs;
+    this.#nextMs = Math.min(round.nextMs, closeMs);
     if (!isSame(previous, round.contents)) {
       if (!(await this.#agree(head, previous, round.contents, signal))) return false;
       this.#compacted?.agreed(previous, round.contents, nowMs);
@@ -149,6 +153,8 @@ export class PartitionCopier {
   /** Of a topic that no longer uses the store. */
   async #deleteAll(head: RemoteHead | undefined, signal: AbortSignal): Promise<boolean> {
     this.#nextMs = Number.POSITIVE_INFINITY;
+    // It remembers objects that are deleted now.
+    this.#compacted = undefined;
     if (head === undefined || head.manifest === '') return false;
     // This is also the way out if somebody has deleted the manifest: the search finds the other objects.
     const contents = await this.#read(head, signal).catch((error) => {
@@ -157,7 +163,8 @@ export class PartitionCopier {
     });
     this.#release(head, contents);
     this.#searchMs = 0;
-    const startOffset = this.partition.log.localStartOffset;
+    // The node may still have records that have expired.
+    const startOffset = Math.max(this.partition.log.localStartOffset, this.partition.log.logStartOffset);
     await this.#propose({ startOffset, endOffset: startOffset, sizeBytes: 0, manifest: '', epochs: [] }, new Set());
     return false;
   }

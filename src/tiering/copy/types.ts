@@ -27,7 +27,10 @@ export interface CopiedPartition {
     | 'localStartOffset'
     | 'deletedOffset'
     | 'highWatermark'
+    | 'lastStableOffset'
+    | 'compactedTo'
     | 'sizeBytes'
+    | 'closeDueSegments'
     | 'copySegments'
     | 'extentFrom'
     | 'epochsIn'
@@ -52,6 +55,14 @@ export interface CopySettings {
 /** Whether the store gets more of a topic; else it only loses what expires. */
 export function mayCopy({ remoteEnabled, remoteCopyDisabled }: TopicSettings): boolean {
   return remoteEnabled && !remoteCopyDisabled;
+}
+
+/**
+ * Whether the log must be copied as a whole. Also after its policy has changed: segments that were compacted may lack the
+ * tombstones for values in the store, so they cannot be appended to these.
+ */
+export function isCopiedWhole({ settings, log, remoteHead }: CopiedPartition): boolean {
+  return settings.cleanupCompact || (mayCopy(settings) && log.compactedTo > (remoteHead?.endOffset ?? 0));
 }
 
 /** What the store has of a partition, without what follows from its name. */

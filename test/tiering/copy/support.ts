@@ -124,6 +124,9 @@ export class FakePartition implements CopiedPartition {
       logStartOffset: hasGap ? localStartOffset : Math.max(remoteHead.startOffset, deletedOffset),
       deletedOffset,
       highWatermark: this.end,
+      lastStableOffset: this.end,
+      compactedTo: 0,
+      closeDueSegments: async () => Number.POSITIVE_INFINITY,
       sizeBytes: segments.reduce((sum, { bytes }) => sum + bytes.length, 0),
       copySegments: async (from, withOpen = false) => this.#copies(from, withOpen),
       extentFrom: (offset) => {
@@ -189,7 +192,7 @@ export interface TestCopier {
 
 export function newCopier(
   clock: ManualClock,
-  partitions: readonly FakePartition[],
+  partitions: readonly CopiedPartition[],
   options: Partial<RemoteCopierOptions> = {},
 ): TestCopier {
   const store = options.store ?? memoryStore(clock);

@@ -1,0 +1,279 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SeededRandom } from '../../../sim/random.ts';
+import { Replicas, type View, valueIn, type Written } from './replicas.ts';
+
+const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
+
+async function fill(replicas: Replicas, count = 8): Promise<void> {
+  for (let at = 0; at < count; at++) await replicas.write('filler', 'value');
+}
+
+/** Compacts until tombstones and markers are older than delete.retention.ms. */
+async function compactFully(replicas: Replicas, node = 0): Promise<void> {
+  for (let pass = 0; pass < 3; pass++) {
+    await fill(replicas);
+    await replicas.maintain(node);
+    replicas.clock.advance(2_000);
+  }
+}
+
+/** Leaves all that was written to the store, and makes the topic compacted. */
+async function compactAfterMove(replicas: Replicas, node = 0): Promise<void> {
+  replicas.clock.advance(2);
+  await replicas.maintain();
+  await replicas.copy();
+  await replicas.maintain(node);
+  assert.equal(replicas.logOf(node).localStartOffset, replicas.log.logEndOffset);
+  replicas.set({ 'cleanup.policy': 'compact' });
+}
+
+async function bothViews(replicas: Replicas): Promise<readonly View[]> {
+  await replicas.copy();
+  return [await replicas.view(), await replicas.stored()];
+}
+
+test('a tombstone stays while only the store has the value that it deletes, and no longer', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.ms': 1 });
+  await replicas.write('alice', 'old');
+  await compactAfterMove(replicas);
+  await replicas.write('alice', null);
+  await compactFully(replicas);
+  for (const view of await bothViews(replicas)) {
+    assert.deepEqual(
+      view.records.filter(({ key }) => key === 'alice').map(({ value }) => value),
+      ['old', null],
+    );
+  }
+  await replicas.deleteBefore(1);
+  await compactFully(replicas);
+  for (const view of await bothViews(replicas)) assert.ok(view.records.every(({ key }) => key !== 'alice'));
+});
+
+test('markers stay while only the store has the records of their transactions', async () => {
+  for (const commit of [true, false]) {
+    await using replicas = await Replicas.open({ 'local.retention.bytes': 1 });
+    await replicas.write('alice', 'first', { producerId: 7 });
+    await fill(replicas, 4);
+    const markerOffset = await replicas.end(7, commit);
+    await replicas.copy();
+    await replicas.maintain();
+    assert.ok(replicas.log.localStartOffset > 0 && replicas.log.localStartOffset <= markerOffset);
+    replicas.set({ 'cleanup.policy': 'compact' });
+    await compactFully(replicas);
+    for (const view of await bothViews(replicas))
+      assert.deepEqual([valueIn(view, 'alice'), view.unended], [commit ? 'first' : null, []]);
+  }
+});
+
+test('an object stays whose end the node still has', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.bytes': 1_000 });
+  for (let count = 0; count < 13; count++) await replicas.write(`key ${count}`, 'value');
+  await replicas.maintain();
+  replicas.set({ 'segment.bytes': 1 << 20 });
+  await replicas.copy();
+  await replicas.maintain();
+  assert.deepEqual([replicas.log.localStartOffset, replicas.remoteHead?.endOffset], [8, 12]);
+  replicas.set({ 'cleanup.policy': 'compact' });
+  const [view, stored] = await bothViews(replicas);
+  assert.deepEqual([view!.records.length, stored!.records.length], [13, 12]);
+});
+
+test('a topic that is no longer compacted is copied anew before its segments leave the node', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact', 'local.retention.ms': 1 });
+  await replicas.write('alice', 'old');
+  await fill(replicas);
+  await replicas.copy();
+  await replicas.write('alice', null);
+  await compactFully(replicas);
+  replicas.set({ 'cleanup.policy': 'delete' });
+  await replicas.maintain();
+  for (const view of await bothViews(replicas)) assert.equal(valueIn(view, 'alice'), null);
+  await replicas.maintain();
+  assert.equal(replicas.log.localStartOffset, replicas.log.logEndOffset);
+  assert.equal(valueIn(await replicas.view(), 'alice'), null);
+});
+
+test('what retention has removed from a compacted log is not read from an older copy', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact,delete', 'remote.copy.interval.ms': 1 });
+  await replicas.write('alice', 'old');
+  await fill(replicas, 3);
+  replicas.clock.advance(60_000);
+  await fill(replicas, 1);
+  await replicas.copy();
+  replicas.set({ 'retention.ms': 30_000, 'min.cleanable.dirty.ratio': 1, 'min.compaction.lag.ms': 100_000 });
+  await replicas.maintain();
+  assert.deepEqual([replicas.log.localStartOffset, replicas.log.logStartOffset], [4, 4]);
+});
+
+test('expired records do not return when a topic leaves the store', async () => {
+  await using replicas = await Replicas.open({ 'retention.ms': 30_000, 'local.retention.ms': 30_000 });
+  await fill(replicas, 4);
+  replicas.clock.advance(60_000);
+  await fill(replicas, 5);
+  await replicas.copy();
+  assert.equal(replicas.log.logStartOffset, 4);
+  replicas.set({ 'remote.storage.enable': false, 'remote.log.delete.on.disable': true });
+  await replicas.copy();
+  assert.deepEqual([replicas.remoteHead?.manifest, replicas.log.logStartOffset], ['', 4]);
+});
+
+test('the copy of a compacted log keeps its end when a segment is closed within a transaction', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact', 'remote.copy.interval.ms': 1_000 });
+  await replicas.write('alice', 'copied');
+  await replicas.copy();
+  await replicas.write('bob', 'open', { producerId: 7 });
+  await fill(replicas);
+  await replicas.copy();
+  assert.equal(valueIn(await replicas.stored(), 'alice'), 'copied');
+});
+
+test('a compacted segment is copied whose beginning is stored and is followed by a gap', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact' });
+  for (const key of ['a', 'b', 'c', 'd']) await replicas.write(key, 'value');
+  await fill(replicas, 5);
+  await replicas.copy();
+  replicas.set({ 'segment.bytes': 2_000 });
+  await replicas.maintain();
+  replicas.clock.advance(1_000);
+  await replicas.copy();
+  const { records } = await replicas.stored();
+  assert.deepEqual(
+    records.map(({ offset }) => offset),
+    [0, 1, 2, 3, 7],
+  );
+});
+
+test('a compacted log that leaves the store and joins it again is copied again', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact', 'remote.log.delete.on.disable': true });
+  await replicas.write('alice', 'kept');
+  await fill(replicas);
+  for (const isTiered of [true, false, true]) {
+    replicas.set({ 'remote.storage.enable': isTiered });
+    await replicas.copy();
+  }
+  assert.equal(valueIn(await replicas.stored(), 'alice'), 'kept');
+});
+
+test('a node reads its own segments, also where an object that another node has compacted continues', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 2);
+  await replicas.write('alice', 'old');
+  await compactAfterMove(replicas, 1);
+  replicas.set({ 'segment.bytes': 2_000 });
+  await replicas.write('bob', 'aborted', { producerId: 7 });
+  await replicas.end(7, false);
+  await replicas.write('carol', 'committed', { producerId: 7 });
+  await replicas.end(7, true);
+  await compactFully(replicas);
+  await compactFully(replicas);
+  await replicas.copy();
+  const view = await replicas.view(1);
+  assert.deepEqual([valueIn(view, 'bob'), valueIn(view, 'carol')], [null, 'committed']);
+});
+
+test('a node that receives a compacted log takes all of it, also what it had left to the store', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 2);
+  await replicas.write('alice', 'old');
+  await compactAfterMove(replicas, 1);
+  await replicas.write('alice', null);
+  await compactFully(replicas);
+  await replicas.sendSnapshot(1);
+  assert.equal(valueIn(await replicas.view(1), 'alice'), null);
+});
+
+const CHANGES: readonly Record<string, string | number | boolean>[] = [
+  { 'cleanup.policy': 'delete' },
+  { 'cleanup.policy': 'delete' },
+  { 'cleanup.policy': 'compact' },
+  { 'cleanup.policy': 'compact' },
+  { 'cleanup.policy': 'compact,delete' },
+  { 'remote.storage.enable': true, 'remote.log.copy.disable': false },
+  { 'remote.storage.enable': true, 'remote.log.copy.disable': false },
+  { 'remote.log.copy.disable': true },
+  { 'remote.storage.enable': false, 'remote.log.delete.on.disable': false },
+  { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true },
+  { 'retention.ms': 15_000 },
+  { 'retention.ms': -1 },
+  { 'remote.copy.interval.ms': 1_000 },
+  { 'remote.copy.interval.ms': -1 },
+  { 'segment.bytes': 600 },
+  { 'segment.bytes': 2_000 },
+];
+
+/** A history of writes, and what a reader must get of it. */
+class History {
+  readonly #committed: Written[] = [];
+  readonly #open = new Map<number, Written[]>();
+  /** By the offset of a transactional record. */
+  readonly #markers = new Map<number, number>();
+
+  add(written: Written, producerId: number | undefined): void {
+    if (producerId === undefined) this.#committed.push(written);
+    else this.#open.set(producerId, [...(this.#open.get(producerId) ?? []), written]);
+  }
+
+  async end(replicas: Replicas, producerId: number, commit: boolean): Promise<void> {
+    const records = this.#open.get(producerId);
+    if (records === undefined) return;
+    this.#open.delete(producerId);
+    const markerOffset = await replicas.end(producerId, commit);
+    for (const { offset } of records) this.#markers.set(offset, markerOffset);
+    if (commit) this.#committed.push(...records);
+    this.#committed.sort((one, other) => one.offset - other.offset);
+  }
+
+  check({ startOffset, endOffset, records, unended }: View, where: string): void {
+    const committed = new Set(this.#committed.map(({ offset }) => offset));
+    for (const { offset } of records) assert.ok(committed.has(offset), `${where}: ${offset} was not committed`);
+    for (const offset of unended)
+      assert.ok(!(this.#markers.get(offset)! < endOffset), `${where}: ${offset} has lost its marker`);
+    for (const [key, all] of Map.groupBy(this.#committed, (record) => record.key)) {
+      const newest = all.findLast(({ offset }) => offset < endOffset);
+      const seen = records.findLast((record) => record.key === key);
+      // Compaction may have removed it because of a record after the end of the view.
+      if (newest === undefined || newest !== all.at(-1)) continue;
+      const expected = newest.offset < startOffset ? null : newest.value;
+      assert.equal(seen?.value ?? null, expected, `${where}: ${key}, last written at ${newest.offset}`);
+    }
+  }
+}
+
+test('no deleted key, deleted record or aborted transaction returns, whatever the settings do', async () => {
+  for (const seed of SEEDS) {
+    const random = new SeededRandom(seed);
+    const below = (bound: number): number => Math.floor(random.next() * bound);
+    await using replicas = await Replicas.open({ 'local.retention.ms': 1_000 + below(5) * 1_000 }, 2);
+    const history = new History();
+    const starts = [0, 0, 0];
+    for (let step = 0; step < 120; step++) {
+      const action = below(100);
+      if (action < 30) {
+        for (let count = below(5); count >= 0; count--) {
+          const producerId = [1, 2][below(8)];
+          const key = `key ${Math.floor(step / 15) + below(4)}`;
+          history.add(await replicas.write(key, below(3) === 0 ? null : `${step}`, { producerId }), producerId);
+        }
+      } else if (action < 45) await history.end(replicas, 1 + below(2), below(2) === 0);
+      else if (action < 68) await replicas.maintain(below(2));
+      else if (action < 80) await replicas.copy();
+      else if (action < 94) replicas.set(CHANGES[below(CHANGES.length)]!);
+      else if (action < 97) replicas.lead(below(2));
+      else if (action < 99 && replicas.log.logEndOffset > 0) {
+        const node = below(2);
+        replicas.lead(1 - node);
+        await replicas.sendSnapshot(node);
+      } else await replicas.deleteBefore(below(replicas.log.logEndOffset / 2));
+      replicas.clock.advance(below(600));
+      if (action < 45) continue;
+      const views = [await replicas.view(0), await replicas.view(1), await replicas.stored()];
+      for (const [at, view] of views.entries()) {
+        const where = `seed ${seed}, step ${step}, ${at < 2 ? `node ${at}` : 'the store'}`;
+        history.check(view, where);
+        if (view.endOffset === 0) continue;
+        // Each node applies retention to its own segments, but the store has one start.
+        if (at === 2) assert.ok(view.startOffset >= starts[at]!, `${where}: the start went back`);
+        starts[at] = view.startOffset;
+      }
+    }
+  }
+});
