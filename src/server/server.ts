@@ -28,6 +28,7 @@ import { loadAhead } from './load-ahead.ts';
 import { joinedMetrics } from './loops/joined-metrics.ts';
 import { metricsText } from './metrics.ts';
 import { metricsLogin } from './metrics-login.ts';
+import { watchWithoutStore } from './missing-store.ts';
 import { NodeLink, replicationSettings } from './node-link.ts';
 import type { ChronikTopic } from './options.ts';
 import { checkPort } from './port-check.ts';
@@ -227,6 +228,8 @@ async function assemble(
   if (tiering !== undefined) {
     const isReplaced = (): boolean => recovery?.isReplaced === true;
     disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, isReplaced }));
+  } else {
+    disposers.defer(watchWithoutStore(metadata, replicas, config, loggerOf('tiering')));
   }
 
   const nodeRequests = new TransportRequests(nodeId, transport);

@@ -99,3 +99,20 @@ test('segments move from the nodes to the store, also after a restart, and a del
     await second.stop();
   });
 });
+
+test('a node with a tiered topic does not start without a store', async () => {
+  await withFolder(async (folder) => {
+    const first = await start(folder, memoryStore());
+    await topic(first, 'orders', TIERED);
+    await first.stop();
+    const starting = startServer(serverOptions({ storage: { folder } }), {
+      logger: silentLogger,
+      onFatal: assert.fail,
+    });
+    await assert.rejects(starting, {
+      name: 'StartError',
+      message: /no object store, but remote\.storage\.enable is set for orders\..*object\.store\.url/,
+    });
+    await (await start(folder, memoryStore())).stop();
+  });
+});
