@@ -23,11 +23,13 @@ export interface S3Address {
   readonly prefix: string;
   readonly region: string | undefined;
   readonly endpoint: string | undefined;
+  readonly checksum: S3Checksum | undefined;
 }
 
-const PARAMETERS = ['region', 'endpoint'];
+const PARAMETERS = ['region', 'endpoint', 'checksum'];
+const CHECKSUMS: readonly S3Checksum[] = ['crc32', 'md5', 'none'];
 
-/** Reads s3://bucket/prefix?region=…&endpoint=…. Throws ObjectStoreError. */
+/** Reads s3://bucket/prefix?region=…&endpoint=…&checksum=…. Throws ObjectStoreError. */
 export function parseS3Url(text: string): S3Address {
   const fail = (problem: string): ObjectStoreError =>
     new ObjectStoreError('denied', `${withoutSecrets(text)} is no address of an object store: ${problem}.`);
@@ -37,7 +39,9 @@ export function parseS3Url(text: string): S3Address {
   if (url.username !== '' || url.password !== '')
     throw fail('keys do not belong there, because it is printed; set s3.access.key and s3.secret.key');
   const unknown = [...url.searchParams.keys()].find((name) => !PARAMETERS.includes(name));
-  if (unknown !== undefined) throw fail(`it can have the parameters ${PARAMETERS.join(' and ')}, not ${unknown}`);
+  if (unknown !== undefined) throw fail(`it can have the parameters ${PARAMETERS.join(', ')}, not ${unknown}`);
+  const checksum = CHECKSUMS.find((each) => each === url.searchParams.get('checksum'));
+  if (checksum === undefined && url.searchParams.has('checksum')) throw fail(`checksum can be ${CHECKSUMS.join(', ')}`);
   const prefix = url.pathname.split('/').filter((name) => name !== '');
   if (!prefix.every((name) => /^[\w.=-]+$/.test(name) && !/^\.\.?$/.test(name)))
     throw fail('its prefix can have letters, digits and . _ = - /');
@@ -46,6 +50,7 @@ export function parseS3Url(text: string): S3Address {
     prefix: prefix.map((name) => `${name}/`).join(''),
     region: url.searchParams.get('region') || undefined,
     endpoint: url.searchParams.get('endpoint') || undefined,
+    checksum,
   };
 }
 

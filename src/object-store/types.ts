@@ -28,6 +28,8 @@ export interface ObjectStore {
   remove(keys: readonly string[]): Promise<void>;
   /** Copies an object within the store, without downloading it. */
   copy(from: string, to: string): Promise<void>;
+  /** Whether deleted objects stay as earlier versions, and no rule is known that removes them. Known after a `put`. */
+  keepsDeleted?(): Promise<boolean>;
   /** Ends all requests. Others fail from then on. */
   close(): Promise<void>;
 }

@@ -33,7 +33,9 @@ export async function openConfiguredStore(dependencies: ObjectStoreDependencies)
   let store: ObjectStore | undefined;
   try {
     store = await openObjectStore(configuredObjectStore(config)!, { clock, random, metrics });
-    const failure = await firstOf(checkObjectStore(store, random), clock, (late) => report(late, logger));
+    const opened = store;
+    const check = checkObjectStore(opened, random).then(() => void warnOfVersions(opened, logger));
+    const failure = await firstOf(check, clock, (late) => report(late, logger));
     if (failure instanceof ObjectStoreError && !failure.passes) throw failure;
     if (failure !== undefined) report(failure, logger);
     return { store, families: metrics.families() };
@@ -56,11 +58,12 @@ export async function openOtherStore(
     throw new ObjectStoreError('denied', `${url} is no address of an object store: ${wanted}.`);
   }
   const own = config.string('object.store.url') === '' ? undefined : configuredObjectStore(config);
-  const { region, endpoint, ...settings } = own ?? {};
+  const { region, endpoint, checksum, ...settings } = own ?? {};
   const parameters = URL.parse(url)?.searchParams;
   const place = {
     ...(region === undefined || parameters?.has('region') === true ? {} : { region }),
     ...(endpoint === undefined || parameters?.has('endpoint') === true ? {} : { endpoint }),
+    ...(checksum === undefined || parameters?.has('checksum') === true ? {} : { checksum }),
   };
   const store = await openObjectStore({ ...settings, ...place, url }, services);
   if (store.description.startsWith('file:') && !existsSync(fileURLToPath(store.description))) {
@@ -91,6 +94,14 @@ async function firstOf(
   const first = await Promise.race([failure, waited]);
   timer.cancel();
   return first;
+}
+
+async function warnOfVersions(store: ObjectStore, logger: Logger): Promise<void> {
+  if ((await store.keepsDeleted?.()) !== true) return;
+  logger.warn(
+    {},
+    `${store.description} keeps versions of its objects, so deleted and expired records stay there and cost money. No rule was found that removes them: give the bucket one that expires noncurrent versions and delete markers, or switch versioning off.`,
+  );
 }
 
 function report(failure: Error | ObjectStoreError, logger: Logger): void {

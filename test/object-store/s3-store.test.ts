@@ -13,6 +13,8 @@ import { startOf } from '../../src/object-store/s3/open.ts';
 import { S3Requests } from '../../src/object-store/s3/requests.ts';
 import { S3Store } from '../../src/object-store/s3/store.ts';
 import { createAuthority, issueCertificate } from '../../src/security/setup/certificates.ts';
+import { partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
+import { ID } from '../log/opened.ts';
 import { rejects, storeContract } from './contract.ts';
 import { type Fault, type TinyRequest, TinyS3 } from './tiny-s3.ts';
 
@@ -120,7 +122,9 @@ describe('the client of S3', () => {
     assert.equal(server.requests.length, 2);
   });
 
-  const lasting: readonly [Fault & object, RegExp][] = [
+  const lasting: readonly [Extract<Fault, { code: string }>, RegExp][] = [
+    [{ status: 403, code: 'InvalidObjectState' }, /the object is archived/],
+    [{ status: 400, code: 'MissingContentMD5' }, /set s3\.checksum=md5/],
     [{ status: 403, code: 'SignatureDoesNotMatch' }, /secret key is wrong: correct s3\.secret\.key/],
     [{ status: 403, code: 'InvalidAccessKeyId' }, /does not know the access key/],
     [{ status: 403, code: 'AccessDenied' }, /lack the permission/],
@@ -204,18 +208,107 @@ describe('the client of S3', () => {
     assert.equal(server.objects.size, 0);
   });
 
-  it('ends the uploads of processes that have ended, and no younger ones', async () => {
-    server.uploads.set('old', new Map()).set('young', new Map());
+  it('ends the uploads of processes that have ended, but no younger ones and none of other programs', async () => {
+    const own = segmentKey(partitionPrefix(ID), 0, { term: 1, counter: 2 });
+    const others = ['old video.mp4', 'old topics/orders/partition=0/orders+0+0.avro', `old other/${own}`];
+    for (const id of [...others, `young ${own}`, `old ${own}`]) server.uploads.set(id, new Map());
     const ended = new Promise<void>((resolve) => {
-      server.fault = ({ method }) => void (method === 'DELETE' && resolve());
+      server.fault = ({ method, path }) => void (method === 'DELETE' && path === own && resolve());
     });
     await open().upload('large', 17 * MEBIBYTE, pieces(Buffer.alloc(17 * MEBIBYTE), MEBIBYTE));
     await ended;
     const deleted = server.requests.filter(({ method }) => method === 'DELETE');
     assert.deepEqual(
       deleted.map(({ query }) => query.get('uploadId')),
-      ['old'],
+      [`old ${own}`],
     );
+  });
+
+  it('waits longer while the store copies an object or joins its parts', async () => {
+    const store = open({ limits: { ...limits, stallMs: 100, requestMs: 100, attempts: 1 } });
+    server.objects.set('a', Buffer.from('x'));
+    // These answers take until another request, which began later, has timed out.
+    const slowly = (): Fault => assert.rejects(store.get('silent', { from: 0, to: 1 }), /does not answer in time/);
+    server.fault = ({ path }) => (path === 'silent' ? 'silence' : slowly());
+    await store.copy('a', 'b');
+    const requests = new S3Requests(
+      startOf({
+        url: 's3://bucket',
+        endpoint: server.endpoint,
+        keys,
+        limits: { stallMs: 50, requestMs: 50, attempts: 1 },
+      }).start,
+    );
+    server.uploads.set('id', new Map([[1, Buffer.from('y')]]));
+    const parts = [{ number: 1, tag: '1', crc32: undefined }];
+    const upload = { key: 'c', uploadId: 'id', sizeBytes: 1024 * MEBIBYTE, parts };
+    await requests.run('CompleteMultipartUpload', upload, new AbortController().signal);
+    assert.deepEqual([String(server.objects.get('b')), String(server.objects.get('c'))], ['x', 'y']);
+  });
+
+  it('deletes with MD5 and no other checksum, whatever objects are written with', async () => {
+    for (const checksum of ['crc32', 'none'] as const) await open({ checksum }).remove(['a']);
+    assert.equal(server.requests.length, 2);
+    for (const { headers } of server.requests) {
+      assert.deepEqual(
+        Object.keys(headers).filter((name) => /checksum|md5/.test(name)),
+        ['content-md5'],
+      );
+    }
+  });
+
+  it('takes the checksum from the address', async () => {
+    await open({ url: 's3://bucket?checksum=md5' }).put('a', Buffer.from('x'));
+    assert.ok(server.requests[0]!.headers['content-md5']);
+    await assert.rejects(openObjectStore('s3://bucket?checksum=sha1'), /checksum can be crc32, md5, none/);
+  });
+
+  it('tells whether deleted objects stay in the bucket', async () => {
+    const rule = (prefix: string): string =>
+      `<Rule><Status>Enabled</Status><Filter><Prefix>${prefix}</Prefix></Filter><NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration></Rule>`;
+    const store = open({ url: 's3://bucket/cluster' });
+    for (const [isVersioned, rules, expected] of [
+      [false, undefined, false],
+      [true, undefined, true],
+      [true, rule('other/'), true],
+      [true, rule('cluster/'), false],
+      [true, rule(''), false],
+    ] as const) {
+      Object.assign(server, { isVersioned, rules });
+      await store.put('a', Buffer.from('x'));
+      assert.equal(await store.keepsDeleted!(), expected, `${isVersioned} ${rules}`);
+    }
+  });
+
+  it('leaves out line breaks at the end of keys, region and endpoint', async () => {
+    const given = { accessKeyId: 'test\n', secretAccessKey: 'secret\r\n', sessionToken: 'token\n' };
+    await open({ keys: given, region: 'here\n', endpoint: `${server.endpoint}\n` }).put('a', Buffer.from('x'));
+    const { headers } = server.requests[0]!;
+    assert.match(headers.authorization!, /Credential=test\/\d+\/here\//);
+    assert.equal(headers['x-amz-security-token'], 'token');
+    assert.equal(startOf({ url: 's3://bucket', keys: given }).start.keys!.secretAccessKey, 'secret');
+  });
+
+  it('regards a service for keys that fails as something that passes', async () => {
+    const before = { ...process.env };
+    const nowhere = { AWS_SHARED_CREDENTIALS_FILE: '/nowhere', AWS_CONFIG_FILE: '/nowhere' };
+    for (const name of Object.keys(process.env))
+      if (name.startsWith('AWS_') && name !== 'AWS_EC2_METADATA_DISABLED') delete process.env[name];
+    Object.assign(process.env, nowhere, { AWS_CONTAINER_CREDENTIALS_FULL_URI: `${server.endpoint}/bucket/keys` });
+    try {
+      const settings = { url: 's3://bucket', endpoint: server.endpoint, mayAskInstance: true, limits: { attempts: 1 } };
+      const store = await openObjectStore(settings);
+      stores.push(store);
+      server.fault = () => ({ status: 503, code: 'ServiceUnavailable' });
+      await rejects(store.put('a', Buffer.from('x')), 'unreachable');
+      server.fault = () => undefined;
+      const role = { AccessKeyId: 'role', SecretAccessKey: 's', Token: 't', Expiration: '2100-01-01T00:00:00Z' };
+      server.objects.set('keys', Buffer.from(JSON.stringify(role)));
+      await store.put('a', Buffer.from('x'));
+      assert.match(server.requests.at(-1)!.headers.authorization!, /Credential=role\//);
+    } finally {
+      process.env = before;
+    }
   });
 
   it('sends MD5 to stores that know only that', async () => {

@@ -16,8 +16,9 @@ export interface TinyRequest {
   readonly number: number;
 }
 
-/** How the server fails: with an answer, by closing the connection, without any answer, or after half of the body. */
+/** How the server fails: with an answer, by closing the connection, without any answer, or after half of the body. Or it succeeds, but only when a promise resolves. */
 export type Fault =
+  | Promise<unknown>
   | { readonly status: number; readonly code: string; readonly headers?: Record<string, string> }
   | 'break'
   | 'silence'
@@ -36,8 +37,11 @@ interface Answer {
 export class TinyS3 {
   readonly requests: TinyRequest[] = [];
   readonly objects = new Map<string, Buffer>();
-  /** By id. The one with the id `old` began long ago. */
+  /** By id. Those whose id is `old` and a key began long ago. */
   readonly uploads = new Map<string, Map<number, Buffer>>();
+  isVersioned = false;
+  /** The XML of the bucket's lifecycle rules. */
+  rules: string | undefined;
   fault: (request: TinyRequest) => Fault | undefined = () => undefined;
   readonly #server: Server;
 
@@ -74,7 +78,8 @@ export class TinyS3 {
       number: this.requests.length + 1,
     };
     this.requests.push(request);
-    const fault = this.fault(request);
+    const given = this.fault(request);
+    const fault = given instanceof Promise ? void (await given) : given;
     if (fault === 'break') return void message.socket.destroy();
     if (fault === 'silence') return;
     const body = Buffer.concat(await message.toArray().catch(() => []));
@@ -94,6 +99,10 @@ export class TinyS3 {
   #serve({ method, path, query, headers }: TinyRequest, body: Buffer): Answer {
     const upload = query.get('uploadId');
     if (method === 'GET' && query.has('uploads')) return { content: this.#listUploads() };
+    if (method === 'GET' && query.has('lifecycle')) {
+      if (this.rules === undefined) return failure('NoSuchLifecycleConfiguration', 404);
+      return { content: `<LifecycleConfiguration>${this.rules}</LifecycleConfiguration>` };
+    }
     if (method === 'GET' && path === '') return { content: this.#list(query) };
     if (method === 'POST' && query.has('delete')) {
       for (const [, key] of String(body).matchAll(/<Key>(.*?)<\/Key>/g)) this.objects.delete(key!);
@@ -110,7 +119,8 @@ export class TinyS3 {
     const stored = source === undefined ? body : this.objects.get(String(source).replace(/^\/?bucket\//, ''));
     if (stored === undefined) return failure('NoSuchKey', 404);
     this.objects.set(path, stored);
-    return source === undefined ? {} : { content: '<CopyObjectResult/>' };
+    if (source !== undefined) return { content: '<CopyObjectResult/>' };
+    return this.isVersioned ? { headers: { 'x-amz-version-id': `${this.requests.length}` } } : {};
   }
 
   #read(path: string, range = ''): Answer {
@@ -139,7 +149,7 @@ export class TinyS3 {
   #listUploads(): string {
     const uploads = [...this.uploads.keys()].map(
       (id) =>
-        `<Upload><Key>large</Key><UploadId>${id}</UploadId><Initiated>${id === 'old' ? '2020-01-01T00:00:00.000Z' : new Date().toISOString()}</Initiated></Upload>`,
+        `<Upload><Key>${id.split(' ')[1] ?? 'large'}</Key><UploadId>${id}</UploadId><Initiated>${id.startsWith('old') ? '2020-01-01T00:00:00.000Z' : new Date().toISOString()}</Initiated></Upload>`,
     );
     return `<ListMultipartUploadsResult>${uploads.join('')}</ListMultipartUploadsResult>`;
   }

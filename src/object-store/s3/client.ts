@@ -9,13 +9,17 @@ const SOCKETS_MAX = 256;
 interface HttpMessage {
   readonly headers: Record<string, string>;
   readonly method?: string;
+  readonly query?: Readonly<Record<string, unknown>>;
   readonly body?: unknown;
 }
 
-/** The official client, without its own retries and checksums, which would be computed in JavaScript. */
-export function makeClient(start: S3Start, region: string, meter: TrafficMeter): S3Client {
+/**
+ * The official client, without its own retries and checksums, which would be computed in JavaScript. `stallMs`: how long a
+ * connection may be silent.
+ */
+export function makeClient(start: S3Start, region: string, meter: TrafficMeter, stallMs: number): S3Client {
   const { endpoint, keys, limits } = start;
-  const agent = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: limits.stallMs };
+  const agent = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: stallMs };
   const client = new S3Client({
     region,
     ...(endpoint === undefined ? {} : { endpoint }),
@@ -30,7 +34,7 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter):
     expectContinueHeader: false,
     requestHandler: {
       connectionTimeout: limits.connectMs,
-      socketTimeout: limits.stallMs,
+      socketTimeout: stallMs,
       httpAgent: meter.httpAgent(agent),
       httpsAgent: meter.httpsAgent(agent),
     },
@@ -44,7 +48,7 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter):
   });
   client.middlewareStack.add(
     (next) => (args) => {
-      prepareBody(args.request as HttpMessage, start.checksum === 'md5');
+      prepareBody(args.request as HttpMessage, start);
       return next(args);
     },
     { step: 'build', priority: 'low', name: 'prepareBody' },
@@ -63,9 +67,11 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter):
 
 /**
  * Bodies of PUT are not signed: their checksum is a signed header. Other bodies are short. Stores that know only MD5 get
- * that for the requests that need a checksum.
+ * that for the requests that need a checksum. Deletions have it everywhere, because many stores demand it there although they
+ * take CRC-32 for objects. Only Amazon's directory buckets have no MD5.
  */
-function prepareBody({ headers, method, body }: HttpMessage, isMd5: boolean): void {
+function prepareBody({ headers, method, query, body }: HttpMessage, { checksum, bucket }: S3Start): void {
+  const isMd5 = checksum === 'md5' || (query?.['delete'] !== undefined && !bucket.endsWith('--x-s3'));
   if (method === 'PUT' && body !== undefined) headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
   if (!isMd5 || typeof body !== 'string') return;
   for (const name of Object.keys(headers)) if (/^x-amz-(sdk-)?checksum-/.test(name)) delete headers[name];

@@ -16,6 +16,7 @@ interface ClientError {
 export interface Place {
   readonly bucket: string;
   readonly endpoint: string | undefined;
+  readonly mayAskInstance: boolean;
 }
 
 type Meaning = readonly [reason: ObjectStoreFailure, text: string, again?: Explained['again']];
@@ -25,6 +26,10 @@ const PAUSE_MS_MAX = 10_000;
 
 const CLOCK =
   'the clock of this machine differs too much from that of the store: synchronize it, for example with chrony or systemd-timesyncd';
+
+const USE_MD5 = 'set s3.checksum=md5, or add checksum=md5 to the parameters of its address';
+const ARCHIVED =
+  'the object is archived. Restore it in the store, and remove the rule that moves objects to a class that cannot be read at once';
 
 /** By the code of the store's answer. Google and others use Amazon's codes. */
 const CODES: Readonly<Record<string, Meaning>> = {
@@ -54,8 +59,14 @@ const CODES: Readonly<Record<string, Meaning>> = {
   SlowDown: ['busy', 'it gets too many requests', 'later'],
   NotImplemented: [
     'denied',
-    'the store does not know a part of the request. If it does not support CRC-32, set s3.checksum=md5',
+    `the store does not know a part of the request. If it does not support CRC-32, ${USE_MD5}`,
   ],
+  MissingContentMD5: ['denied', `the store demands an MD5 checksum: ${USE_MD5}`],
+  InvalidObjectState: ['denied', ARCHIVED],
+  ObjectNotInActiveTierError: ['denied', ARCHIVED],
+  // These two are from the service that gives keys for a role.
+  IDPCommunicationError: ['unreachable', 'the service for keys cannot reach the identity provider', 'soon'],
+  Throttling: ['busy', 'the service for keys gets too many requests', 'later'],
   InsufficientStorage: ['busy', 'it is full'],
   QuotaExceeded: ['busy', 'its quota is used up'],
   EntityTooLarge: ['invalid', 'the object is larger than the store allows'],
@@ -88,7 +99,7 @@ const NETWORK: Readonly<Record<string, Meaning>> = {
 export function explain(thrown: unknown, doing: string, place: Place, attempt: number): Explained {
   if (thrown instanceof ObjectStoreError) return { error: thrown, again: thrown.passes ? 'soon' : 'no' };
   const error = thrown as ClientError;
-  const [reason, text, again = 'no'] = meaning(error, attempt);
+  const [reason, text, again = 'no'] = meaning(error, place, attempt);
   const where = `${place.bucket} at ${place.endpoint ?? 'Amazon S3'}`;
   const end = text.endsWith('?') ? '' : '.';
   return {
@@ -98,7 +109,7 @@ export function explain(thrown: unknown, doing: string, place: Place, attempt: n
   };
 }
 
-function meaning(error: ClientError, attempt: number): Meaning {
+function meaning(error: ClientError, { mayAskInstance }: Place, attempt: number): Meaning {
   const status = error.$metadata?.httpStatusCode;
   const code = error.Code ?? error.name ?? '';
   const region = error.$response?.headers?.['x-amz-bucket-region'] ?? error.Region;
@@ -111,7 +122,13 @@ function meaning(error: ClientError, attempt: number): Meaning {
   if (error.$metadata?.clockSkewCorrected === true && attempt === 1) return ['denied', CLOCK, 'at once'];
   const known = CODES[code];
   if (known !== undefined) return known;
-  if (error.name === 'CredentialsProviderError') return ['denied', withoutKeys(error.message)];
+  if (error.name === 'CredentialsProviderError' || error.name === 'ProviderError') {
+    // The client reports a service that is down in the same way as one without a role.
+    return mayAskInstance
+      ? ['unreachable', withoutRole(error.message), 'soon']
+      : ['denied', withoutKeys(error.message)];
+  }
+  if (status === 400 && /content-md5/i.test(error.message ?? '')) return CODES['MissingContentMD5']!;
   // Before the status: an answer that broke off has one, but not the code that says what it means.
   const network = networkError(error);
   if (network !== undefined) return network;
@@ -127,6 +144,10 @@ function meaning(error: ClientError, attempt: number): Meaning {
     ];
   if (error.name === 'TimeoutError' || error.name === 'AbortError') return NETWORK['ETIMEDOUT']!;
   return ['invalid', `it does not answer as an S3 store does; is s3.endpoint right? (${error.message ?? code})`];
+}
+
+function withoutRole(message: string | undefined): string {
+  return `the metadata service of the machine or container gives no keys at the moment. If that lasts, check that it has a role (${message?.split('\n')[0]})`;
 }
 
 function withoutKeys(message: string | undefined): string {

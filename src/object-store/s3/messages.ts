@@ -11,6 +11,8 @@ export interface S3Start {
   readonly pathStyle: boolean;
   /** Undefined: the client looks for them. */
   readonly keys: S3Keys | undefined;
+  /** Whether they may come from the metadata service of the machine or container. */
+  readonly mayAskInstance: boolean;
   readonly checksum: S3Checksum;
   readonly limits: S3Limits;
 }
@@ -30,6 +32,8 @@ export interface S3Limits {
   readonly stallMs: number;
   /** Requests that take longer are slower than any network worth using: this time, and one second for each 64 KiB. */
   readonly requestMs: number;
+  /** Replaces `stallMs` while the store copies an object or joins its parts: not all stores send something meanwhile. */
+  readonly assemblyStallMs: number;
   readonly attempts: number;
   /** No attempt starts later than this after the first. */
   readonly totalMs: number;
@@ -52,7 +56,8 @@ export interface ObjectPage {
 
 /** The requests, by Amazon's names. Keys include the prefix of the store. */
 export interface S3Calls {
-  PutObject(input: { readonly key: string; readonly bytes: Uint8Array }): void;
+  /** Returns whether the bucket keeps versions of its objects. */
+  PutObject(input: { readonly key: string; readonly bytes: Uint8Array }): boolean;
   GetObject(input: { readonly key: string; readonly range: ByteRange | undefined }): Uint8Array;
   ListObjectsV2(input: {
     readonly prefix: string;
@@ -71,6 +76,8 @@ export interface S3Calls {
   AbortMultipartUpload(input: Upload): void;
   /** At most 1000 uploads that began longer ago. */
   ListMultipartUploads(input: { readonly prefix: string; readonly olderThanMs: number }): readonly Upload[];
+  /** Returns whether a rule of the bucket removes the earlier versions of the objects below `prefix`. */
+  GetBucketLifecycleConfiguration(input: { readonly prefix: string }): boolean;
 }
 
 interface Upload {

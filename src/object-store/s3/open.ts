@@ -1,7 +1,7 @@
 import type { ObjectStoreMetrics } from '../metrics.ts';
 import { checkEndpoint, type ObjectStoreSettings, parseS3Url } from '../settings.ts';
 import type { ObjectStore } from '../types.ts';
-import type { S3Checksum, S3Limits, S3Start } from './messages.ts';
+import type { S3Checksum, S3Keys, S3Limits, S3Start } from './messages.ts';
 import { S3Store } from './store.ts';
 import { S3Thread } from './thread.ts';
 
@@ -9,6 +9,7 @@ const LIMITS: S3Limits = {
   connectMs: 5_000,
   stallMs: 20_000,
   requestMs: 30_000,
+  assemblyStallMs: 600_000,
   attempts: 6,
   totalMs: 60_000,
   backoffMs: 200,
@@ -17,7 +18,7 @@ const LIMITS: S3Limits = {
 
 export function openS3(settings: ObjectStoreSettings, metrics: ObjectStoreMetrics | undefined): ObjectStore {
   const { start, prefix } = startOf(settings);
-  const thread = new S3Thread(start, settings.mayAskInstance === true, (traffic) => metrics?.add(traffic));
+  const thread = new S3Thread(start, (traffic) => metrics?.add(traffic));
   return new S3Store(thread, start.bucket, prefix);
 }
 
@@ -27,17 +28,24 @@ export function startOf(settings: ObjectStoreSettings): { readonly start: S3Star
   // The client would read some of these itself, and then not know that paths contain the bucket.
   const { AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, AWS_REGION, AWS_DEFAULT_REGION } = process.env;
   const given = settings.endpoint ?? address.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || undefined);
-  const endpoint = given === undefined ? undefined : checkEndpoint(given);
+  const endpoint = given === undefined ? undefined : checkEndpoint(given.trim());
   const start = {
     bucket: address.bucket,
-    region: settings.region ?? address.region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined),
+    region: (settings.region ?? address.region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined))?.trim(),
     endpoint,
     pathStyle: settings.pathStyle ?? endpoint !== undefined,
-    keys: settings.keys,
-    checksum: settings.checksum ?? checksumFor(endpoint),
+    keys: settings.keys && trimmed(settings.keys),
+    mayAskInstance: settings.mayAskInstance === true,
+    checksum: settings.checksum ?? address.checksum ?? checksumFor(endpoint),
     limits: { ...LIMITS, ...settings.limits },
   };
   return { start, prefix: address.prefix };
+}
+
+/** Values that come from a file or a secret often end with a line break. */
+function trimmed({ accessKeyId, secretAccessKey, sessionToken }: S3Keys): S3Keys {
+  const token = sessionToken?.trim() ? { sessionToken: sessionToken.trim() } : {};
+  return { accessKeyId: accessKeyId.trim(), secretAccessKey: secretAccessKey.trim(), ...token };
 }
 
 /** Google refuses the header with the checksum, but answers with its own. */

@@ -5,6 +5,7 @@ import {
   CopyObjectCommand,
   CreateMultipartUploadCommand,
   DeleteObjectsCommand,
+  GetBucketLifecycleConfigurationCommand,
   GetObjectCommand,
   HeadObjectCommand,
   ListMultipartUploadsCommand,
@@ -32,7 +33,9 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
   async PutObject({ key, bytes }, { client, bucket, checksum, signal }) {
     const body = bodyOf(bytes, checksum);
     const command = new PutObjectCommand({ Bucket: bucket, Key: key, ...body });
-    checkReceived(body, await client.send(command, { abortSignal: signal }));
+    const stored = await client.send(command, { abortSignal: signal });
+    checkReceived(body, stored);
+    return stored.VersionId !== undefined && stored.VersionId !== 'null';
   },
 
   async GetObject({ key, range }, { client, bucket, signal }) {
@@ -135,6 +138,19 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
       Key !== undefined && UploadId !== undefined && Initiated !== undefined && Initiated.getTime() < endMs
         ? [{ key: Key, uploadId: UploadId }]
         : [],
+    );
+  },
+
+  async GetBucketLifecycleConfiguration({ prefix }, { client, bucket, signal }) {
+    const command = new GetBucketLifecycleConfigurationCommand({ Bucket: bucket });
+    const { Rules = [] } = await client.send(command, { abortSignal: signal });
+    return Rules.some(
+      ({ Status, NoncurrentVersionExpiration, Filter, Prefix }) =>
+        Status === 'Enabled' &&
+        NoncurrentVersionExpiration !== undefined &&
+        Filter?.And === undefined &&
+        Filter?.Tag === undefined &&
+        prefix.startsWith(Filter?.Prefix ?? Prefix ?? ''),
     );
   },
 };

@@ -10,6 +10,8 @@ import { TrafficMeter } from './traffic-meter.ts';
 /** Requests at the same time, uploads included. Others wait. */
 const REQUESTS_MAX = 64;
 const BYTES_PER_SECOND_MIN = 64 * 1024;
+/** Assumed for an object whose size the request does not tell. */
+const UNKNOWN_BYTES = 2 ** 30;
 const REGION_DEFAULT = 'us-east-1';
 
 /** Sends requests to one bucket, each until it succeeds or repeating it is of no use. */
@@ -17,24 +19,31 @@ export class S3Requests {
   readonly #start: S3Start;
   readonly #meter = new TrafficMeter();
   readonly #limiter = new Limiter(REQUESTS_MAX);
-  #client: S3Client;
+  /** By the time for which their connections may be silent. */
+  readonly #clients = new Map<number, S3Client>();
   #region: string;
 
   constructor(start: S3Start) {
     this.#start = start;
     this.#region = start.region ?? REGION_DEFAULT;
-    this.#client = makeClient(start, this.#region, this.#meter);
   }
 
   run<Name extends S3CallName>(name: Name, input: S3Input<Name>, signal: AbortSignal): Promise<S3Output<Name>> {
     const send = operations[name] as (input: S3Input<Name>, sending: Sending) => Promise<S3Output<Name>>;
     const { bucket, checksum, limits } = this.#start;
     const limitMs = limits.requestMs + Math.ceil((sizeOf(input) / BYTES_PER_SECOND_MIN) * 1000);
+    const isAssembly = name === 'CopyObject' || name === 'CompleteMultipartUpload';
     return this.#limiter.run(() =>
       withRetries(
-        (ended) => {
-          const both = AbortSignal.any([ended, AbortSignal.timeout(limitMs)]);
-          return send(input, { client: this.#client, bucket, checksum, signal: both });
+        async (ended) => {
+          const late = AbortSignal.timeout(limitMs);
+          const client = this.#clientFor(isAssembly ? limits.assemblyStallMs : limits.stallMs);
+          try {
+            return await send(input, { client, bucket, checksum, signal: AbortSignal.any([ended, late]) });
+          } catch (error) {
+            // An answer that is cut off looks like a broken connection.
+            throw late.aborted ? Object.assign(new Error('too slow'), { code: 'ETIMEDOUT' }) : error;
+          }
         },
         {
           limits,
@@ -55,6 +64,12 @@ export class S3Requests {
     return this.#meter.take();
   }
 
+  #clientFor(stallMs: number): S3Client {
+    const client = this.#clients.get(stallMs) ?? makeClient(this.#start, this.#region, this.#meter, stallMs);
+    this.#clients.set(stallMs, client);
+    return client;
+  }
+
   /** Uses the region that the store names, unless the user has chosen one. */
   #findRegion(error: unknown): boolean {
     if (this.#start.region !== undefined) return false;
@@ -65,20 +80,23 @@ export class S3Requests {
     const region = $response?.headers?.['x-amz-bucket-region'] ?? Region;
     if (region === undefined || region === this.#region) return false;
     this.#region = region;
-    // Requests of the old client go on: they end with the same error.
-    this.#client = makeClient(this.#start, region, this.#meter);
+    // Requests of the old clients go on: they end with the same error.
+    this.#clients.clear();
     return true;
   }
 }
 
+/** The bytes that are sent, received, or moved within the store. */
 function sizeOf(input: S3Input<S3CallName>): number {
   if ('bytes' in input) return input.bytes.length;
-  if ('range' in input) return input.range === undefined ? 2 ** 30 : input.range.to - input.range.from;
-  return 0;
+  if ('range' in input) return input.range === undefined ? UNKNOWN_BYTES : input.range.to - input.range.from;
+  if ('sizeBytes' in input) return input.sizeBytes;
+  return 'to' in input ? UNKNOWN_BYTES : 0;
 }
 
 /** For error messages. */
 function doing(name: S3CallName, input: S3Input<S3CallName>): string {
+  if (name === 'GetBucketLifecycleConfiguration') return 'read the rules';
   if ('olderThanMs' in input) return 'list the uploads';
   if ('prefix' in input) return input.prefix === '' ? 'list the objects' : `list ${input.prefix}`;
   if ('keys' in input) return `delete ${input.keys.length === 1 ? input.keys[0] : `${input.keys.length} objects`}`;

@@ -12,6 +12,10 @@ const PARTS_MAX = 10_000;
 const PARTS_AT_ONCE = 4;
 /** Uploads of processes that ended meanwhile. No upload takes so long. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
+/** Where the segments of topics are, the only objects that are uploaded in parts. */
+const SEGMENTS_FOLDER = 'topics/';
+/** The whole key counts, because other programs have that folder too, such as the S3 sink of Kafka Connect. */
+const SEGMENT_KEY = /^topics\/[\w.-]+\/[\w-]{22}\/\d+\/segments\/\d{20}-\d+-\d+$/;
 /** S3's limit for one request. */
 const KEYS_PER_DELETION = 1000;
 
@@ -25,6 +29,7 @@ export class S3Store implements ObjectStore {
   readonly #memory = new PartMemory(PART_BYTES);
   #closed: ObjectStoreError | undefined;
   #hasCleaned = false;
+  #isVersioned = false;
 
   constructor(caller: S3Caller, bucket: string, prefix: string) {
     this.#caller = caller;
@@ -34,7 +39,7 @@ export class S3Store implements ObjectStore {
 
   async put(key: string, body: Buffer, signal?: AbortSignal): Promise<void> {
     const copy = copyOf(body);
-    await this.#ask('PutObject', { key: this.#path(key), bytes: copy }, signal, [copy.buffer]);
+    this.#isVersioned = await this.#ask('PutObject', { key: this.#path(key), bytes: copy }, signal, [copy.buffer]);
   }
 
   async upload(key: string, sizeBytes: number, parts: AsyncIterable<Buffer>, signal?: AbortSignal): Promise<void> {
@@ -77,6 +82,12 @@ export class S3Store implements ObjectStore {
 
   async copy(from: string, to: string): Promise<void> {
     await this.#ask('CopyObject', { from: this.#path(from), to: this.#path(to) });
+  }
+
+  async keepsDeleted(): Promise<boolean> {
+    if (!this.#isVersioned) return false;
+    // A bucket without rules answers with an error, and the keys need no permission to read them.
+    return !(await this.#ask('GetBucketLifecycleConfiguration', { prefix: this.#prefix }).catch(() => false));
   }
 
   async close(): Promise<void> {
@@ -148,14 +159,16 @@ export class S3Store implements ObjectStore {
     }
   }
 
-  /** Once for each process. */
+  /** Once for each process. The bucket may have uploads of other programs, which are left alone. */
   async #endAbandonedUploads(): Promise<void> {
     if (this.#hasCleaned) return;
     this.#hasCleaned = true;
     try {
-      const asked = { prefix: this.#prefix, olderThanMs: ABANDONED_AFTER_MS };
-      for (const upload of await this.#ask('ListMultipartUploads', asked))
-        await this.#abandon(upload.key, upload.uploadId);
+      const asked = { prefix: this.#prefix + SEGMENTS_FOLDER, olderThanMs: ABANDONED_AFTER_MS };
+      for (const { key, uploadId } of await this.#ask('ListMultipartUploads', asked)) {
+        const isOwn = key.startsWith(this.#prefix) && SEGMENT_KEY.test(key.slice(this.#prefix.length));
+        if (isOwn) await this.#abandon(key, uploadId);
+      }
     } catch {
       // Some keys lack the permission to list them. docs/object-store.md describes a rule for the bucket.
     }

@@ -20,6 +20,9 @@ const METADATA_VARIABLES = [
   'AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE',
 ];
 
+/** The client would send a line break at their end. */
+const KEY_VARIABLES = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
+
 interface Waiting {
   readonly resolve: (output: S3Output<S3CallName>) => void;
   readonly reject: (error: unknown) => void;
@@ -31,16 +34,13 @@ interface Waiting {
  */
 export class S3Thread implements S3Caller {
   readonly #start: S3Start;
-  readonly #mayAskInstance: boolean;
   readonly #onTraffic: (traffic: Traffic) => void;
   readonly #waiting = new Map<number, Waiting>();
   #worker: Worker | undefined;
   #lastId = 0;
 
-  /** `mayAskInstance`: whether keys may come from the metadata service of the machine. */
-  constructor(start: S3Start, mayAskInstance: boolean, onTraffic: (traffic: Traffic) => void) {
+  constructor(start: S3Start, onTraffic: (traffic: Traffic) => void) {
     this.#start = start;
-    this.#mayAskInstance = mayAskInstance;
     this.#onTraffic = onTraffic;
   }
 
@@ -98,8 +98,10 @@ export class S3Thread implements S3Caller {
 
   /** Without permission the client must not ask the machine for keys, whatever its surroundings say. */
   #environment(): NodeJS.ProcessEnv {
-    if (this.#mayAskInstance) return process.env;
-    const environment: NodeJS.ProcessEnv = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' };
+    const environment = { ...process.env };
+    for (const name of KEY_VARIABLES) if (environment[name]) environment[name] = environment[name].trim();
+    if (this.#start.mayAskInstance) return environment;
+    environment['AWS_EC2_METADATA_DISABLED'] = 'true';
     for (const name of METADATA_VARIABLES) delete environment[name];
     return environment;
   }
