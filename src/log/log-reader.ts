@@ -47,6 +47,8 @@ export class LogReader {
   #segmentReader: SegmentReader | undefined;
   #entryReader: EntryReader | undefined;
   #remote: RemoteSegments | undefined;
+  /** The local start when `#remote` was opened. */
+  #remoteTo: Offset = 0;
 
   constructor(options: LogReaderOptions, entryLog: EntryLog, segments: SegmentSet) {
     this.#options = options;
@@ -206,6 +208,9 @@ export class LogReader {
 
   #openRemote(): RemoteSegments | undefined {
     const { remote } = this.#entryLog.state;
+    // It would combine the manifest that it knows with a newer one, which may lack the tombstones for its values.
+    if (this.#remoteTo !== this.#segments.startOffset) this.#remote = undefined;
+    this.#remoteTo = this.#segments.startOffset;
     this.#remote ??= this.#options.openRemote?.(this.#entryLog.id, () => remote.head!);
     return this.#remote;
   }

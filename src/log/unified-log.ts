@@ -274,6 +274,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.segments.compactedTo;
   }
 
+  /** Whether the node has an object store. */
+  get hasStore(): boolean {
+    return this.#context.openRemote !== undefined;
+  }
+
   /** Whether the log begins with records that this node does not have. */
   get beginsInStore(): boolean {
     return this.reader.hasOlder;

@@ -77,8 +77,8 @@ async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: Timest
   if (movesToStore(settings)) {
     return { start: Math.max(startOffset, expiredRemotely, retained < compactedTo ? 0 : retained), isFinal: false };
   }
-  const usesStore = settings.remoteEnabled || log.remoteHead !== undefined;
-  const isFinal = usesStore && !log.beginsInStore && (settings.cleanupCompact || compactedTo > 0);
+  // Also if the topic is not tiered yet: another replica could copy what this one has removed.
+  const isFinal = log.hasStore && !log.beginsInStore && (settings.cleanupCompact || compactedTo > 0);
   return { start: Math.max(startOffset, expiredRemotely, retained), isFinal };
 }
 

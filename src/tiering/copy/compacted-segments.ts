@@ -1,5 +1,5 @@
 import type { Offset, SegmentCopy, TimestampMs } from '../../log/index.ts';
-import type { RemoteSegment } from '../format/index.ts';
+import { indexBytesFor, type RemoteSegment } from '../format/index.ts';
 import { from, nextCopyMs, type Round } from './appended-segments.ts';
 import { mergeStart } from './copy-plan.ts';
 import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
@@ -134,7 +134,7 @@ export class CompactedSegments {
       end = next.nextOffset;
       sizeBytes += next.recordsBytes;
     }
-    return sizeBytes === copy.sizeBytes ? found : [];
+    return sizeBytes === copy.sizeBytes && !found.some((each) => hasForgottenAborts(each, copy)) ? found : [];
   }
 
   /** Copies the rest of a segment, together with small objects before it. */
@@ -145,4 +145,18 @@ export class CompactedSegments {
     this.#stored.set(added.baseOffset, added);
     return added;
   }
+}
+
+/**
+ * Whether the index of an object names aborted transactions that the log has forgotten. Compaction may remove their markers
+ * then, and readers would skip the next transaction of the same producer.
+ */
+function hasForgottenAborts(
+  { baseOffset, nextOffset, recordsBytes, indexBytes }: RemoteSegment,
+  copy: SegmentCopy,
+): boolean {
+  const known = copy.abortedTransactions.filter(
+    ({ firstOffset, lastOffset }) => firstOffset < nextOffset && lastOffset >= baseOffset,
+  );
+  return indexBytes > indexBytesFor(recordsBytes, known);
 }

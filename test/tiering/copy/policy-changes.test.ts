@@ -3,7 +3,11 @@ import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/random.ts';
 import { Replicas, type View, valueIn, type Written } from './replicas.ts';
 
-const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
+/**
+ * In 498, a node has read from a manifest that is replaced before its local start moves on. In 1719, a follower applies
+ * retention to a compacted log before the topic is tiered.
+ */
+const SEEDS = [...Array.from({ length: 20 }, (_, at) => at + 1), 498, 1719];
 
 async function fill(replicas: Replicas, count = 8): Promise<void> {
   for (let at = 0; at < count; at++) await replicas.write('filler', 'value');
@@ -171,6 +175,20 @@ test('a node reads its own segments, also where an object that another node has 
   assert.deepEqual([valueIn(view, 'bob'), valueIn(view, 'carol')], [null, 'committed']);
 });
 
+test('the store names no aborted transaction whose marker compaction has removed', async () => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact' });
+  await replicas.write('bob', 'aborted', { producerId: 7 });
+  for (let count = 0; count < 11; count++) await replicas.write(`key ${count}`, 'value');
+  await replicas.end(7, false);
+  await replicas.write('carol', 'committed', { producerId: 7 });
+  await replicas.end(7, true);
+  await replicas.copy();
+  await compactFully(replicas);
+  await compactFully(replicas);
+  for (const view of await bothViews(replicas))
+    assert.deepEqual([valueIn(view, 'bob'), valueIn(view, 'carol')], [null, 'committed']);
+});
+
 test('a node that receives a compacted log takes all of it, also what it had left to the store', async () => {
   await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 2);
   await replicas.write('alice', 'old');
@@ -244,7 +262,7 @@ test('no deleted key, deleted record or aborted transaction returns, whatever th
     const below = (bound: number): number => Math.floor(random.next() * bound);
     await using replicas = await Replicas.open({ 'local.retention.ms': 1_000 + below(5) * 1_000 }, 2);
     const history = new History();
-    const starts = [0, 0, 0];
+    let storedFrom = 0;
     for (let step = 0; step < 120; step++) {
       const action = below(100);
       if (action < 30) {
@@ -265,15 +283,12 @@ test('no deleted key, deleted record or aborted transaction returns, whatever th
       } else await replicas.deleteBefore(below(replicas.log.logEndOffset / 2));
       replicas.clock.advance(below(600));
       if (action < 45) continue;
-      const views = [await replicas.view(0), await replicas.view(1), await replicas.stored()];
-      for (const [at, view] of views.entries()) {
-        const where = `seed ${seed}, step ${step}, ${at < 2 ? `node ${at}` : 'the store'}`;
-        history.check(view, where);
-        if (view.endOffset === 0) continue;
-        // Each node applies retention to its own segments, but the store has one start.
-        if (at === 2) assert.ok(view.startOffset >= starts[at]!, `${where}: the start went back`);
-        starts[at] = view.startOffset;
-      }
+      const where = `seed ${seed}, step ${step}`;
+      for (const node of [0, 1]) history.check(await replicas.view(node), `${where}, node ${node}`);
+      history.check(await replicas.stored(), `${where}, the store`);
+      const startOffset = replicas.remoteHead?.startOffset ?? 0;
+      assert.ok(startOffset >= storedFrom, `${where}: the start went back`);
+      storedFrom = startOffset;
     }
   }
 });

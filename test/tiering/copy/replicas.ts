@@ -16,7 +16,7 @@ import type { CopiedPartition } from '../../../src/tiering/copy/types.ts';
 import { decodeManifest, RemoteReads } from '../../../src/tiering/index.ts';
 import { batch, marker, noOp } from '../../log/batches.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
-import { ID, openOn, readAll, SMALL, Writer } from '../../log/opened.ts';
+import { ID, openOn, SMALL, Writer } from '../../log/opened.ts';
 import { newCopier, type TestCopier } from './support.ts';
 
 const TRANSACTIONAL = 0x10;
@@ -183,8 +183,16 @@ export class Replicas implements CopiedPartition {
   async view(node = this.#leader): Promise<View> {
     const log = this.logOf(node);
     const { logStartOffset: startOffset, lastStableOffset: endOffset } = log;
-    const batches = await readAll(log);
-    return viewOf(batches, await log.abortedTransactions(startOffset, log.highWatermark), startOffset, endOffset);
+    const fetches: Fetched[] = [];
+    for (let offset = startOffset; offset < log.highWatermark; ) {
+      const read = await log.read({ offset, endOffset: log.highWatermark, bytesMax: 1 << 20, atLeastOneBatch: true });
+      assert.ok(read.nextOffset > offset, `nothing at ${offset}`);
+      const batches = batchesOf(Buffer.concat(read.buffers));
+      read.release();
+      fetches.push({ batches, aborted: await log.abortedTransactions(offset, read.nextOffset) });
+      offset = read.nextOffset;
+    }
+    return viewOf(fetches, startOffset, endOffset);
   }
 
   /** What the manifest describes. */
@@ -194,12 +202,11 @@ export class Replicas implements CopiedPartition {
     const { startOffset, endOffset, segments } = decodeManifest(await this.store.get(head.manifest), head.manifest);
     const batches: Buffer[] = [];
     for (const { key, recordsBytes } of segments) {
-      const bytes = (await this.store.get(key)).subarray(0, recordsBytes);
-      for (const at of iterateBatches(bytes)) batches.push(bytes.subarray(at));
+      batches.push(...batchesOf((await this.store.get(key)).subarray(0, recordsBytes)));
     }
     const remote = this.#reads.open(ID, () => head);
     const aborted = batches.length === 0 ? [] : await remote.abortedTransactions(startOffset, endOffset);
-    return viewOf(batches, aborted, startOffset, endOffset);
+    return viewOf([{ batches, aborted }], startOffset, endOffset);
   }
 
   confirmLeadership = async (): Promise<boolean> => true;
@@ -218,30 +225,36 @@ export class Replicas implements CopiedPartition {
   }
 }
 
+interface Fetched {
+  readonly batches: readonly Buffer[];
+  readonly aborted: readonly AbortedTransaction[];
+}
+
+function batchesOf(bytes: Buffer): readonly Buffer[] {
+  return [...iterateBatches(bytes)].map((at) => bytes.subarray(at));
+}
+
 /** As Kafka's consumer: skips the batches of a producer from the start of an aborted transaction to its next marker. */
-function viewOf(
-  batches: readonly Buffer[],
-  aborted: readonly AbortedTransaction[],
-  startOffset: number,
-  endOffset: number,
-): View {
-  const waiting = new Set(aborted);
-  const skipped = new Set<number>();
+function viewOf(fetches: readonly Fetched[], startOffset: number, endOffset: number): View {
   const open = new Map<number, number>();
   const records: Written[] = [];
-  for (const bytes of batches) {
-    const [offset, producerId] = [batchHeader.baseOffset(bytes, 0), batchHeader.producerId(bytes, 0)];
-    if (offset < startOffset) continue;
-    for (const each of waiting) if (each.firstOffset <= offset && waiting.delete(each)) skipped.add(each.producerId);
-    if (batchHeader.isControl(bytes, 0)) {
-      skipped.delete(producerId);
-      open.delete(producerId);
-      continue;
+  for (const { batches, aborted } of fetches) {
+    const waiting = new Set(aborted);
+    const skipped = new Set<number>();
+    for (const bytes of batches) {
+      const [offset, producerId] = [batchHeader.baseOffset(bytes, 0), batchHeader.producerId(bytes, 0)];
+      if (offset < startOffset) continue;
+      for (const each of waiting) if (each.firstOffset <= offset && waiting.delete(each)) skipped.add(each.producerId);
+      if (batchHeader.isControl(bytes, 0)) {
+        skipped.delete(producerId);
+        open.delete(producerId);
+        continue;
+      }
+      if (batchHeader.isTransactional(bytes, 0)) open.set(producerId, offset);
+      if (offset >= endOffset || skipped.has(producerId)) continue;
+      for (const { key, value } of readRecords(bytes, 0, { uncompressedBytesMax: 1 << 20 }))
+        records.push({ offset, key: String(key), value: value && String(value).trimEnd() });
     }
-    if (batchHeader.isTransactional(bytes, 0)) open.set(producerId, offset);
-    if (offset >= endOffset || skipped.has(producerId)) continue;
-    for (const { key, value } of readRecords(bytes, 0, { uncompressedBytesMax: 1 << 20 }))
-      records.push({ offset, key: String(key), value: value && String(value).trimEnd() });
   }
   return { startOffset, endOffset, records, unended: [...open.values()] };
 }
