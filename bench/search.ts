@@ -125,6 +125,7 @@ try {
       return reader;
     },
     close() {},
+    fingerprintOf: async () => '',
   };
   const partitions = [{ partition: 0, from: 0, to: records, folder, isCompacted: false }];
   const lookUp = async (name: string, request: object): Promise<void> => {
@@ -136,7 +137,9 @@ try {
       times.push(
         1_000 *
           (await cpuSeconds(async () => {
-            total = (await searchIndexes({ task, partitions, stop }, tools)).findings.total;
+            total = (
+              await searchIndexes({ task, topicId: '', address: { host: '', port: 0 }, partitions, stop }, tools)
+            ).findings.total;
           })),
       );
     }

@@ -1,5 +1,6 @@
 import type { KafkaClient } from '../../src/client/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
+import { SchemaStore } from '../../src/web/registry/index.ts';
 import { register } from '../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../src/web/registry/schema-registry.ts';
 import type { Reference } from '../../src/web/registry/storage/records.ts';
@@ -15,7 +16,7 @@ const NOTE = { name: 'note', type: ['null', 'string'], default: null, doc: 'For 
 
 /** Registers schemas of all three types: several versions, and a reference. */
 export async function registerExamples(kafka: KafkaClient): Promise<void> {
-  const registry = new SchemaRegistry(kafka, new ServerConfig());
+  const registry = new SchemaRegistry(new SchemaStore(kafka, new ServerConfig()), kafka);
   const add = (subject: string, schema: object | string, references: readonly Reference[] = []): Promise<unknown> => {
     const type = typeof schema === 'string' ? 'PROTOBUF' : 'fields' in schema ? 'AVRO' : 'JSON';
     const text = typeof schema === 'string' ? schema : JSON.stringify(schema);

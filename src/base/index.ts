@@ -2,6 +2,7 @@ export { formatAddress, plainAddress } from './address.ts';
 export { AssertionError, assert } from './assert.ts';
 export { backoffMs } from './backoff.ts';
 export { BufferPool } from './buffer-pool.ts';
+export { Channel, type ChannelMessage } from './channel.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export { copyToShared } from './copy-to-shared.ts';
 export { FlushQueue } from './flush-queue.ts';

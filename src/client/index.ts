@@ -39,12 +39,13 @@ export {
   groupByLeader,
   LATEST,
   MAX_TIMESTAMP,
+  mayRead,
   type OffsetOrError,
   offsetsAt,
   partitionKey,
   type TopicPartition,
 } from './partition-offsets.ts';
-export { firstRecord, sendRecords } from './partition-records.ts';
+export { firstRecord, sendBatch, sendRecords } from './partition-records.ts';
 export { type PartitionSize, partitionSizes } from './partition-sizes.ts';
 export { changeQuotas, listQuotas, type QuotaEntry } from './quotas.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './raw-batches.ts';

@@ -72,8 +72,12 @@ export class KafkaClient {
   }
 
   /** Brokers, and the topics of these names; all topics with null. Topics and partitions keep their error codes. */
-  metadata(topics: readonly string[] | null): Promise<MetadataResponse> {
-    const body = { topics: topics?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: false };
+  metadata(topics: readonly string[] | null, includeTopicAuthorizedOperations = false): Promise<MetadataResponse> {
+    const body = {
+      topics: topics?.map((name) => ({ name })) ?? null,
+      allowAutoTopicCreation: false,
+      includeTopicAuthorizedOperations,
+    };
     return this.ask(metadataApi, body);
   }
 

@@ -1,3 +1,4 @@
+import { AclOperation } from '../api/index.ts';
 import { listOffsetsApi } from '../protocol/generated/list-offsets.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -185,8 +186,9 @@ export function groupByTopic(partitions: readonly TopicPartition[]): Map<string,
 export async function existingTopics(
   client: KafkaClient,
   names: readonly string[],
+  withOperations = false,
 ): Promise<readonly MetadataResponseTopic[]> {
-  const { topics } = await client.metadata(names);
+  const { topics } = await client.metadata(names, withOperations);
   const byName = new Map(topics.map((topic) => [topic.name, topic]));
   return names.map((name) => {
     const topic = byName.get(name);
@@ -197,4 +199,9 @@ export async function existingTopics(
       throw new KafkaError(topic.errorCode, undefined, name);
     return topic;
   });
+}
+
+/** For metadata that was requested with the authorized operations. */
+export function mayRead({ topicAuthorizedOperations }: MetadataResponseTopic): boolean {
+  return (topicAuthorizedOperations & (1 << AclOperation.Read)) !== 0;
 }

@@ -53,7 +53,8 @@ export async function sendRecords(
   return offsets;
 }
 
-function sendBatch(client: KafkaClient, to: TopicPartition, records: Buffer): Promise<number> {
+/** Appends a batch and returns its first offset. If the request must be repeated, it may be there twice. */
+export function sendBatch(client: KafkaClient, to: TopicPartition, records: Buffer): Promise<number> {
   const { topic, partition } = to;
   const request = {
     acks: ACKS_ALL,

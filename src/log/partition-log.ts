@@ -38,6 +38,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly segmentCount: number;
   /** Records before it are in segments, if they are on this node. */
   readonly flushedOffset: Offset;
+  /** Compaction has run up to this offset; 0 if it never has. */
+  readonly cleanOffset: Offset;
   /**
    * Duration of the newest compaction, and of the newest read that was not served from memory; -1 if there was none.
    */

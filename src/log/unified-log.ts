@@ -214,6 +214,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   get flushedOffset(): Offset {
     return this.entryLog.flushedOffset;
   }
+  get cleanOffset(): Offset {
+    return this.segments.cleanOffset;
+  }
   get segmentCount(): number {
     return Math.max(1, this.segments.all.length);
   }

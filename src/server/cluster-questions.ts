@@ -1,9 +1,10 @@
 import type { Clock } from '../base/index.ts';
 import type { Broker, BrokerConnection } from '../broker/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
-import type { Metadata } from '../metadata/index.ts';
+import { type Metadata, ownerOf } from '../metadata/index.ts';
 import type { Transport } from '../transport/index.ts';
 import { clientsPage } from './client-pages.ts';
+import type { SearchableTopics } from './searchable-topics.ts';
 
 const METHOD = 'console-question';
 const TIMEOUT_MS = 2_000;
@@ -13,11 +14,12 @@ const CONNECTIONS_MAX = 5_000;
 export interface QuestionSources {
   readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
   readonly groups: Pick<GroupCoordinator, 'commitTimes'>;
+  readonly searchable: Pick<SearchableTopics, 'list'>;
   readonly clock: Clock;
 }
 
 /** What each node knows of its own clients, and of the groups and partitions that it manages. */
-function nodeAnswers({ broker, groups, clock }: QuestionSources) {
+function nodeAnswers({ broker, groups, searchable, clock }: QuestionSources) {
   return {
     commitTimes: (group: string) => groups.commitTimes(group),
     shareDeliveries: (group: string) => broker.shareDeliveries(group),
@@ -27,6 +29,7 @@ function nodeAnswers({ broker, groups, clock }: QuestionSources) {
       for (const each of broker.connections()) if (++total <= CONNECTIONS_MAX) connections.push(each);
       return { total, connections };
     },
+    searchable: (_: null) => searchable.list(),
     clientMetrics: (instanceId: string | null) => clientsPage(broker.telemetry, clock, instanceId) ?? null,
   };
 }
@@ -57,12 +60,26 @@ export class ClusterQuestions {
   }
 
   /** Leaves out nodes that are away, or that run a release without this question. */
-  async all<Name extends keyof Answers>(
+  all<Name extends keyof Answers>(name: Name, parameter: Parameters<Answers[Name]>[0]) {
+    return this.#askEach([...this.#metadata.state.members.keys()], name, parameter);
+  }
+
+  /** Asks only the event loops of this node. */
+  ownLoops<Name extends keyof Answers>(name: Name, parameter: Parameters<Answers[Name]>[0]) {
+    const own = [...this.#metadata.state.members.values()].filter((member) => ownerOf(member) === this.#nodeId);
+    return this.#askEach(
+      own.map(({ nodeId }) => nodeId),
+      name,
+      parameter,
+    );
+  }
+
+  async #askEach<Name extends keyof Answers>(
+    ids: number[],
     name: Name,
     parameter: Parameters<Answers[Name]>[0],
   ): Promise<readonly Answered<ReturnType<Answers[Name]>>[]> {
-    const ids = [...this.#metadata.state.members.keys()].sort((a, b) => a - b);
-    const answers = await Promise.all(ids.map((nodeId) => this.#ask(nodeId, name, parameter)));
+    const answers = await Promise.all(ids.sort((a, b) => a - b).map((nodeId) => this.#ask(nodeId, name, parameter)));
     return answers.filter((answer) => answer !== undefined);
   }
 

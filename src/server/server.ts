@@ -346,6 +346,7 @@ async function assemble(
       groups: coordinators.groups,
       admin,
       logs,
+      requests: nodeRequests,
       transport,
       clock,
       logger: loggerOf('web'),

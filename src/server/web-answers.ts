@@ -1,25 +1,26 @@
+import type { NodeRequests } from '../api/index.ts';
 import type { ClusterAdmin } from '../cluster/index.ts';
-import { type LogManager, logKey } from '../log/index.ts';
+import type { LogManager } from '../log/index.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 import type { ClusterHistory } from './history/cluster-history.ts';
-import type { SearchableTopics } from './searchable-topics.ts';
 import type { WebAnswers } from './web-process.ts';
+import { relay } from './web-relay.ts';
 
 /** What the web process can ask the node for. */
 export interface WebSources {
   /** Why the node does not serve clients, in a sentence; undefined if it does. */
   readonly notReady: () => string | undefined;
   readonly admin: Pick<ClusterAdmin, 'status'>;
-  readonly nodes: Pick<ClusterQuestions, 'all'>;
+  readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops'>;
   readonly logs: Pick<LogManager, 'logs'>;
-  readonly searchable: Pick<SearchableTopics, 'list'>;
+  readonly requests: NodeRequests;
   /** Undefined if this node serves no console. */
   readonly history: () => ClusterHistory | undefined;
 }
 
 /** Answers the questions of the web process. */
-export function webAnswers({ notReady, admin, nodes, logs, searchable, history }: WebSources): WebAnswers {
+export function webAnswers({ notReady, admin, nodes, logs, requests, history }: WebSources): WebAnswers {
   return {
     health: () => ({ notReady: notReady() ?? null }),
     mayChangeCluster: () => true,
@@ -27,8 +28,8 @@ export function webAnswers({ notReady, admin, nodes, logs, searchable, history }
     history: () => history()?.read() ?? [],
     commitTimes: async (group) => (await nodes.all('commitTimes', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
-    searchable: () =>
-      searchable.list().map((each) => ({ ...each, flushedOffset: logs.logs.get(logKey(each))?.flushedOffset ?? -1 })),
+    searchable: async () => (await nodes.ownLoops('searchable', null)).flatMap(({ answer }) => answer),
+    relay: (request) => relay(requests, request),
     connections: async () => {
       const answers = await nodes.all('connections', null);
       return {

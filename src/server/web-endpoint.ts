@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { formatAddress, type Logger, version } from '../base/index.ts';
+import { backoffMs, formatAddress, type Logger, version } from '../base/index.ts';
 import type { ServerConfig, ServerOptions } from '../config/index.ts';
 import type { NodeFacts } from '../web/api/index.ts';
 import { addressError } from './start-error.ts';
@@ -147,7 +147,7 @@ export class WebEndpoint {
     }
     const nowMs = performance.now();
     this.#failures = nowMs - this.#startedMs > HEALTHY_MS ? 1 : this.#failures + 1;
-    const pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS * 2 ** (this.#failures - 1));
+    const pauseMs = backoffMs(this.#failures, PAUSE_MS, PAUSE_MS_MAX);
     this.#pausedUntilMs = nowMs + pauseMs;
     this.#failure = failure;
     if (this.#isNeeded) this.wake();

@@ -26,7 +26,8 @@ const PERMISSIONS: Permissions = {
   clientMetrics: describeCluster,
   commitTimes: describeGroup,
   shareDeliveries: describeGroup,
-  // For the full-text indexes, where there are no permissions.
+  // Only for the web process itself: its indexes and its schema registry.
+  relay: () => 'none',
   searchable: () => 'none',
   // For reading the files of the log. Each file is read only after a broker has sent one of its batches to the visitor.
   flushedOffsets(topicId, topicOf) {

@@ -2,8 +2,8 @@ import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { type Logger, packageFolder } from '../base/index.ts';
-import { type FromWeb, HttpError, type NodeFacts, type NodeQuestions, type ToWeb } from '../web/api/index.ts';
+import { Channel, type Logger, packageFolder } from '../base/index.ts';
+import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb } from '../web/api/index.ts';
 import { failureOf, LastOutput } from './web-failure.ts';
 import { refuse } from './web-refusal.ts';
 
@@ -13,7 +13,10 @@ const HEAP_MB_MAX = 512;
 const NICENESS = 5;
 /** Connections that wait while the process starts. */
 const WAITING_MAX = 256;
-const READY_MS_MAX = 30_000;
+/** While the process starts, waiting connections are refused at this interval. */
+const WAIT_MS_MAX = 30_000;
+/** Only ends a process that hangs: on a busy machine, starting again would not be any faster. */
+const READY_MS_MAX = 600_000;
 /** From the end of the channel to the end of the process, which first completes what takes a moment. */
 const END_MS_MAX = 3_000;
 
@@ -45,6 +48,9 @@ export class WebProcess {
   readonly #output = new LastOutput();
   readonly #waiting: Socket[] = [];
   readonly #ended = Promise.withResolvers<void>();
+  readonly #channel = new Channel((message) => this.#send(message), {
+    ask: (question) => this.#answer(question),
+  } satisfies ServerMethods);
   #end: Promise<void> | undefined;
   #handedOver = 0;
   #isReady = false;
@@ -60,8 +66,16 @@ export class WebProcess {
     });
     this.#child = child;
     const late = setTimeout(() => child.kill('SIGKILL'), READY_MS_MAX);
-    const end = (reason: string): void => {
+    const slow = setInterval(() => {
+      for (const socket of this.#waiting.splice(0))
+        refuse(socket, 'The console is still starting: the machine is busy.', 5);
+    }, WAIT_MS_MAX);
+    const stopTimers = (): void => {
       clearTimeout(late);
+      clearInterval(slow);
+    };
+    const end = (reason: string): void => {
+      stopTimers();
       this.#end ??= this.#noteEnd(reason);
     };
     child.on('error', (error) => end(error.message));
@@ -71,7 +85,7 @@ export class WebProcess {
     this.#output.read(child.stderr);
     lowerPriority(child.pid);
     child.on('message', (message: FromWeb) => {
-      if (message.kind === 'ready') clearTimeout(late);
+      if (message.kind === 'ready') stopTimers();
       this.#receive(message);
     });
     this.#send({ kind: 'start', facts: options.facts, idleMs: options.idleMs });
@@ -95,6 +109,7 @@ export class WebProcess {
 
   #receive(message: FromWeb): void {
     const { logger, onEnd } = this.#options;
+    if (this.#channel.receive(message)) return;
     if (message.kind === 'ready') {
       this.#isReady = true;
       for (const socket of this.#waiting.splice(0)) this.#hand(socket);
@@ -103,8 +118,7 @@ export class WebProcess {
       if (message.connections !== this.#handedOver || this.#isEnding) return;
       onEnd(undefined);
       void this.close();
-    } else if (message.kind === 'question') void this.#answer(message);
-    else logger[message.severity](message.fields, message.message);
+    } else logger[message.severity](message.fields, message.message);
   }
 
   async #noteEnd(reason: string): Promise<void> {
@@ -131,16 +145,13 @@ export class WebProcess {
     });
   }
 
-  async #answer({ id, name, parameter, user }: FromWeb & { kind: 'question' }): Promise<void> {
+  async #answer({ name, parameter, user }: Parameters<ServerMethods['ask']>[0]): Promise<unknown> {
     const { answersFor, logger } = this.#options;
     try {
-      const answer = answersFor(user)[name as keyof NodeQuestions];
-      const value: unknown = await answer(parameter as never);
-      this.#send({ kind: 'answer', id, value });
+      return await answersFor(user)[name as keyof NodeQuestions](parameter as never);
     } catch (error) {
       logger.debug({ err: error, name }, 'a question of the web process has no answer');
-      const status = error instanceof HttpError ? { status: error.statusCode } : {};
-      this.#send({ kind: 'answer', id, error: error instanceof Error ? error.message : String(error), ...status });
+      throw error;
     }
   }
 }

@@ -15,9 +15,7 @@ import { WebEndpoint } from './web-endpoint.ts';
 import { answerVisitor } from './web-permissions.ts';
 import type { WebAnswers } from './web-process.ts';
 
-interface Parts
-  extends Omit<WebSources, 'searchable' | 'history' | 'nodes'>,
-    Pick<QuestionSources, 'groups' | 'clock'> {
+interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSources, 'groups' | 'clock'> {
   readonly options: ServerOptions;
   readonly config: ServerConfig;
   readonly metadata: Metadata;
@@ -45,17 +43,18 @@ export interface WebService {
 export async function openWebService(parts: Parts, listens: boolean): Promise<WebService> {
   const { options, config, metadata, partitions, broker, transport, clock, logger } = parts;
   const { nodeId } = options;
-  const searchable = new SearchableTopics(nodeId, metadata, partitions, config);
+  const dataDir = parts.isPersistent ? resolve(options.dataDir) : null;
+  const searchable = new SearchableTopics(nodeId, dataDir, parts);
   let history: ClusterHistory | undefined;
-  const nodes = new ClusterQuestions(nodeId, parts, metadata, transport);
-  const answers = webAnswers({ ...parts, searchable, nodes, history: () => history });
+  const nodes = new ClusterQuestions(nodeId, { ...parts, searchable }, metadata, transport);
+  const answers = webAnswers({ ...parts, nodes, history: () => history });
   const endpoint = new WebEndpoint(
     () => ({
       nodeId,
       clusterId: metadata.clusterId,
       ...parts.address(),
       advertisedHost: parts.advertisedHost,
-      dataDir: parts.isPersistent ? resolve(options.dataDir) : null,
+      dataDir,
       metricsPort: parts.metricsPort ?? null,
       settings: [...options.settings],
     }),
@@ -64,20 +63,24 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     logger,
   );
   const port = listens ? await endpoint.start(options, config) : undefined;
-  if (port === undefined) return { port, isEncrypted: false, answers, close: () => endpoint.close() };
+  // A further event loop has no port, but tells the first one what to index.
+  const isAsked = port !== undefined || options.owner !== undefined;
+  const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
+  const close = (): Promise<void> => {
+    forgetSearchable();
+    return endpoint.close();
+  };
+  if (port === undefined) return { port, isEncrypted: false, answers, close };
   const { login } = parts.address();
   const recorder = new HistoryRecorder({ nodeId, clock, broker: broker.metrics, partitions });
   history = new ClusterHistory(nodeId, recorder, metadata, transport);
-  // Who logs in searches without an index.
-  const forgetSearchable = login === undefined ? searchable.onNeeded(() => endpoint.wake()) : () => {};
   return {
     port,
     isEncrypted: login?.isEncrypted === true,
     answers,
     close() {
-      forgetSearchable();
       recorder.stop();
-      return endpoint.close();
+      return close();
     },
   };
 }

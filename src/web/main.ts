@@ -1,8 +1,6 @@
 // The web process: console, search, SQL and schema registry. The server starts it for the first connection to search.port, and gives it
 // all connections from then on. Its memory, its pauses and its end do not affect the server.
 import type { Socket } from 'node:net';
-import type { LocalNode, NodeFacts } from './api/index.ts';
-import { LoginServer } from './host/login/login-server.ts';
 import { modules } from './host/modules.ts';
 import { ServerProcess } from './host/server-process.ts';
 import { createServices } from './host/services.ts';
@@ -11,25 +9,18 @@ import { WebServer } from './host/web-server.ts';
 const CONNECTIONS_MAX = 1_024;
 /** When the server ends, the process has this long to complete its work. */
 const CLOSE_MS_MAX = 2_000;
-const REFUSAL =
-  'HTTP/1.1 503 Service Unavailable\r\ncontent-type: text/plain\r\nretry-after: 1\r\nconnection: close\r\n\r\nToo many connections to the console are open.\n';
+/** A refused client has this long to read the refusal. */
+const REFUSED_MS_MAX = 2_000;
+const REFUSAL = `HTTP/1.1 503 Service Unavailable\r\ncontent-type: text/plain\r\nretry-after: 1\r\nconnection: close\r\n\r\nThe limit of ${CONNECTIONS_MAX} connections to the console is reached.\n`;
 
-let web: WebServer | LoginServer | undefined;
+let web: WebServer | undefined;
 let received = 0;
 let lastUsedMs = performance.now();
 const sockets = new Set<Socket>();
 
-async function create(node: LocalNode): Promise<WebServer | LoginServer> {
-  const { logger } = server;
-  const { login } = node.facts;
-  if (login === undefined) return WebServer.create(createServices(node, logger), modules);
-  const nodeFor = (user: string, facts: NodeFacts): LocalNode => server.nodeFor(user, facts);
-  return new LoginServer({ node, nodeFor, login, makers: modules, logger });
-}
-
 const server = new ServerProcess({
   start(node, idleMs) {
-    create(node).then(
+    WebServer.create(createServices(node, server.logger), modules).then(
       (created) => {
         web = created;
         server.tell({ kind: 'ready' });
@@ -45,7 +36,13 @@ const server = new ServerProcess({
   },
   accept(socket) {
     received++;
-    if (sockets.size >= CONNECTIONS_MAX) return void socket.end(REFUSAL);
+    // The HTTP server listens for errors only once it has the socket, and a refused one never gets there.
+    socket.on('error', () => {});
+    if (sockets.size >= CONNECTIONS_MAX) {
+      socket.end(REFUSAL).resume();
+      setTimeout(() => socket.destroy(), REFUSED_MS_MAX).unref();
+      return;
+    }
     sockets.add(socket);
     socket.once('close', () => {
       sockets.delete(socket);

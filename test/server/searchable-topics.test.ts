@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ServerConfig } from '../../src/config/index.ts';
-import type { MetadataChange, MetadataView, TopicImage } from '../../src/metadata/index.ts';
+import type { Metadata, MetadataChange, TopicImage } from '../../src/metadata/index.ts';
 import type { PartitionDirectory } from '../../src/replication/index.ts';
 import { SearchableTopics } from '../../src/server/searchable-topics.ts';
 
 const NODE = 1;
+const LOOP = 1_000_001;
 
 function topic(
   name: string,
@@ -28,12 +29,13 @@ function cluster(...topics: TopicImage[]) {
   const listeners = new Set<(change: MetadataChange) => void>();
   const metadata = {
     topic: (name: string) => all.get(name),
+    state: { members: new Map([[LOOP, { nodeId: LOOP, owner: NODE }]]) },
     topics: () => [...all.values()],
     onChange(listener: (change: MetadataChange) => void) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-  } as unknown as MetadataView;
+  } as unknown as Metadata;
   const status = { failure: undefined, logStartOffset: 3, lastStableOffset: 9 };
   const partitions = {
     get: (name: string) => ({ topicId: `id-${name}`, settings: { cleanupCompact: false }, status }),
@@ -44,7 +46,11 @@ function cluster(...topics: TopicImage[]) {
     for (const listener of listeners)
       listener({ kind: 'configs-changed', resourceType: 2, resourceName: changed.name });
   };
-  return { searchable: new SearchableTopics(NODE, metadata, partitions, config), config, change };
+  return {
+    searchable: new SearchableTopics(NODE, null, { metadata, partitions, logs: { logs: new Map() }, config }),
+    config,
+    change,
+  };
 }
 
 const names = (searchable: SearchableTopics): readonly string[] => searchable.list().map(({ topic: name }) => name);
@@ -52,7 +58,16 @@ const names = (searchable: SearchableTopics): readonly string[] => searchable.li
 test('topics with searchable=true and a replica on this node are indexed', () => {
   const on = { searchable: 'true' };
   const { searchable } = cluster(topic('here', [2, 1], on), topic('elsewhere', [2, 3], on), topic('other', [1]));
-  const partition = { topic: 'here', topicId: 'id-here', partition: 0, from: 3, to: 9, isCompacted: false };
+  const partition = {
+    topic: 'here',
+    topicId: 'id-here',
+    partition: 0,
+    from: 3,
+    to: 9,
+    flushedOffset: -1,
+    dataDir: null,
+    isCompacted: false,
+  };
   assert.deepEqual(searchable.list(), [partition]);
 });
 
@@ -71,4 +86,10 @@ test('a changed setting starts the index', () => {
   config.setDynamic(new Map([['default.searchable', 'true']]), new Map());
   assert.deepEqual([calls, names(searchable)], [2, ['a']]);
   end();
+});
+
+test('a partition on a further event loop of the node starts the index too', () => {
+  let calls = 0;
+  cluster(topic('a', [LOOP], { searchable: 'true' })).searchable.onNeeded(() => calls++);
+  assert.equal(calls, 1);
 });

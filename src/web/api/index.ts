@@ -4,12 +4,16 @@ export type {
   MemberFacts,
   ReassignmentFacts,
 } from './cluster-facts.ts';
-export { disconnectSignal } from './disconnect.ts';
+export { disconnectSignal, onClose } from './disconnect.ts';
 export { HttpError, statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, ShareDeliveries } from './group-facts.ts';
 export type { HistoryMetric, MissingHistory, NodeHistory } from './history.ts';
+export { Instances } from './instances.ts';
+export { checkJsonLimits } from './json-limits.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
-export type { FromWeb, LogSeverity, NodeFacts, ToWeb, VisitorLogin } from './parent-messages.ts';
+export { nodeNetwork } from './node-network.ts';
+export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
+export { remoteSchemas, type SchemaMethods, schemaMethods } from './remote-schemas.ts';
 export type { SearchablePartition } from './searchable.ts';
 export type {
   LocalNode,
@@ -17,5 +21,7 @@ export type {
   SchemaSource,
   SchemaType,
   StoredSchema,
+  WebHost,
   WebServices,
 } from './services.ts';
+export { Slots } from './slots.ts';

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from './services.ts';
+import type { WebHost, WebServices } from './services.ts';
 
 /**
  * Who may use a route.
@@ -11,6 +11,13 @@ import type { WebServices } from './services.ts';
 export type RouteAccess = 'read' | 'program' | 'change';
 
 declare module 'fastify' {
+  interface FastifyRequest {
+    /** The cluster and the node, with the permissions of the user who sent the request. */
+    services: WebServices;
+    /** Counts memory that the request holds until it ends. Throws HttpError if all requests together hold too much. */
+    reserveMemory: (bytes: number) => void;
+  }
+
   interface FastifyContextConfig {
     /** Every route with another method than GET and HEAD must say it. */
     readonly access?: RouteAccess;
@@ -39,5 +46,5 @@ export interface WebModule {
   close?(): void | Promise<void>;
 }
 
-/** Creates a module. Must be quick: libraries and workers are loaded at their first use. */
-export type MakeWebModule = (services: WebServices) => WebModule;
+/** Creates a module, once for all users. Must be quick: libraries and workers are loaded at their first use. */
+export type MakeWebModule = (host: WebHost) => WebModule;

@@ -1,8 +1,8 @@
-import type { LogFields } from '../../base/index.ts';
+import type { ChannelMessage, LogFields } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 
 /** Visitors log in with the names and passwords of Kafka's clients. */
-export interface VisitorLogin {
+export interface WebLogin {
   /** The listener where the web process checks them, whose settings count. */
   readonly listener: string;
   /** So is then the connection to the visitor. */
@@ -16,7 +16,7 @@ export interface NodeFacts {
   /** The address where the server listens for Kafka clients, on this machine or as clients are told. */
   readonly kafka: ClusterAddress;
   /** Undefined if everyone may use the console. */
-  readonly login?: VisitorLogin | undefined;
+  readonly login?: WebLogin | undefined;
   /** The host that clients are told. */
   readonly advertisedHost: string;
   /** Folder of the logs; null if they are in memory. */
@@ -32,14 +32,16 @@ export type ToWeb =
   /** Without connections and work for `idleMs`, the process reports that it is idle. */
   | { readonly kind: 'start'; readonly facts: NodeFacts; readonly idleMs: number }
   | { readonly kind: 'connection' }
-  | {
-      readonly kind: 'answer';
-      readonly id: number;
-      readonly value?: unknown;
-      readonly error?: string;
-      /** HTTP status that fits the error. */
-      readonly status?: number;
-    };
+  | ChannelMessage;
+
+/** What the web process calls in the server: a question of `NodeQuestions`, for a user or for itself. */
+export interface ServerMethods {
+  readonly ask: (question: {
+    readonly name: string;
+    readonly parameter: unknown;
+    readonly user?: string | undefined;
+  }) => unknown;
+}
 
 export type LogSeverity = 'debug' | 'info' | 'warn' | 'error';
 
@@ -49,12 +51,5 @@ export type FromWeb =
   | { readonly kind: 'ready' }
   /** Nobody has used it for a while: it ends when the server closes the channel. `connections`: how many it has got. */
   | { readonly kind: 'idle'; readonly connections: number }
-  | {
-      readonly kind: 'question';
-      readonly id: number;
-      readonly name: string;
-      readonly parameter?: unknown;
-      /** The visitor who wants to know, if visitors log in. */
-      readonly user?: string;
-    }
+  | ChannelMessage
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly fields: LogFields; readonly message: string };

@@ -9,6 +9,8 @@ export interface SearchablePartition {
   readonly to: number;
   /** Records before this offset are in segment files. */
   readonly flushedOffset: number;
-  /** Compaction may remove any record. */
+  /** The data folder of the event loop that has the replica; null for a log in memory. */
+  readonly dataDir: string | null;
+  /** Compaction may remove records, or may have removed some under an earlier `cleanup.policy`. */
   readonly isCompacted: boolean;
 }

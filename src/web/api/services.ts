@@ -4,6 +4,7 @@ import type { LiveConfig } from '../../config/index.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { ClientConnections, CommitTime, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
+import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
 import type { SearchablePartition } from './searchable.ts';
 
@@ -12,11 +13,12 @@ export interface LocalNode {
   readonly facts: NodeFacts;
   /**
    * Asks the server for something that no Kafka API returns. Both sides name the question in `NodeQuestions`. Rejects if the
-   * server has no answer.
+   * server has no answer, or if `user` may not know it. Without a user, the web process asks for itself.
    */
   ask<Name extends keyof NodeQuestions>(
     name: Name,
     parameter: NodeQuestions[Name]['parameter'],
+    user?: string,
   ): Promise<NodeQuestions[Name]['answer']>;
 }
 
@@ -36,6 +38,16 @@ export interface NodeQuestions {
   readonly shareDeliveries: { readonly parameter: string; readonly answer: readonly ShareDeliveries[] };
   /** What this node has to index. */
   readonly searchable: { readonly parameter: null; readonly answer: readonly SearchablePartition[] };
+  /** A request that only reads, sent to a node with the permissions of this one. The answer is the response in Base64. */
+  readonly relay: {
+    readonly parameter: {
+      readonly nodeId: number;
+      readonly api: 'Metadata' | 'Fetch' | 'ListOffsets';
+      readonly version: number;
+      readonly request: unknown;
+    };
+    readonly answer: string;
+  };
   /** Connections of Kafka clients to all nodes that answer. */
   readonly connections: { readonly parameter: null; readonly answer: ClientConnections };
   /** Clients that send metrics (KIP-714), or one of them with its metrics; null if there is none of that id. */
@@ -57,7 +69,7 @@ export interface StoredSchema {
 
 /** The schema registry, as the decoders of values need it. */
 export interface SchemaSource {
-  /** Resolves to undefined if there is no schema with this id. Keeps what it has read. */
+  /** Resolves to undefined if there is no schema with this id. */
   byId(id: number): Promise<StoredSchema | undefined>;
   /** The same for a GUID, which newer serializers write into a header of the record. */
   byGuid?(guid: string): Promise<StoredSchema | undefined>;
@@ -65,12 +77,24 @@ export interface SchemaSource {
   latest?(subject: string): Promise<StoredSchema | undefined>;
 }
 
-/** What the parts of the web process may use. */
-export interface WebServices {
-  readonly node: LocalNode;
-  /** The cluster, asked as any client would ask it. */
-  readonly kafka: KafkaClient;
+/** What the web process has once, for all users. */
+export interface WebHost {
+  readonly facts: NodeFacts;
+  /** Answers without a check of permissions. Routes use `request.services.node`. */
+  readonly ownNode: LocalNode;
   readonly schemas: SchemaSource;
   readonly config: LiveConfig;
   readonly logger: Logger;
+  /** Threads and limits that several modules share. */
+  readonly shared: Instances<WebHost>;
+}
+
+/** What a request may use. Without logins, all requests have the same. */
+export interface WebServices extends Pick<WebHost, 'schemas' | 'config' | 'logger'> {
+  readonly host: WebHost;
+  readonly node: LocalNode;
+  /** Logged in as the user, so that the brokers apply the ACLs. */
+  readonly kafka: KafkaClient;
+  /** Caches with what this user may see, and the user's background work. */
+  readonly own: Instances<WebServices>;
 }

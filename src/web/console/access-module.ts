@@ -4,10 +4,10 @@ import { quotaRoutes } from './access/quota-routes.ts';
 import { userRoutes } from './access/user-routes.ts';
 
 /** Users, ACLs and quotas: what the console shows of them, and their changes. */
-export const accessModule: MakeWebModule = (services) => ({
+export const accessModule: MakeWebModule = () => ({
   routes(app) {
-    userRoutes(app, services);
-    aclRoutes(app, services);
-    quotaRoutes(app, services);
+    userRoutes(app);
+    aclRoutes(app);
+    quotaRoutes(app);
   },
 });

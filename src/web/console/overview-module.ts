@@ -2,6 +2,6 @@ import type { MakeWebModule } from '../api/index.ts';
 import { overviewRoutes } from './overview/routes.ts';
 
 /** The state of the cluster at a glance. */
-export const overviewModule: MakeWebModule = (services) => ({
-  routes: (app) => overviewRoutes(app, services),
+export const overviewModule: MakeWebModule = () => ({
+  routes: overviewRoutes,
 });

@@ -35,9 +35,16 @@ interface SchemaMark {
 /** Turns the bytes of keys and values into JavaScript values. */
 export class Decoder {
   readonly #codecs: SchemaCodecs;
+  /** Called for each key or value that names a schema, with the `schemaFingerprint` of what it was decoded with. */
+  onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
   constructor(schemas: SchemaSource) {
     this.#codecs = new SchemaCodecs(schemas);
+  }
+
+  /** Each schema is looked up again at its next use. */
+  expireSchemas(): void {
+    this.#codecs.expire();
   }
 
   key(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
@@ -80,10 +87,12 @@ export class Decoder {
     if (mark === undefined)
       return format === undefined ? (recognize(buffer) ?? binary(buffer)) : binary(buffer, 'it names no schema');
     const codec = this.#codecs.find(mark.schema);
-    const decode = (found: Awaited<typeof codec>): Decoded =>
-      'reason' in found
+    const decode = (found: Awaited<typeof codec>): Decoded => {
+      this.onSchema?.(mark.schema, found.fingerprint);
+      return 'reason' in found
         ? { ...(recognize(buffer) ?? binary(buffer, found.reason)) }
         : decodeBySchema(found, mark, buffer);
+    };
     return codec instanceof Promise ? codec.then(decode) : decode(codec);
   }
 }

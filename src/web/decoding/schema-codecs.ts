@@ -1,27 +1,40 @@
-import type { SchemaSource, StoredSchema } from '../api/index.ts';
+import { createHash } from 'node:crypto';
+import { type SchemaSource, type StoredSchema, schemaMethods } from '../api/index.ts';
 import { createCodec, type SchemaCodec } from './schema-codec.ts';
 
 /** Of codecs that are kept. */
 const COUNT_MAX = 1_000;
-/** A schema that was not there is looked for again after so long. */
-const MISSING_MS = 5_000;
+/** Schemas are looked up again at this interval: a missing one may be registered, and the registry may be replaced. */
+const RECHECK_MS = 2_000;
 
 /** Why there is no codec. */
 export interface NoCodec {
   readonly reason: string;
 }
 
-type Found = SchemaCodec | NoCodec;
+/** `fingerprint`: see {@link schemaFingerprint}. */
+type Found = (SchemaCodec | NoCodec) & { readonly fingerprint: string };
 
 interface Entry {
-  readonly found: Found | Promise<Found>;
-  readonly untilMs: number;
+  found: Found | Promise<Found>;
+  isStale: boolean;
+}
+
+/** Equal for schemas that decode alike; empty for a missing one. */
+export function schemaFingerprint(schema: StoredSchema | undefined): string {
+  if (schema === undefined) return '';
+  return createHash('sha256')
+    .update(JSON.stringify([schema.type, schema.schema, schema.references]))
+    .digest('base64')
+    .slice(0, 16);
 }
 
 /** The codecs of the schemas that were used lately. */
 export class SchemaCodecs {
   readonly #source: SchemaSource;
   readonly #entries = new Map<number | string, Entry>();
+  /** A timer instead of a look at the clock for each record. */
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(source: SchemaSource) {
     this.#source = source;
@@ -30,32 +43,41 @@ export class SchemaCodecs {
   /** By the schema's id or GUID. At once if it is known. */
   find(key: number | string): Found | Promise<Found> {
     const known = this.#entries.get(key);
-    if (known !== undefined && (known.untilMs === Number.POSITIVE_INFINITY || performance.now() < known.untilMs))
-      return known.found;
-    const found = this.#load(key).then((result) => {
-      this.#entries.set(key, {
-        found: result,
-        untilMs: 'reason' in result ? performance.now() + MISSING_MS : Number.POSITIVE_INFINITY,
-      });
-      return result;
+    if (known?.isStale === false) return known.found;
+    const loading = this.#load(key, known?.found).then((found) => {
+      entry.found = found;
+      return found;
     });
-    if (this.#entries.size >= COUNT_MAX) this.#entries.delete(this.#entries.keys().next().value!);
-    this.#entries.set(key, { found, untilMs: Number.POSITIVE_INFINITY });
-    return found;
+    const entry: Entry = { found: loading, isStale: false };
+    if (known === undefined && this.#entries.size >= COUNT_MAX)
+      this.#entries.delete(this.#entries.keys().next().value!);
+    this.#entries.set(key, entry);
+    this.#timer ??= setTimeout(() => this.expire(), RECHECK_MS).unref();
+    return loading;
   }
 
-  async #load(key: number | string): Promise<Found> {
+  /** Each schema is looked up again at its next use. */
+  expire(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const entry of this.#entries.values()) entry.isStale = true;
+  }
+
+  async #load(key: number | string, previous: Entry['found'] | undefined): Promise<Found> {
+    const before = await previous;
     let schema: StoredSchema | undefined;
     try {
-      schema = typeof key === 'number' ? await this.#source.byId(key) : await this.#source.byGuid?.(key);
+      schema = await schemaMethods(this.#source).schema(key);
     } catch (error) {
-      return { reason: `schema ${key} cannot be read: ${(error as Error).message}` };
+      return before ?? { reason: `schema ${key} cannot be read: ${(error as Error).message}`, fingerprint: '' };
     }
-    if (schema === undefined) return { reason: `the registry has no schema ${key}` };
+    const fingerprint = schemaFingerprint(schema);
+    if (schema === undefined) return { reason: `the registry has no schema ${key}`, fingerprint };
+    if (before?.fingerprint === fingerprint) return before;
     try {
-      return await createCodec(schema);
+      return { ...(await createCodec(schema)), fingerprint };
     } catch (error) {
-      return { reason: `schema ${key} cannot be used: ${(error as Error).message}` };
+      return { reason: `schema ${key} cannot be used: ${(error as Error).message}`, fingerprint };
     }
   }
 }

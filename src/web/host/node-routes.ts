@@ -1,23 +1,17 @@
 import type { FastifyInstance } from 'fastify';
 import { version } from '../../base/index.ts';
-import type { WebServices } from '../api/index.ts';
 import type { Assets } from './assets.ts';
 import type { ApiDescription } from './openapi.ts';
 
 /** The console's page, and what every client may want to know first. */
-export function nodeRoutes(
-  app: FastifyInstance,
-  { node }: WebServices,
-  description: ApiDescription,
-  assets: Assets,
-): void {
+export function nodeRoutes(app: FastifyInstance, description: ApiDescription, assets: Assets): void {
   assets.routes(app);
 
   const rootSchema = { tags: ['node'], summary: 'The console for browsers; name and version for programs' };
   app.get('/', { schema: rootSchema }, async (request, reply) => {
     // Programs that ask for the root want to know what runs here; Elasticsearch's client is one.
     if (String(request.headers.accept).includes('text/html')) return assets.sendPage(request, reply);
-    const { clusterId, nodeId } = node.facts;
+    const { clusterId, nodeId } = request.services.node.facts;
     reply.header('x-elastic-product', 'Elasticsearch');
     return {
       name: `node-${nodeId}`,
@@ -30,8 +24,8 @@ export function nodeRoutes(
   });
 
   const healthSchema = { tags: ['node'], summary: 'Whether this node serves Kafka clients; status 503 if not' };
-  app.get('/health', { schema: healthSchema }, async (_, reply) => {
-    const { notReady } = await node.ask('health', null);
+  app.get('/health', { schema: healthSchema }, async ({ services }, reply) => {
+    const { notReady } = await services.node.ask('health', null);
     const facts = {
       version: version(),
       search_enabled: app.hasRoute({ method: 'POST', url: '/_search' }),

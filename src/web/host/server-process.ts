@@ -1,22 +1,9 @@
 import type { Socket } from 'node:net';
-import type { Logger } from '../../base/index.ts';
-import {
-  type FromWeb,
-  HttpError,
-  type LocalNode,
-  type LogSeverity,
-  type NodeFacts,
-  type NodeQuestions,
-  type ToWeb,
-} from '../api/index.ts';
+import { Channel, type Logger } from '../../base/index.ts';
+import type { FromWeb, LocalNode, LogSeverity, NodeFacts, ServerMethods, ToWeb } from '../api/index.ts';
 
 /** How long the server may take to answer a question. */
 const ANSWER_MS_MAX = 10_000;
-
-interface Waiting {
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: Error) => void;
-}
 
 interface ServerEvents {
   /** Called once, before `accept`. */
@@ -28,13 +15,12 @@ interface ServerEvents {
 
 /** The server process, at the other end of this process's channel. */
 export class ServerProcess {
-  readonly #waiting = new Map<number, Waiting>();
-  #lastId = 0;
+  readonly #channel = new Channel<ServerMethods>((message) => this.tell(message));
 
   constructor(events: ServerEvents) {
     process.on('message', (message: ToWeb, socket?: Socket) => {
+      if (this.#channel.receive(message)) return;
       if (message.kind === 'start') events.start(this.#node(message.facts), message.idleMs);
-      else if (message.kind === 'answer') this.#answered(message);
       else if (socket !== undefined) events.accept(socket);
     });
     process.on('disconnect', () => events.end());
@@ -65,36 +51,12 @@ export class ServerProcess {
     };
   }
 
-  /** The server as it answers this visitor. */
-  nodeFor(user: string, facts: NodeFacts): LocalNode {
-    return this.#node(facts, user);
-  }
-
-  #node(facts: NodeFacts, user?: string): LocalNode {
-    return {
-      facts,
-      ask: <Name extends keyof NodeQuestions>(name: Name, parameter: NodeQuestions[Name]['parameter']) =>
-        this.#ask(name, parameter, user) as Promise<NodeQuestions[Name]['answer']>,
+  #node(facts: NodeFacts): LocalNode {
+    const ask = async (name: string, parameter: unknown, user?: string): Promise<unknown> => {
+      const late = new AbortController();
+      const timer = setTimeout(() => late.abort(new Error(`the server does not answer "${name}"`)), ANSWER_MS_MAX);
+      return this.#channel.call('ask', { name, parameter, user }, late.signal).finally(() => clearTimeout(timer));
     };
-  }
-
-  async #ask(name: string, parameter: unknown, user: string | undefined): Promise<unknown> {
-    const id = ++this.#lastId;
-    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
-    const timer = setTimeout(() => reject(new Error(`the server does not answer "${name}"`)), ANSWER_MS_MAX);
-    this.#waiting.set(id, { resolve, reject });
-    this.tell({ kind: 'question', id, name, parameter, ...(user === undefined ? {} : { user }) });
-    try {
-      return await promise;
-    } finally {
-      clearTimeout(timer);
-      this.#waiting.delete(id);
-    }
-  }
-
-  #answered({ id, value, error, status }: ToWeb & { kind: 'answer' }): void {
-    const waiting = this.#waiting.get(id);
-    if (error === undefined) waiting?.resolve(value);
-    else waiting?.reject(status === undefined ? new Error(error) : new HttpError(status, error));
+    return { facts, ask: ask as LocalNode['ask'] };
   }
 }

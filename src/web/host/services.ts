@@ -1,14 +1,34 @@
 import type { Logger } from '../../base/index.ts';
-import { KafkaClient } from '../../client/index.ts';
+import { type ClusterAddress, KafkaClient } from '../../client/index.ts';
 import { ServerConfig } from '../../config/index.ts';
-import type { LocalNode, WebServices } from '../api/index.ts';
-import { SchemaRegistry } from '../registry/index.ts';
+import { Instances, type LocalNode, nodeNetwork, type WebHost, type WebServices } from '../api/index.ts';
+import { SchemaStore } from '../registry/index.ts';
 
-/** What the parts of the web process share. */
+const CLIENT_ID = 'chronik-console';
+
+/** Creates what the process owns. Returns the services of requests without a login; they are not used with logins. */
 export function createServices(node: LocalNode, logger: Logger): WebServices {
-  const { kafka: address, settings } = node.facts;
-  const kafka = new KafkaClient([address], 'chronik-console');
-  const config = new ServerConfig(new Map(settings));
-  const schemas = new SchemaRegistry(kafka, config);
-  return { node, kafka, schemas, config, logger };
+  const { facts } = node;
+  const kafka = new KafkaClient([facts.kafka], CLIENT_ID);
+  const config = new ServerConfig(new Map(facts.settings));
+  const network =
+    facts.login === undefined ? kafka : nodeNetwork(facts.nodeId, (request) => node.ask('relay', request));
+  const schemas = new SchemaStore(network, config);
+  const host: WebHost = { facts, ownNode: node, schemas, config, logger, shared: new Instances(() => host) };
+  return servicesOf(host, node, kafka);
+}
+
+/** `address` has the user's login. */
+export function userServices(host: WebHost, user: string, address: ClusterAddress): WebServices {
+  const node: LocalNode = {
+    facts: { ...host.facts, kafka: address },
+    ask: (name, parameter) => host.ownNode.ask(name, parameter, user),
+  };
+  return servicesOf(host, node, new KafkaClient([address], CLIENT_ID));
+}
+
+function servicesOf(host: WebHost, node: LocalNode, kafka: KafkaClient): WebServices {
+  const { schemas, config, logger } = host;
+  const services: WebServices = { host, node, kafka, schemas, config, logger, own: new Instances(() => services) };
+  return services;
 }

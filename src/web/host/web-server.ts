@@ -1,13 +1,23 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
+import type { Server as TlsServer } from 'node:tls';
 import { type FastifyInstance, fastify } from 'fastify';
-import { type MakeWebModule, type RouteAccess, statusOf, type WebModule, type WebServices } from '../api/index.ts';
+import {
+  type MakeWebModule,
+  type RouteAccess,
+  statusOf,
+  type WebHost,
+  type WebModule,
+  type WebServices,
+} from '../api/index.ts';
 import { refusalOf } from './access.ts';
 import { Assets } from './assets.ts';
 import { answerClientError } from './client-error.ts';
+import { httpsOptions, renewCertificate } from './login/certificate.ts';
+import { Sessions } from './login/sessions.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { ApiDescription } from './openapi.ts';
+import { limitRequests } from './request-limits.ts';
 import { makeValidators } from './validation.ts';
 
 /** Of a request body; a record can have about as much. */
@@ -22,21 +32,21 @@ const REQUEST_TIMEOUT_MS = 60_000;
 const DRAIN_MS = 500;
 const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-/** For requests as they arrive. */
-export const httpLimits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: REQUEST_TIMEOUT_MS };
+type Part = Omit<WebModule, 'routes'>;
 
-/** The HTTP server of the web process. */
+/** The HTTP server of the web process, for all users. */
 export class WebServer {
   readonly app: FastifyInstance;
   readonly description: ApiDescription;
-  readonly #modules: readonly WebModule[];
+  /** The modules, and whatever else has background work or must be closed. */
+  readonly #parts: readonly Part[];
   #requests = 0;
   #onQuiet: (() => void) | undefined;
 
-  private constructor(app: FastifyInstance, description: ApiDescription, modules: readonly WebModule[]) {
+  private constructor(app: FastifyInstance, description: ApiDescription, parts: readonly Part[]) {
     this.app = app;
     this.description = description;
-    this.#modules = modules;
+    this.#parts = parts;
     app.server.on('request', (_, response) => {
       this.#requests++;
       response.once('close', () => {
@@ -45,10 +55,16 @@ export class WebServer {
     });
   }
 
-  static async create(services: WebServices, makers: readonly MakeWebModule[]): Promise<WebServer> {
+  /** `anonymous` serves all requests unless users have to log in. */
+  static async create(anonymous: WebServices, makers: readonly MakeWebModule[]): Promise<WebServer> {
+    const { host } = anonymous;
+    const { login } = host.facts;
+    const http = { maxHeaderSize: HEADER_BYTES_MAX };
     const app = fastify({
       bodyLimit: BODY_BYTES_MAX,
-      http: { maxHeaderSize: httpLimits.maxHeaderSize },
+      http,
+      // Typed as plain HTTP, since routes see no difference.
+      ...(login?.isEncrypted === true && ({ https: { ...http, ...httpsOptions(host, login.listener) } } as object)),
       forceCloseConnections: true,
       requestTimeout: REQUEST_TIMEOUT_MS,
       routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX, ignoreTrailingSlash: true },
@@ -59,32 +75,29 @@ export class WebServer {
       },
       clientErrorHandler: answerClientError,
     });
-    guard(app, services);
-    answerErrors(app, services);
-    const description = new ApiDescription(services.node.facts.login !== undefined);
+    const users = identifyUsers(app, anonymous);
+    guard(app, host);
+    limitRequests(app);
+    answerErrors(app, host);
+    const description = new ApiDescription(login !== undefined);
     description.follow(app);
-    nodeRoutes(app, services, description, new Assets());
-    const modules = makers.map((make) => make(services));
+    nodeRoutes(app, description, new Assets());
+    const modules = makers.map((make) => make(host));
     // Each in a context of its own, so that its hooks and parsers don't affect others.
     for (const module of modules) await app.register(async (scope) => module.routes(scope));
     await app.ready();
     // Node starts to watch for slow requests when a server listens. This one gets its connections from elsewhere.
     app.server.emit('listening');
-    return new WebServer(app, description, modules);
+    return new WebServer(app, description, [users, ...modules, { close: () => host.shared.close() }]);
   }
 
   /** Something has to go on although nobody is connected. */
   get isBusy(): boolean {
-    return this.#modules.some((module) => module.isBusy?.() === true);
+    return this.#parts.some((part) => part.isBusy?.() === true);
   }
 
   accept(socket: Socket): void {
     this.app.server.emit('connection', socket);
-  }
-
-  /** Answers a request that another server has received. */
-  answer(request: IncomingMessage, response: ServerResponse): void {
-    this.app.server.emit('request', request, response);
   }
 
   /** Ends requests that don't complete in a moment, such as event streams, then the modules. */
@@ -97,12 +110,37 @@ export class WebServer {
     }
     this.app.server.closeAllConnections();
     await this.app.close();
-    for (const module of this.#modules) await module.close?.();
+    for (const part of this.#parts) await part.close?.();
   }
 }
 
+/** Gives every request the services of its user. */
+function identifyUsers(app: FastifyInstance, anonymous: WebServices): Part {
+  const { host, own } = anonymous;
+  const { login } = host.facts;
+  app.decorateRequest('services');
+  if (login === undefined) {
+    app.addHook('onRequest', async (request) => {
+      request.services = anonymous;
+    });
+    return { isBusy: () => own.isBusy, close: () => own.close() };
+  }
+  const sessions = new Sessions(host, login);
+  app.addHook('onRequest', (request, reply) => sessions.authenticate(request, reply));
+  const renewal = login.isEncrypted
+    ? renewCertificate(app.server as unknown as TlsServer, host, login.listener)
+    : undefined;
+  return {
+    isBusy: () => sessions.isBusy,
+    close() {
+      clearInterval(renewal);
+      return sessions.close();
+    },
+  };
+}
+
 /** Checks every request before its body is read. */
-function guard(app: FastifyInstance, { config, node }: WebServices): void {
+function guard(app: FastifyInstance, { config, facts }: WebHost): void {
   app.addHook('onRoute', ({ method, url, config: route }) => {
     const isReading = [method].flat().every((each) => READING.has(each));
     if (!isReading && route?.access === undefined)
@@ -110,17 +148,17 @@ function guard(app: FastifyInstance, { config, node }: WebServices): void {
   });
   const setting = config.string('console.changes');
   // Who has logged in may do from everywhere what the ACLs allow.
-  const changes = node.facts.login !== undefined && setting === 'local' ? 'all' : setting;
+  const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
   app.addHook('onRequest', async (request, reply) => {
     const access: RouteAccess = request.routeOptions.config.access ?? 'read';
     const visitor = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
-    const hostNames = [hostname(), node.facts.advertisedHost, ...config.list('console.host.names')];
+    const hostNames = [hostname(), facts.advertisedHost, ...config.list('console.host.names')];
     const refusal = refusalOf(visitor, access, { changes, hostNames });
     if (refusal !== undefined) return reply.code(403).send({ error: refusal, status: 403 });
   });
 }
 
-function answerErrors(app: FastifyInstance, { logger }: WebServices): void {
+function answerErrors(app: FastifyInstance, { logger }: WebHost): void {
   app.setErrorHandler((error: Error, request, reply) => {
     const status = statusOf(error);
     if (status === 500) logger.error({ err: error, url: request.url }, 'cannot answer an HTTP request');

@@ -8,8 +8,8 @@ import { searchRoutes } from './routes/search.ts';
 import { tailRoutes } from './routes/tail.ts';
 
 /** Reads, follows, searches and sends the records of topics. */
-export const messagesModule: MakeWebModule = (services) => {
-  const context = createContext(services);
+export const messagesModule: MakeWebModule = (host) => {
+  const context = createContext(host);
   return {
     routes(app) {
       recordRoutes(app, context);
@@ -17,8 +17,7 @@ export const messagesModule: MakeWebModule = (services) => {
       exportRoutes(app, context);
       tailRoutes(app, context);
       produceRoutes(app, context);
-      redriveRoutes(app, context);
+      redriveRoutes(app);
     },
-    close: () => context.scanner.close(),
   };
 };

@@ -1,2 +1,2 @@
 export { registryModule } from './http/registry-module.ts';
-export { SchemaRegistry } from './schema-registry.ts';
+export { SchemaStore } from './schema-store.ts';

@@ -2,7 +2,8 @@ import type { SchemaType } from '../api/index.ts';
 import { COMPATIBLE, checkCompatibility, type Verdict } from './compatibility.ts';
 import { errors, RegistryError } from './errors.ts';
 import { resolveReferences } from './references.ts';
-import type { Decision, SchemaRegistry } from './schema-registry.ts';
+import type { SchemaRegistry } from './schema-registry.ts';
+import type { Decision } from './schema-store.ts';
 import { type ParsedSchema, parseSchema } from './schemas/index.ts';
 import { contentId, type SchemaState, type SchemaVersion } from './state/schema-state.ts';
 import { effectiveConfig, effectiveMode } from './state/settings.ts';
@@ -36,7 +37,7 @@ export async function register(
   request: SchemaRequest,
 ): Promise<SchemaVersion> {
   // Most producers register what is there already.
-  const state = await registry.read();
+  const state = await registry.store.read();
   if (request.id === undefined) {
     const candidate = await toCandidate(registry, state, subject, request);
     const existing = await findSame(registry, state.versions(subject), candidate, request, false);
@@ -142,7 +143,7 @@ async function toCandidate(
   const references = request.references.map((reference) => pinned(state, reference));
   const parsed = await parseSchema(request.type, request.schema, resolveReferences(state, references), true);
   const isNormalized =
-    request.normalize || effectiveConfig(state, subject, registry.defaultLevel).config.normalize === true;
+    request.normalize || effectiveConfig(state, subject, registry.store.defaultLevel).config.normalize === true;
   return { parsed, text: isNormalized ? parsed.normalized() : parsed.text, references };
 }
 
@@ -173,11 +174,7 @@ async function findSame(
   const exact = possible.findLast(({ value }) => value.schema === text);
   if (exact !== undefined) return exact;
   // Another registry may have written the same schema a little differently.
-  for (const version of possible.toReversed()) {
-    const other = await registry.parse(version).catch(() => undefined);
-    if (other !== undefined && (other.text === text || other.text === parsed.text)) return version;
-  }
-  return undefined;
+  return registry.store.findText(possible, [text, parsed.text]);
 }
 
 function toTuples(references: readonly Reference[]): unknown[] {
@@ -191,7 +188,7 @@ export async function lookUp(
   request: SchemaRequest,
   withDeleted: boolean,
 ): Promise<SchemaVersion> {
-  const state = await registry.read();
+  const state = await registry.store.read();
   const versions = state.versions(subject);
   if (!versions.some((each) => withDeleted || !each.isDeleted)) throw errors.noSubject(subject);
   const candidate = await toCandidate(registry, state, subject, request);
@@ -207,7 +204,7 @@ export async function testCompatibility(
   request: SchemaRequest,
   versions: readonly SchemaVersion[],
 ): Promise<Verdict> {
-  const state = await registry.read();
+  const state = await registry.store.read();
   const { parsed } = await toCandidate(registry, state, subject, request);
   return compareWith(registry, state, subject, parsed, versions, request);
 }
@@ -220,7 +217,7 @@ function compareWith(
   versions: readonly SchemaVersion[],
   { metadata }: SchemaRequest,
 ): Promise<Verdict> {
-  const { config } = effectiveConfig(state, subject, registry.defaultLevel);
+  const { config } = effectiveConfig(state, subject, registry.store.defaultLevel);
   const group = config.compatibilityGroup;
   // Versions of other groups may break with this one: that is what groups are for.
   const compared =
@@ -228,7 +225,7 @@ function compareWith(
       ? versions
       : versions.filter(({ value }) => propertyOf(value.metadata, group) === propertyOf(metadata, group));
   if (compared.length === 0) return Promise.resolve(COMPATIBLE);
-  const earlier = compared.map((version) => ({ version, parse: () => registry.parse(version) }));
+  const earlier = compared.map((version) => ({ version, parse: () => registry.store.parse(version) }));
   return checkCompatibility(parsed, earlier, config.compatibilityLevel, config.compatibilityPolicy);
 }
 

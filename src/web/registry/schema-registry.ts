@@ -1,160 +1,39 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Limiter } from '../../base/index.ts';
-import type { KafkaClient } from '../../client/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
-import type { SchemaSource, StoredSchema } from '../api/index.ts';
-import { RegistryError } from './errors.ts';
-import { resolveReferences, toStored } from './references.ts';
-import { type ParsedSchema, parseSchema } from './schemas/index.ts';
-import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
-import { DEFAULT_CONTEXT } from './state/subject-names.ts';
-import { type Change, decodeChange } from './storage/records.ts';
-import { SchemaLog } from './storage/schema-log.ts';
-
-/** How often a change is decided again because other nodes wrote first. */
-const ATTEMPTS_MAX = 100;
-/** Parsed schemas that are kept, except very long ones. */
-const PARSED_MAX = 300;
-const PARSED_CHARACTERS_MAX = 100_000;
-const STORED_MAX = 1_000;
-/** Bytes that are no schema id lead to many questions for unknown ids. Those within this time share one look into the topic. */
-const MISS_PAUSE_MS = 20;
-
-export interface Decision<Result> {
-  readonly changes: readonly Change[];
-  readonly result: Result;
-}
+import { type KafkaClient, KafkaError, mayRead } from '../../client/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import type { Decision, SchemaStore } from './schema-store.ts';
+import type { SchemaState } from './state/schema-state.ts';
 
 /** Makes changes, or only decides them. */
 export interface Changes {
   change<Result>(decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result>;
 }
 
-/** The schema registry of this node: the content of the topic _schemas, and changes to it. */
-export class SchemaRegistry implements SchemaSource, Changes {
-  readonly #state = new SchemaState();
-  readonly #log: SchemaLog;
-  readonly #config: LiveConfig;
-  readonly #writing = new Limiter(1);
-  readonly #parsed = new Map<string, Promise<ParsedSchema>>();
-  readonly #stored = new Map<string, StoredSchema>();
-  #miss: Promise<void> | undefined;
+/** The schema registry for one user: it reads the shared store, and writes with the user's client. */
+export class SchemaRegistry implements Changes {
+  readonly store: SchemaStore;
+  readonly #kafka: KafkaClient;
 
-  constructor(kafka: KafkaClient, config: LiveConfig) {
-    this.#config = config;
-    this.#log = new SchemaLog(kafka, config.string('kafkastore.topic'), {
-      reset: () => {
-        this.#state.clear();
-        this.#stored.clear();
-      },
-      apply: (key, value) => {
-        const change = decodeChange(key, value);
-        if (change !== undefined) this.#state.apply(change);
-      },
-    });
+  constructor(store: SchemaStore, kafka: KafkaClient) {
+    this.store = store;
+    this.#kafka = kafka;
   }
 
-  /** The level for subjects without one, if none is set for all subjects. */
-  get defaultLevel(): string {
-    return this.#config.string('schema.compatibility.level');
+  /** Throws KafkaError unless the user may read the topic of the schemas. */
+  async authorize(topic: string): Promise<void> {
+    const found = (await this.#kafka.metadata([topic], true)).topics[0]!;
+    if (found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || mayRead(found)) return;
+    throw new KafkaError(
+      found.errorCode || ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      `this needs Read on the topic ${topic}`,
+    );
   }
 
-  /** What this node has read so far. */
-  get known(): SchemaState {
-    return this.#state;
-  }
-
-  /** Everything that any node has confirmed before the call. */
-  async read(): Promise<SchemaState> {
-    await this.#log.refresh();
-    return this.#state;
-  }
-
-  /**
-   * Makes a change that `decide` derives from the present state; nothing is written if it returns no changes. It is called again if
-   * another node has changed something meanwhile.
-   */
   change<Result>(decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result> {
-    return this.#writing.run(async () => {
-      for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        await this.#log.refresh();
-        const { turn } = this.#log;
-        const { changes, result } = await decide(this.#state);
-        if (changes.length === 0 || (await this.#log.append(changes, turn))) return result;
-      }
-      throw new RegistryError(50001, 'Other nodes change schemas all the time; try again');
-    });
+    return this.store.change(this.#kafka, decide);
   }
 
   /** Decides changes without making them. */
   get dryRun(): Changes {
-    return { change: async (decide) => (await decide(await this.read())).result };
+    return { change: async (decide) => (await decide(await this.store.read())).result };
   }
-
-  /** A schema that was registered before. */
-  parse({ guid, type, value }: SchemaVersion): Promise<ParsedSchema> {
-    const known = this.#parsed.get(guid);
-    if (known !== undefined) {
-      this.#parsed.delete(guid);
-      this.#parsed.set(guid, known);
-      return known;
-    }
-    const parsing = parseSchema(type, value.schema, resolveReferences(this.#state, value.references ?? []));
-    if (value.schema.length > PARSED_CHARACTERS_MAX) return parsing;
-    this.#parsed.set(guid, parsing);
-    parsing.catch(() => this.#parsed.delete(guid));
-    for (const oldest of this.#parsed.keys()) {
-      if (this.#parsed.size <= PARSED_MAX) break;
-      this.#parsed.delete(oldest);
-    }
-    return parsing;
-  }
-
-  byId(id: number): Promise<StoredSchema | undefined> {
-    return this.#look((state) => findById(state, id));
-  }
-
-  byGuid(guid: string): Promise<StoredSchema | undefined> {
-    return this.#look((state) => state.withGuid(guid)[0]);
-  }
-
-  async latest(subject: string): Promise<StoredSchema | undefined> {
-    const state = await this.read();
-    const latest = state.versions(subject).findLast((each) => !each.isDeleted);
-    return latest === undefined ? undefined : this.#toStored(latest);
-  }
-
-  /** Looks into the topic again if nothing is found in what is known. */
-  async #look(find: (state: SchemaState) => SchemaVersion | undefined): Promise<StoredSchema | undefined> {
-    if (find(this.#state) === undefined) {
-      this.#miss ??= sleep(MISS_PAUSE_MS).then(() => {
-        this.#miss = undefined;
-        return this.#log.refresh();
-      });
-      await this.#miss;
-    }
-    const found = find(this.#state);
-    return found === undefined ? undefined : this.#toStored(found);
-  }
-
-  /** The same object each time, so that decoders can keep what they derive from it. */
-  #toStored(version: SchemaVersion): StoredSchema {
-    const key = `${version.id} ${version.guid}`;
-    const known = this.#stored.get(key);
-    if (known !== undefined) return known;
-    const stored = toStored(this.#state, version);
-    if (this.#stored.size >= STORED_MAX) this.#stored.clear();
-    this.#stored.set(key, stored);
-    return stored;
-  }
-}
-
-/** Values carry no context. Ids of the default one go first. */
-function findById(state: SchemaState, id: number): SchemaVersion | undefined {
-  const usual = state.withId(DEFAULT_CONTEXT, id)[0];
-  if (usual !== undefined) return usual;
-  return state
-    .contexts()
-    .map((context) => state.withId(context, id)[0])
-    .find(Boolean);
 }

@@ -1,5 +1,5 @@
 export type { MakeMatcher, Match, Matcher } from './matcher.ts';
-export { readBatches } from './read-batches.ts';
+export { readBatches, readCommittedRange } from './read-batches.ts';
 export { type RangeOptions, type RangePoint, resolveRange } from './resolve-range.ts';
 export { scanSource } from './scan-source.ts';
 export { Scanner } from './scanner.ts';
@@ -11,3 +11,4 @@ export type {
   ScanRequest,
   ScanSource,
 } from './types.ts';
+export { UserClients } from './user-clients.ts';

@@ -1,5 +1,13 @@
-import { existingTopics, findOffsets, type KafkaClient, LATEST, type ReadPosition } from '../../client/index.ts';
+import {
+  existingTopics,
+  findOffsets,
+  type KafkaClient,
+  LATEST,
+  type ReadNetwork,
+  type TopicPartition,
+} from '../../client/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
+import type { SearchablePartition } from '../api/index.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readAside } from './reading/segment-file.ts';
 import { withClient } from './shared-client.ts';
@@ -12,7 +20,7 @@ import type { ScanSource } from './types.ts';
  */
 export function readBatches(
   source: ScanSource,
-  partition: Omit<ReadPosition, 'offset'>,
+  partition: TopicPartition,
   from: number,
   to: number,
   signal?: AbortSignal,
@@ -22,8 +30,8 @@ export function readBatches(
 
 async function* readWith(
   kafka: KafkaClient,
-  { dataDir, flushedOffsets }: ScanSource,
-  { topic, topicId, partition }: Omit<ReadPosition, 'offset'>,
+  source: ScanSource,
+  { topic, partition }: TopicPartition,
   from: number,
   to: number,
   signal: AbortSignal | undefined,
@@ -32,11 +40,29 @@ async function* readWith(
     existingTopics(kafka, [topic]),
     findOffsets(kafka, topic, [partition], LATEST, false),
   ]);
-  const flushedOffset = flushedOffsets?.[partition] ?? -1;
+  const read = { topic, topicId: description!.topicId, partition };
+  const local = { dataDir: source.dataDir, flushedOffset: source.flushedOffsets?.[partition] ?? -1 };
+  yield* readCommittedRange(kafka, { ...read, ...local }, from, Math.min(to, ends.get(partition)!.offset), signal);
+}
+
+/** As `readBatches`, for a known topic id and a range that ends at or before the last stable offset. */
+export async function* readCommittedRange(
+  network: ReadNetwork,
+  {
+    topic,
+    topicId,
+    partition,
+    dataDir,
+    flushedOffset,
+  }: Pick<SearchablePartition, 'topic' | 'topicId' | 'partition' | 'dataDir' | 'flushedOffset'>,
+  from: number,
+  to: number,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Buffer, void> {
   const reader = new PartitionReader(
-    kafka,
-    { topic, topicId: topicId ?? description!.topicId, partition, readUncommitted: false },
-    { from, to: Math.min(to, ends.get(partition)!.offset) },
+    network,
+    { topic, topicId, partition, readUncommitted: false },
+    { from, to },
     dataDir === null ? undefined : { dataDir, flushedOffset, read: readAside, reusesBuffers: false },
   );
   try {

@@ -1,13 +1,12 @@
 // Worker thread of a Scanner: looks through one slice of a partition at a time.
 import { parentPort, workerData } from 'node:worker_threads';
-import { lowerThreadPriority } from '../../base/index.ts';
+import { Channel, lowerThreadPriority } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
-import { statusOf } from '../api/index.ts';
+import { remoteSchemas, type SchemaMethods, statusOf } from '../api/index.ts';
 import type { MakeMatcher, Matcher } from './matcher.ts';
-import { MetadataCachingClient } from './metadata-caching-client.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readBlocking } from './reading/segment-file.ts';
-import { AskedSchemas } from './work/asked-schemas.ts';
+import { UserClients } from './user-clients.ts';
 import { CallWatch } from './work/call-watch.ts';
 import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from './work/messages.ts';
 import { SliceScan } from './work/slice-scan.ts';
@@ -24,9 +23,10 @@ interface TaskState {
 }
 
 const tasks = new Map<number, TaskState>();
-const clients = new Map<string, KafkaClient>();
+const clients = new UserClients('chronik-scan');
 const watch = new CallWatch(workerData as SharedArrayBuffer);
-const schemas = new AskedSchemas((id, question, parameter) => tell({ kind: 'schema', id, question, parameter }));
+const channel = new Channel<SchemaMethods>(tell);
+const schemas = remoteSchemas(channel);
 
 function tell(message: FromWorker, transferred: ArrayBuffer[] = []): void {
   parentPort!.postMessage(message, transferred);
@@ -46,16 +46,7 @@ async function makeMatcher({ matcher }: ScanTask): Promise<Matcher | undefined> 
   return program.default(matcher.parameter, { schemas });
 }
 
-function clientOf({ address }: ScanTask['source']): KafkaClient {
-  const key = `${address.host}:${address.port}`;
-  const known = clients.get(key);
-  if (known !== undefined) return known;
-  const client = new MetadataCachingClient([address], 'chronik-scan');
-  clients.set(key, client);
-  return client;
-}
-
-async function scanSlice(order: SliceOrder): Promise<SliceResult> {
+async function scanSlice(kafka: KafkaClient, order: SliceOrder): Promise<SliceResult> {
   const { task, range } = order;
   const { topic, topicId, readUncommitted, source } = task;
   const state = taskState(task);
@@ -65,7 +56,7 @@ async function scanSlice(order: SliceOrder): Promise<SliceResult> {
   const { dataDir } = source;
   const local = dataDir === null ? undefined : { dataDir, flushedOffset, read: readBlocking, reusesBuffers: true };
   const read = { topic, topicId, partition, readUncommitted };
-  const reader = new PartitionReader(clientOf(source), read, range, local);
+  const reader = new PartitionReader(kafka, read, range, local);
   try {
     const watched = new WatchedMatcher(matcher, watch, topic, partition);
     const result = await new SliceScan(order, reader, watched).run();
@@ -95,10 +86,11 @@ function fail(error: unknown): void {
 }
 
 parentPort!.on('message', (message: ToWorker) => {
-  if (message.kind === 'schema') schemas.answered(message.id, message.schema);
-  else if (message.kind === 'finish') finish(message.taskId).catch(fail);
+  if (channel.receive(message)) return;
+  if (message.kind === 'finish') finish(message.taskId).catch(fail);
   else
-    scanSlice(message.order)
+    clients
+      .use(message.order.task.source.address, (kafka) => scanSlice(kafka, message.order))
       // What a matcher returned may be something that cannot be sent, which fails too.
       .then((result) => tell({ kind: 'done', result }, [result.packed.bytes.buffer]))
       .catch(fail);

@@ -1,6 +1,6 @@
 import { EARLIEST, existingTopics, findOffsets, KafkaError, LATEST, MAX_TIMESTAMP } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { HttpError, type WebServices } from '../api/index.ts';
+import { HttpError, type WebHost, type WebServices } from '../api/index.ts';
 import { ScanRun } from './run/scan-run.ts';
 import { ScanThreads } from './run/scan-threads.ts';
 import { topicSource } from './scan-source.ts';
@@ -21,29 +21,24 @@ const NOTHING_YET: ScanEvent = {
 };
 
 export interface ScannerOptions {
-  /** A matcher that takes longer for one record ends its scan. */
-  readonly matchMsMax?: number;
   /** Of a scan's hits that wait for others, or for the reader of the events. Beyond it, only what they wait for goes on. */
   readonly waitingBytesMax?: number;
-  /** Default: one less than there are cores, and at most 6. */
-  readonly threads?: number;
+  /** Default: those of the process. */
+  readonly threads?: ScanThreads;
 }
 
-/** Looks for records in topics: in worker threads, and in the segment files of this machine as far as possible. */
+const createThreads = ({ schemas }: WebHost): ScanThreads => new ScanThreads(schemas);
+
+/** Looks for records in topics, for one user: in worker threads, and in the segment files of this machine as far as possible. */
 export class Scanner {
   readonly #services: WebServices;
   readonly #threads: ScanThreads;
   readonly #waitingBytesMax: number;
-  #isClosed = false;
 
-  /** The threads are those of other scanners with the same services. */
-  constructor(
-    services: WebServices,
-    { matchMsMax = 10_000, waitingBytesMax = 32 * 1024 * 1024, threads }: ScannerOptions = {},
-  ) {
+  constructor(services: WebServices, { waitingBytesMax = 32 * 1024 * 1024, threads }: ScannerOptions = {}) {
     this.#services = services;
     this.#waitingBytesMax = waitingBytesMax;
-    this.#threads = ScanThreads.of(services, matchMsMax, threads);
+    this.#threads = threads ?? services.host.shared.get(createThreads);
   }
 
   /**
@@ -58,13 +53,6 @@ export class Scanner {
     } finally {
       void entering.then(() => this.#threads.leave());
     }
-  }
-
-  /** To be called once nobody scans any more. The last scanner ends the threads. */
-  async close(): Promise<void> {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    await this.#threads.release(this.#services);
   }
 
   async *#run(request: ScanRequest, signal: AbortSignal): AsyncGenerator<ScanEvent, void> {

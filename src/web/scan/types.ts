@@ -1,7 +1,9 @@
+import type { ClusterAddress } from '../../client/index.ts';
+
 /** Enough to read records from any thread or process, and plain data, so that it can be sent there. */
 export interface ScanSource {
-  /** A broker that tells where the leaders are. */
-  readonly address: { readonly host: string; readonly port: number };
+  /** A broker that tells where the leaders are, with the login of the user. */
+  readonly address: ClusterAddress;
   /** Folder of the logs on this machine; null if there are none. */
   readonly dataDir: string | null;
   /** The node whose folder that is. */

@@ -8,21 +8,18 @@ import { metricsRoute } from './routes/metrics-route.ts';
 import { searchRoutes } from './routes/search-routes.ts';
 
 /** Full-text search over topics, with the interface of Elasticsearch. */
-export const searchModule: MakeWebModule = (services) => {
-  const indexes = new SearchIndexes(services);
-  const engine = new SearchEngine(services, indexes);
+export const searchModule: MakeWebModule = (host) => {
+  const indexes = new SearchIndexes(host);
+  const engine = new SearchEngine(indexes);
   return {
     routes(app) {
-      speakElastic(app, services);
+      speakElastic(app, host);
       searchRoutes(app, engine);
-      documentRoutes(app, engine, services);
+      documentRoutes(app, engine);
       metricsRoute(app, engine, indexes);
-      catalogueRoutes(app, engine, services, (topic) => indexes.statusOf(topic));
+      catalogueRoutes(app, engine, (topic) => indexes.statusOf(topic));
     },
     isBusy: () => indexes.isBusy,
-    async close() {
-      await indexes.close();
-      await engine.close();
-    },
+    close: () => indexes.close(),
   };
 };

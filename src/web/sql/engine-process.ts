@@ -3,9 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { workerFile } from '../../base/index.ts';
-import type { WebServices } from '../api/index.ts';
+import { Channel, type ChannelMessage, workerFile } from '../../base/index.ts';
+import { schemaMethods, type WebServices } from '../api/index.ts';
 import { scanSource } from '../scan/index.ts';
+import { killFirst, processBytesMax, watchMemory } from './memory-watch.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
@@ -15,21 +16,29 @@ const HEAP_MB_MAX = 512;
 const CANCEL_MS_MAX = 1_000;
 
 /** Everything that a query sends, except how it ends. */
-export type EngineEvent = Exclude<FromEngine, { readonly kind: 'failed' | 'question' }>;
+export type EngineEvent = Exclude<FromEngine, { readonly kind: 'failed' } | ChannelMessage>;
 
-/** A process that runs one query at a time. */
+/** A process that runs one query at a time. It has one user's login and caches, and is never given to another. */
 export class EngineProcess {
+  readonly services: WebServices;
   readonly #child: ChildProcess;
   readonly #folder: string;
-  readonly #services: WebServices;
-  #events: FromEngine[] = [];
+  readonly #bytesMax: number;
+  readonly #channel: Channel<object>;
+  #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
   #hasEnded = false;
 
-  private constructor(child: ChildProcess, folder: string, services: WebServices) {
+  private constructor(child: ChildProcess, folder: string, services: WebServices, bytesMax: number) {
     this.#child = child;
     this.#folder = folder;
-    this.#services = services;
+    this.services = services;
+    this.#bytesMax = bytesMax;
+    const methods: EngineQuestions = {
+      ...schemaMethods(services.schemas),
+      source: (topic) => scanSource(services, topic),
+    };
+    this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));
     child.once('error', () => this.#end());
     child.once('exit', () => this.#end());
@@ -42,7 +51,8 @@ export class EngineProcess {
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
     });
-    const engine = new EngineProcess(child, folder, services);
+    killFirst(child.pid);
+    const engine = new EngineProcess(child, folder, services, processBytesMax(limits.memoryBytes));
     engine.#send({ kind: 'start', start: { address: services.node.facts.kafka, limits, folder } });
     return engine;
   }
@@ -59,38 +69,57 @@ export class EngineProcess {
   isBusy = false;
 
   /**
-   * Runs a query. Its rows come no faster than they are taken. When the caller stops, or `signal` is aborted, the query ends. Throws
-   * SqlError, or the reason of the signal.
+   * Runs a query. Its rows come no faster than they are taken. When the caller stops, or `signal` is aborted, the query
+   * ends, also while the caller takes nothing. Calls `onFree` after that. Throws SqlError, or the reason of the signal.
    */
   async *run(query: EngineQuery, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
     this.isBusy = true;
     this.#events = [];
-    const wake = (): void => this.#onEvent();
-    signal.addEventListener('abort', wake, { once: true });
+    let failure = CRASHED;
+    const endWatch = watchMemory(this.pid, this.#bytesMax, () => {
+      failure = outOfMemory(this.#bytesMax);
+      this.#child.kill('SIGKILL');
+    });
     let isOver = false;
+    let isReleased = false;
+    const release = (): void => {
+      if (isReleased) return;
+      isReleased = true;
+      this.#onEvent();
+      void (isOver ? Promise.resolve() : this.#cancel()).then(() => {
+        endWatch();
+        this.isBusy = false;
+        this.onFree();
+      });
+    };
+    signal.addEventListener('abort', release);
     try {
-      this.#send({ kind: 'query', query });
+      isOver = signal.aborted;
+      if (!isOver) this.#send({ kind: 'query', query });
       for (;;) {
         signal.throwIfAborted();
         const event = this.#events.shift();
         if (event === undefined) {
-          if (this.#hasEnded) throw new SqlError(CRASHED);
-          const { promise, resolve } = Promise.withResolvers<void>();
-          this.#onEvent = resolve;
-          await promise;
+          if (this.#hasEnded) throw new SqlError(failure);
+          await this.#nextEvent();
           continue;
         }
         isOver = event.kind === 'end' || event.kind === 'failed';
         if (event.kind === 'failed') throw new SqlError(event.failure);
-        if (event.kind !== 'question') yield event;
-        if (event.kind === 'rows') this.#send({ kind: 'taken' });
+        yield event;
+        if (event.kind === 'rows' && !isReleased) this.#send({ kind: 'taken' });
         if (isOver) return;
       }
     } finally {
-      signal.removeEventListener('abort', wake);
-      if (isOver || this.#hasEnded) this.isBusy = false;
-      else void this.#cancel();
+      signal.removeEventListener('abort', release);
+      release();
     }
+  }
+
+  #nextEvent(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onEvent = resolve;
+    });
   }
 
   /** Ends the process, and removes its files. */
@@ -111,35 +140,18 @@ export class EngineProcess {
       const events = this.#events.splice(0);
       if (events.some(({ kind }) => kind === 'end' || kind === 'failed')) break;
       for (const { kind } of events) if (kind === 'rows') this.#send({ kind: 'taken' });
-      const { promise, resolve } = Promise.withResolvers<void>();
-      this.#onEvent = resolve;
-      await promise;
+      await this.#nextEvent();
     }
     clearTimeout(late);
-    this.isBusy = false;
-    this.onFree();
   }
 
-  /** Called when a cancelled query has ended. */
+  /** Called when a query, or the process, has ended. */
   onFree = (): void => {};
 
   #receive(message: FromEngine): void {
-    if (message.kind === 'question') {
-      const { id, name, parameter } = message;
-      this.#answer(name as keyof EngineQuestions, parameter).then(
-        (value) => this.#send({ kind: 'answer', id, value }),
-        (error: Error) => this.#send({ kind: 'answer', id, error: error.message }),
-      );
-      return;
-    }
+    if (this.#channel.receive(message)) return;
     this.#events.push(message);
     this.#onEvent();
-  }
-
-  async #answer(name: keyof EngineQuestions, parameter: unknown): Promise<unknown> {
-    if (name === 'source') return scanSource(this.#services, parameter as string);
-    const { schemas } = this.#services;
-    return typeof parameter === 'number' ? schemas.byId(parameter) : schemas.byGuid?.(parameter as string);
   }
 
   #send(message: ToEngine): void {
@@ -159,3 +171,12 @@ const CRASHED: SqlFailure = {
   message: 'the SQL engine has ended unexpectedly, probably for lack of memory',
   hint: 'read less of the topic, or lower sql.memory.bytes so that the engine writes to disk earlier',
 };
+
+function outOfMemory(bytesMax: number): SqlFailure {
+  return {
+    status: 400,
+    type: 'ResourcesExhausted',
+    message: `the query needs more than ${Math.round(bytesMax / 1024 / 1024)} MB of memory, the limit of its process`,
+    hint: 'build smaller strings and lists, read less of the topic, or raise sql.memory.bytes',
+  };
+}

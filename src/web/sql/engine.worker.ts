@@ -3,16 +3,16 @@ import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
+import { Channel } from '../../base/index.ts';
 import { KafkaClient } from '../../client/index.ts';
-import { statusOf } from '../api/index.ts';
+import { remoteSchemas, statusOf } from '../api/index.ts';
 import { Decoder } from '../decoding/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 import { Catalog } from './engine/catalog.ts';
 import { DuckThread } from './engine/duck-thread.ts';
 import type { EngineParts } from './engine/parts.ts';
 import { QueryRun } from './engine/query-run.ts';
-import { Questions } from './engine/questions.ts';
-import type { EngineQuery, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
+import type { EngineQuery, EngineQuestions, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
 const THREADS = '/proc/self/task';
@@ -20,7 +20,7 @@ const FILE_PIECE_BYTES = 256 * 1024;
 /** Pieces of a file that may be on their way. */
 const PIECES_MAX = 4;
 
-const questions = new Questions(send);
+const channel = new Channel<EngineQuestions>(send);
 let parts: Promise<EngineParts> | undefined;
 let running: AbortController | undefined;
 let folder = '';
@@ -28,13 +28,13 @@ let underWay = 0;
 let onTaken = (): void => {};
 
 process.on('message', (message: ToEngine) => {
+  if (channel.receive(message)) return;
   if (message.kind === 'start') {
     parts = open(message.start);
     // The next query says what is wrong.
     parts.catch(() => {});
   } else if (message.kind === 'query') void run(message.query);
   else if (message.kind === 'cancel') running?.abort();
-  else if (message.kind === 'answer') questions.answered(message);
   else {
     underWay--;
     onTaken();
@@ -59,11 +59,11 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   await mkdir(results, { recursive: true });
   const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
   const kafka = new KafkaClient([address], 'chronik-sql');
-  const decoder = new Decoder({ byId: questions.schema, byGuid: questions.schema });
+  const decoder = new Decoder(remoteSchemas(channel));
   await duck.ready;
   // Not before: on a busy machine, loading the engine would take longer than the first query may.
   lowerPriority(limits.niceness);
-  const findSource = (topic: string): Promise<ScanSource> => questions.ask('source', topic);
+  const findSource = (topic: string): Promise<ScanSource> => channel.call('source', topic);
   return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder) };
 }
 
@@ -85,6 +85,7 @@ async function run(query: EngineQuery): Promise<void> {
   const file = join(folder, 'results', 'result.parquet');
   const watch = query.format === 'parquet' ? watchSize(file, query.bytesMax, controller) : undefined;
   try {
+    (await parts!).decoder.expireSchemas();
     const end = await new QueryRun(await parts!, query, file, controller.signal).run();
     if (query.format === 'parquet') await sendFile(file, controller.signal);
     send({ kind: 'end', end });

@@ -10,34 +10,30 @@ const IDLE_MS = 60_000;
 /** Queries that wait for others to end. */
 const WAITING_MAX = 50;
 
-/** The engine processes: one for each query at a time, up to a limit. The others wait. */
+/** The engine processes: one for each query at a time, up to a limit for all users together. The others wait. */
 export class Engines {
-  readonly #services: WebServices;
   readonly #processes = new Map<EngineProcess, NodeJS.Timeout | undefined>();
   readonly #waiting: (() => void)[] = [];
   #starting = 0;
-
-  constructor(services: WebServices) {
-    this.#services = services;
-  }
 
   get processIds(): number[] {
     return [...this.#processes.keys()].flatMap(({ pid }) => pid ?? []);
   }
 
   /** See EngineProcess.run. `timeoutMs` includes the time of waiting. */
-  async *run(query: EngineQuery, timeoutMs: number, client: AbortSignal): AsyncGenerator<EngineEvent, void> {
+  async *run(
+    services: WebServices,
+    query: EngineQuery,
+    timeoutMs: number,
+    client: AbortSignal,
+  ): AsyncGenerator<EngineEvent, void> {
     assertInstalled();
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(timeout(timeoutMs)), timeoutMs);
     const signal = AbortSignal.any([client, late.signal]);
     try {
-      const engine = await this.#take(signal);
-      try {
-        yield* engine.run(query, signal);
-      } finally {
-        if (!engine.isBusy) this.#free(engine);
-      }
+      const engine = await this.#take(services, signal);
+      yield* engine.run(query, signal);
     } finally {
       clearTimeout(timer);
     }
@@ -47,17 +43,19 @@ export class Engines {
     await Promise.all([...this.#processes.keys()].map((engine) => this.#end(engine)));
   }
 
-  async #take(signal: AbortSignal): Promise<EngineProcess> {
-    const { config } = this.#services;
+  async #take(services: WebServices, signal: AbortSignal): Promise<EngineProcess> {
+    const { config } = services;
     for (;;) {
       signal.throwIfAborted();
-      const free = [...this.#processes.keys()].find((engine) => !engine.isBusy && !engine.hasEnded);
+      const idle = [...this.#processes.keys()].filter((engine) => !engine.isBusy && !engine.hasEnded);
+      const free = idle.find((engine) => engine.services === services);
       if (free !== undefined) {
         free.isBusy = true;
         clearTimeout(this.#processes.get(free));
         return free;
       }
-      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start();
+      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start(services);
+      if (idle.length > 0) return this.#start(services, idle[0]);
       if (this.#waiting.length >= WAITING_MAX) throw busy();
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#waiting.push(resolve);
@@ -68,11 +66,13 @@ export class Engines {
     }
   }
 
-  async #start(): Promise<EngineProcess> {
-    const { config } = this.#services;
+  /** `replaced` is an idle engine of another user, which ends first. */
+  async #start(services: WebServices, replaced?: EngineProcess): Promise<EngineProcess> {
+    const { config } = services;
     this.#starting++;
     try {
-      const engine = await EngineProcess.start(this.#services, {
+      if (replaced !== undefined) await this.#end(replaced);
+      const engine = await EngineProcess.start(services, {
         memoryBytes: config.number('sql.memory.bytes'),
         threads: Math.max(1, Math.floor(availableParallelism() / 2)),
         niceness: config.number('sql.niceness'),
@@ -109,7 +109,7 @@ function timeout(ms: number): SqlError {
 }
 
 function busy(): SqlError {
-  const message = 'too many queries are waiting';
+  const message = `too many queries are waiting: the limit is ${WAITING_MAX}`;
   return new SqlError({
     status: 503,
     type: 'ServiceUnavailable',

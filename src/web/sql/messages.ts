@@ -1,5 +1,6 @@
-import type { BrokerAddress } from '../../client/index.ts';
-import type { StoredSchema } from '../api/index.ts';
+import type { ChannelMessage } from '../../base/index.ts';
+import type { ClusterAddress } from '../../client/index.ts';
+import type { SchemaMethods } from '../api/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 
 /**
@@ -31,8 +32,8 @@ export interface EngineLimits {
 
 /** What an engine process is started with. */
 export interface EngineStart {
-  /** A broker on this machine. */
-  readonly address: BrokerAddress;
+  /** A broker on this machine, with the login of the user whose queries the engine runs. */
+  readonly address: ClusterAddress;
   readonly limits: EngineLimits;
   /** A folder of its own. */
   readonly folder: string;
@@ -69,17 +70,10 @@ export interface SqlEnd {
 }
 
 /** What only the web process knows. The answers are plain data. */
-export interface EngineQuestions {
-  /** By its id or GUID. */
-  readonly schema: { readonly parameter: number | string; readonly answer: StoredSchema | undefined };
+export interface EngineQuestions extends SchemaMethods {
   /** Where the records of a topic are now. */
-  readonly source: { readonly parameter: string; readonly answer: ScanSource };
+  readonly source: (topic: string) => Promise<ScanSource>;
 }
-
-export type Ask = <Name extends keyof EngineQuestions>(
-  name: Name,
-  parameter: EngineQuestions[Name]['parameter'],
-) => Promise<EngineQuestions[Name]['answer']>;
 
 /** From the web process to the engine process. */
 export type ToEngine =
@@ -88,7 +82,7 @@ export type ToEngine =
   /** The reader has taken a piece of the rows. */
   | { readonly kind: 'taken' }
   | { readonly kind: 'cancel' }
-  | { readonly kind: 'answer'; readonly id: number; readonly value?: unknown; readonly error?: string };
+  | ChannelMessage;
 
 /** From the engine process to the web process. */
 export type FromEngine =
@@ -97,4 +91,4 @@ export type FromEngine =
   | { readonly kind: 'progress'; readonly progress: SqlProgress }
   | { readonly kind: 'end'; readonly end: SqlEnd }
   | { readonly kind: 'failed'; readonly failure: SqlFailure }
-  | { readonly kind: 'question'; readonly id: number; readonly name: string; readonly parameter: unknown };
+  | ChannelMessage;

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { disconnectSignal, type MakeWebModule, type WebServices } from '../api/index.ts';
+import { disconnectSignal, type MakeWebModule, type WebHost } from '../api/index.ts';
 import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
 import type { EngineEvent } from './engine-process.ts';
 import { Engines } from './engines.ts';
@@ -30,15 +30,15 @@ const ROW_FORMATS: Readonly<Record<AnswerFormat, RowFormat>> = {
 };
 
 /** SQL over topics. */
-export const sqlModule: MakeWebModule = (services) => {
-  const engines = new Engines(services);
+export const sqlModule: MakeWebModule = (host) => {
+  const engines = new Engines();
   return {
     routes(app) {
       app.setErrorHandler((error, _, reply) => {
         if (!(error instanceof SqlError)) throw error;
         void reply.code(error.statusCode).send(errorBody(error));
       });
-      const queries = new QueryRoutes(services, engines);
+      const queries = new QueryRoutes(host, engines);
       app.post('/_sql', { schema: queryByPost, config: { access: 'read' } }, (request, reply) =>
         queries.answer(request.body as QueryInput, request, reply),
       );
@@ -46,24 +46,24 @@ export const sqlModule: MakeWebModule = (services) => {
       app.get('/_sql', { schema: queryByGet, config: { access: 'program' } }, (request, reply) =>
         queries.answer(request.query as QueryInput, request, reply),
       );
-      addTableRoutes(app, services, queries);
+      addTableRoutes(app, queries);
     },
     close: () => engines.close(),
   };
 };
 
 class QueryRoutes {
-  readonly #services: WebServices;
+  readonly #host: WebHost;
   readonly #engines: Engines;
 
-  constructor(services: WebServices, engines: Engines) {
-    this.#services = services;
+  constructor(host: WebHost, engines: Engines) {
+    this.#host = host;
     this.#engines = engines;
   }
 
   async answer(input: QueryInput, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     const format = input.format ?? acceptedFormat(request.headers.accept);
-    const events = this.#run(input, ROW_FORMATS[format], disconnectSignal(reply));
+    const events = this.#run(input, ROW_FORMATS[format], reply);
     // Only set for rows: a failure is JSON in any case.
     const type = TYPES[format];
     if (format === 'json') {
@@ -86,28 +86,29 @@ class QueryRoutes {
   /** The rows of a short query of ours, as texts. */
   async rows(query: string, reply: FastifyReply): Promise<(string | null)[][]> {
     let text = '';
-    for await (const event of this.#run({ query }, 'cells', disconnectSignal(reply)))
+    for await (const event of this.#run({ query }, 'cells', reply))
       if (event.kind === 'rows') text += Buffer.from(event.bytes).toString();
     return JSON.parse(`[${text.trimEnd().replaceAll('\n', ',')}]`) as (string | null)[][];
   }
 
-  #run(input: QueryInput, format: RowFormat, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
+  #run(input: QueryInput, format: RowFormat, reply: FastifyReply): AsyncGenerator<EngineEvent, void> {
     const { query: sql, parameters = [], limit = null } = input;
-    const { config } = this.#services;
+    const { config } = this.#host;
     const isKept = format === 'json' || format === 'cells';
     const bytesMax = isKept ? KEPT_BYTES_MAX : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
     const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax };
-    return this.#engines.run(query, (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000, signal);
+    const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
+    return this.#engines.run(reply.request.services, query, timeoutMs, disconnectSignal(reply));
   }
 
   #explain(error: unknown): object {
     if (error instanceof SqlError) return errorBody(error);
-    this.#services.logger.error({ err: error }, 'cannot run a SQL query');
+    this.#host.logger.error({ err: error }, 'cannot run a SQL query');
     return { error: (error as Error).message, error_type: 'QueryError', status: 500 };
   }
 }
 
-function addTableRoutes(app: FastifyInstance, { kafka }: WebServices, queries: QueryRoutes): void {
+function addTableRoutes(app: FastifyInstance, queries: QueryRoutes): void {
   app.post('/_sql/explain', { schema: explain, config: { access: 'read' } }, async (request, reply) => {
     const { query, physical = false } = request.body as { readonly query: string; readonly physical?: boolean };
     const plans = new Map((await queries.rows(`explain ${query}`, reply)).map(([name, plan]) => [name, plan]));
@@ -118,7 +119,7 @@ function addTableRoutes(app: FastifyInstance, { kafka }: WebServices, queries: Q
   });
   app.get('/_sql/tables', { schema: tables }, async (request) => {
     const { filter = '', limit = Infinity } = request.query as { readonly filter?: string; readonly limit?: number };
-    const { topics } = await kafka.metadata(null);
+    const { topics } = await request.services.kafka.metadata(null);
     const names = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name ?? '');
     const all = [
       ...tableEntries(names.sort()).map((each) => ({ ...each, table_type: 'TOPIC' })),

@@ -5,6 +5,7 @@ import { ServerConfig } from '../../../src/config/index.ts';
 import { deleteRecordsApi } from '../../../src/protocol/generated/delete-records.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { startTestCluster } from '../../../src/server/testing.ts';
+import { SchemaStore } from '../../../src/web/registry/index.ts';
 import { register, type SchemaRequest } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import type { SchemaVersion } from '../../../src/web/registry/state/schema-state.ts';
@@ -28,7 +29,7 @@ class Registries implements Disposable {
     this.#clients = addresses.map(
       (_, index) => new KafkaClient([...addresses.slice(index), ...addresses.slice(0, index)]),
     );
-    this.all = this.#clients.map((client) => new SchemaRegistry(client, config));
+    this.all = this.#clients.map((client) => new SchemaRegistry(new SchemaStore(client, config), client));
   }
 
   [Symbol.dispose](): void {
@@ -38,7 +39,7 @@ class Registries implements Disposable {
 
 /** Everything that a registry knows, and whether the promises were kept that were made to clients. */
 async function check(registries: readonly SchemaRegistry[], promised: readonly SchemaVersion[]): Promise<void> {
-  const states = await Promise.all(registries.map((each) => each.read()));
+  const states = await Promise.all(registries.map((each) => each.store.read()));
   const [first, ...others] = states.map((state) =>
     state
       .subjects()
@@ -107,5 +108,5 @@ test('a registry goes on when the beginning of its topic was deleted', async () 
   // It has not seen the number of the last change, which the partition's leader still knows.
   const { version } = await register(other.all[0]!, 'C', request('C'));
   assert.equal(version, 1);
-  assert.deepEqual((await one.all[0]!.read()).subjects(), ['A', 'B', 'C']);
+  assert.deepEqual((await one.all[0]!.store.read()).subjects(), ['A', 'B', 'C']);
 });

@@ -95,7 +95,6 @@ test('a scan during compaction finds the newest record of each key, and none of 
     }
     assert.ok(isCompacted, 'the topic was compacted');
     producer.close();
-    await scanner.close();
   });
 });
 
@@ -118,7 +117,6 @@ test('a scan during retention returns all records that stay', async () => {
     }
     const isFirstGone = (): boolean => !existsSync(`${folder}/${topic}-0/${'0'.repeat(20)}.log`);
     await eventually(isFirstGone, 'the end of the first segment');
-    await scanner.close();
   });
 });
 
@@ -149,6 +147,5 @@ test('a scan does not go on in a new topic of the same name', async () => {
     await assert.rejects(read(), /deleted/);
     assert.ok(hits.length > 0);
     old.check(hits, false);
-    await scanner.close();
   });
 });

@@ -52,7 +52,6 @@ test('a scan reads what other nodes lead, and goes on when a leader stops', asyn
       const step = order === 'newest' ? -1 : 1;
       for (let at = 1; at < times.length; at++) assert.equal(times[at], times[at - 1]! + step);
     }
-    await scanner.close();
     await Promise.all([first, nodes[2]!].map((each) => each[Symbol.asyncDispose]()));
   });
 });

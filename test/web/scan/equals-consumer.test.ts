@@ -14,6 +14,7 @@ import {
   type ScanRequest,
   scanSource,
 } from '../../../src/web/scan/index.ts';
+import { ScanThreads } from '../../../src/web/scan/run/scan-threads.ts';
 import { withFolder } from '../../server/process.ts';
 import { type ConsumedRecord, consume } from './support/consumer.ts';
 import { startDiskServer } from './support/disk-server.ts';
@@ -103,7 +104,8 @@ for (let seed = 1; seed <= SEEDS; seed++) {
         random.below(12),
       );
       const remote = { ...services, node: { ...services.node, facts: { ...services.node.facts, dataDir: null } } };
-      const scanners = [new Scanner(services, { threads: 3 }), new Scanner(remote)] as const;
+      const threads = new ScanThreads(services.schemas, { threads: 3 });
+      const scanners = [new Scanner(services, { threads }), new Scanner(remote)] as const;
       for (let step = 0; step < REQUESTS; step++) {
         const whole = await resolveRange(services.kafka, topic, {});
         if (step === REQUESTS / 2) {
@@ -132,7 +134,7 @@ for (let seed = 1; seed <= SEEDS; seed++) {
         offsets,
         expected.map(({ offset }) => offset),
       );
-      for (const scanner of scanners) await scanner.close();
+      await threads.close();
     });
   });
 }

@@ -65,6 +65,5 @@ test('a scan does not depend on its files', async (t) => {
         });
       });
     }
-    await scanner.close();
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { resolveRange, type ScanEvent, type ScanHit, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
+import { ScanThreads } from '../../../src/web/scan/run/scan-threads.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 const containing = new URL('./support/containing.worker.ts', import.meta.url);
@@ -12,6 +13,7 @@ const all = { order: 'oldest', hitsMax: Number.POSITIVE_INFINITY } as const;
 describe('a scan', () => {
   let web: TestWeb;
   let scanner: Scanner;
+  let threads: ScanThreads;
 
   async function* scan(
     request: Omit<ScanRequest, 'topic' | 'ranges'>,
@@ -30,7 +32,8 @@ describe('a scan', () => {
 
   before(async () => {
     web = await startWeb([], { topics: [{ name: 'orders', partitions: 2 }] });
-    scanner = new Scanner(web.services, { matchMsMax: 500 });
+    threads = new ScanThreads(web.services.schemas, { matchMsMax: 500 });
+    scanner = new Scanner(web.services, { threads });
     for (const partition of [0, 1]) {
       const records = Array.from({ length: RECORDS }, (_, at) => ({
         value: Buffer.from(`v${partition}-${at}`),
@@ -41,7 +44,7 @@ describe('a scan', () => {
   });
 
   after(async () => {
-    await scanner.close();
+    await threads.close();
     await web[Symbol.asyncDispose]();
   });
 
@@ -89,8 +92,8 @@ describe('a scan', () => {
     const abort = new AbortController();
     const matcher = { program: odd, parameter: { behaviour: 'hangs', at: 'v0-0' } };
     let events = 0;
-    // Threads of its own, whose limit for a record is never reached here.
-    const patient = new Scanner({ ...web.services });
+    // The shared threads, whose limit for a record is never reached here.
+    const patient = new Scanner(web.services);
     const ranges = await resolveRange(web.services.kafka, 'orders', {});
     for await (const event of patient.scan({ ...all, matcher, topic: 'orders', ranges }, abort.signal)) {
       assert.equal(event.isComplete, false);
@@ -98,11 +101,10 @@ describe('a scan', () => {
       abort.abort();
     }
     assert.equal(events, 1);
-    await patient.close();
   });
 
   test('pauses while nobody takes its hits', async () => {
-    const careful = new Scanner(web.services, { waitingBytesMax: 100 });
+    const careful = new Scanner(web.services, { waitingBytesMax: 100, threads });
     const ranges = await resolveRange(web.services.kafka, 'orders', {});
     const events = careful.scan({ ...all, topic: 'orders', ranges }, new AbortController().signal);
     let last = (await events.next()).value as ScanEvent;
@@ -112,6 +114,5 @@ describe('a scan', () => {
     assert.ok(last.progress.scannedRecords < 2 * RECORDS, `${last.progress.scannedRecords} are done`);
     for await (const event of events) last = event;
     assert.equal(last.progress.hits, 2 * RECORDS);
-    await careful.close();
   });
 });

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { existingTopics, sendRecords } from '../../../src/client/index.ts';
 import type { KafkaRecord, RecordInput } from '../../../src/protocol/index.ts';
-import type { WebServices } from '../../../src/web/api/index.ts';
 import { Decoder, toJson } from '../../../src/web/decoding/index.ts';
 import { type Document, toDocument } from '../../../src/web/search/document/document.ts';
 import { answerOf } from '../../../src/web/search/engine/answer.ts';
@@ -62,20 +61,19 @@ before(async () => {
     from: 0,
     to: RECORDS,
     flushedOffset: -1,
+    dataDir: folder,
     isCompacted: false,
   }));
   const node = { ...web.services.node, ask: async () => searchable as never };
-  const services: WebServices = { ...web.services, node };
-  indexes = new SearchIndexes(services, SLICE_RECORDS);
-  indexing = new SearchEngine(services, indexes);
-  scanning = new SearchEngine(services, undefined);
+  indexes = new SearchIndexes({ ...web.services.host, ownNode: node }, SLICE_RECORDS);
+  indexing = new SearchEngine(indexes);
+  scanning = new SearchEngine(undefined);
   await eventually(() => indexes.statusOf(TOPIC)?.indexedRecords === 2 * RECORDS, 'the index has all records');
   assert.ok(readdirSync(join(folder, 'search', `${topicId}-0`)).filter((name) => name.endsWith('.db')).length > 2);
 });
 
 after(async () => {
   await indexes.close();
-  await Promise.all([indexing.close(), scanning.close()]);
   await web[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
@@ -108,7 +106,7 @@ interface Hit {
 }
 
 async function answered(engine: SearchEngine, body: unknown) {
-  const search = await engine.prepare(TOPIC, body);
+  const search = await engine.prepare(web.services, TOPIC, body);
   await engine.run(search, new AbortController().signal);
   const answer = JSON.parse(answerOf(search.running, 0));
   assert.equal(answer.hits.total.relation, 'eq');
@@ -155,7 +153,7 @@ test('an index that stops counting has found the newest or oldest matches all th
     const query = randomQuery(dice, timesMs);
     const body = { query, size: 4, sort: [{ timestamp: dice.pick(['asc', 'desc']) }] };
     const expected = plainly(body) as { readonly total: number; readonly ids: readonly string[] };
-    const search = await indexing.prepare(TOPIC, { ...body, track_total_hits: 10 });
+    const search = await indexing.prepare(web.services, TOPIC, { ...body, track_total_hits: 10 });
     await indexing.run(search, new AbortController().signal);
     const { hits } = JSON.parse(answerOf(search.running, 0));
     const message = `seed ${SEED}, request ${round}: ${toJson(body)}`;

@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { Fetched, ReadNetwork, ReadPosition } from '../../../src/client/index.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
 import { Decoder } from '../../../src/web/decoding/index.ts';
 import { PartitionIndex } from '../../../src/web/search/index/partition-index.ts';
-import type { RecordFetcher } from '../../../src/web/search/index/record-fetcher.ts';
 
 const signal = new AbortController().signal;
 const schemas = { byId: async () => undefined };
@@ -18,20 +18,20 @@ class Log {
   /** What the leader knows to be committed. */
   known = Number.POSITIVE_INFINITY;
 
-  readonly records = {
-    next: async (_: unknown, from: number, to: number) => {
+  readonly fetcher = {
+    read: async ({ offset: from }: ReadPosition) => {
       const batches: Buffer[] = [];
       let next = from;
-      while (next < Math.min(to, this.end, this.known)) {
+      while (next < Math.min(this.end, this.known)) {
         const records = Array.from({ length: 10 }, (_, index) => ({ value: Buffer.from(`word${next + index}`) }));
         const batch = buildBatch(records);
         batch.writeBigInt64BE(BigInt(next), 0);
         batches.push(batch);
         next += 10;
       }
-      return { batches, next };
+      return { offset: from, bytes: Buffer.concat(batches), aborted: [], nextOffset: next } as unknown as Fetched;
     },
-  } as unknown as RecordFetcher;
+  };
 }
 
 async function opened(t: TestContext) {
@@ -39,8 +39,8 @@ async function opened(t: TestContext) {
   t.after(() => rm(folder, { recursive: true, force: true }));
   const log = new Log();
   const tools = {
-    source: { address: { host: 'localhost', port: 0 }, dataDir: null, nodeId: 1 },
-    records: log.records,
+    network: {} as ReadNetwork,
+    fetcher: log.fetcher,
     decoder: new Decoder(schemas),
     sliceRecords: 1_000,
   };
@@ -51,6 +51,7 @@ async function opened(t: TestContext) {
     from,
     to,
     flushedOffset: -1,
+    dataDir: null,
     isCompacted: false,
   });
   const open = (from: number, to: number): PartitionIndex => {

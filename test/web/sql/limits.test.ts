@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -80,12 +82,43 @@ test('what does not fit into memory goes to disk, and too much of it is refused'
   assert.deepEqual([status, body.error_type], [400, 'ResourcesExhausted']);
 });
 
+test('table functions that change the engine or hide SQL are refused, and later queries work', async () => {
+  for (const query of [
+    'select * from enable_logging()',
+    'describe from system.main.ENABLE_LOGGING()',
+    'explain analyze select (select 1 from enable_profiling())',
+    "with a as (from query('from enable_logging()')) from a",
+  ]) {
+    const { status, body } = await sql.ask(query);
+    assert.deepEqual([status, /table function \w+ is disabled/.test(body.error)], [400, true], query);
+  }
+  assert.deepEqual(await sql.rows('select count(*) as n from orders, unnest([1, 2])'), [{ n: 20 }]);
+});
+
+test('memory that the engine does not count is limited too', { skip: process.platform !== 'linux' }, async () => {
+  const { status, body } = await sql.ask("select max(length(repeat('x', 1000000 + range::int))) from range(2000)");
+  assert.deepEqual([status, body.error_type], [400, 'ResourcesExhausted']);
+  assert.match(body.error, /more than 384 MB of memory, the limit of its process/);
+  assert.deepEqual(await sql.rows('select count(*) as n from orders'), [{ n: 10 }]);
+});
+
+test('a client that stops reading loses its engine at the timeout of its query', async (t) => {
+  await sql.rows('select 1');
+  const socket = connect(Number(new URL(sql.web.url).port), '127.0.0.1');
+  t.after(() => socket.destroy());
+  const query = encodeURIComponent("select repeat('x', 1000) from range(1000000)");
+  socket.write(`GET /_sql?format=csv&timeout_secs=1.5&query=${query} HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n`);
+  await once(socket, 'readable');
+  // Shorter than the time after which the stalled client is disconnected anyway.
+  assert.deepEqual(await sql.rows('select 1 as n', { timeout_secs: 14 }), [{ n: 1 }]);
+});
+
 test('when the engine is killed, only its query fails', async () => {
-  const engines = new Engines(sql.web.services);
+  const engines = new Engines();
   const ask = async (query: string): Promise<number> => {
     const client = new AbortController().signal;
     let rows = 0;
-    for await (const event of engines.run({ ...ROWS, sql: query }, 600_000, client))
+    for await (const event of engines.run(sql.web.services, { ...ROWS, sql: query }, 600_000, client))
       if (event.kind === 'end') rows = event.end.rowCount;
     return rows;
   };

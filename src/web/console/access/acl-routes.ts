@@ -20,12 +20,10 @@ const FLAGS: Readonly<Record<AclResource, string | undefined>> = {
 };
 
 /** ACLs, and what each change would mean. */
-export function aclRoutes(app: FastifyInstance, services: WebServices): void {
-  const { kafka, config } = services;
-
-  app.get('/_api/access/acls', { schema: { tags, summary: 'All ACLs, in sentences too' } }, async () => {
+export function aclRoutes(app: FastifyInstance): void {
+  app.get('/_api/access/acls', { schema: { tags, summary: 'All ACLs, in sentences too' } }, async ({ services }) => {
     try {
-      const acls = await listAcls(kafka);
+      const acls = await listAcls(services.kafka);
       return { isEnabled: true, acls: acls.map((acl) => ({ ...named(acl), sentence: sentenceOf(acl) })) };
     } catch (error) {
       if (error instanceof KafkaError && error.is(ErrorCode.SECURITY_DISABLED)) return { isEnabled: false, acls: [] };
@@ -33,9 +31,9 @@ export function aclRoutes(app: FastifyInstance, services: WebServices): void {
     }
   });
 
-  const situation = async () => {
-    const [acls, { topics }] = await Promise.all([listAcls(kafka), kafka.metadata(null)]);
-    const allowsByDefault = config.boolean('allow.everyone.if.no.acl.found');
+  const situation = async (services: WebServices) => {
+    const [acls, { topics }] = await Promise.all([listAcls(services.kafka), services.kafka.metadata(null)]);
+    const allowsByDefault = services.config.boolean('allow.everyone.if.no.acl.found');
     return { acls, topics: topics.map(({ name }) => name ?? ''), allowsByDefault };
   };
 
@@ -50,10 +48,10 @@ export function aclRoutes(app: FastifyInstance, services: WebServices): void {
         body: { type: 'object', required, properties: aclProperties },
       },
     },
-    async ({ query, body }): Promise<Preview> => {
+    async ({ query, body, services }): Promise<Preview> => {
       const acl = validRule(body);
-      const preview = previewOfNew(acl, await situation());
-      if (!query.dryRun && preview.effects.length > 0) await createAcls(kafka, [acl]);
+      const preview = previewOfNew(acl, await situation(services));
+      if (!query.dryRun && preview.effects.length > 0) await createAcls(services.kafka, [acl]);
       return { ...preview, ...commandOf(services, 'add', acl) };
     },
   );
@@ -68,11 +66,12 @@ export function aclRoutes(app: FastifyInstance, services: WebServices): void {
         querystring: { type: 'object', required, properties: { ...dryRunQuery, ...aclProperties } },
       },
     },
-    async ({ query }): Promise<Preview> => {
+    async ({ query, services }): Promise<Preview> => {
       const acl = validRule(query);
-      const now = await situation();
+      const now = await situation(services);
       const preview = previewOfEnd(acl, now);
-      if (!query.dryRun && (await deleteAcls(kafka, acl)) === 0) throw new HttpError(404, 'there is no such ACL');
+      if (!query.dryRun && (await deleteAcls(services.kafka, acl)) === 0)
+        throw new HttpError(404, 'there is no such ACL');
       return { ...preview, ...commandOf(services, 'remove', acl) };
     },
   );

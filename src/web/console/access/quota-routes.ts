@@ -25,11 +25,9 @@ const UNITS: Readonly<Record<string, (value: number) => string>> = {
 };
 
 /** Quotas of users, client ids and addresses. */
-export function quotaRoutes(app: FastifyInstance, services: WebServices): void {
-  const { kafka } = services;
-
-  app.get('/_api/access/quotas', { schema: { tags, summary: 'All quotas' } }, async () => ({
-    quotas: (await listQuotas(kafka)).map(({ entity, values }) => ({
+export function quotaRoutes(app: FastifyInstance): void {
+  app.get('/_api/access/quotas', { schema: { tags, summary: 'All quotas' } }, async ({ services }) => ({
+    quotas: (await listQuotas(services.kafka)).map(({ entity, values }) => ({
       entity,
       who: spokenEntity(entity),
       values: Object.fromEntries(values),
@@ -59,11 +57,11 @@ export function quotaRoutes(app: FastifyInstance, services: WebServices): void {
         },
       },
     },
-    async ({ query, body: { entity, values } }): Promise<Preview> => {
+    async ({ query, body: { entity, values }, services }): Promise<Preview> => {
       check(entity, values);
-      const same = (await listQuotas(kafka)).find((each) => entityName(each.entity) === entityName(entity));
+      const same = (await listQuotas(services.kafka)).find((each) => entityName(each.entity) === entityName(entity));
       const changes = Object.entries(values).filter(([key, value]) => (same?.values.get(key) ?? null) !== value);
-      if (!query.dryRun && changes.length > 0) await changeQuotas(kafka, entity, new Map(changes));
+      if (!query.dryRun && changes.length > 0) await changeQuotas(services.kafka, entity, new Map(changes));
       const who = spokenEntity(entity);
       const effects = changes.map(([key, value]) =>
         value === null

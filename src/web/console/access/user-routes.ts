@@ -13,15 +13,14 @@ const params = { type: 'object', properties: { user: { type: 'string', minLength
 const querystring = { type: 'object', properties: dryRunQuery } as const;
 
 /** Users with a password. No answer has one in it. */
-export function userRoutes(app: FastifyInstance, services: WebServices): void {
-  const { kafka } = services;
+export function userRoutes(app: FastifyInstance): void {
   const tags = ['access'];
 
   app.get(
     '/_api/access/users',
     { schema: { tags, summary: 'Users who have a password, and how they can log in' } },
-    async () => {
-      const [users, acls] = await Promise.all([listUsers(kafka), aclCounts(services)]);
+    async ({ services }) => {
+      const [users, acls] = await Promise.all([listUsers(services.kafka), aclCounts(services)]);
       return { users: users.map((user) => ({ ...user, acls: acls?.get(`User:${user.name}`) ?? 0 })) };
     },
   );
@@ -43,11 +42,11 @@ export function userRoutes(app: FastifyInstance, services: WebServices): void {
         },
       },
     },
-    async ({ params: { user }, query, body }): Promise<Preview> => {
-      const isKnown = (await listUsers(kafka)).some(({ name }) => name === user);
+    async ({ params: { user }, query, body, services }): Promise<Preview> => {
+      const isKnown = (await listUsers(services.kafka)).some(({ name }) => name === user);
       if (!query.dryRun) {
         if (!body.password) throw new HttpError(400, 'a user needs a password');
-        await changePasswords(kafka, user, body.password);
+        await changePasswords(services.kafka, user, body.password);
       }
       const effects = isKnown
         ? [`The password of ${user} is replaced. Who has the old one cannot connect any more.`]
@@ -61,11 +60,11 @@ export function userRoutes(app: FastifyInstance, services: WebServices): void {
   app.delete<UserChange>(
     '/_api/access/users/:user',
     { config: { access: 'change' }, schema: { tags, summary: 'Deletes the passwords of a user', params, querystring } },
-    async ({ params: { user }, query }): Promise<Preview> => {
-      const known = (await listUsers(kafka)).find(({ name }) => name === user);
+    async ({ params: { user }, query, services }): Promise<Preview> => {
+      const known = (await listUsers(services.kafka)).find(({ name }) => name === user);
       if (known === undefined) throw new HttpError(404, `there is no user ${user}`);
       const acls = (await aclCounts(services))?.get(`User:${user}`) ?? 0;
-      if (!query.dryRun) await changePasswords(kafka, user, null);
+      if (!query.dryRun) await changePasswords(services.kafka, user, null);
       return {
         effects: [`${user} can no longer log in with ${listed(known.mechanisms)}.`],
         warnings: [

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { HttpError, type WebServices } from '../../api/index.ts';
-import type { GroupList } from '../groups/list-groups.ts';
+import { HttpError } from '../../api/index.ts';
+import { groupListOf } from '../groups/list-groups.ts';
 import { cutList, type ListQuery, listQuery } from '../list.ts';
 import { type ClientsWithMetrics, clientsOf } from './list-clients.ts';
 
@@ -8,7 +8,7 @@ const tags = ['clients'];
 const NO_METRICS: ClientsWithMetrics = { clients: [] };
 
 /** The clients that are connected to the cluster. */
-export function clientRoutes(app: FastifyInstance, { node }: WebServices, groups: GroupList): void {
+export function clientRoutes(app: FastifyInstance): void {
   app.get<{ Querystring: ListQuery }>(
     '/_api/clients',
     {
@@ -18,11 +18,11 @@ export function clientRoutes(app: FastifyInstance, { node }: WebServices, groups
         querystring: { type: 'object', properties: listQuery },
       },
     },
-    async ({ query }) => {
+    async ({ query, services }) => {
       const [connections, described, metrics] = await Promise.all([
-        node.ask('connections', null),
-        groups.members(),
-        node.ask('clientMetrics', null).catch(() => null),
+        services.node.ask('connections', null),
+        groupListOf(services).members(),
+        services.node.ask('clientMetrics', null).catch(() => null),
       ]);
       const clients = clientsOf(connections, described, (metrics as ClientsWithMetrics | null) ?? NO_METRICS);
       const { items, ...page } = cutList(
@@ -53,8 +53,8 @@ export function clientRoutes(app: FastifyInstance, { node }: WebServices, groups
         params: { type: 'object', properties: { instance: { type: 'string' } } },
       },
     },
-    async ({ params: { instance } }) => {
-      const page = await node.ask('clientMetrics', instance);
+    async ({ params: { instance }, services }) => {
+      const page = await services.node.ask('clientMetrics', instance);
       if (page === null) throw new HttpError(404, 'this client does not send metrics any more');
       return page;
     },

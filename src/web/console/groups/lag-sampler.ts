@@ -1,7 +1,7 @@
 import { KafkaError } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import type { LagHistory } from './lag-history.ts';
+import { LagHistory } from './lag-history.ts';
 import { readGroup } from './read-group.ts';
 
 /** How often a group is sampled that nobody looks at any more. */
@@ -15,47 +15,46 @@ const GROUPS_MAX = 50;
  */
 export class LagSampler {
   readonly #services: WebServices;
-  readonly #history: LagHistory;
-  #isBusy = false;
+  readonly history = new LagHistory();
+  #isSampling = false;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(services: WebServices, history: LagHistory) {
+  constructor(services: WebServices) {
     this.#services = services;
-    this.#history = history;
   }
 
-  get isFollowing(): boolean {
-    return this.#history.followed(Date.now()).length > 0;
+  get isBusy(): boolean {
+    return this.history.followed(Date.now()).length > 0;
   }
 
   start(): void {
     this.#timer ??= setInterval(() => void this.#sample(), INTERVAL_MS);
   }
 
-  stop(): void {
+  close(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
 
   async #sample(): Promise<void> {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
+    if (this.#isSampling) return;
+    this.#isSampling = true;
     await this.#sampleAll();
-    this.#isBusy = false;
+    this.#isSampling = false;
   }
 
   async #sampleAll(): Promise<void> {
     const nowMs = Date.now();
-    const followed = this.#history.followed(nowMs).slice(0, GROUPS_MAX);
-    if (followed.length === 0) this.stop();
+    const followed = this.history.followed(nowMs).slice(0, GROUPS_MAX);
+    if (followed.length === 0) this.close();
     for (const { group, sampledMs } of followed) {
       if (nowMs - sampledMs < INTERVAL_MS / 2) continue;
       try {
         const { takenMs, partitions } = await readGroup(this.#services.kafka, group);
-        this.#history.note(group, takenMs, partitions, false);
+        this.history.note(group, takenMs, partitions, false);
       } catch (error) {
         // Its coordinator may be away: then the chart has a gap.
-        if (error instanceof KafkaError && error.is(ErrorCode.GROUP_ID_NOT_FOUND)) this.#history.forget(group);
+        if (error instanceof KafkaError && error.is(ErrorCode.GROUP_ID_NOT_FOUND)) this.history.forget(group);
       }
     }
   }

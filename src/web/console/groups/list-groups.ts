@@ -1,6 +1,8 @@
 import type { KafkaClient } from '../../../client/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
 import type { Picture, Pictures } from '../picture/index.ts';
+import { picturesOf } from '../picture/index.ts';
 import { LagTrends } from './lag-trends.ts';
 import { type ListProblem, problemOf } from './list-problems.ts';
 import { Memberships } from './memberships.ts';
@@ -94,4 +96,10 @@ export class GroupList {
     }
     return summaries;
   }
+}
+
+const createList = (services: WebServices): GroupList => new GroupList(services.kafka, picturesOf(services));
+
+export function groupListOf(services: WebServices): GroupList {
+  return services.own.get(createList);
 }

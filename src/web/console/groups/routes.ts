@@ -6,9 +6,8 @@ import { picturesOf } from '../picture/index.ts';
 import { changeOffsets, previewChange } from './change-offsets.ts';
 import { removeGroup, removeMember, removeOffsets } from './deletions.ts';
 import { describeGroup } from './describe-group.ts';
-import type { LagHistory } from './lag-history.ts';
-import type { LagSampler } from './lag-sampler.ts';
-import type { GroupList, GroupsQuery } from './list-groups.ts';
+import { LagSampler } from './lag-sampler.ts';
+import { type GroupsQuery, groupListOf } from './list-groups.ts';
 import { type OffsetChange, offsetChangeSchema } from './offset-plan.ts';
 import { redriveGroup } from './redrive.ts';
 import { UnreadAge } from './unread-age.ts';
@@ -27,24 +26,20 @@ const dryRunQuery = { type: 'object', properties: { dryRun } } as const;
 /** Lines in the chart of partitions. */
 const CHART_LINES_MAX = 5;
 
-interface GroupServices {
-  readonly services: WebServices;
-  readonly list: GroupList;
-  readonly history: LagHistory;
-  readonly sampler: LagSampler;
-}
+const createSampler = (services: WebServices): LagSampler => new LagSampler(services);
+const createAges = ({ kafka }: WebServices): UnreadAge => new UnreadAge(kafka);
+const samplerOf = (services: WebServices): LagSampler => services.own.get(createSampler);
 
 /** Groups of all types: what can be read about them, and changed. */
-export function groupRoutes(app: FastifyInstance, { services, list, history, sampler }: GroupServices): void {
-  const { kafka } = services;
-  const decoder = new Decoder(services.schemas);
-  const ages = new UnreadAge(kafka);
-  const pictures = picturesOf(services);
+export function groupRoutes(app: FastifyInstance): void {
   const change = { access: 'change' } as const;
   /** The lists should show a change at once. */
-  const changed = async <Result>(work: Promise<Result>, isDone: boolean): Promise<Result> => {
+  const changed = async <Result>(services: WebServices, work: Promise<Result>, isDone: boolean): Promise<Result> => {
     const result = await work;
-    if (isDone) await pictures.renew().catch(() => {});
+    if (isDone)
+      await picturesOf(services)
+        .renew()
+        .catch(() => {});
     return result;
   };
 
@@ -66,14 +61,16 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         },
       },
     },
-    ({ query }) => list.page(query),
+    ({ query, services }) => groupListOf(services).page(query),
   );
 
   app.get<{ Params: Params }>(
     '/_api/groups/:group',
     { schema: { tags, summary: 'A group: problems, members, and the lag of each partition', params } },
-    async ({ params: { group } }) => {
-      const described = await describeGroup(services, { history, ages }, group);
+    async ({ params: { group }, services }) => {
+      const sampler = samplerOf(services);
+      const ages = services.own.get(createAges);
+      const described = await describeGroup(services, { history: sampler.history, ages }, group);
       sampler.start();
       return described;
     },
@@ -90,7 +87,7 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         params,
       },
     },
-    ({ params: { group } }) => history.chart(group, CHART_LINES_MAX),
+    ({ params: { group }, services }) => samplerOf(services).history.chart(group, CHART_LINES_MAX),
   );
 
   app.post<{ Params: Params; Querystring: DryRun; Body: OffsetChange }>(
@@ -105,10 +102,10 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         body: offsetChangeSchema,
       },
     },
-    ({ params: { group }, query, body }) =>
+    ({ params: { group }, query, body, services }) =>
       query.dryRun
-        ? previewChange(services, decoder, group, body)
-        : changed(changeOffsets(services, group, body), true),
+        ? previewChange(services, new Decoder(services.schemas), group, body)
+        : changed(services, changeOffsets(services, group, body), true),
   );
 
   app.delete<{ Params: Params & { readonly topic: string }; Querystring: DryRun }>(
@@ -122,15 +119,16 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         querystring: dryRunQuery,
       },
     },
-    ({ params: { group, topic }, query }) => changed(removeOffsets(kafka, group, topic, query.dryRun), !query.dryRun),
+    ({ params: { group, topic }, query, services }) =>
+      changed(services, removeOffsets(services.kafka, group, topic, query.dryRun), !query.dryRun),
   );
 
   app.delete<{ Params: Params; Querystring: DryRun }>(
     '/_api/groups/:group',
     { config: change, schema: { tags, summary: 'Delete a group without members', params, querystring: dryRunQuery } },
-    async ({ params: { group }, query }) => {
-      const answer = await changed(removeGroup(services, group, query.dryRun), !query.dryRun);
-      if (!query.dryRun) history.forget(group);
+    async ({ params: { group }, query, services }) => {
+      const answer = await changed(services, removeGroup(services, group, query.dryRun), !query.dryRun);
+      if (!query.dryRun) samplerOf(services).history.forget(group);
       return answer;
     },
   );
@@ -146,7 +144,8 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         querystring: dryRunQuery,
       },
     },
-    ({ params: { group }, query }, reply) => redriveGroup(services, group, query.dryRun, disconnectSignal(reply)),
+    ({ params: { group }, query, services }, reply) =>
+      redriveGroup(services, group, query.dryRun, disconnectSignal(reply)),
   );
 
   app.delete<{ Params: Params & { readonly member: string }; Querystring: DryRun }>(
@@ -160,6 +159,7 @@ export function groupRoutes(app: FastifyInstance, { services, list, history, sam
         querystring: dryRunQuery,
       },
     },
-    ({ params: { group, member }, query }) => changed(removeMember(kafka, group, member, query.dryRun), !query.dryRun),
+    ({ params: { group, member }, query, services }) =>
+      changed(services, removeMember(services.kafka, group, member, query.dryRun), !query.dryRun),
   );
 }

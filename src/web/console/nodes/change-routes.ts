@@ -1,12 +1,11 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
 import { picturesOf } from '../picture/index.ts';
 import { type DryRunQuery, dryRunQuery } from '../preview.ts';
 import { findTopic } from '../topics/find-topic.ts';
 import { electPreferred, type TransferBody, transferBody, transferLeader } from './leaders.ts';
 import { addNode, cancelRemoval, removeNode } from './members.ts';
 import { type Move, reassign, reassignBody } from './moves.ts';
-import type { Operations } from './operations.ts';
+import { operationsOf } from './operations.ts';
 import { type RebalanceBody, rebalance, rebalanceBody } from './rebalance.ts';
 
 interface NodeRoute {
@@ -24,35 +23,39 @@ const idParams = (name: string) => ({
 });
 
 /** Changes of the cluster. Long ones go on in the background; /_api/operations tells how far they are. */
-export function nodeChangeRoutes(app: FastifyInstance, services: WebServices, operations: Operations): void {
+export function nodeChangeRoutes(app: FastifyInstance): void {
   const onNode = (summary: string) => ({
     config,
     schema: { tags, summary, querystring, params: idParams('node') },
   });
 
-  app.get('/_api/operations', { schema: { tags, summary: 'Long changes and their progress' } }, async () => ({
-    operations: operations.list(),
-  }));
+  app.get(
+    '/_api/operations',
+    { schema: { tags, summary: 'Long changes and their progress' } },
+    async ({ services }) => ({
+      operations: operationsOf(services).list(),
+    }),
+  );
 
   app.delete<{ Params: { id: number } }>(
     '/_api/operations/:id',
     { config, schema: { tags, summary: 'Stops a long change; what has begun is completed', params: idParams('id') } },
-    async ({ params }) => {
-      operations.stop(params.id);
-      return { operations: operations.list() };
+    async ({ params, services }) => {
+      operationsOf(services).stop(params.id);
+      return { operations: operationsOf(services).list() };
     },
   );
 
   app.post<{ Querystring: DryRunQuery }>(
     '/_api/cluster/preferred-leaders',
     { config, schema: { tags, summary: 'Lets preferred leaders lead again', querystring } },
-    ({ query }) => electPreferred(services, query.dryRun),
+    ({ query, services }) => electPreferred(services, query.dryRun),
   );
 
   app.post<{ Querystring: DryRunQuery; Body: TransferBody }>(
     '/_api/cluster/leader',
     { config, schema: { tags, summary: 'Lets another replica lead a partition', querystring, body: transferBody } },
-    async ({ query, body }) => {
+    async ({ query, body, services }) => {
       const { topic } = await findTopic(services.kafka, picturesOf(services), body.topic);
       return transferLeader(services, topic, body, query.dryRun);
     },
@@ -61,24 +64,26 @@ export function nodeChangeRoutes(app: FastifyInstance, services: WebServices, op
   app.post<{ Querystring: DryRunQuery; Body: { moves: readonly Move[] } }>(
     '/_api/cluster/reassignments',
     { config, schema: { tags, summary: 'Places replicas by hand', querystring, body: reassignBody } },
-    ({ query, body }) => reassign(services, body.moves, query.dryRun),
+    ({ query, body, services }) => reassign(services, body.moves, query.dryRun),
   );
 
   app.post<{ Querystring: DryRunQuery; Body: RebalanceBody }>(
     '/_api/cluster/rebalance',
     { config, schema: { tags, summary: 'Spreads replicas and leaders evenly', querystring, body: rebalanceBody } },
-    ({ query, body }) => rebalance(services, operations, body, query.dryRun),
+    ({ query, body, services }) => rebalance(services, operationsOf(services), body, query.dryRun),
   );
 
-  app.post<NodeRoute>('/_api/nodes/:node', onNode('Waits for another node to join'), ({ query, params }) =>
-    addNode(services, operations, params.node, query.dryRun),
+  app.post<NodeRoute>('/_api/nodes/:node', onNode('Waits for another node to join'), ({ query, params, services }) =>
+    addNode(services, operationsOf(services), params.node, query.dryRun),
   );
 
-  app.delete<NodeRoute>('/_api/nodes/:node', onNode('Empties a node and removes it'), ({ query, params }) =>
-    removeNode(services, operations, params.node, query.dryRun),
+  app.delete<NodeRoute>('/_api/nodes/:node', onNode('Empties a node and removes it'), ({ query, params, services }) =>
+    removeNode(services, operationsOf(services), params.node, query.dryRun),
   );
 
-  app.delete<NodeRoute>('/_api/nodes/:node/removal', onNode('Ends the removal of a node'), ({ query, params }) =>
-    cancelRemoval(services, params.node, query.dryRun),
+  app.delete<NodeRoute>(
+    '/_api/nodes/:node/removal',
+    onNode('Ends the removal of a node'),
+    ({ query, params, services }) => cancelRemoval(services, params.node, query.dryRun),
   );
 }

@@ -1,6 +1,7 @@
-import { HttpError } from '../../api/index.ts';
+import { HttpError, Slots, type WebServices } from '../../api/index.ts';
+import { picturesOf } from '../picture/index.ts';
 
-/** Operations at the same time. */
+/** Operations at the same time, of all users. */
 const RUNNING_MAX = 8;
 /** So many that have ended stay in the list. */
 const ENDED_MAX = 20;
@@ -27,11 +28,13 @@ interface Running {
 /** Changes that take longer than a request. They go on when nobody looks, and end with this process. */
 export class Operations {
   readonly #all = new Map<number, Running>();
+  readonly #slots: Slots;
   readonly #onEnd: () => void;
   #lastId = 0;
 
   /** `onEnd` is called after each. */
-  constructor(onEnd: () => void) {
+  constructor(slots: Slots, onEnd: () => void) {
+    this.#slots = slots;
     this.#onEnd = onEnd;
   }
 
@@ -45,15 +48,14 @@ export class Operations {
   }
 
   start(title: string, run: (signal: AbortSignal) => AsyncIterable<Step>): Operation {
-    if (this.#in('running').length >= RUNNING_MAX)
-      throw new HttpError(429, `${RUNNING_MAX} operations are under way: wait until one of them has ended`);
+    const release = this.#slots.take();
     const id = ++this.#lastId;
     const running: Running = {
       operation: { id, title, startedMs: Date.now(), state: 'running', message: '', done: 0, total: 1 },
       abort: new AbortController(),
     };
     this.#all.set(id, running);
-    void this.#follow(running, run);
+    void this.#follow(running, run).finally(release);
     for (const { operation } of this.#in('ended').slice(0, -ENDED_MAX)) this.#all.delete(operation.id);
     return running.operation;
   }
@@ -86,4 +88,24 @@ export class Operations {
     }
     this.#onEnd();
   }
+}
+
+const createSlots = (): Slots =>
+  new Slots(
+    RUNNING_MAX,
+    () => new HttpError(429, `${RUNNING_MAX} operations are under way: wait until one of them has ended`),
+  );
+
+function createOperations(services: WebServices): Operations {
+  // Lists show at once what has moved.
+  const renew = (): void =>
+    void picturesOf(services)
+      .renew()
+      .catch(() => {});
+  return new Operations(services.host.shared.get(createSlots), renew);
+}
+
+/** Users see and stop only their own. */
+export function operationsOf(services: WebServices): Operations {
+  return services.own.get(createOperations);
 }

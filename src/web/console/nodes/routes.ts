@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
 import { listQuery } from '../list.ts';
 import { picturesOf } from '../picture/index.ts';
 import { clusterOverview } from './overview.ts';
@@ -8,9 +7,11 @@ import { listPartitions, type PartitionsQuery } from './partitions.ts';
 const tags = ['cluster'];
 
 /** What can be read about the cluster and its nodes. */
-export function nodeRoutes(app: FastifyInstance, services: WebServices): void {
-  app.get('/_api/cluster', { schema: { tags, summary: 'Nodes, their state, and what is not as it should be' } }, () =>
-    clusterOverview(services),
+export function nodeRoutes(app: FastifyInstance): void {
+  app.get(
+    '/_api/cluster',
+    { schema: { tags, summary: 'Nodes, their state, and what is not as it should be' } },
+    ({ services }) => clusterOverview(services),
   );
 
   app.get<{ Querystring: PartitionsQuery }>(
@@ -29,6 +30,6 @@ export function nodeRoutes(app: FastifyInstance, services: WebServices): void {
         },
       },
     },
-    async ({ query }) => listPartitions(await picturesOf(services).latest(), query),
+    async ({ query, services }) => listPartitions(await picturesOf(services).latest(), query),
   );
 }

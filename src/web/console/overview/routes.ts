@@ -1,43 +1,43 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
 import { type Picture, picturesOf } from '../picture/index.ts';
 import { problemsOf } from './problems.ts';
 
 const tags = ['node'];
 
 /** What the first page of the console shows. */
-export function overviewRoutes(app: FastifyInstance, services: WebServices): void {
-  const { node } = services;
-  const pictures = picturesOf(services);
-
+export function overviewRoutes(app: FastifyInstance): void {
   app.get(
     '/_api/history',
     { schema: { tags, summary: 'The last hour of the key figures of every node, one value for ten seconds' } },
-    async () => ({ nodes: await node.ask('history', null) }),
+    async ({ services }) => ({ nodes: await services.node.ask('history', null) }),
   );
 
-  app.get('/_api/overview', { schema: { tags, summary: 'The cluster in figures, and what is wrong' } }, async () => {
-    const [cluster, histories, picture] = await Promise.all([
-      node.ask('clusterStatus', null),
-      node.ask('history', null),
-      pictures.latest(),
-    ]);
-    return {
-      clusterId: cluster.clusterId,
-      nodeId: node.facts.nodeId,
-      release: cluster.members.find(({ nodeId }) => nodeId === node.facts.nodeId)?.release ?? null,
-      controllerId: cluster.controllerId,
-      nodes: cluster.members.length,
-      nodesUp: cluster.members.filter(({ state }) => state === 'up').length,
-      reassignments: cluster.reassignments.length,
-      ...figuresOf(picture),
-      /** Where clients connect. */
-      bootstrap: picture.brokers
-        .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
-        .slice(0, 3),
-      problems: problemsOf(cluster, picture.brokers, histories),
-    };
-  });
+  app.get(
+    '/_api/overview',
+    { schema: { tags, summary: 'The cluster in figures, and what is wrong' } },
+    async ({ services }) => {
+      const [cluster, histories, picture] = await Promise.all([
+        services.node.ask('clusterStatus', null),
+        services.node.ask('history', null),
+        picturesOf(services).latest(),
+      ]);
+      return {
+        clusterId: cluster.clusterId,
+        nodeId: services.node.facts.nodeId,
+        release: cluster.members.find(({ nodeId }) => nodeId === services.node.facts.nodeId)?.release ?? null,
+        controllerId: cluster.controllerId,
+        nodes: cluster.members.length,
+        nodesUp: cluster.members.filter(({ state }) => state === 'up').length,
+        reassignments: cluster.reassignments.length,
+        ...figuresOf(picture),
+        /** Where clients connect. */
+        bootstrap: picture.brokers
+          .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
+          .slice(0, 3),
+        problems: problemsOf(cluster, picture.brokers, histories),
+      };
+    },
+  );
 }
 
 /** Of the topics of users. */

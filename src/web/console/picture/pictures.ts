@@ -71,14 +71,9 @@ export class Pictures {
   }
 }
 
-const all = new WeakMap<WebServices, Pictures>();
+const createPictures = ({ kafka }: WebServices): Pictures => new Pictures(kafka);
 
-/** The pictures that all parts of the console share. */
+/** Each user has their own, because they show what the ACLs allow. */
 export function picturesOf(services: WebServices): Pictures {
-  let pictures = all.get(services);
-  if (pictures === undefined) {
-    pictures = new Pictures(services.kafka);
-    all.set(services, pictures);
-  }
-  return pictures;
+  return services.own.get(createPictures);
 }

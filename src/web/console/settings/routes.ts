@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
 import { picturesOf } from '../picture/index.ts';
 import { type DryRunQuery, dryRunQuery } from '../preview.ts';
 import { applySettings, previewSettings, type SettingChanges } from './change-settings.ts';
@@ -7,7 +6,7 @@ import { listSettings } from './list-settings.ts';
 import { configuredResources, type ResourceQuery, resourceQuery } from './resources.ts';
 
 /** Settings of brokers, topics, groups, subscriptions and loggers, and their changes. */
-export function settingRoutes(app: FastifyInstance, services: WebServices): void {
+export function settingRoutes(app: FastifyInstance): void {
   app.get<{ Querystring: ResourceQuery }>(
     '/_api/settings',
     {
@@ -17,13 +16,13 @@ export function settingRoutes(app: FastifyInstance, services: WebServices): void
         querystring: { type: 'object', properties: resourceQuery, required: ['type'] },
       },
     },
-    async ({ query }) => ({ settings: await listSettings(services.kafka, query) }),
+    async ({ query, services }) => ({ settings: await listSettings(services.kafka, query) }),
   );
 
   app.get(
     '/_api/settings/resources',
     { schema: { tags: ['settings'], summary: 'Groups and client metrics subscriptions with settings of their own' } },
-    () => configuredResources(services.kafka),
+    ({ services }) => configuredResources(services.kafka),
   );
 
   app.patch<{ Querystring: ResourceQuery & DryRunQuery; Body: SettingChanges }>(
@@ -43,7 +42,7 @@ export function settingRoutes(app: FastifyInstance, services: WebServices): void
         },
       },
     },
-    async ({ query, body }) => {
+    async ({ query, body, services }) => {
       const preview = await previewSettings(services, query, body);
       if (!query.dryRun && preview.effects.length > 0) {
         await applySettings(services, query, body);

@@ -10,12 +10,12 @@ import { topicParams } from './routes.ts';
 const querystring = { type: 'object', properties: dryRunQuery } as const;
 
 /** What can be changed about topics. Settings are elsewhere. */
-export function topicChangeRoutes(app: FastifyInstance, services: WebServices): void {
-  const pictures = picturesOf(services);
-  const find = (name: string): Promise<FoundTopic> => findTopic(services.kafka, pictures, name);
+export function topicChangeRoutes(app: FastifyInstance): void {
+  const find = (services: WebServices, name: string): Promise<FoundTopic> =>
+    findTopic(services.kafka, picturesOf(services), name);
   /** After a change, lists must show it at once. */
-  const renewed = async (preview: Preview, { dryRun }: DryRunQuery): Promise<Preview> => {
-    if (!dryRun) await pictures.renew();
+  const renewed = async (services: WebServices, preview: Preview, { dryRun }: DryRunQuery): Promise<Preview> => {
+    if (!dryRun) await picturesOf(services).renew();
     return preview;
   };
   const schema = (summary: string) => ({ tags: ['topics'], summary, querystring, params: topicParams });
@@ -24,13 +24,14 @@ export function topicChangeRoutes(app: FastifyInstance, services: WebServices): 
   app.post<{ Querystring: DryRunQuery; Body: CreateBody }>(
     '/_api/topics',
     { config, schema: { tags: ['topics'], summary: 'Creates a topic', querystring, body: createBody } },
-    async ({ query, body }) => renewed(await createTopic(services, body, query.dryRun), query),
+    async ({ query, body, services }) => renewed(services, await createTopic(services, body, query.dryRun), query),
   );
 
   app.delete<{ Querystring: DryRunQuery; Params: { topic: string } }>(
     '/_api/topics/:topic',
     { config, schema: schema('Deletes a topic and its records') },
-    async ({ query, params }) => renewed(await deleteTopic(services, await find(params.topic), query.dryRun), query),
+    async ({ query, params, services }) =>
+      renewed(services, await deleteTopic(services, await find(services, params.topic), query.dryRun), query),
   );
 
   app.post<{ Querystring: DryRunQuery; Params: { topic: string }; Body: { count: number } }>(
@@ -46,14 +47,14 @@ export function topicChangeRoutes(app: FastifyInstance, services: WebServices): 
         },
       },
     },
-    async ({ query, params, body }) =>
-      renewed(await growTopic(services, await find(params.topic), body.count, query.dryRun), query),
+    async ({ query, params, body, services }) =>
+      renewed(services, await growTopic(services, await find(services, params.topic), body.count, query.dryRun), query),
   );
 
   app.post<{ Querystring: DryRunQuery; Params: { topic: string }; Body: DeleteRecordsBody }>(
     '/_api/topics/:topic/delete-records',
     { config, schema: { ...schema('Deletes the oldest records of a topic'), body: deleteRecordsBody } },
-    async ({ query, params, body }) =>
-      renewed(await deleteRecords(services, await find(params.topic), body, query.dryRun), query),
+    async ({ query, params, body, services }) =>
+      renewed(services, await deleteRecords(services, await find(services, params.topic), body, query.dryRun), query),
   );
 }

@@ -23,15 +23,17 @@ export const topicParams = {
 
 const schemaOf = (summary: string): FastifySchema => ({ tags: ['topics'], summary, params: topicParams });
 
-/** What can be read about topics. */
-export function topicRoutes(app: FastifyInstance, services: WebServices): void {
+function createCaches(services: WebServices) {
   const { kafka } = services;
-  const pictures = picturesOf(services);
-  const retentions = new Retentions(kafka, () => pictures.changes);
-  const lastWrites = new LastWrites(kafka);
-  const activities = new Activities(kafka);
-  const find = (name: string) => findTopic(kafka, pictures, name);
+  const retentions = new Retentions(kafka, () => picturesOf(services).changes);
+  return { retentions, lastWrites: new LastWrites(kafka), activities: new Activities(kafka) };
+}
 
+const cachesOf = (services: WebServices) => services.own.get(createCaches);
+const find = (services: WebServices, name: string) => findTopic(services.kafka, picturesOf(services), name);
+
+/** What can be read about topics. */
+export function topicRoutes(app: FastifyInstance): void {
   app.get<{ Querystring: TopicsQuery }>(
     '/_api/topics',
     {
@@ -48,44 +50,49 @@ export function topicRoutes(app: FastifyInstance, services: WebServices): void {
         },
       },
     },
-    async ({ query }) => listTopics(await pictures.latest(), { retentions, lastWrites }, query),
+    async ({ query, services }) => listTopics(await picturesOf(services).latest(), cachesOf(services), query),
   );
 
-  app.get<TopicRoute>('/_api/topics/:topic', { schema: schemaOf('Summary of a topic') }, async ({ params }) => {
-    const { topic, picture } = await find(params.topic);
-    const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], picture)]);
-    const lastWriteMs = writes.get(topic.name) ?? null;
-    return { ...summaryOf(topic, picture), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
-  });
+  app.get<TopicRoute>(
+    '/_api/topics/:topic',
+    { schema: schemaOf('Summary of a topic') },
+    async ({ params, services }) => {
+      const { topic, picture } = await find(services, params.topic);
+      const { retentions, lastWrites } = cachesOf(services);
+      const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], picture)]);
+      const lastWriteMs = writes.get(topic.name) ?? null;
+      return { ...summaryOf(topic, picture), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
+    },
+  );
 
   app.get<TopicRoute>(
     '/_api/topics/:topic/partitions',
     { schema: schemaOf('Partitions of a topic with their replicas') },
-    async ({ params }) => {
-      const { topic, picture } = await find(params.topic);
+    async ({ params, services }) => {
+      const { topic, picture } = await find(services, params.topic);
       const nodes = picture.brokers.map(({ nodeId }) => nodeId);
-      return { nodes, partitions: await partitionsWithReplicas(kafka, topic, picture) };
+      return { nodes, partitions: await partitionsWithReplicas(services.kafka, topic, picture) };
     },
   );
 
   app.get<TopicRoute>(
     '/_api/topics/:topic/activity',
     { schema: schemaOf('Messages of the last hour, by the time of the records') },
-    async ({ params }) => activities.of((await find(params.topic)).topic),
+    async ({ params, services }) => cachesOf(services).activities.of((await find(services, params.topic)).topic),
   );
 
   app.get<TopicRoute>(
     '/_api/topics/:topic/consumers',
     { schema: schemaOf('Groups that read a topic, with their lag') },
-    async ({ params }) => {
-      const { topic, picture } = await find(params.topic);
-      return consumersOf(kafka, topic.name, picture);
+    async ({ params, services }) => {
+      const { topic, picture } = await find(services, params.topic);
+      return consumersOf(services.kafka, topic.name, picture);
     },
   );
 
   app.get<TopicRoute>(
     '/_api/topics/:topic/producers',
     { schema: schemaOf('Idempotent and transactional producers of a topic') },
-    async ({ params }) => producersOf(kafka, (await find(params.topic)).topic),
+    async ({ params, services }) => producersOf(services.kafka, (await find(services, params.topic)).topic),
   );
 }

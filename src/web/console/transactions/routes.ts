@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
 import { cutList, type ListQuery, listQuery } from '../list.ts';
 import { picturesOf } from '../picture/index.ts';
 import { abortById, abortHanging, type HangingPlace } from './abort.ts';
@@ -19,9 +18,7 @@ const dryRunQuery = {
 const HANGING_AFTER_MS = 900_000;
 
 /** Transactions: what is open, what it holds back, and how to end it. */
-export function transactionRoutes(app: FastifyInstance, services: WebServices): void {
-  const { kafka } = services;
-  const pictures = picturesOf(services);
+export function transactionRoutes(app: FastifyInstance): void {
   const change = { access: 'change' } as const;
 
   app.get<{ Querystring: ListQuery & { readonly idle: boolean } }>(
@@ -39,9 +36,9 @@ export function transactionRoutes(app: FastifyInstance, services: WebServices): 
         },
       },
     },
-    async ({ query }) => {
-      const picture = await pictures.latest();
-      const { open, idle, silent } = await readTransactions(kafka, picture);
+    async ({ query, services }) => {
+      const picture = await picturesOf(services).latest();
+      const { open, idle, silent } = await readTransactions(services.kafka, picture);
       const counts = { openCount: open.length, idleCount: idle.length, silent, takenMs: Date.now() };
       const nameOf = ({ transactionalId }: { readonly transactionalId: string }): string => transactionalId;
       if (query.idle) {
@@ -79,12 +76,12 @@ export function transactionRoutes(app: FastifyInstance, services: WebServices): 
         },
       },
     },
-    async ({ query }) => {
-      const picture = await pictures.latest();
-      const transactions = await readTransactions(kafka, picture);
+    async ({ query, services }) => {
+      const picture = await picturesOf(services).latest();
+      const transactions = await readTransactions(services.kafka, picture);
       // Those of a silent coordinator would look as if nobody cared for them.
       const isComplete = transactions.silent.length === 0;
-      const hanging = isComplete ? await findHanging(kafka, picture, transactions, query.olderThanMs) : [];
+      const hanging = isComplete ? await findHanging(services.kafka, picture, transactions, query.olderThanMs) : [];
       return { hanging, silent: transactions.silent, olderThanMs: query.olderThanMs };
     },
   );
@@ -100,7 +97,8 @@ export function transactionRoutes(app: FastifyInstance, services: WebServices): 
         querystring: dryRunQuery,
       },
     },
-    async ({ params, query }) => abortById(services, await pictures.latest(), params.id, query.dryRun),
+    async ({ params, query, services }) =>
+      abortById(services, await picturesOf(services).latest(), params.id, query.dryRun),
   );
 
   app.post<{ Querystring: DryRun; Body: HangingPlace }>(
@@ -122,6 +120,7 @@ export function transactionRoutes(app: FastifyInstance, services: WebServices): 
         },
       },
     },
-    async ({ body, query }) => abortHanging(services, await pictures.latest(), body, query.dryRun),
+    async ({ body, query, services }) =>
+      abortHanging(services, await picturesOf(services).latest(), body, query.dryRun),
   );
 }

@@ -2,7 +2,7 @@ import { BrokerConnection, type ClusterAddress, type ConnectionSecurity, KafkaEr
 import { type LiveConfig, splitList } from '../../../config/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { tlsClientOptions } from '../../../security/index.ts';
-import type { NodeFacts, VisitorLogin } from '../../api/index.ts';
+import type { NodeFacts, WebLogin } from '../../api/index.ts';
 import type { Credentials } from './credentials.ts';
 
 /** PLAIN first: it accepts users whatever mechanism their password was stored for. */
@@ -12,10 +12,10 @@ const CLIENT_ID = 'chronik-console';
 /** Logs in to the cluster with names and passwords of visitors, as clients of Kafka do: the brokers decide. */
 export class ClusterLogin {
   readonly #address: ClusterAddress;
-  readonly #login: VisitorLogin;
+  readonly #login: WebLogin;
   readonly #config: LiveConfig;
 
-  constructor({ kafka }: NodeFacts, login: VisitorLogin, config: LiveConfig) {
+  constructor({ kafka }: NodeFacts, login: WebLogin, config: LiveConfig) {
     this.#address = kafka;
     this.#login = login;
     this.#config = config;

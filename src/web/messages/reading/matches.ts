@@ -1,6 +1,6 @@
 import { workerFile } from '../../../base/index.ts';
-import { HttpError } from '../../api/index.ts';
-import type { ScanEvent, ScanHit } from '../../scan/index.ts';
+import { HttpError, type WebServices } from '../../api/index.ts';
+import { type ScanEvent, type ScanHit, Scanner } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { type Filter, makeFilter } from '../filter/make-filter.ts';
 import { FilterError } from '../filter/sandbox.ts';
@@ -27,7 +27,8 @@ export async function readFilter(
 
 /** Looks for matching records, in worker threads. Waits while others look. */
 export async function* scanMatches(
-  { scanner, searches }: MessagesContext,
+  { searches }: MessagesContext,
+  services: WebServices,
   filter: Filter,
   { order, ranges }: Place,
   hitsMax: number,
@@ -37,7 +38,8 @@ export async function* scanMatches(
   const turn = searches.enter();
   if (turn !== undefined) await turn;
   try {
-    yield* scanner.scan({ topic: filter.topic, ranges, order, matcher, hitsMax }, signal);
+    if (!signal.aborted)
+      yield* new Scanner(services).scan({ topic: filter.topic, ranges, order, matcher, hitsMax }, signal);
   } finally {
     searches.leave();
   }

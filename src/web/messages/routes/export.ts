@@ -63,19 +63,21 @@ export function exportRoutes(app: FastifyInstance, context: MessagesContext): vo
         },
       },
     },
-    async ({ params: { topic }, query }, reply) => {
+    async ({ params: { topic }, query, services }, reply) => {
       const signal = disconnectSignal(reply);
       const { limit } = query;
       const filter = await readFilter(topic, query, context);
-      const place = await resolvePlace(context.services.kafka, topic, query);
+      const place = await resolvePlace(services.kafka, topic, query);
       const isNewestFirst = place.order === 'newest';
       const expected = Math.min(limit, EXPECTED_MAX);
       const found = async function* (): AsyncGenerator<FoundRecord, void> {
         if (filter === undefined)
           yield* mergeByTime({ source, topic, ranges: place.ranges, isNewestFirst, expected, signal });
-        else for await (const { hits } of scanMatches(context, filter, place, limit, signal)) yield* hits.map(foundHit);
+        else
+          for await (const { hits } of scanMatches(context, services, filter, place, limit, signal))
+            yield* hits.map(foundHit);
       };
-      const source = await scanSource(context.services, topic);
+      const source = await scanSource(services, topic);
       const format = FILE_FORMATS[query.format]!;
       const text = async function* (): AsyncGenerator<string, void> {
         let chunk = format.before;

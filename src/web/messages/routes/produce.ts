@@ -1,15 +1,21 @@
+import { setImmediate } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
-import { HttpError } from '../../api/index.ts';
+import { existingTopics } from '../../../client/index.ts';
+import { checkJsonLimits, disconnectSignal, HttpError } from '../../api/index.ts';
 import { parseJson } from '../../decoding/index.ts';
 import type { MessagesContext } from '../context.ts';
-import { type OutgoingRecord, readInputRecord } from '../writing/input-record.ts';
-import { send } from '../writing/send.ts';
+import { readInputRecord } from '../writing/input-record.ts';
+import { Outbox } from '../writing/send.ts';
 import { textLines } from '../writing/text-lines.ts';
 import { topicParams } from './record-query.ts';
 import { sentRecordSchema } from './record-schema.ts';
 
 /** Of an imported file. Larger ones are for `chronik produce`, which does not keep them in memory. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
+/** The answer has an entry for each. */
+const RECORDS_MAX = 1_000_000;
+/** Other requests get their turn after this much work. */
+const TURN_MS = 10;
 
 const offsets = {
   type: 'array',
@@ -20,7 +26,7 @@ const offsets = {
 type Body = { readonly lines: Buffer } | { readonly json: unknown };
 
 /** Sends records. */
-export function produceRoutes(app: FastifyInstance, { services, encoder }: MessagesContext): void {
+export function produceRoutes(app: FastifyInstance, { encoder }: MessagesContext): void {
   // JSON.parse would change large numbers.
   app.removeContentTypeParser(['application/json', 'text/plain']);
   app.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit: FILE_BYTES_MAX }, (request, bytes, done) => {
@@ -29,9 +35,12 @@ export function produceRoutes(app: FastifyInstance, { services, encoder }: Messa
     const isForm = type.startsWith('application/x-www-form-urlencoded');
     if (!isForm && !/^application\/(.+\+)?json\b/.test(type)) return done(null, { lines: bytes });
     try {
-      done(null, { json: parseJson(bytes.toString('utf8')) });
+      const text = bytes.toString('utf8');
+      request.reserveMemory(checkJsonLimits(text));
+      done(null, { json: parseJson(text) });
     } catch (error) {
       if (isForm) done(null, { lines: bytes });
+      else if (error instanceof HttpError) done(error);
       else done(new HttpError(400, `the request is no JSON: ${(error as Error).message}`));
     }
   });
@@ -56,42 +65,60 @@ export function produceRoutes(app: FastifyInstance, { services, encoder }: Messa
         },
       },
     },
-    async ({ params: { topic }, body, query }) => {
+    async ({ params: { topic }, body, query, services: { kafka }, reserveMemory }, reply) => {
       if (body === null || body === undefined) throw new HttpError(400, 'the request has no records');
-      const { records, placeOf } = await readBody(body, (json, place) => readInputRecord(json, topic, encoder, place));
-      if (records.length === 0) throw new HttpError(400, 'the request has no records');
-      if (query.check) return { count: records.length };
-      return { offsets: await send(services.kafka, topic, records, placeOf) };
+      const signal = disconnectSignal(reply);
+      const outbox = query.check
+        ? undefined
+        : new Outbox(topic, (await existingTopics(kafka, [topic]))[0]!.partitions.length);
+      let count = 0;
+      let turnMs = performance.now();
+      for (const { json, place } of inputsOf(body)) {
+        const record = await readInputRecord(json, topic, encoder, place);
+        if (outbox !== undefined) reserveMemory(outbox.add(record, place));
+        count++;
+        if (performance.now() - turnMs < TURN_MS) continue;
+        await setImmediate();
+        if (signal.aborted) throw new HttpError(400, 'the client has disconnected');
+        turnMs = performance.now();
+      }
+      if (count === 0) throw new HttpError(400, 'the request has no records');
+      return outbox === undefined ? { count } : { offsets: await outbox.send(kafka) };
     },
   );
 }
 
-type Read = (json: unknown, place: string) => Promise<OutgoingRecord>;
-
-async function readBody(
-  body: Body,
-  read: Read,
-): Promise<{ readonly records: OutgoingRecord[]; readonly placeOf: (index: number) => string }> {
-  const records: OutgoingRecord[] = [];
+/** The records of a body as JSON values. `place` begins the messages of errors. */
+function* inputsOf(body: Body): Generator<{ readonly json: unknown; readonly place: string }, void> {
   if ('lines' in body) {
-    const lines = textLines(body.lines);
-    for (const { number, text } of lines) {
+    let count = 0;
+    for (const _ of textLines(body.lines)) checkCount(++count);
+    for (const { number, text } of textLines(body.lines)) {
       const place = `line ${number}: `;
-      let json: unknown;
-      try {
-        json = parseJson(text);
-      } catch (error) {
-        throw new HttpError(400, `${place}this is no JSON: ${(error as Error).message}`);
-      }
-      records.push(await read(json, place));
+      yield { json: parseLine(text, place), place };
     }
-    return { records, placeOf: (index) => `line ${lines[index]!.number}: ` };
+    return;
   }
   const { json } = body;
-  const list = Array.isArray(json) ? json : (json as { readonly records?: unknown } | null)?.records;
-  if (list === undefined) return { records: [await read(json, '')], placeOf: () => '' };
+  const list = Array.isArray(json) ? json : ((json as { readonly records?: unknown } | null)?.records ?? [json]);
   if (!Array.isArray(list)) throw new HttpError(400, 'records must be an array');
-  const placeOf = (index: number): string => (list.length === 1 ? '' : `record ${index + 1}: `);
-  for (const [index, each] of list.entries()) records.push(await read(each, placeOf(index)));
-  return { records, placeOf };
+  checkCount(list.length);
+  for (const [index, each] of list.entries())
+    yield { json: each, place: list.length === 1 ? '' : `record ${index + 1}: ` };
+}
+
+function parseLine(text: string, place: string): unknown {
+  try {
+    checkJsonLimits(text);
+    return parseJson(text);
+  } catch (error) {
+    if (error instanceof HttpError) throw new HttpError(error.statusCode, `${place}${error.message}`);
+    throw new HttpError(400, `${place}this is no JSON: ${(error as Error).message}`);
+  }
+}
+
+function checkCount(count: number): void {
+  if (count <= RECORDS_MAX) return;
+  const limit = RECORDS_MAX.toLocaleString('en-US');
+  throw new HttpError(413, `an import may have ${limit} records: split the file, or use chronik produce`);
 }

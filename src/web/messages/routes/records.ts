@@ -19,7 +19,7 @@ const LENGTH_MAX = 200_000_000;
 
 /** Pages of records, and single ones. */
 export function recordRoutes(app: FastifyInstance, context: MessagesContext): void {
-  const { services, decoder } = context;
+  const { decoder } = context;
 
   app.get<{ Params: { topic: string }; Querystring: RecordQuery }>(
     '/_api/topics/:topic/records',
@@ -37,14 +37,14 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         response: { 200: pageSchema },
       },
     },
-    async ({ params: { topic }, query }, reply) => {
+    async ({ params: { topic }, query, services }, reply) => {
       const signal = disconnectSignal(reply);
       const filter = await readFilter(topic, query, context);
       const place = await resolvePlace(services.kafka, topic, query);
       const page =
         filter === undefined
           ? await readPage(await scanSource(services, topic), topic, place, query.limit, signal)
-          : await matchingPage(scanMatches(context, filter, place, query.limit, signal), place, query.limit);
+          : await matchingPage(scanMatches(context, services, filter, place, query.limit, signal), place, query.limit);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const records: string[] = [];
@@ -89,7 +89,7 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         },
       },
     },
-    async ({ params: { topic, partition, offset }, query }, reply) => {
+    async ({ params: { topic, partition, offset }, query, services }, reply) => {
       const record = await firstRecord(services.kafka, { topic, partition, offset }).catch((error: unknown) => {
         if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE))
           throw new HttpError(

@@ -1,11 +1,10 @@
 import type { FastifyInstance } from 'fastify';
 import { type DeadLetter, type KafkaClient, type Redriven, redriveDeadLetters } from '../../../client/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
-import type { MessagesContext } from '../context.ts';
 import { topicParams } from './record-query.ts';
 
 /** Sends dead letters back to where they come from. */
-export function redriveRoutes(app: FastifyInstance, { services: { kafka } }: MessagesContext): void {
+export function redriveRoutes(app: FastifyInstance): void {
   app.post<{ Params: { topic: string }; Querystring: { dryRun: boolean } }>(
     '/_api/topics/:topic/redrive',
     {
@@ -31,7 +30,7 @@ export function redriveRoutes(app: FastifyInstance, { services: { kafka } }: Mes
         },
       },
     },
-    async ({ params: { topic }, query: { dryRun } }, reply) =>
+    async ({ params: { topic }, query: { dryRun }, services: { kafka } }, reply) =>
       describe(await redriveAll(kafka, topic, dryRun, disconnectSignal(reply))),
   );
 }

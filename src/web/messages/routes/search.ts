@@ -32,17 +32,17 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
         },
       },
     },
-    async ({ params: { topic }, query }, reply) => {
+    async ({ params: { topic }, query, services }, reply) => {
       const signal = disconnectSignal(reply);
       const filter = await readFilter(topic, query, context);
       if (filter === undefined) throw new HttpError(400, 'say what to look for, with filter=… or search=…');
-      const place = await resolvePlace(context.services.kafka, topic, query);
+      const place = await resolvePlace(services.kafka, topic, query);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const lines = async function* (): AsyncGenerator<string, void> {
         try {
           const found: FoundRecord[] = [];
-          for await (const event of scanMatches(context, filter, place, query.limit, signal)) {
+          for await (const event of scanMatches(context, services, filter, place, query.limit, signal)) {
             const records: string[] = [];
             for (const hit of event.hits) {
               found.push(foundHit(hit));

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { KafkaClient } from '../../../client/index.ts';
-import { disconnectSignal, HttpError } from '../../api/index.ts';
+import { disconnectSignal, HttpError, onClose, Slots } from '../../api/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { makeFilter } from '../filter/make-filter.ts';
 import { formatCursor } from '../reading/cursor.ts';
@@ -15,7 +15,10 @@ const TAILS_MAX = 50;
 
 /** New records as they arrive. */
 export function tailRoutes(app: FastifyInstance, context: MessagesContext): void {
-  let running = 0;
+  const tails = new Slots(
+    TAILS_MAX,
+    () => new HttpError(429, `the limit of ${TAILS_MAX} tails is reached: try again later`),
+  );
   app.get<{ Params: { topic: string }; Querystring: RecordQuery & { rate: number } }>(
     '/_api/topics/:topic/tail',
     {
@@ -37,10 +40,10 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         },
       },
     },
-    async ({ params: { topic }, query, headers }, reply) => {
-      if (running >= TAILS_MAX) throw new HttpError(503, `${TAILS_MAX} readers follow topics already: try again later`);
+    async ({ params: { topic }, query, services, headers }, reply) => {
+      onClose(reply, tails.take());
       const signal = disconnectSignal(reply);
-      const { kafka } = context.services;
+      const { kafka } = services;
       const last = headers['last-event-id'];
       const filter = await readFilter(topic, query, context);
       const start =
@@ -51,8 +54,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
       const positions = new Map(ranges.map(({ partition, from }) => [partition, from]));
       // Nothing is opened before the first event is asked for: of a client that has left, nobody would close it.
       const events = async function* (): AsyncGenerator<string, void> {
-        running++;
-        const client = new KafkaClient([context.services.node.facts.kafka], 'chronik-console-tail');
+        const client = new KafkaClient([services.node.facts.kafka], 'chronik-console-tail');
         const chosen = query.partitions === undefined ? undefined : [...positions.keys()];
         const reader = new TailReader(client, topic, positions, chosen);
         const matcher = filter && (await makeFilter(filter, context.decoder));
@@ -60,7 +62,6 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
           const mark = (): string => formatCursor('oldest', reader.positions);
           yield* tailEvents({ reader, topic, decoder: context.decoder, matcher, query, signal, mark });
         } finally {
-          running--;
           client.close();
         }
       };

@@ -1,5 +1,5 @@
-import { existingTopics, type KafkaClient, sendRecords } from '../../../client/index.ts';
-import { partitionForKey } from '../../../protocol/index.ts';
+import { type KafkaClient, sendBatch } from '../../../client/index.ts';
+import { partitionForKey, RecordBatchBuilder } from '../../../protocol/index.ts';
 import { HttpError } from '../../api/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 
@@ -8,44 +8,66 @@ export interface SentRecord {
   readonly offset: number;
 }
 
-/** Records without a key are sent to the next partition after so many. */
+/** Records without a key are sent to the next partition after this many. */
 const KEYLESS_RECORDS = 100;
+/** A batch is complete at this size, which is well below the default `max.message.bytes`. */
+const BATCH_BYTES = 512 * 1024;
 
-/**
- * Sends records and returns where each of them is. Those of one partition keep their order. `places` says where a record comes from, for
- * errors. Throws KafkaError and HttpError; nothing is sent if a partition does not exist.
- */
-export async function send(
-  kafka: KafkaClient,
-  topic: string,
-  records: readonly OutgoingRecord[],
-  placeOf: (index: number) => string,
-): Promise<SentRecord[]> {
-  const [description] = await existingTopics(kafka, [topic]);
-  const count = description!.partitions.length;
-  let keyless = KEYLESS_RECORDS * Math.floor(Math.random() * count);
-  const byPartition = new Map<number, number[]>();
-  for (const [index, { partition, key }] of records.entries()) {
+interface Batch {
+  readonly builder: RecordBatchBuilder;
+  /** Of its records in the request. */
+  readonly indexes: number[];
+}
+
+/** The records of a request, encoded as batches: as objects, short records would take many times their size. */
+export class Outbox {
+  readonly #topic: string;
+  readonly #partitions: number;
+  readonly #batches = new Map<number, Batch[]>();
+  #keyless: number;
+  #count = 0;
+
+  constructor(topic: string, partitions: number) {
+    this.#topic = topic;
+    this.#partitions = partitions;
+    this.#keyless = KEYLESS_RECORDS * Math.floor(Math.random() * partitions);
+  }
+
+  /** Returns the size of the encoded record. Throws HttpError, which begins with `place`, if its partition does not exist. */
+  add(record: OutgoingRecord, place: string): number {
+    const { partition, key, value } = record;
+    const count = this.#partitions;
     if (partition !== undefined && partition >= count)
       throw new HttpError(
         400,
-        `${placeOf(index)}${topic} has no partition ${partition}: it has ${count}, and they count from 0`,
+        `${place}${this.#topic} has no partition ${partition}: it has ${count}, and they count from 0`,
       );
-    const chosen = partition ?? (key ? partitionForKey(key, count) : Math.floor(keyless++ / KEYLESS_RECORDS) % count);
-    const mine = byPartition.get(chosen);
-    if (mine === undefined) byPartition.set(chosen, [index]);
-    else mine.push(index);
+    const chosen =
+      partition ?? (key ? partitionForKey(key, count) : Math.floor(this.#keyless++ / KEYLESS_RECORDS) % count);
+    const batches = this.#batches.get(chosen) ?? [];
+    this.#batches.set(chosen, batches);
+    const sizeBytes =
+      (batches.at(-1)?.builder.sizeBytes ?? Number.POSITIVE_INFINITY) + (key?.length ?? 0) + (value?.length ?? 0);
+    if (sizeBytes > BATCH_BYTES) batches.push({ builder: new RecordBatchBuilder(), indexes: [] });
+    const { builder, indexes } = batches.at(-1)!;
+    const before = builder.sizeBytes;
+    builder.append(record);
+    indexes.push(this.#count++);
+    return builder.sizeBytes - before;
   }
-  const sent = new Array<SentRecord>(records.length);
-  await Promise.all(
-    [...byPartition].map(async ([partition, indexes]) => {
-      const offsets = await sendRecords(
-        kafka,
-        { topic, partition },
-        indexes.map((index) => records[index]!),
-      );
-      for (const [position, index] of indexes.entries()) sent[index] = { partition, offset: offsets[position]! };
-    }),
-  );
-  return sent;
+
+  /** Returns where each record is. Those of one partition keep their order. Throws KafkaError. */
+  async send(kafka: KafkaClient): Promise<SentRecord[]> {
+    const sent = new Array<SentRecord>(this.#count);
+    await Promise.all(
+      [...this.#batches].map(async ([partition, batches]) => {
+        for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
+          const baseOffset = await sendBatch(kafka, { topic: this.#topic, partition }, batch.builder.build());
+          for (const [position, index] of batch.indexes.entries())
+            sent[index] = { partition, offset: baseOffset + position };
+        }
+      }),
+    );
+    return sent;
+  }
 }

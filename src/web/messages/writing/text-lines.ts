@@ -16,17 +16,20 @@ const MARKS = [
 const SAMPLE_BYTES = 64;
 
 /** The lines with content of a file as people save it: with a byte-order mark or not, in UTF-8 or UTF-16, with any line ends. */
-export function textLines(bytes: Buffer): TextLine[] {
+export function* textLines(bytes: Buffer): Generator<TextLine, void> {
   const [mark, marked] = MARKS.find(([start]) => bytes.subarray(0, start.length).equals(start)) ?? [];
   const encoding = marked ?? unmarkedEncoding(bytes);
   const content = bytes.subarray(mark?.length ?? 0);
   if (encoding === 'utf-8' && !isUtf8(content))
     throw new HttpError(400, `${invalidPlace(content)}: save the file as UTF-8`);
   const text = new TextDecoder(encoding).decode(content);
-  return text
-    .split(/\r\n|\n|\r/)
-    .map((line, index) => ({ number: index + 1, text: line }))
-    .filter((line) => line.text.trim() !== '');
+  const lineEnd = /\r\n|\n|\r/g;
+  for (let start = 0, number = 1; start < text.length; number++) {
+    const end = lineEnd.exec(text);
+    const line = text.slice(start, end?.index);
+    start = end === null ? text.length : lineEnd.lastIndex;
+    if (line.trim() !== '') yield { number, text: line };
+  }
 }
 
 /** JSON begins with an ASCII character, which has a zero byte beside it in UTF-16. */

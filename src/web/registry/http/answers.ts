@@ -36,7 +36,7 @@ export async function versionAnswer(registry: SchemaRegistry, version: SchemaVer
 /** The text of a schema, in another form if the client asks for one that there is. */
 export async function textOf(registry: SchemaRegistry, version: SchemaVersion, format: unknown): Promise<string> {
   if (typeof format !== 'string' || format === '') return version.value.schema;
-  const parsed = await registry.parse(version);
+  const parsed = await registry.store.parse(version);
   return parsed.inFormat?.(format) ?? version.value.schema;
 }
 

@@ -25,8 +25,8 @@ export async function registerInConsole(
     const { version, id } = await register(registry, subject, request);
     return { version, effects: [`Version ${version} of ${subject} has the id ${id}.`] };
   }
-  const state = await registry.read();
-  const { compatibilityLevel: level } = effectiveConfig(state, subject, registry.defaultLevel).config;
+  const state = await registry.store.read();
+  const { compatibilityLevel: level } = effectiveConfig(state, subject, registry.store.defaultLevel).config;
   try {
     const { changes, result } = await decideRegistration(registry, state, subject, request);
     if (changes.length === 0)
@@ -60,7 +60,7 @@ export async function deleteSubjectInConsole(
   subject: string,
   isDryRun: boolean,
 ): Promise<Preview> {
-  const state = await registry.read();
+  const state = await registry.store.read();
   const versions = state.versions(subject);
   const isPermanent = versions.length > 0 && versions.every(({ isDeleted }) => isDeleted);
   return refusable(async () => {
@@ -90,7 +90,7 @@ export async function deleteVersionInConsole(
     if (found === undefined) throw errors.noVersion(version);
     return found;
   };
-  const { isDeleted } = choose(await registry.read());
+  const { isDeleted } = choose(await registry.store.read());
   return refusable(async () => {
     await deleteVersion(isDryRun ? registry.dryRun : registry, subject, choose, isDeleted);
     if (isDeleted) return { ...forGood(`version ${version} of ${subject}`), confirm: String(version) };
@@ -128,7 +128,7 @@ export function changeSettingsInConsole(
   const target = isDryRun ? registry.dryRun : registry;
   const whose = subject ?? 'all subjects without their own';
   return refusable(async () => {
-    const state = await registry.read();
+    const state = await registry.store.read();
     const effects: string[] = [];
     const changeLevel = async (): Promise<void> => {
       const own = state.config(subject)?.compatibilityLevel ?? null;

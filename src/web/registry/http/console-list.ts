@@ -60,7 +60,7 @@ export function rowOf(registry: SchemaRegistry, state: SchemaState, subject: str
   const versions = state.versions(subject);
   const active = versions.filter(({ isDeleted }) => !isDeleted);
   const latest = active.at(-1) ?? versions.at(-1)!;
-  const { config, source } = effectiveConfig(state, subject, registry.defaultLevel);
+  const { config, source } = effectiveConfig(state, subject, registry.store.defaultLevel);
   return {
     subject,
     type: latest.type,

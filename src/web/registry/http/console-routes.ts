@@ -1,7 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { KafkaClient } from '../../../client/index.ts';
 import { errors } from '../errors.ts';
-import type { SchemaRegistry } from '../schema-registry.ts';
 import { effectiveMode, LEVELS, MODES } from '../state/settings.ts';
 import {
   changeSettingsInConsole,
@@ -11,7 +9,7 @@ import {
   type SettingsChange,
 } from './console-changes.ts';
 import { type ListQuery, listSubjects, rowOf } from './console-list.ts';
-import { parameter, schemaOf } from './requests.ts';
+import { parameter, registryOf, schemaOf } from './requests.ts';
 import { schemaBody } from './route-schemas.ts';
 
 const listQuery = {
@@ -29,7 +27,7 @@ const settings = {
 };
 
 /** What the page for schemas needs besides Confluent's interface. */
-export function consoleRoutes(app: FastifyInstance, registry: SchemaRegistry, kafka: KafkaClient): void {
+export function consoleRoutes(app: FastifyInstance): void {
   const base = '/_api/schemas';
   const schema = (summary: string, query: object, body?: object) => ({
     tags: ['console: schemas'],
@@ -41,21 +39,21 @@ export function consoleRoutes(app: FastifyInstance, registry: SchemaRegistry, ka
   const change = { config: { access: 'change' } } as const;
 
   app.get(`${base}/subjects`, { schema: schema('List the subjects', listQuery) }, async (request) => {
-    const state = await registry.read();
+    const state = await registryOf(request).store.read();
     return {
-      ...listSubjects(registry, state, request.query as ListQuery),
-      compatibility: state.config(null)?.compatibilityLevel ?? registry.defaultLevel,
+      ...listSubjects(registryOf(request), state, request.query as ListQuery),
+      compatibility: state.config(null)?.compatibilityLevel ?? registryOf(request).store.defaultLevel,
       mode: state.mode(null) ?? 'READWRITE',
     };
   });
 
   app.get(`${base}/subjects/:subject`, { schema: schema('Read a subject with its versions', {}) }, async (request) => {
     const subject = parameter(request, 'subject');
-    const state = await registry.read();
+    const state = await registryOf(request).store.read();
     const versions = state.versions(subject);
     if (versions.length === 0) throw errors.noSubject(subject);
-    const row = rowOf(registry, state, subject);
-    const { topics } = await kafka.metadata(row.topic === null ? [] : [row.topic]);
+    const row = rowOf(registryOf(request), state, subject);
+    const { topics } = await request.services.kafka.metadata(row.topic === null ? [] : [row.topic]);
     return {
       ...row,
       topic: topics[0]?.errorCode === 0 ? row.topic : null,
@@ -82,19 +80,20 @@ export function consoleRoutes(app: FastifyInstance, registry: SchemaRegistry, ka
   app.post(
     `${base}/subjects/:subject/versions`,
     { ...change, schema: schema('Register a schema', dryRunQuery, schemaBody) },
-    (request) => registerInConsole(registry, parameter(request, 'subject'), schemaOf(request), isDryRun(request)),
+    (request) =>
+      registerInConsole(registryOf(request), parameter(request, 'subject'), schemaOf(request), isDryRun(request)),
   );
   app.delete(
     `${base}/subjects/:subject`,
     { ...change, schema: schema('Delete a subject, for good if it is deleted already', dryRunQuery) },
-    (request) => deleteSubjectInConsole(registry, parameter(request, 'subject'), isDryRun(request)),
+    (request) => deleteSubjectInConsole(registryOf(request), parameter(request, 'subject'), isDryRun(request)),
   );
   app.delete(
     `${base}/subjects/:subject/versions/:version`,
     { ...change, schema: schema('Delete a version, for good if it is deleted already', dryRunQuery) },
     (request) => {
       const version = Number(parameter(request, 'version'));
-      return deleteVersionInConsole(registry, parameter(request, 'subject'), version, isDryRun(request));
+      return deleteVersionInConsole(registryOf(request), parameter(request, 'subject'), version, isDryRun(request));
     },
   );
   for (const path of ['/settings', '/subjects/:subject/settings'])
@@ -103,7 +102,7 @@ export function consoleRoutes(app: FastifyInstance, registry: SchemaRegistry, ka
       { ...change, schema: schema('Set compatibility level and mode', dryRunQuery, settings) },
       (request) => {
         const subject = parameter(request, 'subject') || null;
-        return changeSettingsInConsole(registry, subject, request.body as SettingsChange, isDryRun(request));
+        return changeSettingsInConsole(registryOf(request), subject, request.body as SettingsChange, isDryRun(request));
       },
     );
 }

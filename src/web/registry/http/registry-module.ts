@@ -1,44 +1,50 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { assert, version } from '../../../base/index.ts';
+import { version } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { type MakeWebModule, statusOf, type WebServices } from '../../api/index.ts';
+import { checkJsonLimits, type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
 import { RegistryError } from '../errors.ts';
-import { SchemaRegistry } from '../schema-registry.ts';
 import { consoleRoutes } from './console-routes.ts';
+import { registryOf } from './requests.ts';
 import { describe } from './route-schemas.ts';
 import { schemaRoutes } from './schema-routes.ts';
 import { settingRoutes } from './setting-routes.ts';
 import { subjectRoutes } from './subject-routes.ts';
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
+/** Routes that tell nothing about schemas, and so need no permission. */
+const WITHOUT_SCHEMAS = /^(\/contexts\/:context)?\/(schemas\/types|v1\/metadata\/\w+)$/;
 
 /** Confluent's HTTP interface to the schema registry. */
-export const registryModule: MakeWebModule = (services) => {
-  const { schemas, config } = services;
-  assert(schemas instanceof SchemaRegistry, 'the schemas of the web process come from its registry');
-  return {
-    async routes(app) {
-      if (!config.boolean('schema.registry.enabled')) return;
-      prepare(app, services);
-      const routes = async (scope: FastifyInstance): Promise<void> => {
-        subjectRoutes(scope, schemas);
-        schemaRoutes(scope, schemas);
-        settingRoutes(scope, schemas);
-      };
-      await app.register(routes);
-      // The same for one context: /contexts/.sales/subjects.
-      await app.register(routes, { prefix: '/contexts/:context' });
-      metadataRoutes(app, schemas, services);
-      consoleRoutes(app, schemas, services.kafka);
-    },
-  };
-};
+export const registryModule: MakeWebModule = (host) => ({
+  async routes(app) {
+    const { config, facts } = host;
+    if (!config.boolean('schema.registry.enabled')) return;
+    prepare(app, host);
+    if (facts.login !== undefined)
+      app.addHook('onRequest', async (request) => {
+        if (!WITHOUT_SCHEMAS.test(request.routeOptions.url ?? ''))
+          await registryOf(request).authorize(config.string('kafkastore.topic'));
+      });
+    const routes = async (scope: FastifyInstance): Promise<void> => {
+      subjectRoutes(scope);
+      schemaRoutes(scope);
+      settingRoutes(scope);
+    };
+    await app.register(routes);
+    // The same for one context: /contexts/.sales/subjects.
+    await app.register(routes, { prefix: '/contexts/:context' });
+    metadataRoutes(app, host);
+    consoleRoutes(app);
+  },
+});
 
-function metadataRoutes(app: FastifyInstance, registry: SchemaRegistry, { node }: WebServices): void {
-  app.get('/contexts', describe('List the contexts'), async () => (await registry.read()).contexts());
+function metadataRoutes(app: FastifyInstance, { facts }: WebHost): void {
+  app.get('/contexts', describe('List the contexts'), async (request) =>
+    (await registryOf(request).store.read()).contexts(),
+  );
   app.get('/v1/metadata/id', describe('Tell which cluster the schemas belong to'), async () => {
-    const clusters = { 'kafka-cluster': node.facts.clusterId, 'schema-registry-cluster': 'schema-registry' };
+    const clusters = { 'kafka-cluster': facts.clusterId, 'schema-registry-cluster': 'schema-registry' };
     return { id: '', scope: { path: [], clusters } };
   });
   app.get('/v1/metadata/version', describe('Tell the version of the registry'), async () => ({
@@ -47,7 +53,7 @@ function metadataRoutes(app: FastifyInstance, registry: SchemaRegistry, { node }
   }));
 }
 
-function prepare(app: FastifyInstance, { config, logger }: WebServices): void {
+function prepare(app: FastifyInstance, { config, facts, logger }: WebHost): void {
   const parse = app.getDefaultJsonParser('error', 'error');
   app.removeContentTypeParser('application/json');
   app.addContentTypeParser(
@@ -55,8 +61,13 @@ function prepare(app: FastifyInstance, { config, logger }: WebServices): void {
     { parseAs: 'string' },
     (request, body, done) => {
       // Some clients name a type also where they send nothing.
-      if (body === '') done(null, undefined);
-      else parse(request, String(body), done);
+      if (body === '') return done(null, undefined);
+      try {
+        request.reserveMemory(checkJsonLimits(String(body)));
+      } catch (error) {
+        return done(error as Error);
+      }
+      parse(request, String(body), done);
     },
   );
   app.addHook('onRequest', async (request, reply) => {
@@ -64,7 +75,9 @@ function prepare(app: FastifyInstance, { config, logger }: WebServices): void {
     const accepted = String(request.headers.accept ?? '');
     const isPlain = accepted.includes('application/json') && !accepted.includes('schemaregistry');
     void reply.type(isPlain ? 'application/json' : MEDIA_TYPE);
-    if (config.boolean('schema.registry.auth.enabled')) checkUser(request, reply, config.list('schema.registry.users'));
+    // A request has only one name and password, so logins of Kafka users replace those of the registry.
+    if (facts.login === undefined && config.boolean('schema.registry.auth.enabled'))
+      checkUser(request, reply, config.list('schema.registry.users'));
   });
   app.setErrorHandler((error: Error, request, reply) => {
     // Who may not use the topic of the schemas may not use the registry.

@@ -1,7 +1,10 @@
 import type { FastifyRequest } from 'fastify';
+import { assert } from '../../../base/index.ts';
 import type { SchemaType } from '../../api/index.ts';
 import { errors, InvalidSchemaError, RegistryError } from '../errors.ts';
 import type { SchemaRequest } from '../registration.ts';
+import { SchemaRegistry } from '../schema-registry.ts';
+import { SchemaStore } from '../schema-store.ts';
 import { SCHEMA_TYPES } from '../schemas/index.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { canonicalSubject } from '../state/subject-names.ts';
@@ -10,6 +13,12 @@ import type { Reference } from '../storage/records.ts';
 const VERSION_MAX = 2 ** 31 - 1;
 
 export type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
+
+/** The registry for the user of a request. */
+export function registryOf({ services }: FastifyRequest): SchemaRegistry {
+  assert(services.schemas instanceof SchemaStore, 'the schemas of the web process come from its registry');
+  return new SchemaRegistry(services.schemas, services.kafka);
+}
 
 export function queryOf(request: FastifyRequest): Query {
   return request.query as Query;

@@ -1,11 +1,10 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../errors.ts';
-import type { SchemaRegistry } from '../schema-registry.ts';
 import { SCHEMA_TYPES } from '../schemas/index.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { canonicalSubject, contextOf, DEFAULT_CONTEXT } from '../state/subject-names.ts';
 import { schemaAnswer, textOf, versionAnswer } from './answers.ts';
-import { flag, idOf, page, parameter, queryOf } from './requests.ts';
+import { flag, idOf, page, parameter, queryOf, registryOf } from './requests.ts';
 import { describe, paging, text } from './route-schemas.ts';
 
 const FORMAT = { format: text('Another form of the schema: resolved (Avro), serialized (Protobuf).') };
@@ -15,7 +14,7 @@ const PLACE = {
 };
 
 /** Schemas by their id. */
-export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): void {
+export function schemaRoutes(app: FastifyInstance): void {
   const contextIn = (request: FastifyRequest): string =>
     contextOf(canonicalSubject(String(queryOf(request)['subject'] ?? ''), parameter(request, 'context') || undefined));
 
@@ -27,8 +26,8 @@ export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): vo
       const found = state.withId(context, id);
       return found.length === 0 && context !== DEFAULT_CONTEXT ? state.withId(DEFAULT_CONTEXT, id) : found;
     };
-    const known = isFresh ? [] : find(registry.known);
-    const found = known.length > 0 ? known : find(await registry.read());
+    const known = isFresh ? [] : find(await registryOf(request).store.recent());
+    const found = known.length > 0 ? known : find(await registryOf(request).store.read());
     if (found.length === 0) throw errors.noSchema(`Schema ${id}`);
     return found;
   };
@@ -55,8 +54,8 @@ export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): vo
     async (request) => {
       const query = queryOf(request);
       const [found] = await withId(request);
-      const answer = await schemaAnswer(registry, found!, query['format']);
-      const maxId = registry.known.highestId(contextOf(found!.subject));
+      const answer = await schemaAnswer(registryOf(request), found!, query['format']);
+      const maxId = (await registryOf(request).store.recent()).highestId(contextOf(found!.subject));
       return flag(query, 'fetchMaxId') ? { ...answer, maxId } : answer;
     },
   );
@@ -66,7 +65,7 @@ export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): vo
     describe('Read only the text of a schema', { query: { subject: PLACE.subject, ...FORMAT } }),
     async (request, reply) => {
       const [found] = await withId(request);
-      return reply.send(await textOf(registry, found!, queryOf(request)['format']));
+      return reply.send(await textOf(registryOf(request), found!, queryOf(request)['format']));
     },
   );
 
@@ -90,9 +89,9 @@ export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): vo
 
   app.get('/schemas/guids/:guid', describe('Read a schema by its GUID', { query: FORMAT }), async (request) => {
     const guid = parameter(request, 'guid');
-    const [found] = (await registry.read()).withGuid(guid);
+    const [found] = (await registryOf(request).store.read()).withGuid(guid);
     if (found === undefined) throw errors.noSchema(`Schema ${guid}`);
-    return schemaAnswer(registry, found, queryOf(request)['format']);
+    return schemaAnswer(registryOf(request), found, queryOf(request)['format']);
   });
 
   app.get(
@@ -107,14 +106,14 @@ export function schemaRoutes(app: FastifyInstance, registry: SchemaRegistry): vo
     }),
     async (request) => {
       const query = queryOf(request);
-      const state = await registry.read();
+      const state = await registryOf(request).store.read();
       const prefix = canonicalSubject(String(query['subjectPrefix'] ?? ''), parameter(request, 'context') || undefined);
       const found = state.subjects().flatMap((subject) => {
         if (!subject.startsWith(prefix)) return [];
         const versions = state.versions(subject).filter((each) => !each.isDeleted || flag(query, 'deleted'));
         return flag(query, 'latestOnly') ? versions.slice(-1) : versions;
       });
-      return Promise.all(page(found, query).map((each) => versionAnswer(registry, each, undefined)));
+      return Promise.all(page(found, query).map((each) => versionAnswer(registryOf(request), each, undefined)));
     },
   );
 }

@@ -1,9 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../errors.ts';
-import type { SchemaRegistry } from '../schema-registry.ts';
 import { removeConfig, removeMode, setConfig, setMode } from '../settings.ts';
 import { effectiveConfig, effectiveMode, LEVELS, MODES } from '../state/settings.ts';
-import { flag, parameter, queryOf, subjectOf } from './requests.ts';
+import { flag, parameter, queryOf, registryOf, subjectOf } from './requests.ts';
 import { describe, text } from './route-schemas.ts';
 
 const TO_GLOBAL = { defaultToGlobal: text('true: answer with what is in force if nothing is set for the subject.') };
@@ -19,24 +18,26 @@ const CONFIG_BODY = {
 };
 
 /** Compatibility levels and modes: of all subjects, of a context, of a subject. */
-export function settingRoutes(app: FastifyInstance, registry: SchemaRegistry): void {
+export function settingRoutes(app: FastifyInstance): void {
   /** null: all subjects. */
   const placeOf = (request: FastifyRequest): string | null =>
     parameter(request, 'subject') === '' && parameter(request, 'context') === '' ? null : subjectOf(request);
 
   const readConfig = async (request: FastifyRequest) => {
     const subject = placeOf(request);
-    const state = await registry.read();
+    const state = await registryOf(request).store.read();
     const own = state.config(subject);
-    if (subject === null) return { ...own, compatibilityLevel: own?.compatibilityLevel ?? registry.defaultLevel };
-    if (flag(queryOf(request), 'defaultToGlobal')) return effectiveConfig(state, subject, registry.defaultLevel).config;
+    if (subject === null)
+      return { ...own, compatibilityLevel: own?.compatibilityLevel ?? registryOf(request).store.defaultLevel };
+    if (flag(queryOf(request), 'defaultToGlobal'))
+      return effectiveConfig(state, subject, registryOf(request).store.defaultLevel).config;
     if (own === undefined) throw errors.noCompatibility(subject);
     return own;
   };
 
   const writeConfig = async (request: FastifyRequest) => {
     const { compatibilityLevel, ...rest } = await setConfig(
-      registry,
+      registryOf(request),
       placeOf(request),
       (request.body ?? {}) as Readonly<Record<string, unknown>>,
     );
@@ -44,14 +45,14 @@ export function settingRoutes(app: FastifyInstance, registry: SchemaRegistry): v
   };
 
   const deleteConfig = async (request: FastifyRequest) => {
-    const before = await removeConfig(registry, placeOf(request));
-    const level = before.compatibilityLevel ?? registry.defaultLevel;
+    const before = await removeConfig(registryOf(request), placeOf(request));
+    const level = before.compatibilityLevel ?? registryOf(request).store.defaultLevel;
     return { ...before, compatibilityLevel: level, compatibility: level };
   };
 
   const readMode = async (request: FastifyRequest) => {
     const subject = placeOf(request);
-    const state = await registry.read();
+    const state = await registryOf(request).store.read();
     if (subject === null) return { mode: state.mode(null) ?? 'READWRITE' };
     if (flag(queryOf(request), 'defaultToGlobal')) return { mode: effectiveMode(state, subject).mode };
     const mode = state.mode(subject);
@@ -61,10 +62,12 @@ export function settingRoutes(app: FastifyInstance, registry: SchemaRegistry): v
 
   const writeMode = async (request: FastifyRequest) => {
     const { mode } = (request.body ?? {}) as { readonly mode?: unknown };
-    return { mode: await setMode(registry, placeOf(request), mode, flag(queryOf(request), 'force')) };
+    return { mode: await setMode(registryOf(request), placeOf(request), mode, flag(queryOf(request), 'force')) };
   };
 
-  const deleteMode = async (request: FastifyRequest) => ({ mode: await removeMode(registry, placeOf(request)) });
+  const deleteMode = async (request: FastifyRequest) => ({
+    mode: await removeMode(registryOf(request), placeOf(request)),
+  });
 
   for (const path of ['', '/:subject']) {
     const whose = path === '' ? 'all subjects' : 'a subject';

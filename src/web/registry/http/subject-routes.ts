@@ -1,27 +1,26 @@
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { errors } from '../errors.ts';
 import { lookUp, register, testCompatibility } from '../registration.ts';
-import type { SchemaRegistry } from '../schema-registry.ts';
 import type { SchemaState } from '../state/schema-state.ts';
 import { canonicalSubject } from '../state/subject-names.ts';
 import { textOf, versionAnswer } from './answers.ts';
-import { flag, page, parameter, queryOf, schemaOf, subjectOf, versionOf } from './requests.ts';
+import { flag, page, parameter, queryOf, registryOf, schemaOf, subjectOf, versionOf } from './requests.ts';
 import { describe, paging, schemaBody, text } from './route-schemas.ts';
 
 const DELETED = { deleted: text('true: also what was deleted, but not permanently.') };
 const FORMAT = { format: text('Another form of the schema: resolved (Avro), serialized (Protobuf).') };
 
 /** Subjects and their versions. */
-export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): void {
+export function subjectRoutes(app: FastifyInstance): void {
   /** A subject may have an alias for another one, whose schemas it then has. */
   const aliased = (state: SchemaState, subject: string): string => {
     const alias = state.config(subject)?.alias;
     return alias === undefined || alias === '' ? subject : canonicalSubject(alias);
   };
-  const read = async (subject: string) => {
-    const state = await registry.read();
-    return { state, subject: aliased(state, subject) };
+  const read = async (request: FastifyRequest) => {
+    const state = await registryOf(request).store.read();
+    return { state, subject: aliased(state, subjectOf(request)) };
   };
 
   const listed = {
@@ -32,7 +31,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
   };
   app.get('/subjects', describe('List the subjects', { query: listed }), async (request) => {
     const query = queryOf(request);
-    const state = await registry.read();
+    const state = await registryOf(request).store.read();
     const context = parameter(request, 'context');
     // `:*:` stands for all contexts, which are listed anyway.
     const prefix = canonicalSubject(String(query['subjectPrefix'] ?? '').replace(/^:\*:/, ''), context || undefined);
@@ -53,9 +52,9 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     }),
     async (request) => {
       const query = queryOf(request);
-      const { subject } = await read(subjectOf(request));
-      const found = await lookUp(registry, subject, schemaOf(request), flag(query, 'deleted'));
-      return versionAnswer(registry, found, query['format']);
+      const { subject } = await read(request);
+      const found = await lookUp(registryOf(request), subject, schemaOf(request), flag(query, 'deleted'));
+      return versionAnswer(registryOf(request), found, query['format']);
     },
   );
 
@@ -63,7 +62,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
   app.delete(
     '/subjects/:subject',
     describe('Delete a subject with all versions', { access: 'program', query: permanent }),
-    (request) => deleteSubject(registry, subjectOf(request), flag(queryOf(request), 'permanent')),
+    (request) => deleteSubject(registryOf(request), subjectOf(request), flag(queryOf(request), 'permanent')),
   );
 
   app.get(
@@ -71,7 +70,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     describe('List the versions of a subject', { query: { deleted_only: listed.deleted_only, ...DELETED, ...paging } }),
     async (request) => {
       const query = queryOf(request);
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const found = state
         .versions(subject)
         .filter(({ isDeleted }) => (flag(query, 'deleted_only') ? isDeleted : !isDeleted || flag(query, 'deleted')));
@@ -91,8 +90,8 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
       body: schemaBody,
     }),
     async (request) => {
-      const { subject } = await read(subjectOf(request));
-      const { id, version, guid } = await register(registry, subject, schemaOf(request));
+      const { subject } = await read(request);
+      const { id, version, guid } = await register(registryOf(request), subject, schemaOf(request));
       // Without the text: clients would keep it in place of the form that they have sent.
       return { id, version, guid };
     },
@@ -103,9 +102,9 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     describe('Read a version', { query: { ...DELETED, ...FORMAT } }),
     async (request) => {
       const query = queryOf(request);
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const found = versionOf(state, subject, parameter(request, 'version'), flag(query, 'deleted'));
-      return versionAnswer(registry, found, query['format']);
+      return versionAnswer(registryOf(request), found, query['format']);
     },
   );
 
@@ -114,9 +113,9 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     describe('Read only the text of a version', { query: { ...DELETED, ...FORMAT } }),
     async (request, reply) => {
       const query = queryOf(request);
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const found = versionOf(state, subject, parameter(request, 'version'), flag(query, 'deleted'));
-      return reply.send(await textOf(registry, found, query['format']));
+      return reply.send(await textOf(registryOf(request), found, query['format']));
     },
   );
 
@@ -124,7 +123,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     '/subjects/:subject/versions/:version/referencedby',
     describe('List the ids of schemas that reference a version', { query: paging }),
     async (request) => {
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const { version } = versionOf(state, subject, parameter(request, 'version'), true);
       const referrers = state.referrers(subject, version).filter((each) => !each.isDeleted);
       return page([...new Set(referrers.map(({ id }) => id))], queryOf(request));
@@ -138,7 +137,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
       const subject = subjectOf(request);
       const isPermanent = flag(queryOf(request), 'permanent');
       const choose = (state: SchemaState) => versionOf(state, subject, parameter(request, 'version'), true);
-      return deleteVersion(registry, subject, choose, isPermanent);
+      return deleteVersion(registryOf(request), subject, choose, isPermanent);
     },
   );
 
@@ -149,7 +148,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     }),
     async (request) => {
       const query = queryOf(request);
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const keys = [query['key'] ?? []].flat();
       const values = [query['value'] ?? []].flat();
       const found = state.versions(subject).findLast(({ isDeleted, value }) => {
@@ -157,7 +156,7 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
         return (!isDeleted || flag(query, 'deleted')) && keys.every((key, index) => properties[key] === values[index]);
       });
       if (found === undefined) throw errors.noSchema();
-      return versionAnswer(registry, found, query['format']);
+      return versionAnswer(registryOf(request), found, query['format']);
     },
   );
 
@@ -174,10 +173,10 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
       body: schemaBody,
     }),
     async (request) => {
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const versions = state.versions(subject).filter((each) => !each.isDeleted);
       return answer(
-        await testCompatibility(registry, subject, schemaOf(request), versions),
+        await testCompatibility(registryOf(request), subject, schemaOf(request), versions),
         flag(queryOf(request), 'verbose'),
       );
     },
@@ -186,10 +185,10 @@ export function subjectRoutes(app: FastifyInstance, registry: SchemaRegistry): v
     '/compatibility/subjects/:subject/versions/:version',
     describe('Test a schema against one version', { access: 'read', query: compatibility, body: schemaBody }),
     async (request) => {
-      const { state, subject } = await read(subjectOf(request));
+      const { state, subject } = await read(request);
       const version = versionOf(state, subject, parameter(request, 'version'), false);
       return answer(
-        await testCompatibility(registry, subject, schemaOf(request), [version]),
+        await testCompatibility(registryOf(request), subject, schemaOf(request), [version]),
         flag(queryOf(request), 'verbose'),
       );
     },

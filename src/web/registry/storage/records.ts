@@ -1,4 +1,5 @@
 import type { SchemaType } from '../../api/index.ts';
+import { checkJsonLimits } from '../../api/index.ts';
 
 /** Another schema that this one names. */
 export interface Reference {
@@ -75,6 +76,8 @@ export function encodeChange(change: Change): KeyAndValue {
 export function decodeChange(key: Buffer | null, value: Buffer | null): Change | undefined {
   try {
     const { keytype, subject, version } = JSON.parse(String(key));
+    // What a request could not register would overflow the stack later.
+    checkJsonLimits(String(value));
     const content = value === null || value.length === 0 ? null : JSON.parse(String(value));
     if (content !== null && typeof content !== 'object') return undefined;
     switch (keytype) {

@@ -6,6 +6,7 @@ import {
   Fetcher,
   type KafkaClient,
   KafkaError,
+  type ReadNetwork,
   visibleBatches,
 } from '../../../client/index.ts';
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
@@ -49,12 +50,10 @@ export interface LogReader {
  * reads on, and decides again. So a change is always based on all changes before it, whoever made them and wherever the leader was.
  */
 export class SchemaLog {
-  readonly #kafka: KafkaClient;
   readonly #topic: string;
   readonly #reader: LogReader;
   readonly #fetcher: Fetcher;
   #topicId: string | undefined;
-  #leader: BrokerConnection | undefined;
   #nextOffset = 0;
   #next = { epoch: 0, sequence: 0 };
   #reading: Promise<void> | undefined;
@@ -62,9 +61,8 @@ export class SchemaLog {
   /** The change that this node is writing; `isFirst` is known when a batch with its number was read. */
   #own: { readonly turn: Turn; readonly records: readonly KeyAndValue[]; isFirst: boolean | undefined } | undefined;
 
-  constructor(kafka: KafkaClient, topic: string, reader: LogReader) {
-    this.#kafka = kafka;
-    this.#fetcher = new Fetcher(kafka);
+  constructor(network: ReadNetwork, topic: string, reader: LogReader) {
+    this.#fetcher = new Fetcher(network);
     this.#topic = topic;
     this.#reader = reader;
   }
@@ -93,16 +91,16 @@ export class SchemaLog {
   }
 
   /** Writes changes as number `turn`, all or none. Returns false if another node was first: what it wrote has been read then. */
-  async append(changes: readonly Change[], turn: Turn): Promise<boolean> {
+  async append(kafka: KafkaClient, changes: readonly Change[], turn: Turn): Promise<boolean> {
     const records = changes.map(encodeChange);
     const own = { turn, records, isFirst: undefined as boolean | undefined };
     this.#own = own;
     const startMs = performance.now();
     try {
       for (;;) {
-        const offset = await this.#produce(records, turn);
+        const offset = await this.#produce(kafka, records, turn);
         // The leader has had this number before, in a batch that is not in the log any more.
-        if (offset !== undefined && offset < turn.readTo) return await this.#startOver();
+        if (offset !== undefined && offset < turn.readTo) return await this.#startOver(kafka);
         await this.refresh();
         // A new leader may need a moment until it knows that the batch is committed.
         while (offset !== undefined && own.isFirst === undefined && this.#nextOffset <= offset) {
@@ -114,7 +112,7 @@ export class SchemaLog {
         if (offset !== undefined || this.#next.epoch !== turn.epoch || this.#next.sequence !== turn.sequence)
           return false;
         // The leader expects another number, but nothing new is committed yet.
-        if (performance.now() - startMs > REFUSED_MS_MAX) return await this.#startOver();
+        if (performance.now() - startMs > REFUSED_MS_MAX) return await this.#startOver(kafka);
         await sleep(REFUSED_PAUSE_MS);
       }
     } finally {
@@ -126,10 +124,10 @@ export class SchemaLog {
    * The leader knows a number that the log does not show any more. A higher epoch starts with 0 again, and what others still write in
    * the old one is refused from then on.
    */
-  async #startOver(): Promise<false> {
+  async #startOver(kafka: KafkaClient): Promise<false> {
     const noop = [encodeChange({ keytype: 'NOOP', value: null })];
     for (let epoch = this.#next.epoch + 1; ; epoch++) {
-      const offset = await this.#produce(noop, { epoch, sequence: 0 });
+      const offset = await this.#produce(kafka, noop, { epoch, sequence: 0 });
       if (offset === undefined) continue;
       while (this.#nextOffset <= offset) await this.refresh();
       return false;
@@ -138,6 +136,7 @@ export class SchemaLog {
 
   /** Returns the offset, or undefined if the leader expects another number. A repeated request stores nothing twice. */
   async #produce(
+    kafka: KafkaClient,
     records: readonly KeyAndValue[],
     { epoch, sequence }: Omit<Turn, 'readTo'>,
   ): Promise<number | undefined> {
@@ -148,9 +147,10 @@ export class SchemaLog {
     );
     const { INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER } = ErrorCode;
     const topicData = [{ name: this.#topic, partitionData: [{ index: 0, records: batch }] }];
-    return this.#askLeader(async (leader) => {
+    return kafka.retry(async () => {
+      const leader = await this.#findLeader(kafka);
       if (leader === undefined) {
-        await this.#createTopic();
+        await this.#createTopic(kafka);
         throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
       }
       const body = { acks: ACKS_ALL, timeoutMs: TIMEOUT_MS, topicData };
@@ -159,8 +159,9 @@ export class SchemaLog {
       if (errorCode === ErrorCode.NONE) return baseOffset;
       const error = new KafkaError(errorCode, errorMessage, this.#topic);
       if (error.is(INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER)) return undefined;
-      throw error;
-    });
+      // The leader has not heard of the new topic yet, or it was deleted: the next attempt finds out.
+      throw error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) ? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE) : error;
+    }, TIMEOUT_MS);
   }
 
   async #readToEnd(): Promise<void> {
@@ -214,38 +215,25 @@ export class SchemaLog {
     if (own.turn.sequence === batchHeader.baseSequence(bytes, at)) own.isFirst = isSame(records, own.records);
   }
 
-  async #createTopic(): Promise<void> {
+  async #createTopic(kafka: KafkaClient): Promise<void> {
     const configs = [{ name: 'cleanup.policy', value: 'compact' }];
     const topic = { name: this.#topic, numPartitions: 1, replicationFactor: -1, assignments: [], configs };
-    const controller = await this.#kafka.controller();
+    const controller = await kafka.controller();
     const { topics } = await controller.ask(createTopicsApi, { topics: [topic], timeoutMs: TIMEOUT_MS });
     const { errorCode, errorMessage } = topics[0]!;
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new KafkaError(errorCode, errorMessage, this.#topic);
   }
 
-  /** Gives `work` the leader of the partition, or undefined if there is no topic, again while leaders change. */
-  #askLeader<Result>(work: (leader: BrokerConnection | undefined) => Promise<Result>): Promise<Result> {
-    return this.#kafka.retry(async () => {
-      try {
-        if (this.#leader?.isOpen !== true) this.#leader = await this.#findLeader();
-        return await work(this.#leader);
-      } catch (error) {
-        this.#leader = undefined;
-        if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return await work(undefined);
-        throw error;
-      }
-    }, TIMEOUT_MS);
-  }
-
-  async #findLeader(): Promise<BrokerConnection | undefined> {
-    const { topics, brokers } = await this.#kafka.metadata([this.#topic]);
+  /** Undefined if there is no topic. */
+  async #findLeader(kafka: KafkaClient): Promise<BrokerConnection | undefined> {
+    const { topics, brokers } = await kafka.metadata([this.#topic]);
     const { errorCode, partitions } = topics[0]!;
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined;
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, this.#topic);
     const leader = brokers.find(({ nodeId }) => nodeId === partitions[0]!.leaderId);
     if (leader === undefined) throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, this.#topic);
-    return this.#kafka.broker(leader);
+    return kafka.broker(leader);
   }
 }
 

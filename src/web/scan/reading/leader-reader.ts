@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Fetched, Fetcher, type KafkaClient } from '../../../client/index.ts';
+import { type Fetched, Fetcher, type ReadNetwork } from '../../../client/index.ts';
 
 /** After each read, the leader has as much time for others as the read took, but no more than this. */
 const PAUSE_MS_MAX = 20;
@@ -17,8 +17,8 @@ export class LeaderReader {
   readonly #partition: ReadPartition;
   #pauseEndMs = 0;
 
-  constructor(kafka: KafkaClient, partition: ReadPartition) {
-    this.#fetcher = new Fetcher(kafka, { readUncommitted: partition.readUncommitted });
+  constructor(network: ReadNetwork, partition: ReadPartition) {
+    this.#fetcher = new Fetcher(network, { readUncommitted: partition.readUncommitted });
     this.#partition = partition;
   }
 

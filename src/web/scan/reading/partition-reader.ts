@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type AbortedTransaction, type KafkaClient, TransactionBatches } from '../../../client/index.ts';
+import { type AbortedTransaction, type ReadNetwork, TransactionBatches } from '../../../client/index.ts';
 import { batchHeader } from '../../../protocol/index.ts';
 import { findBatch } from './batch-search.ts';
 import { spanBatches, TRANSACTION_BITS } from './batch-span.ts';
@@ -68,12 +68,12 @@ export class PartitionReader {
   #emptyReads = 0;
 
   constructor(
-    kafka: KafkaClient,
+    network: ReadNetwork,
     partition: ReadPartition,
     range: { readonly from: number; readonly to: number },
     local: LocalLog | undefined,
   ) {
-    this.#leader = new LeaderReader(kafka, partition);
+    this.#leader = new LeaderReader(network, partition);
     this.#readUncommitted = partition.readUncommitted;
     this.#offset = range.from;
     this.#toOffset = range.to;

@@ -1,37 +1,30 @@
 import { Limiter } from '../../../base/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import { HttpError, type SchemaSource } from '../../api/index.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 /** Scans that share the threads at the same time. Others wait in order. */
 const RUNNING_MAX = 8;
 const WAITING_MAX = 64;
+/** A matcher that takes longer for one record ends its scan. */
+const MATCH_MS_MAX = 10_000;
 
 /** The threads of a web process, which all its scanners share, and how many scans may use them. */
 export class ScanThreads {
   readonly pool: WorkerPool;
   readonly #limiter = new Limiter(RUNNING_MAX);
   #scans = 0;
-  #users = 0;
   #lastTaskId = 0;
 
-  static readonly #shared = new WeakMap<WebServices, ScanThreads>();
-
-  private constructor(services: WebServices, matchMsMax: number, threads: number | undefined) {
-    this.pool = new WorkerPool(services.schemas, matchMsMax, threads);
+  /** `threads` defaults to one less than there are cores, and at most 6. */
+  constructor(
+    schemas: SchemaSource,
+    { matchMsMax = MATCH_MS_MAX, threads }: { readonly matchMsMax?: number; readonly threads?: number } = {},
+  ) {
+    this.pool = new WorkerPool(schemas, matchMsMax, threads);
   }
 
-  /** To be released with `release`. */
-  static of(services: WebServices, matchMsMax: number, threads?: number): ScanThreads {
-    const shared = ScanThreads.#shared.get(services) ?? new ScanThreads(services, matchMsMax, threads);
-    ScanThreads.#shared.set(services, shared);
-    shared.#users++;
-    return shared;
-  }
-
-  async release(services: WebServices): Promise<void> {
-    if (--this.#users > 0) return;
-    ScanThreads.#shared.delete(services);
-    await this.pool.close();
+  close(): Promise<void> {
+    return this.pool.close();
   }
 
   /** Resolves when a scan may begin; `leave` must follow. Throws HttpError if too many wait. */

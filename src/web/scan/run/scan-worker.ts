@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { workerFile } from '../../../base/index.ts';
-import { HttpError, type SchemaSource, type StoredSchema } from '../../api/index.ts';
+import { Channel, workerFile } from '../../../base/index.ts';
+import { HttpError, type SchemaSource, schemaMethods } from '../../api/index.ts';
 import { CallWatch } from '../work/call-watch.ts';
 import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
 
@@ -13,7 +13,7 @@ const CANCELLED_CALL_MS_MAX = 1_000;
 export class ScanWorker {
   readonly #worker: Worker;
   readonly #watch = new CallWatch();
-  readonly #schemas: SchemaSource;
+  readonly #channel: Channel<object>;
   readonly #callMsMax: number;
   readonly #finishing = new Map<number, (summary: unknown) => void>();
   #running:
@@ -24,7 +24,7 @@ export class ScanWorker {
 
   /** `callMsMax`: how long a matcher may take for one record. `onEnd` is called when the thread has ended, for whatever reason. */
   constructor(schemas: SchemaSource, callMsMax: number, onEnd: () => void) {
-    this.#schemas = schemas;
+    this.#channel = new Channel((message) => this.#tell(message), schemaMethods(schemas));
     this.#callMsMax = callMsMax;
     this.#worker = new Worker(workerFile('web/scan/scan'), {
       workerData: this.#watch.memory,
@@ -103,8 +103,8 @@ export class ScanWorker {
   }
 
   #receive(message: FromWorker): void {
-    if (message.kind === 'schema') void this.#answer(message);
-    else if (message.kind === 'finished') {
+    if (this.#channel.receive(message)) return;
+    if (message.kind === 'finished') {
       this.#finishing.get(message.taskId)?.(message.summary);
       this.#finishing.delete(message.taskId);
     } else if (message.kind === 'done') this.#settle(message.result);
@@ -117,11 +117,5 @@ export class ScanWorker {
     this.#call = undefined;
     if (outcome instanceof Error) running?.outcome.reject(outcome);
     else running?.outcome.resolve(outcome);
-  }
-
-  async #answer({ id, question, parameter }: FromWorker & { kind: 'schema' }): Promise<void> {
-    const asked: Promise<StoredSchema | undefined> | undefined = this.#schemas[question]?.(parameter);
-    const schema = await asked?.catch(() => undefined);
-    this.#tell({ kind: 'schema', id, schema });
   }
 }

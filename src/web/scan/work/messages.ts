@@ -1,4 +1,4 @@
-import type { SchemaSource, StoredSchema } from '../../api/index.ts';
+import type { ChannelMessage } from '../../../base/index.ts';
 import type { ScanRange, ScanSource } from '../types.ts';
 import type { PackedHits } from './hit-pack.ts';
 
@@ -43,17 +43,15 @@ export interface Failure {
   readonly message: string;
 }
 
-export type SchemaQuestion = keyof SchemaSource;
-
 export type ToWorker =
   /** A slice of a scan. One at a time. */
   | { readonly kind: 'slice'; readonly order: SliceOrder }
   /** The scan has ended: return the matcher's last summary, and forget the matcher. */
   | { readonly kind: 'finish'; readonly taskId: number }
-  | { readonly kind: 'schema'; readonly id: number; readonly schema: StoredSchema | undefined };
+  | ChannelMessage;
 
 export type FromWorker =
   | { readonly kind: 'done'; readonly result: SliceResult }
   | { readonly kind: 'failed'; readonly failure: Failure }
   | { readonly kind: 'finished'; readonly taskId: number; readonly summary: unknown }
-  | { readonly kind: 'schema'; readonly id: number; readonly question: SchemaQuestion; readonly parameter: never };
+  | ChannelMessage;

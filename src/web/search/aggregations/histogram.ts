@@ -1,6 +1,7 @@
 import type { Document } from '../document/document.ts';
 import { type Leaf, scalarOf } from '../document/values.ts';
 import { parseDate, parseDateMath, parseZone, startOf } from '../query/dates.ts';
+import { extremesOf } from '../query/exact.ts';
 import { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
@@ -252,7 +253,7 @@ export function autoDateHistogram(options: Options, buckets: Buckets): Aggregati
   const fit = (state: AutoState): void => {
     while (state.step < steps.length - 1) {
       const keys = [...state.buckets.keys()];
-      const [first, last] = [Math.min(...keys), Math.max(...keys)];
+      const { min: first, max: last } = extremesOf(keys);
       if (keys.length === 0 || (last - first) / steps[state.step]! < countMax) return;
       coarsen(state, state.step + 1);
     }

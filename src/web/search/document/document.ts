@@ -70,7 +70,8 @@ function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unk
   for (const { key, value } of headers) {
     const text = value === null ? null : value.toString('utf8');
     const before = named[key];
-    named[key] = before === undefined ? text : Array.isArray(before) ? [...before, text] : [before, text];
+    if (Array.isArray(before)) before.push(text);
+    else named[key] = before === undefined ? text : [before, text];
   }
   return named;
 }

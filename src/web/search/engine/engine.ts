@@ -1,6 +1,5 @@
 import type { WebServices } from '../../api/index.ts';
 import { toJson } from '../../decoding/index.ts';
-import { Scanner } from '../../scan/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
 import { answerOf } from './answer.ts';
@@ -15,16 +14,13 @@ export interface Search {
   readonly startMs: number;
 }
 
-/** Runs searches over topics. */
+/** Runs the searches of all users. */
 export class SearchEngine {
-  readonly #services: WebServices;
   readonly #index: SearchIndex | undefined;
-  #scanner: Scanner | undefined;
   startedCount = 0;
   #count = 0;
 
-  constructor(services: WebServices, index: SearchIndex | undefined) {
-    this.#services = services;
+  constructor(index: SearchIndex | undefined) {
     this.#index = index;
   }
 
@@ -33,18 +29,16 @@ export class SearchEngine {
   }
 
   /** Checks a request and finds its topics. Throws SearchError, KafkaError. */
-  async prepare(expression: string, body: unknown, choice?: TopicChoice): Promise<Search> {
+  async prepare(services: WebServices, expression: string, body: unknown, choice?: TopicChoice): Promise<Search> {
     const startMs = performance.now();
     const nowMs = Date.now();
     const request = compileRequest(body, nowMs);
-    const chosen = await chosenTopics(this.#services.kafka, expression, choice);
-    const topics = await withRecords(this.#services.kafka, chosen);
-    this.#scanner ??= new Scanner(this.#services);
+    const chosen = await chosenTopics(services.kafka, expression, { ...choice, needsRead: true });
+    const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
-      services: this.#services,
-      scanner: this.#scanner,
+      services,
       index: this.#index,
-      topics: topics.map(({ name }) => name!),
+      topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitions: chosen.reduce((sum, { partitions }) => sum + partitions.length, 0),
       request,
       task: { body: toJson(body ?? {}), nowMs },
@@ -69,13 +63,15 @@ export class SearchEngine {
   }
 
   /** The answer in JSON. */
-  async answer(expression: string, body: unknown, signal: AbortSignal, choice?: TopicChoice): Promise<string> {
-    const search = await this.prepare(expression, body, choice);
+  async answer(
+    services: WebServices,
+    expression: string,
+    body: unknown,
+    signal: AbortSignal,
+    choice?: TopicChoice,
+  ): Promise<string> {
+    const search = await this.prepare(services, expression, body, choice);
     await this.run(search, signal);
     return answerOf(search.running, performance.now() - search.startMs);
-  }
-
-  async close(): Promise<void> {
-    await this.#scanner?.close();
   }
 }

@@ -1,7 +1,7 @@
 import { workerFile } from '../../../base/index.ts';
-import { KafkaError } from '../../../client/index.ts';
+import { type ClusterAddress, KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { resolveRange, type Scanner, type ScanRange } from '../../scan/index.ts';
+import { resolveRange, Scanner, type ScanRange } from '../../scan/index.ts';
 import { type Findings, mergeFindings } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/need.ts';
 import type { SearchRequest } from '../request/search-request.ts';
@@ -26,9 +26,16 @@ export interface IndexAnswer {
   readonly isComplete: boolean;
 }
 
+/** A search in one topic, by a user who may read it. */
+export interface IndexQuery {
+  readonly task: SearchTask;
+  readonly topicId: string;
+  readonly address: ClusterAddress;
+}
+
 export interface SearchIndex {
   /** Undefined if there is no index of this topic here. */
-  lookUp(task: SearchTask, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
+  lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
 }
 
 export interface SearchProgress {
@@ -63,7 +70,8 @@ export class RunningSearch {
   readonly #services: WebServices;
   readonly #scanner: Scanner;
   readonly #index: SearchIndex | undefined;
-  readonly #topics: readonly string[];
+  /** Ids by name. */
+  readonly #topics: ReadonlyMap<string, string>;
   readonly #task: Omit<SearchTask, 'topic'>;
   readonly #states = new Map<string, TopicState>();
   readonly #end = new AbortController();
@@ -72,9 +80,8 @@ export class RunningSearch {
 
   constructor(options: {
     readonly services: WebServices;
-    readonly scanner: Scanner;
     readonly index: SearchIndex | undefined;
-    readonly topics: readonly string[];
+    readonly topics: ReadonlyMap<string, string>;
     /** Of all topics that the request names. */
     readonly partitions: number;
     readonly request: SearchRequest;
@@ -82,7 +89,7 @@ export class RunningSearch {
   }) {
     this.request = options.request;
     this.#services = options.services;
-    this.#scanner = options.scanner;
+    this.#scanner = new Scanner(options.services);
     this.#index = options.index;
     this.#topics = options.topics;
     this.#task = options.task;
@@ -96,7 +103,7 @@ export class RunningSearch {
       this.#end.abort();
     }, this.request.timeoutMs);
     const either = AbortSignal.any([signal, this.#end.signal]);
-    const waiting = [...this.#topics];
+    const waiting = [...this.#topics.keys()];
     const work = async (): Promise<void> => {
       for (let topic = waiting.shift(); topic !== undefined && !either.aborted; topic = waiting.shift())
         await this.#search(topic, either);
@@ -107,7 +114,7 @@ export class RunningSearch {
       clearTimeout(timer);
     }
     this.isComplete = !either.aborted && !this.#isCut && this.failures.length === 0;
-    if (this.failures.length > 0 && this.failures.length === this.#topics.length) throw this.failures[0]!.error;
+    if (this.failures.length > 0 && this.failures.length === this.#topics.size) throw this.failures[0]!.error;
   }
 
   /** What was found so far. */
@@ -143,7 +150,8 @@ export class RunningSearch {
     if (progress.totalRecords === 0) return;
     let state: TopicState = { indexed: [], scanned: [], progress, reachedMs: undefined };
     this.#states.set(topic, state);
-    const answer = await this.#index?.lookUp(task, ranges, signal);
+    const search = { task, topicId: this.#topics.get(topic)!, address: this.#services.node.facts.kafka };
+    const answer = await this.#index?.lookUp(search, ranges, signal);
     if (answer !== undefined) {
       state = { ...state, indexed: answer.findings, progress: { ...progress, indexedRecords: answer.records } };
       if (!answer.isComplete) this.#isCut = true;
@@ -203,7 +211,7 @@ export class RunningSearch {
     if (sort.time === undefined || !aggregations.isEmpty) return false;
     const states = [...this.#states.values()];
     const total = states.reduce((sum, { indexed, scanned }) => sum + totalOf(indexed) + totalOf(scanned), 0);
-    if (total < Math.max(countMax, from + size) || states.length < this.#topics.length) return false;
+    if (total < Math.max(countMax, from + size) || states.length < this.#topics.size) return false;
     if (size === 0) return true;
     const worst = this.findings().hits.at(-1)?.sort[0] as number | undefined;
     if (worst === undefined) return false;

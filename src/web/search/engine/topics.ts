@@ -3,6 +3,7 @@ import {
   existingTopics,
   type KafkaClient,
   LATEST,
+  mayRead,
   offsetsAt,
   partitionKey,
   type TopicPartition,
@@ -14,6 +15,8 @@ import { SearchError } from '../request/search-error.ts';
 export interface TopicChoice {
   /** A name that does not exist is left out instead of refused. */
   readonly ignoresUnavailable?: boolean | undefined;
+  /** Patterns leave out topics that the user may not read, and names of such topics are refused. An index has no ACLs. */
+  readonly needsRead?: boolean;
 }
 
 /**
@@ -23,29 +26,45 @@ export interface TopicChoice {
 export async function chosenTopics(
   kafka: KafkaClient,
   expression: string,
-  { ignoresUnavailable = false }: TopicChoice = {},
+  choice: TopicChoice = {},
 ): Promise<readonly MetadataResponseTopic[]> {
   const parts = expression
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
   const all = parts.length === 0 ? ['*'] : parts.map((part) => (part === '_all' ? '*' : part));
-  if (all.some((part) => part.includes('*') || part.startsWith('-'))) return matching(kafka, all, ignoresUnavailable);
+  if (all.some((part) => part.includes('*') || part.startsWith('-'))) return matching(kafka, all, choice);
   const names = [...new Set(all)];
-  if (!ignoresUnavailable)
-    return existingTopics(kafka, names).catch((error: unknown) => {
-      throw notFound(error, names);
-    });
-  const { topics } = await kafka.metadata(names);
-  return topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+  if (choice.ignoresUnavailable === true) {
+    const { topics } = await kafka.metadata(names, choice.needsRead);
+    return topics.filter((topic) => topic.errorCode === ErrorCode.NONE && isAllowed(topic, choice));
+  }
+  const topics = await existingTopics(kafka, names, choice.needsRead).catch((error: unknown) => {
+    throw notFound(error, names);
+  });
+  for (const topic of topics) if (!isAllowed(topic, choice)) throw forbidden(topic);
+  return topics;
+}
+
+function isAllowed(topic: MetadataResponseTopic, { needsRead = false }: TopicChoice): boolean {
+  return !needsRead || mayRead(topic);
+}
+
+function forbidden({ name }: MetadataResponseTopic): SearchError {
+  return new SearchError(
+    `this needs Read on the topic ${name} (TOPIC_AUTHORIZATION_FAILED)`,
+    'security_exception',
+    403,
+  );
 }
 
 async function matching(
   kafka: KafkaClient,
   parts: readonly string[],
-  ignoresUnavailable: boolean,
+  choice: TopicChoice,
 ): Promise<readonly MetadataResponseTopic[]> {
-  const { topics } = await kafka.metadata(null);
+  const { ignoresUnavailable = false } = choice;
+  const { topics } = await kafka.metadata(null, choice.needsRead);
   const chosen = new Set<MetadataResponseTopic>();
   for (const part of parts) {
     const isExcluded = part.startsWith('-');
@@ -53,21 +72,31 @@ async function matching(
     if (!name.includes('*')) {
       const topic = topics.find((each) => each.name === name);
       if (isExcluded && topic !== undefined) chosen.delete(topic);
-      else if (topic !== undefined) chosen.add(topic);
-      else if (!ignoresUnavailable && !isExcluded) throw unknownIndex(name);
+      else if (topic !== undefined && isAllowed(topic, choice)) chosen.add(topic);
+      else if (!ignoresUnavailable && !isExcluded) throw topic === undefined ? unknownIndex(name) : forbidden(topic);
       continue;
     }
-    const pattern = new RegExp(`^${name.split('*').map(escaped).join('.*')}$`);
+    const pattern = name.split('*');
     for (const topic of topics) {
-      if (!pattern.test(topic.name ?? '')) continue;
+      if (!matchesPattern(topic.name ?? '', pattern)) continue;
       if (isExcluded) chosen.delete(topic);
-      else if (!topic.isInternal && !topic.name!.startsWith('__')) chosen.add(topic);
+      else if (!topic.isInternal && !topic.name!.startsWith('__') && isAllowed(topic, choice)) chosen.add(topic);
     }
   }
   return [...chosen].sort((a, b) => (a.name! < b.name! ? -1 : 1));
 }
 
-const escaped = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&');
+/** `parts` is a pattern split at its stars. A regular expression would take exponential time for many of them. */
+function matchesPattern(name: string, parts: readonly string[]): boolean {
+  if (!name.startsWith(parts[0]!)) return false;
+  let at = parts[0]!.length;
+  for (const part of parts.slice(1, -1)) {
+    const found = name.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return name.slice(at).endsWith(parts.at(-1)!);
+}
 
 function unknownIndex(name: string): SearchError {
   return new SearchError(`no such index [${name}]: there is no topic with this name`, 'index_not_found_exception', 404);

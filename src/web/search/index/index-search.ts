@@ -6,7 +6,7 @@ import { compileRequest, type SearchRequest } from '../request/search-request.ts
 import { parseBody } from '../request/task.ts';
 import type { LookUp, LookUpResult } from './messages.ts';
 import type { RecordFetcher } from './record-fetcher.ts';
-import { sliceFiles } from './slice-file.ts';
+import { SCHEMAS_MAX, type SliceState, sliceFiles } from './slice-file.ts';
 import type { Candidates, SliceReader } from './slice-reader.ts';
 
 /** So many records are read one by one; more only if they are few among the others. Otherwise a scan is faster. */
@@ -20,6 +20,8 @@ interface Tools {
   readonly records: Pick<RecordFetcher, 'read'>;
   readonly open: (path: string) => SliceReader;
   readonly close: (path: string) => void;
+  /** Of the schema that the registry has now for an id or GUID. */
+  readonly fingerprintOf: (key: number | string) => Promise<string>;
 }
 
 /** Answers one search from the slices of some partitions, as far as they go. */
@@ -46,6 +48,7 @@ class IndexSearch {
   /** Found by the index, to be compared with the request. */
   #candidates: Place[] = [];
   #isComplete = true;
+  readonly #fingerprints = new Map<number | string, string>();
 
   constructor(lookUp: LookUp, tools: Tools, damaged: Set<string>) {
     this.#damaged = damaged;
@@ -68,7 +71,8 @@ class IndexSearch {
       const paths = sliceFiles(folder).filter((path) => !this.#damaged.has(path));
       for (const path of isNewestFirst ? paths.toReversed() : paths) {
         if (this.#isStopped()) break;
-        this.#searchSlice(path, { partition, from, to }, isCompacted, isNewestFirst);
+        if (await this.#hasCurrentSchemas(path))
+          this.#searchSlice(path, { partition, from, to }, isCompacted, isNewestFirst);
       }
     }
     const { records } = this.#tools;
@@ -86,6 +90,24 @@ class IndexSearch {
     };
   }
 
+  /** A slice whose records were decoded with other schemas has the wrong words, and is built again like a damaged one. */
+  async #hasCurrentSchemas(path: string): Promise<boolean> {
+    let used: SliceState['schemas'];
+    try {
+      used = this.#tools.open(path).read(({ schemas }) => schemas);
+    } catch {
+      this.#damaged.add(path);
+      this.#tools.close(path);
+      return false;
+    }
+    if (used.length > SCHEMAS_MAX) return false;
+    const unknown = used.filter(([key]) => !this.#fingerprints.has(key));
+    await Promise.all(unknown.map(async ([key]) => this.#fingerprints.set(key, await this.#tools.fingerprintOf(key))));
+    if (used.every(([key, fingerprint]) => this.#fingerprints.get(key) === fingerprint)) return true;
+    this.#damaged.add(path);
+    return false;
+  }
+
   #searchSlice(path: string, range: ScanRange, isCompacted: boolean, isNewestFirst: boolean): void {
     try {
       const reader = this.#tools.open(path);
@@ -93,7 +115,9 @@ class IndexSearch {
         const { partition } = range;
         const from = Math.max(range.from, state.first);
         const to = Math.min(range.to, state.next);
-        if (from >= to) return;
+        // The indexer may have added records with further schemas since they were checked.
+        if (from >= to || state.schemas.some(([key, fingerprint]) => this.#fingerprints.get(key) !== fingerprint))
+          return;
         const found = reader.find(this.#request.clause.need, state, from, to, isNewestFirst);
         const isAnswered =
           found.isExact && !isCompacted && !this.#needsRecords

@@ -1,16 +1,16 @@
 // Worker thread that writes the search indexes of this node, behind everything else that runs.
+
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { lowerThreadPriority } from '../../../base/index.ts';
-import type { SearchablePartition } from '../../api/index.ts';
+import { Channel, lowerThreadPriority } from '../../../base/index.ts';
+import { Fetcher, KafkaClient } from '../../../client/index.ts';
+import { nodeNetwork, remoteSchemas, type SearchablePartition } from '../../api/index.ts';
 import { Decoder } from '../../decoding/index.ts';
 import { DiskSpace } from './disk-space.ts';
-import type { FromIndexer, ToIndexer, WorkerSetup } from './messages.ts';
+import type { FromIndexer, HostMethods, ToIndexer, WorkerSetup } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
-import { RecordFetcher } from './record-fetcher.ts';
-import { WorkerSchemas } from './worker-schemas.ts';
 
 /** While nothing comes in, files are closed after this time. */
 const RELEASE_MS = 30_000;
@@ -28,10 +28,13 @@ interface Followed {
   pausedUntilMs: number;
 }
 
-const { folder, source, sliceRecords } = workerData as WorkerSetup;
-const schemas = new WorkerSchemas();
-const decoder = new Decoder(schemas);
-const tools = { source, records: new RecordFetcher(source.address, decoder), decoder, sliceRecords };
+const { folder, facts, sliceRecords } = workerData as WorkerSetup;
+const channel = new Channel<HostMethods>(tell);
+const network =
+  facts.login === undefined
+    ? new KafkaClient([facts.kafka], 'chronik-search')
+    : nodeNetwork(facts.nodeId, (request) => channel.call('relay', request));
+const tools = { network, fetcher: new Fetcher(network), decoder: new Decoder(remoteSchemas(channel)), sliceRecords };
 const followed = new Map<string, Followed>();
 lowerThreadPriority();
 const signal = new AbortController().signal;
@@ -73,14 +76,12 @@ function deleteStrangers(): void {
 }
 
 parentPort!.on('message', (message: ToIndexer) => {
-  if (message.kind === 'schema') schemas.answered(message);
-  else {
-    try {
-      if (message.kind === 'partitions') update(message.partitions);
-      else for (const { index } of followed.values()) index.dropPath(message.path);
-    } catch (error) {
-      tell({ kind: 'problem', message: `cannot use the search index in ${folder}: ${(error as Error).message}` });
-    }
+  if (channel.receive(message)) return;
+  try {
+    if (message.kind === 'partitions') update(message.partitions);
+    else for (const { index } of followed.values()) index.dropPath(message.path);
+  } catch (error) {
+    tell({ kind: 'problem', message: `cannot use the search index in ${folder}: ${(error as Error).message}` });
   }
   wake.resolve();
 });

@@ -1,20 +1,24 @@
 // Worker thread that answers searches from the indexes of this node.
 import { existsSync } from 'node:fs';
-import { parentPort, workerData } from 'node:worker_threads';
-import { Decoder } from '../../decoding/index.ts';
+import { parentPort } from 'node:worker_threads';
+import { Channel, type ChannelMessage } from '../../../base/index.ts';
+import { remoteSchemas } from '../../api/index.ts';
+import { Decoder, schemaFingerprint } from '../../decoding/index.ts';
+import { UserClients } from '../../scan/index.ts';
 import { searchIndexes } from './index-search.ts';
-import type { FromLookUp, ToLookUp, WorkerSetup } from './messages.ts';
+import type { HostMethods, LookUp, LookUpMethods, LookUpResult } from './messages.ts';
 import { RecordFetcher } from './record-fetcher.ts';
 import { SliceReader } from './slice-reader.ts';
-import { WorkerSchemas } from './worker-schemas.ts';
 
 /** Files that stay open. */
 const READERS_MAX = 64;
 const TIDY_MS = 30_000;
 
-const { source } = workerData as WorkerSetup;
-const schemas = new WorkerSchemas();
-const records = new RecordFetcher(source.address, new Decoder(schemas));
+const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(message), {
+  search,
+} satisfies LookUpMethods);
+const decoder = new Decoder(remoteSchemas(channel));
+const clients = new UserClients('chronik-search');
 const readers = new Map<string, SliceReader>();
 
 function open(path: string): SliceReader {
@@ -37,14 +41,13 @@ setInterval(() => {
   for (const path of readers.keys()) if (!existsSync(path)) close(path);
 }, TIDY_MS).unref();
 
-parentPort!.on('message', (message: ToLookUp) => {
-  if (message.kind === 'schema') {
-    schemas.answered(message);
-    return;
-  }
-  const { id, lookUp } = message;
-  searchIndexes(lookUp, { records, open, close }).then(
-    (result) => parentPort!.postMessage({ kind: 'found', id, result } satisfies FromLookUp),
-    (error: Error) => parentPort!.postMessage({ kind: 'failed', id, error: error.message } satisfies FromLookUp),
+function search(lookUp: LookUp): Promise<LookUpResult> {
+  // A scan starts with the current schemas too.
+  decoder.expireSchemas();
+  const fingerprintOf = async (key: number | string) => schemaFingerprint(await channel.call('schema', key));
+  return clients.use(lookUp.address, (kafka) =>
+    searchIndexes(lookUp, { records: new RecordFetcher(kafka, lookUp.topicId, decoder), open, close, fingerprintOf }),
   );
-});
+}
+
+parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));

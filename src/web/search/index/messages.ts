@@ -1,18 +1,21 @@
-import type { SearchablePartition, StoredSchema } from '../../api/index.ts';
-import type { ScanRange, ScanSource } from '../../scan/index.ts';
+import type { ChannelMessage } from '../../../base/index.ts';
+import type { ClusterAddress } from '../../../client/index.ts';
+import type { NodeFacts, NodeQuestions, SchemaMethods, SearchablePartition } from '../../api/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import type { SearchTask } from '../request/task.ts';
 
-/** Questions of a worker for schemas, and the answers. */
-export type SchemaQuestion = { readonly kind: 'schema'; readonly id: number | string };
-export type SchemaAnswer = {
-  readonly kind: 'schema';
-  readonly id: number | string;
-  readonly schema: StoredSchema | undefined;
-};
+/** What the threads of the index call in the main thread. */
+export interface HostMethods extends SchemaMethods {
+  readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
+}
+
+export interface LookUpMethods {
+  readonly search: (lookUp: LookUp) => Promise<LookUpResult>;
+}
 
 export interface WorkerSetup {
-  readonly source: ScanSource;
+  readonly facts: NodeFacts;
   /** Folder of all indexes of this node. */
   readonly folder: string;
   /** Records of one file. */
@@ -21,9 +24,9 @@ export interface WorkerSetup {
 
 export type ToIndexer =
   | { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] }
-  /** A search could not read this file. */
+  /** A search could not read this file, or it was written with other schemas than the registry has now. */
   | { readonly kind: 'damaged'; readonly path: string }
-  | SchemaAnswer;
+  | ChannelMessage;
 
 export interface PartitionState {
   readonly topicId: string;
@@ -37,11 +40,14 @@ export interface PartitionState {
 export type FromIndexer =
   | { readonly kind: 'states'; readonly states: readonly PartitionState[] }
   | { readonly kind: 'problem'; readonly message: string }
-  | SchemaQuestion;
+  | ChannelMessage;
 
 /** A search in the indexes of a topic. */
 export interface LookUp {
   readonly task: SearchTask;
+  readonly topicId: string;
+  /** With the login of the user, who reads the records that the index finds. */
+  readonly address: ClusterAddress;
   readonly partitions: readonly (ScanRange & { readonly folder: string; readonly isCompacted: boolean })[];
   /** Its first number becomes 1 when nobody needs the answer any more. */
   readonly stop: Int32Array<SharedArrayBuffer>;
@@ -55,10 +61,3 @@ export interface LookUpResult {
   /** False: there are more matches than were counted. */
   readonly isComplete: boolean;
 }
-
-export type ToLookUp = { readonly kind: 'search'; readonly id: number; readonly lookUp: LookUp } | SchemaAnswer;
-
-export type FromLookUp =
-  | { readonly kind: 'found'; readonly id: number; readonly result: LookUpResult }
-  | { readonly kind: 'failed'; readonly id: number; readonly error: string }
-  | SchemaQuestion;

@@ -1,12 +1,11 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { batchRecords } from '../../../client/index.ts';
+import { batchRecords, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
 import { batchHeader, iterateBatches } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
-import { readBatches, type ScanSource } from '../../scan/index.ts';
+import { readCommittedRange } from '../../scan/index.ts';
 import { toDocument } from '../document/document.ts';
 import type { PartitionState } from './messages.ts';
-import type { RecordFetcher } from './record-fetcher.ts';
 import { deleteSlice, sliceBytes, sliceFiles } from './slice-file.ts';
 import { SliceWriter } from './slice-writer.ts';
 
@@ -19,10 +18,11 @@ const NOTHING = Buffer.alloc(0);
 
 /** Fewer records are asked for without opening files. */
 const TAIL_RECORDS = 20_000;
+const TAIL_LIMITS = { maxBytes: 1024 * 1024, maxWaitMs: 0 };
 
 export interface IndexTools {
-  readonly source: ScanSource;
-  readonly records: RecordFetcher;
+  readonly network: ReadNetwork;
+  readonly fetcher: Pick<Fetcher, 'read'>;
   readonly decoder: Decoder;
   /** A slice ends with about so many records. */
   readonly sliceRecords: number;
@@ -34,8 +34,8 @@ type Slice = Pick<SliceWriter, 'path' | 'first' | 'next' | 'records' | 'isClosed
 /** Follows one partition. The only writer of its slices. */
 export class PartitionIndex {
   readonly #folder: string;
-  readonly #source: ScanSource;
-  readonly #records: RecordFetcher;
+  readonly #network: ReadNetwork;
+  readonly #fetcher: IndexTools['fetcher'];
   readonly #sliceRecords: number;
   readonly #decoder: Decoder;
   /** By offset; they don't overlap. One of them can be open, and is a writer then. */
@@ -46,12 +46,12 @@ export class PartitionIndex {
   #startedMs = performance.now();
   #isMerging = false;
 
-  constructor(folder: string, partition: SearchablePartition, { source, records, decoder, sliceRecords }: IndexTools) {
+  constructor(folder: string, partition: SearchablePartition, { network, fetcher, decoder, sliceRecords }: IndexTools) {
     this.#sliceRecords = sliceRecords;
     this.#folder = folder;
     this.#partition = partition;
-    this.#source = source;
-    this.#records = records;
+    this.#network = network;
+    this.#fetcher = fetcher;
     this.#decoder = decoder;
     mkdirSync(folder, { recursive: true });
     this.#slices = [];
@@ -83,6 +83,8 @@ export class PartitionIndex {
     if (gap === undefined) return true;
     const { from, to } = gap;
     const writer = gap.slice === undefined ? this.#start(from) : this.#write(gap.slice);
+    this.#decoder.expireSchemas();
+    this.#decoder.onSchema = (key, fingerprint) => writer.noteSchema(key, fingerprint);
     const startMs = performance.now();
     let done = from;
     let count = 0;
@@ -116,20 +118,19 @@ export class PartitionIndex {
     to: number,
     signal: AbortSignal,
   ): AsyncGenerator<{ readonly batches: Buffer; readonly next: number }, void> {
-    const { topic, topicId, partition, flushedOffset } = this.#partition;
+    const { topic, topicId, partition } = this.#partition;
     let isEmpty = true;
     if (to - from > TAIL_RECORDS) {
-      const source = { ...this.#source, flushedOffsets: { [partition]: flushedOffset } };
-      for await (const batches of readBatches(source, { topic, topicId, partition }, from, to, signal)) {
+      for await (const batches of readCommittedRange(this.#network, this.#partition, from, to, signal)) {
         isEmpty = false;
         yield { batches, next: from };
       }
     }
     for (let offset = from; isEmpty && offset < to; ) {
-      const found = await this.#records.next({ topic, topicId, partition }, offset, to);
-      if (found.next === offset) return;
-      offset = found.next;
-      for (const batches of found.batches) yield { batches, next: from };
+      const fetched = await this.#fetcher.read({ topic, topicId, partition, offset }, TAIL_LIMITS);
+      if (fetched.nextOffset === offset) return;
+      offset = fetched.nextOffset;
+      for (const batches of visibleBatches(fetched, to)) yield { batches, next: from };
       yield { batches: NOTHING, next: offset };
     }
   }

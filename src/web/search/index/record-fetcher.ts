@@ -1,28 +1,19 @@
-import {
-  type BrokerAddress,
-  Fetcher,
-  KafkaClient,
-  type ReadPosition,
-  visibleBatches,
-  visibleRecords,
-} from '../../../client/index.ts';
+import { Fetcher, type ReadNetwork, visibleRecords } from '../../../client/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
 import { type Document, type Place, toDocument } from '../document/document.ts';
 
 /** Requests at the same time. */
 const PARALLEL = 8;
-/** Of one answer with new records. */
-const TAIL_BYTES = 1024 * 1024;
 
 /** Reads single records that an index has found, over one connection to each leader. */
 export class RecordFetcher {
-  readonly #kafka: KafkaClient;
+  readonly #topicId: string;
   readonly #decoder: Decoder;
   readonly #fetcher: Fetcher;
 
-  constructor(address: BrokerAddress, decoder: Decoder) {
-    this.#kafka = new KafkaClient([address], 'chronik-search');
-    this.#fetcher = new Fetcher(this.#kafka);
+  constructor(network: ReadNetwork, topicId: string, decoder: Decoder) {
+    this.#fetcher = new Fetcher(network);
+    this.#topicId = topicId;
     this.#decoder = decoder;
   }
 
@@ -42,7 +33,10 @@ export class RecordFetcher {
   ): Promise<void> {
     for (let at = 0; at < places.length && !isStopped(); ) {
       const { topic, partition, offset } = places[at]!;
-      const fetched = await this.#fetcher.read({ topic, partition, offset }, { maxBytes: 1, maxWaitMs: 0 });
+      const fetched = await this.#fetcher.read(
+        { topic, topicId: this.#topicId, partition, offset },
+        { maxBytes: 1, maxWaitMs: 0 },
+      );
       const end = Math.max(offset + 1, fetched.nextOffset);
       const wanted = new Set<number>();
       for (; at < places.length && places[at]!.partition === partition && places[at]!.offset < end; at++)
@@ -55,19 +49,5 @@ export class RecordFetcher {
         }
       }
     }
-  }
-
-  /** Some committed batches of [from, to), and where to go on. `next` is `from` if there is nothing more. */
-  async next(
-    partition: Omit<ReadPosition, 'offset'>,
-    from: number,
-    to: number,
-  ): Promise<{ readonly batches: readonly Buffer[]; readonly next: number }> {
-    const fetched = await this.#fetcher.read({ ...partition, offset: from }, { maxBytes: TAIL_BYTES, maxWaitMs: 0 });
-    return { batches: visibleBatches(fetched, to), next: fetched.nextOffset };
-  }
-
-  close(): void {
-    this.#kafka.close();
   }
 }

@@ -1,22 +1,20 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { workerFile } from '../../../base/index.ts';
-import type { SearchablePartition, WebServices } from '../../api/index.ts';
+import { Channel, workerFile } from '../../../base/index.ts';
+import { type SearchablePartition, schemaMethods, type WebHost } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import type { IndexAnswer, SearchIndex } from '../engine/running-search.ts';
-import type { SearchTask } from '../request/task.ts';
+import type { IndexAnswer, IndexQuery, SearchIndex } from '../engine/running-search.ts';
 import type {
   FromIndexer,
-  FromLookUp,
+  HostMethods,
+  LookUp,
+  LookUpMethods,
   LookUpResult,
   PartitionState,
-  SchemaAnswer,
   ToIndexer,
-  ToLookUp,
   WorkerSetup,
 } from './messages.ts';
 import type { IndexStatus } from './status.ts';
-import { answerSchema } from './worker-schemas.ts';
 
 /** How often the server is asked for new records. */
 const FOLLOW_MS = 400;
@@ -28,25 +26,27 @@ const SLICE_RECORDS = 1_000_000;
 /** Folder in the data folder of the server. */
 const FOLDER = 'search';
 
+interface Thread {
+  readonly worker: Worker;
+  readonly channel: Channel<LookUpMethods>;
+}
+
 /** The search indexes of this node: one for each partition with a replica here. Every node indexes its own replicas, from its own disk. */
 export class SearchIndexes implements SearchIndex {
-  readonly #services: WebServices;
+  readonly #host: WebHost;
   readonly #setup: WorkerSetup | undefined;
-  readonly #waiting = new Map<number, PromiseWithResolvers<LookUpResult>>();
   #partitions: readonly SearchablePartition[] = [];
   #states: readonly PartitionState[] = [];
-  #indexer: Worker | undefined;
-  #lookUps: Worker | undefined;
+  #indexer: Thread | undefined;
+  #lookUps: Thread | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #lastId = 0;
   #isClosed = false;
 
-  constructor(services: WebServices, sliceRecords = SLICE_RECORDS) {
-    this.#services = services;
-    const { dataDir, kafka, nodeId, login } = services.node.facts;
-    // Each visitor who has logged in has services of their own, and an index has everything that is in its topic.
-    if (dataDir === null || login !== undefined) return;
-    this.#setup = { source: { address: kafka, dataDir, nodeId }, folder: join(dataDir, FOLDER), sliceRecords };
+  constructor(host: WebHost, sliceRecords = SLICE_RECORDS) {
+    this.#host = host;
+    const { facts } = host;
+    if (facts.dataDir === null) return;
+    this.#setup = { facts, folder: join(facts.dataDir, FOLDER), sliceRecords };
     this.#timer = setTimeout(() => void this.#follow(), 0);
   }
 
@@ -77,11 +77,17 @@ export class SearchIndexes implements SearchIndex {
     return [...new Set(this.#partitions.map(({ topic }) => topic))];
   }
 
-  async lookUp(task: SearchTask, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined> {
+  async lookUp(
+    search: IndexQuery,
+    ranges: readonly ScanRange[],
+    signal: AbortSignal,
+  ): Promise<IndexAnswer | undefined> {
+    const { task } = search;
+    const ofTopic = new Map(
+      this.#partitions.filter(({ topicId }) => topicId === search.topicId).map((each) => [each.partition, each]),
+    );
     const partitions = ranges.flatMap((range) => {
-      const own = this.#partitions.find(
-        ({ topic, partition }) => topic === task.topic && partition === range.partition,
-      );
+      const own = ofTopic.get(range.partition);
       if (own === undefined) return [];
       return [
         {
@@ -96,13 +102,13 @@ export class SearchIndexes implements SearchIndex {
     const end = (): void => void Atomics.store(stop, 0, 1);
     signal.addEventListener('abort', end, { once: true });
     try {
-      const result = await this.#ask({ kind: 'search', id: ++this.#lastId, lookUp: { task, partitions, stop } });
+      const result = await this.#search({ ...search, partitions, stop });
       for (const path of result.damaged) this.#tell({ kind: 'damaged', path });
       const elsewhere = ranges.filter(({ partition }) => !partitions.some((own) => own.partition === partition));
       const { findings, rest, records, isComplete } = result;
       return { findings: [findings], rest: [...rest, ...elsewhere], records, isComplete };
     } catch (error) {
-      this.#services.logger.warn(
+      this.#host.logger.warn(
         { err: error, topic: task.topic },
         'the search index gives no answer; the topic is scanned',
       );
@@ -115,16 +121,16 @@ export class SearchIndexes implements SearchIndex {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    await Promise.all([this.#indexer?.terminate(), this.#lookUps?.terminate()]);
+    await Promise.all([this.#indexer?.worker.terminate(), this.#lookUps?.worker.terminate()]);
   }
 
   async #follow(): Promise<void> {
     try {
-      this.#partitions = await this.#services.node.ask('searchable', null);
+      this.#partitions = await this.#host.ownNode.ask('searchable', null);
       if (this.#partitions.length > 0 || this.#indexer !== undefined)
         this.#tell({ kind: 'partitions', partitions: this.#partitions });
     } catch (error) {
-      this.#services.logger.debug({ err: error }, 'the server does not say which topics have a search index');
+      this.#host.logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
     if (this.#isClosed) return;
     this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : LOOK_MS);
@@ -133,61 +139,38 @@ export class SearchIndexes implements SearchIndex {
 
   #tell(message: ToIndexer): void {
     if (this.#isClosed) return;
-    this.#indexer ??= this.#start(
-      'web/search/index/indexer',
-      (message: FromIndexer, worker) => {
-        if (message.kind === 'states') this.#states = message.states;
-        else if (message.kind === 'problem') this.#services.logger.warn({}, message.message);
-        else
-          void answerSchema(this.#services.schemas, message).then((answer: SchemaAnswer) => worker.postMessage(answer));
-      },
-      () => {
-        this.#indexer = undefined;
-      },
-    );
-    this.#indexer.postMessage(message);
+    this.#indexer ??= this.#start('web/search/index/indexer', () => {
+      this.#indexer = undefined;
+    });
+    this.#indexer.worker.postMessage(message);
   }
 
-  #ask(message: ToLookUp & { kind: 'search' }): Promise<LookUpResult> {
-    this.#lookUps ??= this.#start(
-      'web/search/index/look-up',
-      (message: FromLookUp, worker) => {
-        if (message.kind === 'schema') {
-          void answerSchema(this.#services.schemas, message).then((answer: SchemaAnswer) => worker.postMessage(answer));
-          return;
-        }
-        const waiting = this.#waiting.get(message.id);
-        this.#waiting.delete(message.id);
-        if (message.kind === 'found') waiting?.resolve(message.result);
-        else waiting?.reject(new Error(message.error));
-      },
-      (reason) => {
-        this.#lookUps = undefined;
-        for (const { reject } of this.#waiting.values()) reject(new Error(reason));
-        this.#waiting.clear();
-      },
-    );
-    const waiting = Promise.withResolvers<LookUpResult>();
-    this.#waiting.set(message.id, waiting);
-    this.#lookUps.postMessage(message);
-    return waiting.promise;
+  #search(lookUp: LookUp): Promise<LookUpResult> {
+    this.#lookUps ??= this.#start('web/search/index/look-up', () => {
+      this.#lookUps = undefined;
+    });
+    return this.#lookUps.channel.call('search', lookUp);
   }
 
-  #start<Message>(
-    program: string,
-    onMessage: (message: Message, worker: Worker) => void,
-    onEnd: (reason: string) => void,
-  ): Worker {
+  #start(program: string, onEnd: () => void): Thread {
+    const { schemas, ownNode, logger } = this.#host;
     const worker = new Worker(workerFile(program), {
       workerData: this.#setup,
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
     });
+    const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
+    const channel = new Channel<LookUpMethods>((message) => worker.postMessage(message), methods);
     worker.unref();
-    worker.on('message', (message: Message) => onMessage(message, worker));
-    worker.once('error', (error) => {
-      this.#services.logger.error({ err: error }, `the thread ${program} has failed and starts again`);
+    worker.on('message', (message: FromIndexer) => {
+      if (channel.receive(message)) return;
+      if (message.kind === 'states') this.#states = message.states;
+      else logger.warn({}, message.message);
     });
-    worker.once('exit', () => onEnd(`the thread ${program} has ended`));
-    return worker;
+    worker.once('error', (error) => logger.error({ err: error }, `the thread ${program} has failed and starts again`));
+    worker.once('exit', () => {
+      onEnd();
+      channel.fail(new Error(`the thread ${program} has ended`));
+    });
+    return { worker, channel };
   }
 }

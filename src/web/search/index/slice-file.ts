@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
 /** Raised when the tables or the words in them change: slices of another format are made anew from the log. */
-export const FORMAT = 1;
+export const FORMAT = 2;
+/** A slice whose records name more schemas is not used, because each search would have to check all of them. */
+export const SCHEMAS_MAX = 1_000;
 /** Fields of documents that have a column of their own in a slice. The last column has the words of all others. */
 export const NAMED_COLUMNS = 47;
 export const REST_COLUMN = `c${NAMED_COLUMNS}`;
@@ -14,7 +16,7 @@ const COLUMNS = Array.from({ length: NAMED_COLUMNS + 1 }, (_, index) => `c${inde
  * goes, at once and without traces. The log has the records themselves; here are only their words, by offset, and their timestamps.
  */
 const SCHEMA = `
-create table state (format integer, first integer, next integer, records integer, names text, is_closed integer);
+create table state (format integer, first integer, next integer, records integer, names text, is_closed integer, schemas text);
 create table times (first integer primary key, last integer, count integer, min integer, max integer, offsets blob, times blob);
 create virtual table words using fts5(${COLUMNS.join(', ')}, content='', columnsize=0, tokenize="ascii tokenchars '_'");
 `;
@@ -30,6 +32,8 @@ export interface SliceState {
   /** Names of fields, by their column. */
   readonly names: readonly string[];
   readonly isClosed: boolean;
+  /** Ids or GUIDs of the schemas that its records name, each with the fingerprint of what they were decoded with. */
+  readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
 }
 
 /** Paths of the slices in a folder, by their first offset. A name is used only once, so that nobody confuses a file with its successor. */
@@ -61,7 +65,7 @@ export function openSlice(path: string): DatabaseSync {
 export function createSlice(path: string, first: number): DatabaseSync {
   const database = openSlice(path);
   database.exec(`begin; ${SCHEMA}`);
-  database.prepare('insert into state values (?, ?, ?, 0, ?, 0)').run(FORMAT, first, first, '[]');
+  database.prepare('insert into state values (?, ?, ?, 0, ?, 0, ?)').run(FORMAT, first, first, '[]', '[]');
   database.exec('commit');
   return database;
 }
@@ -76,6 +80,7 @@ export function readState(database: DatabaseSync): SliceState {
     records: Number(row['records']),
     names: JSON.parse(String(row['names'])) as string[],
     isClosed: row['is_closed'] === 1,
+    schemas: JSON.parse(String(row['schemas'])) as SliceState['schemas'],
   };
 }
 

@@ -2,7 +2,15 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Document } from '../document/document.ts';
 import { eachNamedLeaf } from '../document/field.ts';
 import { indexText, joinTexts } from './index-words.ts';
-import { createSlice, NAMED_COLUMNS, newSliceFile, openSlice, readState, type SliceState } from './slice-file.ts';
+import {
+  createSlice,
+  NAMED_COLUMNS,
+  newSliceFile,
+  openSlice,
+  readState,
+  SCHEMAS_MAX,
+  type SliceState,
+} from './slice-file.ts';
 import { TimeWriter } from './time-blocks.ts';
 
 /** Pages that one step of merging writes: some milliseconds of work. */
@@ -15,6 +23,7 @@ export class SliceWriter {
   readonly #database: DatabaseSync;
   readonly #insert: StatementSync;
   readonly #columns: Map<string, number>;
+  readonly #schemas: Map<number | string, string>;
   #times: TimeWriter;
   #next: number;
   #records: number;
@@ -29,6 +38,7 @@ export class SliceWriter {
     this.#records = state.records;
     this.#isClosed = state.isClosed;
     this.#columns = new Map(state.names.map((name, index) => [name, index]));
+    this.#schemas = new Map(state.schemas);
     const places = Array.from({ length: NAMED_COLUMNS + 1 }, () => '?').join(', ');
     this.#insert = database.prepare(`insert into words (rowid, ${columnNames()}) values (?, ${places})`);
     this.#times = new TimeWriter(database);
@@ -79,13 +89,27 @@ export class SliceWriter {
     this.#records++;
   }
 
+  /** A record was decoded with this schema. If its records used different ones for one id, the slice matches none. */
+  noteSchema(key: number | string, fingerprint: string): void {
+    const known = this.#schemas.get(key);
+    if (known === fingerprint) return;
+    if (known !== undefined) this.#schemas.set(key, 'mixed');
+    else if (this.#schemas.size <= SCHEMAS_MAX) this.#schemas.set(key, fingerprint);
+  }
+
   /** `next`: all records before this offset are in the index now. */
   commit(next: number): void {
     if (!this.#isWriting) this.#database.exec('begin');
     this.#times.write();
     this.#database
-      .prepare('update state set next = ?, records = ?, names = ?, is_closed = ?')
-      .run(next, this.#records, JSON.stringify([...this.#columns.keys()]), this.#isClosed ? 1 : 0);
+      .prepare('update state set next = ?, records = ?, names = ?, is_closed = ?, schemas = ?')
+      .run(
+        next,
+        this.#records,
+        JSON.stringify([...this.#columns.keys()]),
+        this.#isClosed ? 1 : 0,
+        JSON.stringify([...this.#schemas]),
+      );
     this.#database.exec('commit');
     this.#isWriting = false;
     this.#next = next;

@@ -43,13 +43,23 @@ function termNeed(field: Field, text: string): Need {
   return isWord ? need : maybe(need);
 }
 
+/** Without spreading, which overflows the stack for long lists. */
+export function extremesOf(numbers: Iterable<number>): { readonly min: number; readonly max: number } {
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
+  for (const number of numbers) {
+    min = Math.min(min, number);
+    max = Math.max(max, number);
+  }
+  return { min, max };
+}
+
 function placeClause(field: Field, terms: readonly unknown[]): Clause {
   const place = field.place!;
   const texts = new Set(terms.map(String));
   const matches = (at: Place): boolean => texts.has(String(at[place]));
   const numbers = terms.map(Number);
-  const bounds: Bounds | undefined =
-    place === 'topic' ? undefined : { field: place, min: Math.min(...numbers), max: Math.max(...numbers) };
+  const bounds: Bounds | undefined = place === 'topic' ? undefined : { field: place, ...extremesOf(numbers) };
   return plainClause(matches, { kind: 'place', field: place, matches, ...(bounds === undefined ? {} : { bounds }) }, 1);
 }
 
@@ -59,7 +69,7 @@ export function idsClause(ids: readonly string[]): Clause {
   if (places.length === 0) return NOTHING;
   const matches = (place: Place): boolean => wanted.has(idOf(place));
   const offsets = places.map(({ offset }) => offset);
-  const bounds = { field: 'offset', min: Math.min(...offsets), max: Math.max(...offsets) } as const;
+  const bounds = { field: 'offset', ...extremesOf(offsets) } as const;
   const topics = new Set(places.map(({ topic }) => topic));
   const need = and([
     { kind: 'place', field: 'topic', matches: ({ topic }) => topics.has(topic) },

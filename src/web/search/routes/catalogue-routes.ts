@@ -3,7 +3,7 @@ import { EARLIEST, type KafkaClient, KafkaError, LATEST, offsetsAt, partitionKey
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { chosenTopics } from '../engine/topics.ts';
 import type { IndexStatus } from '../index/status.ts';
@@ -22,15 +22,15 @@ const MAPPINGS_MAX = 50;
 export function catalogueRoutes(
   app: FastifyInstance,
   engine: SearchEngine,
-  { kafka }: WebServices,
   statusOf: (topic: string) => IndexStatus | undefined,
 ): void {
   const mapping = async (expression: string, reply: FastifyReply): Promise<FastifyReply> => {
     const signal = disconnectSignal(reply);
-    const topics = await chosenTopics(kafka, expression);
+    const { services } = reply.request;
+    const topics = await chosenTopics(services.kafka, expression, { needsRead: true });
     const entries: [string, unknown][] = [];
     for (const { name } of topics.slice(0, MAPPINGS_MAX))
-      entries.push([name!, { mappings: await mappingOf(engine, name!, signal) }]);
+      entries.push([name!, { mappings: await mappingOf(engine, services, name!, signal) }]);
     return sendJson(reply, JSON.stringify(Object.fromEntries(entries)));
   };
   app.get(
@@ -49,6 +49,7 @@ export function catalogueRoutes(
     query: Readonly<Record<string, string>>,
     reply: FastifyReply,
   ): Promise<FastifyReply> => {
+    const { kafka } = reply.request.services;
     const topics = await chosenTopics(kafka, expression);
     const counts = await recordCounts(kafka, topics);
     const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!) ?? 0, statusOf(topic.name!)));
@@ -78,7 +79,7 @@ export function catalogueRoutes(
   app.head<{ Params: { topic: string } }>(
     '/:topic',
     { schema: { tags: TAGS, summary: 'Whether topics exist' } },
-    async ({ params }, reply) => {
+    async ({ params, services: { kafka } }, reply) => {
       await chosenTopics(kafka, params.topic);
       return reply.send();
     },
@@ -87,7 +88,7 @@ export function catalogueRoutes(
   app.put<{ Params: { topic: string } }>(
     '/:topic',
     { schema: { tags: TAGS, summary: 'Create a searchable topic' }, config: { access: 'change' } },
-    async ({ params: { topic }, body }) => {
+    async ({ params: { topic }, body, services: { kafka } }) => {
       const options = new Options(body ?? {}, 'create index');
       const settings = options.any('settings') ?? {};
       options.end();

@@ -1,9 +1,8 @@
 import { randomInt } from 'node:crypto';
-import type { FastifyInstance } from 'fastify';
-import { groupByLeader, type KafkaClient, KafkaError } from '../../../client/index.ts';
-import { produceApi } from '../../../protocol/generated/produce.ts';
-import { buildBatch, ErrorCode, partitionForKey } from '../../../protocol/index.ts';
-import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { sendRecords } from '../../../client/index.ts';
+import { partitionForKey } from '../../../protocol/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import { toJson } from '../../decoding/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
@@ -11,24 +10,19 @@ import { chosenTopics } from '../engine/topics.ts';
 import { SearchError } from '../request/search-error.ts';
 import { sendJson } from './elastic.ts';
 
-const ACKS_ALL = -1;
-const TIMEOUT_MS = 30_000;
-/** The last version that names topics instead of their ids. */
-const PRODUCE_VERSION_MAX = 12;
-
 const idParameters = {
   type: 'object',
   properties: { topic: { type: 'string' }, id: { type: 'string', description: 'topic-partition-offset' } },
 } as const;
 
 /** Single documents: reading one by its id, and appending one to its topic. */
-export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kafka }: WebServices): void {
+export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void {
   const tags = ['Search'];
-  const find = async (topic: string, id: string, signal: AbortSignal): Promise<string | undefined> => {
+  const find = async (topic: string, id: string, reply: FastifyReply): Promise<string | undefined> => {
     const place = placeOf(id);
     if (place === undefined || place.topic !== topic) return undefined;
     const body = { query: { ids: { values: [id] } }, size: 1, track_total_hits: 1 };
-    const text = await engine.answer(topic, body, signal);
+    const text = await engine.answer(reply.request.services, topic, body, disconnectSignal(reply));
     const [, source] = /"_source":(.*),"sort":\[[^[\]]*\]\}\]\}\}$/s.exec(text) ?? [];
     return source;
   };
@@ -37,7 +31,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kaf
     '/:topic/_doc/:id',
     { schema: { tags, summary: 'A record as a document', params: idParameters } },
     async ({ params: { topic, id } }, reply) => {
-      const source = await find(topic, id, disconnectSignal(reply));
+      const source = await find(topic, id, reply);
       const head = `"_index":${JSON.stringify(topic)},"_id":${JSON.stringify(id)}`;
       if (source === undefined) return sendJson(reply.code(404), `{${head},"found":false}`);
       const offset = placeOf(id)!.offset;
@@ -51,7 +45,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kaf
     '/:topic/_source/:id',
     { schema: { tags, summary: 'The content of a record', params: idParameters } },
     async ({ params: { topic, id } }, reply) => {
-      const source = await find(topic, id, disconnectSignal(reply));
+      const source = await find(topic, id, reply);
       if (source === undefined)
         throw new SearchError(
           `there is no record [${id}]: ids are topic-partition-offset`,
@@ -71,13 +65,14 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kaf
       },
       config: { access: 'change' },
     },
-    async ({ params, query, body }, reply) => {
+    async ({ params, query, body, services: { kafka } }, reply) => {
       if (body === undefined || body === null) throw new SearchError('a document must be JSON');
       const [topic] = await chosenTopics(kafka, params.topic);
       const key = query.routing === undefined ? null : Buffer.from(query.routing);
       const count = topic!.partitions.length;
       const partition = key === null ? randomInt(count) : partitionForKey(key, count);
-      const offset = await append(kafka, topic!.name!, partition, key, Buffer.from(toJson(body)));
+      const record = { key, value: Buffer.from(toJson(body)), timestamp: Date.now() };
+      const offset = (await sendRecords(kafka, { topic: topic!.name!, partition }, [record]))[0]!;
       const id = idOf({ topic: topic!.name!, partition, offset });
       return reply.code(201).send({
         _index: topic!.name,
@@ -101,31 +96,5 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine, { kaf
         'illegal_argument_exception',
       );
     },
-  });
-}
-
-/** Returns the offset of the record. */
-async function append(
-  kafka: KafkaClient,
-  topic: string,
-  partition: number,
-  key: Buffer | null,
-  value: Buffer,
-): Promise<number> {
-  const records = buildBatch([{ key, value, timestamp: Date.now() }]);
-  return kafka.retry(async () => {
-    const leaders = await groupByLeader(kafka, [{ topic, partition }], (_, error) => {
-      throw error;
-    });
-    const [leader] = leaders.keys();
-    const request = {
-      acks: ACKS_ALL,
-      timeoutMs: TIMEOUT_MS,
-      topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
-    };
-    const { responses } = await (await kafka.broker(leader!)).ask(produceApi, request, PRODUCE_VERSION_MAX);
-    const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!;
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorMessage, `${topic}-${partition}`);
-    return baseOffset;
   });
 }

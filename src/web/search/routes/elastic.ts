@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { KafkaError } from '../../../client/index.ts';
-import { statusOf, type WebServices } from '../../api/index.ts';
+import { checkJsonLimits, statusOf, type WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 
@@ -11,9 +11,10 @@ const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
   app.removeAllContentTypeParsers();
   // Numbers keep all their digits, which JSON.parse would not do.
-  app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) =>
-    parseBody(text),
-  );
+  app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (request: FastifyRequest, text: string) => {
+    request.reserveMemory(checkJsonLimits(text));
+    return parseBody(text);
+  });
   app.addContentTypeParser(LINES_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) => text);
   app.addHook('onRequest', async (_, reply) => void reply.header('x-elastic-product', 'Elasticsearch'));
   app.setErrorHandler((error: Error, request, reply) => {

@@ -1,3 +1,4 @@
+import type { WebServices } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { isObject } from '../request/json-object.ts';
 
@@ -19,9 +20,14 @@ const PLACE: Readonly<Record<string, Mapping>> = {
 };
 
 /** The fields of a topic, as its newest records have them: there is no other mapping, and each record may have fields of its own. */
-export async function mappingOf(engine: SearchEngine, topic: string, signal: AbortSignal): Promise<Mapping> {
+export async function mappingOf(
+  engine: SearchEngine,
+  services: WebServices,
+  topic: string,
+  signal: AbortSignal,
+): Promise<Mapping> {
   const body = { size: RECORDS, track_total_hits: false, _source: ['key', 'value', 'headers'], timeout: '5s' };
-  const { hits } = JSON.parse(await engine.answer(topic, body, signal)) as {
+  const { hits } = JSON.parse(await engine.answer(services, topic, body, signal)) as {
     hits: { hits: readonly { _source: object }[] };
   };
   const mapping: Mapping = { properties: { ...PLACE } };

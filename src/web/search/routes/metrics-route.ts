@@ -1,31 +1,45 @@
 import type { FastifyInstance } from 'fastify';
+import type { WebServices } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import type { SearchIndexes } from '../index/search-indexes.ts';
 
 /** Metrics of search in Prometheus' format. The metrics of the server have a port of their own. */
 export function metricsRoute(app: FastifyInstance, engine: SearchEngine, indexes: SearchIndexes): void {
-  app.get('/metrics', { schema: { tags: ['Search'], summary: 'Metrics of search and its indexes' } }, (_, reply) => {
-    const topics = indexes.topics().map((topic) => ({ topic, status: indexes.statusOf(topic)! }));
-    const perTopic = (value: (status: (typeof topics)[number]['status']) => number): readonly Sample[] =>
-      topics.map(({ topic, status }) => [`{topic="${topic}"}`, value(status)]);
-    const text = [
-      family('search_queries_total', 'counter', 'Searches that were started.', [['', engine.startedCount]]),
-      family('search_queries_running', 'gauge', 'Searches that are running.', [['', engine.runningCount]]),
-      family(
-        'search_index_bytes',
-        'gauge',
-        'Size of the index on this node.',
-        perTopic((status) => status.sizeBytes),
-      ),
-      family(
-        'search_index_lag_records',
-        'gauge',
-        'Records that are not in the index yet; searches scan them.',
-        perTopic((status) => status.lagRecords),
-      ),
-    ].join('');
-    return reply.type('text/plain; version=0.0.4; charset=utf-8').send(text);
-  });
+  app.get(
+    '/metrics',
+    { schema: { tags: ['Search'], summary: 'Metrics of search and its indexes' } },
+    async ({ services }, reply) => {
+      const topics = (await visibleTopics(services, indexes.topics())).map((topic) => ({
+        topic,
+        status: indexes.statusOf(topic) ?? { sizeBytes: 0, lagRecords: 0 },
+      }));
+      const perTopic = (value: (status: (typeof topics)[number]['status']) => number): readonly Sample[] =>
+        topics.map(({ topic, status }) => [`{topic="${topic}"}`, value(status)]);
+      const text = [
+        family('search_queries_total', 'counter', 'Searches that were started.', [['', engine.startedCount]]),
+        family('search_queries_running', 'gauge', 'Searches that are running.', [['', engine.runningCount]]),
+        family(
+          'search_index_bytes',
+          'gauge',
+          'Size of the index on this node.',
+          perTopic((status) => status.sizeBytes),
+        ),
+        family(
+          'search_index_lag_records',
+          'gauge',
+          'Records that are not in the index yet; searches scan them.',
+          perTopic((status) => status.lagRecords),
+        ),
+      ].join('');
+      return reply.type('text/plain; version=0.0.4; charset=utf-8').send(text);
+    },
+  );
+}
+
+async function visibleTopics({ host, kafka }: WebServices, names: readonly string[]): Promise<readonly string[]> {
+  if (host.facts.login === undefined || names.length === 0) return names;
+  const visible = new Set((await kafka.metadata(null)).topics.map(({ name }) => name));
+  return names.filter((name) => visible.has(name));
 }
 
 type Sample = readonly [labels: string, value: number];

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { disconnectSignal } from '../../api/index.ts';
+import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { streamAnswer } from '../engine/stream.ts';
 import { isObject } from '../request/json-object.ts';
@@ -28,11 +28,11 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const expression = params.topic ?? '';
     const joined = requestBody(query, body);
     if (query['stream'] !== undefined && query['stream'] !== 'false') {
-      const prepared = await engine.prepare(expression, joined, choiceIn(query));
+      const prepared = await engine.prepare(request.services, expression, joined, choiceIn(query));
       const lines = withErrors(streamAnswer(engine, prepared, signal, query['values'] === 'text'));
       return reply.type('application/x-ndjson').header('cache-control', 'no-store').send(Readable.from(lines));
     }
-    return sendJson(reply, await engine.answer(expression, joined, signal, choiceIn(query)));
+    return sendJson(reply, await engine.answer(request.services, expression, joined, signal, choiceIn(query)));
   };
   const count = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
     const { query, params, body } = request;
@@ -42,7 +42,13 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     );
     if (unknown !== undefined) throw new SearchError(`[count] does not support [${unknown}]`);
     const counting = { track_total_hits: true, ...given, size: 0 };
-    const text = await engine.answer(params.topic ?? '', counting, disconnectSignal(reply), choiceIn(query));
+    const text = await engine.answer(
+      request.services,
+      params.topic ?? '',
+      counting,
+      disconnectSignal(reply),
+      choiceIn(query),
+    );
     const { hits, timed_out: isTimedOut, _shards } = JSON.parse(text);
     if (isTimedOut)
       throw new SearchError(
@@ -56,11 +62,12 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const signal = disconnectSignal(reply);
     const startMs = performance.now();
     const answers: string[] = [];
+    request.reserveMemory(checkJsonLimits(String(request.body ?? '')));
     for (const { expression, body } of pairs(String(request.body ?? ''), request.params.topic ?? '')) {
       if (signal.aborted) break;
       try {
         answers.push(
-          `${(await engine.answer(expression, requestBody(request.query, body), signal)).slice(0, -1)},"status":200}`,
+          `${(await engine.answer(request.services, expression, requestBody(request.query, body), signal)).slice(0, -1)},"status":200}`,
         );
       } catch (error) {
         answers.push(JSON.stringify(errorAnswer(error as Error)));

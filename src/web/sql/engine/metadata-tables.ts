@@ -205,7 +205,7 @@ async function forEachGroup<Found>(
   const found: Found[] = [];
   for (let next = 0; next < groups.length; next += GROUPS_AT_ONCE) {
     const some = groups.slice(next, next + GROUPS_AT_ONCE);
-    for (const rows of await Promise.all(some.map(({ group }) => read(group)))) found.push(...rows);
+    for (const rows of await Promise.all(some.map(({ group }) => read(group)))) for (const row of rows) found.push(row);
   }
   return found;
 }

@@ -40,6 +40,23 @@ interface Serialized {
   readonly statements?: readonly { readonly node: SyntaxNode }[];
 }
 
+/** Other table functions read files, change the state of the engine, or run SQL that is not checked here. */
+const TABLE_FUNCTIONS = [
+  'range',
+  'generate_series',
+  'unnest',
+  'repeat',
+  'repeat_row',
+  'json_each',
+  'json_tree',
+  'summary',
+  'duckdb_functions',
+  'duckdb_keywords',
+  'duckdb_types',
+  'icu_calendar_names',
+  'pg_timezone_names',
+];
+
 /** Parses a query. Throws SqlError for mistakes, and for all that is no query. */
 export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax> {
   const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
@@ -87,6 +104,7 @@ function readSyntax(statement: SyntaxNode): Syntax {
       const name = String(node['table_name']);
       tables.push({ schema: String(node['schema_name']), name, alias: String(node['alias']) || name, node });
     }
+    if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
     if (node.class === 'STAR' || node['ref_type'] === 'NATURAL' || node.type === 'PIVOT') hasStar = true;
     const columns = node['column_names'];
     if (Array.isArray(columns) && columns.length === 1) wholeRows.push(String(columns[0]).toLowerCase());
@@ -101,6 +119,12 @@ function readSyntax(statement: SyntaxNode): Syntax {
   )
     hasStar = true;
   return { statement, tables, words, hasStar, parts, limit: limitOf(statement) };
+}
+
+function checkTableFunction(node: SyntaxNode): void {
+  const name = String((node['function'] as SyntaxNode | undefined)?.['function_name']).toLowerCase();
+  if (TABLE_FUNCTIONS.includes(name)) return;
+  throw queryError(`the table function ${name} is disabled here`, { hint: `there are ${TABLE_FUNCTIONS.join(', ')}` });
 }
 
 /** Calls `look` for each node of a tree. */

@@ -41,6 +41,7 @@ export async function startDiskServer(
     server,
     services,
     async [Symbol.asyncDispose]() {
+      await services.host.shared.close();
       services.kafka.close();
       await server.stop();
     },

@@ -1,0 +1,77 @@
+import { Transform } from 'node:stream';
+import type { FastifyInstance } from 'fastify';
+import { checkJsonLimits, HttpError, onClose } from '../api/index.ts';
+
+const MIB = 1024 * 1024;
+/** For the bodies of all requests in progress, and what they are parsed into. */
+const MEMORY_BYTES_MAX = 256 * MIB;
+/** Requests up to this size get some more, so that imports cannot block the schema registry. */
+const SMALL_REQUEST_BYTES = 4 * MIB;
+const SMALL_REQUESTS_RESERVE_BYTES = 64 * MIB;
+/** Requests up to this size are never refused: the limit on connections bounds their sum. */
+const TINY_REQUEST_BYTES = 64 * 1024;
+/** A body is kept as bytes and as text. */
+const COPIES_OF_BODY = 2;
+/** Node checks for progress once in this time, so a stalled client is noticed after twice as long at most. */
+const STALL_TIMEOUT_MS = 15_000;
+
+/** Limits the memory of request bodies, and disconnects clients that stop reading. */
+export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEOUT_MS): void {
+  let totalBytes = 0;
+  app.decorateRequest('reserveMemory');
+  app.addHook('onRequest', async (request, reply) => {
+    let ownBytes = 0;
+    let isOpen = true;
+    onClose(reply, () => {
+      totalBytes -= ownBytes;
+      isOpen = false;
+    });
+    request.reserveMemory = (bytes) => {
+      if (!isOpen) return;
+      const own = ownBytes + bytes;
+      const limit = MEMORY_BYTES_MAX + (own <= SMALL_REQUEST_BYTES ? SMALL_REQUESTS_RESERVE_BYTES : 0);
+      if (own > MEMORY_BYTES_MAX)
+        throw new HttpError(413, `the request needs more than ${MEMORY_BYTES_MAX / MIB} MB of memory`);
+      if (own > TINY_REQUEST_BYTES && totalBytes + bytes > limit)
+        throw new HttpError(
+          429,
+          `requests in progress use the limit of ${MEMORY_BYTES_MAX / MIB} MB of memory: try again in a moment`,
+        );
+      ownBytes = own;
+      totalBytes += bytes;
+    };
+    // A response that waits for its work has nothing to write, and is not affected.
+    reply.raw.setTimeout(stallTimeoutMs, () => {
+      if (reply.raw.writableLength > 0) request.socket.destroy();
+    });
+  });
+  app.addHook('preParsing', async (request, reply, body) => {
+    const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
+    if (encoding === undefined && Number(length ?? 0) * COPIES_OF_BODY <= TINY_REQUEST_BYTES) return body;
+    const counted = new Transform({
+      transform(chunk: Buffer, _, done) {
+        try {
+          request.reserveMemory(chunk.length * COPIES_OF_BODY);
+        } catch (error) {
+          return done(error as Error);
+        }
+        done(null, chunk);
+      },
+    });
+    // Not `pipeline`, which would destroy the connection before the refusal is sent.
+    body.on('error', (error) => counted.destroy(error));
+    // The body of a request that is answered without it is discarded, as Node does.
+    const discard = (): void => void body.unpipe(counted).resume();
+    reply.raw.once('finish', discard);
+    return body.pipe(counted.on('error', discard));
+  });
+  const parse = app.getDefaultJsonParser('error', 'error');
+  app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, body, done) => {
+    try {
+      request.reserveMemory(checkJsonLimits(body as string));
+    } catch (error) {
+      return done(error as Error);
+    }
+    parse(request, body as string, done);
+  });
+}

@@ -1,0 +1,187 @@
+import { createHash } from 'node:crypto';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { Limiter } from '../../base/index.ts';
+import type { KafkaClient, ReadNetwork } from '../../client/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import type { SchemaSource, StoredSchema } from '../api/index.ts';
+import { RegistryError } from './errors.ts';
+import { resolveReferences, toStored } from './references.ts';
+import { type ParsedSchema, parseSchema } from './schemas/index.ts';
+import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
+import { DEFAULT_CONTEXT } from './state/subject-names.ts';
+import { type Change, decodeChange } from './storage/records.ts';
+import { SchemaLog } from './storage/schema-log.ts';
+
+/** How often a change is decided again because other nodes wrote first. */
+const ATTEMPTS_MAX = 100;
+/** Parsed schemas that are kept, except very long ones. */
+const PARSED_MAX = 300;
+const PARSED_CHARACTERS_MAX = 100_000;
+const STORED_MAX = 1_000;
+/** Bytes that are no schema id lead to many questions for unknown ids. Those within this time share one look into the topic. */
+const MISS_PAUSE_MS = 20;
+/** A known id is answered from memory, but the topic may have been replaced: it is checked at this interval. */
+const RECHECK_MS = 1_000;
+/** Timeout for that check, so that known schemas stay available while the topic has no leader. */
+const RECHECK_TIMEOUT_MS = 200;
+
+export interface Decision<Result> {
+  readonly changes: readonly Change[];
+  readonly result: Result;
+}
+
+/** The content of the topic _schemas, once for all users of the web process. */
+export class SchemaStore implements SchemaSource {
+  readonly #state = new SchemaState();
+  readonly #log: SchemaLog;
+  readonly #config: LiveConfig;
+  readonly #writing = new Limiter(1);
+  readonly #parsed = new Map<string, Promise<ParsedSchema>>();
+  readonly #stored = new Map<string, StoredSchema>();
+  readonly #digests = new WeakMap<SchemaVersion, string>();
+  #recheck: { readonly sinceMs: number; readonly done: Promise<unknown> } | undefined;
+  #miss: Promise<void> | undefined;
+
+  constructor(network: ReadNetwork, config: LiveConfig) {
+    this.#config = config;
+    this.#log = new SchemaLog(network, config.string('kafkastore.topic'), {
+      reset: () => {
+        this.#state.clear();
+        this.#stored.clear();
+        this.#parsed.clear();
+      },
+      apply: (key, value) => {
+        const change = decodeChange(key, value);
+        if (change !== undefined) this.#state.apply(change);
+      },
+    });
+  }
+
+  /** The level for subjects without one, if none is set for all subjects. */
+  get defaultLevel(): string {
+    return this.#config.string('schema.compatibility.level');
+  }
+
+  /** What this node has read, at most about a second old while the topic can be read. */
+  async recent(): Promise<SchemaState> {
+    const nowMs = performance.now();
+    if (this.#recheck === undefined || nowMs - this.#recheck.sinceMs > RECHECK_MS) {
+      const done = Promise.race([
+        this.#log.refresh().catch(() => {}),
+        sleep(RECHECK_TIMEOUT_MS, undefined, { ref: false }),
+      ]);
+      this.#recheck = { sinceMs: nowMs, done };
+    }
+    await this.#recheck.done;
+    return this.#state;
+  }
+
+  /** Everything that any node has confirmed before the call. */
+  async read(): Promise<SchemaState> {
+    await this.#log.refresh();
+    return this.#state;
+  }
+
+  /**
+   * Makes a change that `decide` derives from the present state; nothing is written if it returns no changes. It is called again if
+   * another node has changed something meanwhile. The broker checks whether the user of `kafka` may write.
+   */
+  change<Result>(kafka: KafkaClient, decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result> {
+    return this.#writing.run(async () => {
+      for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        await this.#log.refresh();
+        const { turn } = this.#log;
+        const { changes, result } = await decide(this.#state);
+        if (changes.length === 0 || (await this.#log.append(kafka, changes, turn))) return result;
+      }
+      throw new RegistryError(50001, 'Other nodes change schemas all the time; try again');
+    });
+  }
+
+  /** Finds the newest version whose canonical text is one of these. Each version is parsed only once for this. */
+  async findText(versions: readonly SchemaVersion[], texts: readonly string[]): Promise<SchemaVersion | undefined> {
+    const digestOf = (text: string): string => createHash('sha256').update(text).digest('base64');
+    const wanted = texts.map(digestOf);
+    for (const version of versions.toReversed()) {
+      let digest = this.#digests.get(version);
+      if (digest === undefined) {
+        digest = await this.parse(version).then(
+          ({ text }) => digestOf(text),
+          () => '',
+        );
+        this.#digests.set(version, digest);
+        // A subject may have thousands of versions, and other requests must not wait for all of them.
+        await setImmediate();
+      }
+      if (wanted.includes(digest)) return version;
+    }
+    return undefined;
+  }
+
+  /** A schema that was registered before. */
+  parse({ guid, type, value }: SchemaVersion): Promise<ParsedSchema> {
+    const known = this.#parsed.get(guid);
+    if (known !== undefined) {
+      this.#parsed.delete(guid);
+      this.#parsed.set(guid, known);
+      return known;
+    }
+    const parsing = parseSchema(type, value.schema, resolveReferences(this.#state, value.references ?? []));
+    if (value.schema.length > PARSED_CHARACTERS_MAX) return parsing;
+    this.#parsed.set(guid, parsing);
+    parsing.catch(() => this.#parsed.delete(guid));
+    for (const oldest of this.#parsed.keys()) {
+      if (this.#parsed.size <= PARSED_MAX) break;
+      this.#parsed.delete(oldest);
+    }
+    return parsing;
+  }
+
+  byId(id: number): Promise<StoredSchema | undefined> {
+    return this.#look((state) => findById(state, id));
+  }
+
+  byGuid(guid: string): Promise<StoredSchema | undefined> {
+    return this.#look((state) => state.withGuid(guid)[0]);
+  }
+
+  async latest(subject: string): Promise<StoredSchema | undefined> {
+    const state = await this.read();
+    const latest = state.versions(subject).findLast((each) => !each.isDeleted);
+    return latest === undefined ? undefined : this.#toStored(latest);
+  }
+
+  /** Looks into the topic again if nothing is found in what is known. */
+  async #look(find: (state: SchemaState) => SchemaVersion | undefined): Promise<StoredSchema | undefined> {
+    if (find(await this.recent()) === undefined) {
+      this.#miss ??= sleep(MISS_PAUSE_MS).then(() => {
+        this.#miss = undefined;
+        return this.#log.refresh();
+      });
+      await this.#miss;
+    }
+    const found = find(this.#state);
+    return found === undefined ? undefined : this.#toStored(found);
+  }
+
+  /** The same object each time, so that decoders can keep what they derive from it. */
+  #toStored(version: SchemaVersion): StoredSchema {
+    const key = `${version.id} ${version.guid}`;
+    const known = this.#stored.get(key);
+    if (known !== undefined) return known;
+    const stored = toStored(this.#state, version);
+    if (this.#stored.size >= STORED_MAX) this.#stored.clear();
+    this.#stored.set(key, stored);
+    return stored;
+  }
+}
+
+/** Values carry no context. Ids of the default one go first. */
+function findById(state: SchemaState, id: number): SchemaVersion | undefined {
+  const usual = state.withId(DEFAULT_CONTEXT, id)[0];
+  if (usual !== undefined) return usual;
+  return state
+    .contexts()
+    .map((context) => state.withId(context, id)[0])
+    .find(Boolean);
+}

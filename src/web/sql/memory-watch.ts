@@ -1,0 +1,35 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+
+const CHECK_MS = 20;
+/** For the runtime, and for the records that are on their way to the engine. */
+const OVERHEAD_BYTES = 256 * 1024 * 1024;
+
+/** What an engine process may use in all. DuckDB's own limit leaves out large strings, lists and aggregate states. */
+export function processBytesMax(engineBytes: number): number {
+  return engineBytes + OVERHEAD_BYTES;
+}
+
+/** Calls `onExcess` while a process uses more memory than this. Works on Linux only. Returns the function that ends the watch. */
+export function watchMemory(pid: number | undefined, bytesMax: number, onExcess: () => void): () => void {
+  const timer = setInterval(() => {
+    if (privateBytes(pid) > bytesMax) onExcess();
+  }, CHECK_MS);
+  return () => clearInterval(timer);
+}
+
+/** If the machine or container runs out of memory all the same, Linux then kills this process and not the broker. */
+export function killFirst(pid: number | undefined): void {
+  try {
+    writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+  } catch {
+    // Not Linux, or the process has ended.
+  }
+}
+
+function privateBytes(pid: number | undefined): number {
+  try {
+    return Number(/^RssAnon:\s*(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1] ?? 0) * 1024;
+  } catch {
+    return 0;
+  }
+}
