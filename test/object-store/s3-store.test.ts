@@ -228,7 +228,7 @@ describe('the client of S3', () => {
     const store = open({ limits: { ...limits, stallMs: 100, requestMs: 100, attempts: 1 } });
     server.objects.set('a', Buffer.from('x'));
     // These answers take until another request, which began later, has timed out.
-    const slowly = (): Fault => assert.rejects(store.get('silent', { from: 0, to: 1 }), /does not answer in time/);
+    const slowly = (): Fault => rejects(store.get('silent'), 'unreachable');
     server.fault = ({ path }) => (path === 'silent' ? 'silence' : slowly());
     await store.copy('a', 'b');
     const requests = new S3Requests(

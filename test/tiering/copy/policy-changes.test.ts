@@ -162,6 +162,7 @@ test('a compacted log that leaves the store and joins it again is copied again',
 test('a node reads its own segments, also where an object that another node has compacted continues', async () => {
   await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 2);
   await replicas.write('alice', 'old');
+  await replicas.write('alice', 'new');
   await compactAfterMove(replicas, 1);
   replicas.set({ 'segment.bytes': 2_000 });
   await replicas.write('bob', 'aborted', { producerId: 7 });
