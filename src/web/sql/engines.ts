@@ -111,7 +111,7 @@ function timeout(ms: number): SqlError {
 function busy(): SqlError {
   const message = `too many queries are waiting: the limit is ${WAITING_MAX}`;
   return new SqlError({
-    status: 503,
+    status: 429,
     type: 'ServiceUnavailable',
     message,
     hint: 'try again later, or raise sql.queries.max',

@@ -30,7 +30,7 @@ export class ScanThreads {
   /** Resolves when a scan may begin; `leave` must follow. Throws HttpError if too many wait. */
   enter(): Promise<void> {
     if (this.#scans >= RUNNING_MAX + WAITING_MAX) {
-      throw new HttpError(503, `${this.#scans} scans are running or waiting: try again when some have ended`);
+      throw new HttpError(429, `${this.#scans} scans are running or waiting: try again when some have ended`);
     }
     this.#scans++;
     return this.#limiter.enter() ?? Promise.resolve();
