@@ -1,10 +1,7 @@
 import { crc32c } from '@node-rs/crc32';
-import { foldedCrc } from './folded-crc.ts';
 
 /** Up to this size, the call of the library takes longer than a loop. */
 const LOOP_BYTES_MAX = 512;
-/** Below this size, folding saves less than it costs. */
-const FOLDED_BYTES_MIN = 24 << 10;
 /** Of CRC-32C, lowest bit first. */
 const POLYNOMIAL = 0x82f6_3b78;
 
@@ -18,9 +15,7 @@ for (let at = 0; at < REMAINDERS.length; at++) {
 
 /** CRC-32C of [from, to), which must be within `bytes`, by the fastest method for that size. */
 export function batchCrc(bytes: Buffer, from: number, to: number): number {
-  if (to - from <= LOOP_BYTES_MAX) return loopCrc(bytes, from, to);
-  const data = bytes.subarray(from, to);
-  return data.length < FOLDED_BYTES_MIN ? crc32c(data) : foldedCrc(data);
+  return to - from <= LOOP_BYTES_MAX ? loopCrc(bytes, from, to) : crc32c(bytes.subarray(from, to));
 }
 
 function loopCrc(bytes: Buffer, from: number, to: number): number {
