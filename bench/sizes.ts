@@ -7,13 +7,14 @@ import { MeasuredServer } from './sizes/measured-server.ts';
 const usage = `npm run sizes -- [options] [DIMENSION...]
 
 Starts a server for each size, brings it there, restarts it, and prints its CPU time, memory, start and longest event loop pause.
-Fails where a pause is longer than ${'`--pause-ms`'} or CPU time grows faster than the work. A size with a longer pause is
-measured twice more, and the median counts: a virtual machine books its own stops as CPU time of the thread that was running.
+Fails where a pause is longer than ${'`--pause-ms`'} or CPU time grows faster than the work. Each size is measured three times,
+and the run with the median pause counts: a virtual machine books its own stops as CPU time of the thread that was running.
 
 Dimensions: ${dimensions.map(({ name }) => name).join(', ')} (default: all)
 
   --factors N,N...   sizes as multiples of a usual one (default 1,10,100)
   --pause-ms N       the longest pause that is allowed (default 20)
+  --quick            repeats only sizes whose pause is too long; biased, so only for a check, never for published figures
   --output json      results as JSON on standard output`;
 
 const { values, positionals } = parseArgs({
@@ -22,6 +23,7 @@ const { values, positionals } = parseArgs({
     factors: { type: 'string', default: '1,10,100' },
     'pause-ms': { type: 'string', default: '20' },
     output: { type: 'string', default: 'text' },
+    quick: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
@@ -74,13 +76,15 @@ async function measure(dimension: Dimension, size: number): Promise<Result> {
 
 const longestPauseMs = (result: Result): number => Math.max(result.pauseMs, result.restartedPauseMs);
 
-/** Returns the first run if it is within the limit, or else the one with the median pause of three. */
-async function measureAgainIfPaused(dimension: Dimension, size: number, pauseMsMax: number): Promise<Result> {
+/** Returns the run with the median pause of three; with --quick, the first one if it is within the limit. */
+async function medianRun(dimension: Dimension, size: number, pauseMsMax: number): Promise<Result> {
   const first = await measure(dimension, size);
-  if (longestPauseMs(first) <= pauseMsMax) return first;
+  if (values.quick && longestPauseMs(first) <= pauseMsMax) return first;
   const runs = [first, await measure(dimension, size), await measure(dimension, size)];
   const pauses = runs.map((run) => longestPauseMs(run).toFixed(0)).join(', ');
-  console.error(`${dimension.name} at ${size} was measured three times: ${pauses} ms`);
+  console.error(
+    `${values.quick ? 'REPEATED: ' : ''}${dimension.name} at ${size} was measured three times: ${pauses} ms`,
+  );
   return runs.sort((one, other) => longestPauseMs(one) - longestPauseMs(other))[1]!;
 }
 
@@ -133,7 +137,7 @@ async function main(): Promise<void> {
   for (const dimension of chosen) {
     const results: Result[] = [];
     for (const factor of factors) {
-      const result = await measureAgainIfPaused(dimension, Math.round(dimension.usual * factor), pauseMsMax);
+      const result = await medianRun(dimension, Math.round(dimension.usual * factor), pauseMsMax);
       results.push(result);
       if (!asJson) console.log(row(result));
     }

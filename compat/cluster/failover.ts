@@ -1,6 +1,6 @@
 import type { Cluster, ClusterNode } from '../lib/cluster.ts';
 import { equal, pause, until } from '../lib/expect.ts';
-import { expectWithin } from '../lib/machine.ts';
+import { expectWithinPromise } from '../lib/machine.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 /**
@@ -82,7 +82,7 @@ export const failovers: Readonly<Record<string, Scenario>> = {
         await pause(cluster.kind === 'kafka' ? 20_000 : 5000);
         leader.launch();
       });
-      if (cluster.kind === 'chronik') expectWithin(gapMs, failoverGapMs, `longest gap ${ms(gapMs)}`);
+      if (cluster.kind === 'chronik') expectWithinPromise(gapMs, failoverGapMs, `longest gap ${ms(gapMs)}`);
     },
   },
 
@@ -103,7 +103,7 @@ export const failovers: Readonly<Record<string, Scenario>> = {
         await pause(5000);
         leader.launch();
       });
-      expectWithin(gapMs, failoverGapMs, `longest gap ${ms(gapMs)}`);
+      expectWithinPromise(gapMs, failoverGapMs, `longest gap ${ms(gapMs)}`);
     },
   },
 
@@ -123,7 +123,8 @@ export const failovers: Readonly<Record<string, Scenario>> = {
         }
         stage.tell(`replaced after ${took.map(ms).join(', ')}`);
         const [, median] = took.toSorted((a, b) => a - b);
-        if (cluster.kind === 'chronik') expectWithin(median!, failoverGapMs, `replaced after ${ms(median!)} (median)`);
+        if (cluster.kind === 'chronik')
+          expectWithinPromise(median!, failoverGapMs, `replaced after ${ms(median!)} (median)`);
       });
     },
   },
@@ -169,7 +170,7 @@ export const failovers: Readonly<Record<string, Scenario>> = {
         }
       });
       equal(errors, [], 'errors at clients');
-      if (cluster.kind === 'chronik') expectWithin(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
+      if (cluster.kind === 'chronik') expectWithinPromise(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
     },
   },
 };

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Cluster, ClusterNode } from '../lib/cluster.ts';
 import { equal, expect, pause, until } from '../lib/expect.ts';
-import { expectWithin } from '../lib/machine.ts';
+import { expectWithinPromise } from '../lib/machine.ts';
 import { unpackRelease } from '../lib/releases.ts';
 import { chronikCluster, kafkaTool } from '../lib/tools.ts';
 import { restart, restartGapMs, underLoad } from './failover.ts';
@@ -56,7 +56,7 @@ export const upgrades: Readonly<Record<string, Scenario>> = {
         expect(acked > 0, 'the group has committed nothing');
       });
       equal(errors, [], 'errors at clients');
-      expectWithin(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
+      expectWithinPromise(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
       await until(10_000, 'the level is the highest of this release', async () => {
         const { known, finalized } = await levels(cluster);
         return known > levelBefore && finalized === known;

@@ -6,8 +6,10 @@ import { expect } from './expect.ts';
  */
 const REFERENCE_MS = 20;
 const ROUNDS = 5;
-/** A machine that is even slower than this fails the checks. */
-const SLOWNESS_MAX = 5;
+/** A slow machine widens a limit by this factor at most. */
+const SLOWNESS_MAX = 3;
+/** The same for the limits that the manual promises. */
+const PROMISED_SLOWNESS_MAX = 2;
 
 const text = JSON.stringify(
   Array.from({ length: 200 }, (_, id) => ({
@@ -36,12 +38,15 @@ export function slowness(): number {
   return Math.min(SLOWNESS_MAX, Math.max(1, workMs() / REFERENCE_MS));
 }
 
-/** Checks that something took less than `limitMs` of a reference machine. */
-export function expectWithin(tookMs: number, limitMs: number, what: string): void {
+/** Checks that something took less than `limitMs` of a reference machine. Prints a pass that needed a wider limit. */
+export function expectWithin(tookMs: number, limitMs: number, what: string, factorMax = SLOWNESS_MAX): void {
   if (tookMs < limitMs) return;
-  const factor = slowness();
-  expect(
-    tookMs < limitMs * factor,
-    `${what}; the limit is ${limitMs} ms, and the machine ${factor.toFixed(1)} times slower`,
-  );
+  const factor = Math.min(factorMax, slowness());
+  const text = `${what}; the limit is ${limitMs} ms, times ${factor.toFixed(1)} on this machine (at most ${factorMax})`;
+  expect(tookMs < limitMs * factor, text);
+  process.stderr.write(`WIDENED: ${text}\n`);
+}
+
+export function expectWithinPromise(tookMs: number, limitMs: number, what: string): void {
+  expectWithin(tookMs, limitMs, what, PROMISED_SLOWNESS_MAX);
 }

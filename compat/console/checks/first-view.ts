@@ -6,7 +6,7 @@ import { type Check, PATIENCE_MS } from '../check.ts';
 
 /** The first view may take 300 ms: this much processor time of the page's thread, and the rest for the server and the network. */
 const WORK_MS_MAX = 200;
-/** Other processes on the same cores only add to the processor time, so the shortest of several views is the page's own. */
+/** The median counts. */
 const VIEWS = 5;
 
 /** Runs in the browser. A locator would load Playwright's own script into the page, whose time would count too. */
@@ -42,7 +42,7 @@ export const firstView: Check = {
     const times: number[] = [];
     for (let view = 0; view < VIEWS; view++) times.push(await workMsOfView(browser, url));
     process.stdout.write(`  first views: ${times.join(', ')} ms\n`);
-    const workMs = Math.min(...times);
+    const workMs = times.toSorted((a, b) => a - b)[VIEWS >> 1]!;
     assert.ok(workMs > 0, 'the browser measures no processor time');
     expectWithin(workMs, WORK_MS_MAX, `it took ${workMs} ms`);
   },
