@@ -5,6 +5,8 @@ export { BufferPool } from './buffer-pool.ts';
 export { Channel, type ChannelMessage } from './channel.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export { copyToShared } from './copy-to-shared.ts';
+export { editDistance } from './edit-distance.ts';
+export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
 export { FlushQueue } from './flush-queue.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { KeyedQueue } from './keyed-queue.ts';

@@ -1,5 +1,4 @@
 export type { HttpAccess } from './access.ts';
-export { familyHead, familyText, labelsText, sampleText } from './exposition.ts';
 export type { MetricsQuery } from './metrics-query.ts';
 export { startHttp } from './server.ts';
 export type { HttpOptions, HttpServer } from './types.ts';

@@ -1,8 +1,7 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Logger, systemClock } from '../base/index.ts';
+import { type Logger, METRICS_CONTENT_TYPE, systemClock } from '../base/index.ts';
 import { refusalOf } from './access.ts';
-import { METRICS_CONTENT_TYPE } from './exposition.ts';
 import { type MetricsQuery, parseMetricsQuery } from './metrics-query.ts';
 import { Page } from './page.ts';
 import type { HttpOptions, HttpServer, TlsFiles } from './types.ts';

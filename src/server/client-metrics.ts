@@ -1,5 +1,6 @@
+import { familyHead, labelsText, sampleText } from '../base/index.ts';
 import type { ClientTelemetry, TelemetryClient } from '../broker/index.ts';
-import { familyHead, labelsText, type MetricsQuery, sampleText } from '../http/index.ts';
+import type { MetricsQuery } from '../http/index.ts';
 
 /** Series of all clients in one page. Metrics that do not fit are left out, unless a scrape asks for them by name. */
 const SERIES_MAX = 20_000;

@@ -1,5 +1,6 @@
+import { familyHead, familyText, labelsText, sampleText } from '../base/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
-import { familyHead, familyText, labelsText, type MetricsQuery, sampleText } from '../http/index.ts';
+import type { MetricsQuery } from '../http/index.ts';
 import type { PartitionDirectory } from '../replication/index.ts';
 
 /** Above this number of committed offsets, the lag is shown by group; above this number of groups, as one sum. */

@@ -1,8 +1,9 @@
 import type { Clock, MetricFamily } from '../base/index.ts';
+import { familyText } from '../base/index.ts';
 import type { ClientTelemetry, RequestMetrics } from '../broker/index.ts';
 import { clusterFamilies, type NodeState } from '../cluster/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
-import { familyText, type MetricsQuery } from '../http/index.ts';
+import type { MetricsQuery } from '../http/index.ts';
 import { type LogManager, logFamilies } from '../log/index.ts';
 import type { Metadata } from '../metadata/index.ts';
 import {

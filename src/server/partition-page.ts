@@ -1,5 +1,5 @@
-import { type Clock, type MetricFamily, Rates } from '../base/index.ts';
-import { familyHead, familyText, labelsText, type MetricsQuery, sampleText } from '../http/index.ts';
+import { type Clock, familyHead, familyText, labelsText, type MetricFamily, Rates, sampleText } from '../base/index.ts';
+import type { MetricsQuery } from '../http/index.ts';
 import {
   type AnyPartitionMetric,
   type DurationMetric,

@@ -1,5 +1,4 @@
-import { type Clock, HistogramCounts, Rates } from '../base/index.ts';
-import { labelsText, sampleText } from '../http/index.ts';
+import { type Clock, HistogramCounts, labelsText, Rates, sampleText } from '../base/index.ts';
 import type {
   AnyPartitionMetric,
   DurationMetric,

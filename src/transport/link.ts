@@ -1,4 +1,5 @@
 import type { Connection, ConnectionEvents, NetworkAddress, Timer } from '../base/index.ts';
+import { backoffMs } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { TransportContext } from './context.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -195,7 +196,7 @@ export class Link {
 
   #backoffMs(): number {
     const { backoffMsMin, backoffMsMax } = this.#context.limits;
-    const delayMs = Math.min(backoffMsMax, backoffMsMin * 2 ** Math.min(this.#failures++, 20));
+    const delayMs = backoffMs(++this.#failures, backoffMsMin, backoffMsMax);
     return delayMs * (0.5 + this.#context.options.random.next() / 2);
   }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { HistogramCounts, type MetricFamily, silentLogger } from '../../src/base/index.ts';
-import { familyText, type HttpOptions, startHttp } from '../../src/http/index.ts';
+import { familyText, HistogramCounts, type MetricFamily, silentLogger } from '../../src/base/index.ts';
+import { type HttpOptions, startHttp } from '../../src/http/index.ts';
 
 async function withServer(
   options: Partial<HttpOptions>,

@@ -1,5 +1,6 @@
 import { NodeRequestError, type NodeRequests } from '../../api/index.ts';
 import type { Clock } from '../../base/index.ts';
+import { backoffMs } from '../../base/index.ts';
 import type { BrokerImage } from '../../metadata/index.ts';
 import { deleteShareGroupStateApi } from '../../protocol/generated/delete-share-group-state.ts';
 import {
@@ -94,7 +95,8 @@ export class ShareStateClient {
   ): Promise<Result> {
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();
-    for (let delayMs = RETRY_DELAY_MS; ; delayMs = Math.min(2 * delayMs, RETRY_DELAY_MAX_MS)) {
+    for (let failures = 1; ; failures++) {
+      const delayMs = backoffMs(failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS);
       const result = await this.#askOnce(api, key, { ...item, partition: key.partition } as unknown as Item);
       const { errorCode } = result;
       const patienceMs = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? newTopicMs : PATIENCE_MS;

@@ -1,5 +1,6 @@
 import { NodeRequestError, type NodeRequests } from '../../../api/index.ts';
 import type { Clock, Logger } from '../../../base/index.ts';
+import { backoffMs } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import type { ShareGroupSettings } from '../../../coordinator/index.ts';
 import type { Controller, MetadataView, TopicImage } from '../../../metadata/index.ts';
@@ -66,7 +67,7 @@ export class DeadLetterSender implements DeadLetterQueue {
         );
         return;
       }
-      const delayMs = RETRY_DELAY_MS * 2 ** (failures - 1);
+      const delayMs = backoffMs(failures, RETRY_DELAY_MS);
       await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve));
     }
   }

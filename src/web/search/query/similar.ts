@@ -1,3 +1,4 @@
+import { editDistance } from '../../../base/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { askedWords, wordsOfLeaf } from '../document/values.ts';
@@ -55,7 +56,7 @@ function similarClause(field: Field, word: string, { editsFor, prefixLength }: F
     const before = known.get(found);
     if (before !== undefined) return before;
     if (known.size >= KNOWN_MAX) known.clear();
-    const edits = editsBetween(word, found);
+    const edits = editDistance(word, found);
     known.set(found, edits);
     return edits;
   };
@@ -69,21 +70,4 @@ function similarClause(field: Field, word: string, { editsFor, prefixLength }: F
     return least > editsMax ? NO_MATCH : 1 / (1 + least);
   };
   return { score, need: UNKNOWN, marks: [{ field, isMarked: (found) => editsOf(found) <= editsMax }] };
-}
-
-/** The fewest letters to insert, delete, replace, or exchange with their neighbour (optimal string alignment). */
-function editsBetween(a: string, b: string): number {
-  let before: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, at) => at);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const isSame = a[i - 1] === b[j - 1];
-      let edits = Math.min(last[j]! + 1, row[j - 1]! + 1, last[j - 1]! + (isSame ? 0 : 1));
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) edits = Math.min(edits, before[j - 2]! + 1);
-      row.push(edits);
-    }
-    [before, last] = [last, row];
-  }
-  return last[b.length]!;
 }

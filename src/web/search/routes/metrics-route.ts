@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify';
+import { familyHead, labelsText, METRICS_CONTENT_TYPE, type MetricFamily, sampleText } from '../../../base/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import type { SearchIndexes } from '../index/search-indexes.ts';
@@ -14,7 +15,7 @@ export function metricsRoute(app: FastifyInstance, engine: SearchEngine, indexes
         status: indexes.statusOf(topic) ?? { sizeBytes: 0, lagRecords: 0 },
       }));
       const perTopic = (value: (status: (typeof topics)[number]['status']) => number): readonly Sample[] =>
-        topics.map(({ topic, status }) => [`{topic="${topic}"}`, value(status)]);
+        topics.map(({ topic, status }) => [labelsText({ topic }), value(status)]);
       const text = [
         family('search_queries_total', 'counter', 'Searches that were started.', [['', engine.startedCount]]),
         family('search_queries_running', 'gauge', 'Searches that are running.', [['', engine.runningCount]]),
@@ -31,7 +32,7 @@ export function metricsRoute(app: FastifyInstance, engine: SearchEngine, indexes
           perTopic((status) => status.lagRecords),
         ),
       ].join('');
-      return reply.type('text/plain; version=0.0.4; charset=utf-8').send(text);
+      return reply.type(METRICS_CONTENT_TYPE).send(text);
     },
   );
 }
@@ -44,7 +45,7 @@ async function visibleTopics({ host, kafka }: WebServices, names: readonly strin
 
 type Sample = readonly [labels: string, value: number];
 
-function family(name: string, type: string, help: string, samples: readonly Sample[]): string {
-  const lines = samples.map(([labels, value]) => `chronik_${name}${labels} ${value}\n`);
-  return `# HELP chronik_${name} ${help}\n# TYPE chronik_${name} ${type}\n${lines.join('')}`;
+function family(name: string, type: MetricFamily['type'], help: string, samples: readonly Sample[]): string {
+  const lines = samples.map(([labels, value]) => sampleText(`chronik_${name}`, labels, value));
+  return familyHead({ name: `chronik_${name}`, help, type }) + lines.join('');
 }

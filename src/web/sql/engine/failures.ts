@@ -1,3 +1,4 @@
+import { editDistance } from '../../../base/index.ts';
 import { COLUMNS_MAX, WIDEN } from '../duck/functions.ts';
 import type { SqlFailure } from '../messages.ts';
 
@@ -114,19 +115,8 @@ function nearest(name: string, names: readonly string[]): string | undefined {
   let least = Math.max(1, Math.floor(name.length / 3)) + 1;
   for (const each of names.slice(0, 10_000)) {
     if (Math.abs(each.length - name.length) >= least) continue;
-    const changes = distance(name.toLowerCase(), each.toLowerCase());
+    const changes = editDistance(name.toLowerCase(), each.toLowerCase());
     if (changes < least) [best, least] = [each, changes];
   }
   return best;
-}
-
-function distance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++)
-      next.push(Math.min(row[j]! + 1, next[j - 1]! + 1, row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1)));
-    row = next;
-  }
-  return row[b.length]!;
 }

@@ -1,4 +1,4 @@
-import type { MetricFamily } from '../base/index.ts';
+import type { MetricFamily } from './metrics.ts';
 
 /** Prometheus' text format. */
 export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
