@@ -22,6 +22,7 @@ const webLayers = [
   ['console', 'messages', 'search', 'sql'],
   ['registry', 'scan'],
   ['decoding'],
+  ['schemas'],
   ['api'],
 ];
 

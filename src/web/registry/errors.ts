@@ -1,20 +1,6 @@
-import { HttpError } from '../api/index.ts';
+import { RegistryError } from '../schemas/index.ts';
 
-/** An answer with one of Confluent's error codes, whose first three digits are the HTTP status. */
-export class RegistryError extends HttpError {
-  readonly errorCode: number;
-  constructor(errorCode: number, message: string) {
-    super(errorCode < 1000 ? errorCode : Math.floor(errorCode / 100), message);
-    this.errorCode = errorCode;
-  }
-}
-
-/** The text is no schema of its type, or names others that are not there. */
-export class InvalidSchemaError extends RegistryError {
-  constructor(message: string) {
-    super(42201, `Invalid schema: ${message}`);
-  }
-}
+export { InvalidSchemaError, RegistryError } from '../schemas/index.ts';
 
 export const errors = {
   noSubject: (subject: string) => new RegistryError(40401, `Subject '${subject}' not found.`),

@@ -1,10 +1,10 @@
 import type { SchemaType } from '../api/index.ts';
+import { type ParsedSchema, parseSchema } from '../schemas/index.ts';
 import { COMPATIBLE, checkCompatibility, type Verdict } from './compatibility.ts';
 import { errors, RegistryError } from './errors.ts';
 import { resolveReferences } from './references.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
 import type { Decision } from './schema-store.ts';
-import { type ParsedSchema, parseSchema } from './schemas/index.ts';
 import { contentId, type SchemaState, type SchemaVersion } from './state/schema-state.ts';
 import { effectiveConfig, effectiveMode } from './state/settings.ts';
 import { contextOf } from './state/subject-names.ts';

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import { assert } from '../../../base/index.ts';
 import type { SchemaType } from '../../api/index.ts';
+import { SCHEMA_TYPES } from '../../schemas/index.ts';
 import { errors, InvalidSchemaError, RegistryError } from '../errors.ts';
 import type { SchemaRequest } from '../registration.ts';
 import { SchemaRegistry } from '../schema-registry.ts';
 import { SchemaStore } from '../schema-store.ts';
-import { SCHEMA_TYPES } from '../schemas/index.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { canonicalSubject } from '../state/subject-names.ts';
 import type { Reference } from '../storage/records.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { SCHEMA_TYPES } from '../../schemas/index.ts';
 import { errors } from '../errors.ts';
-import { SCHEMA_TYPES } from '../schemas/index.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { canonicalSubject, contextOf, DEFAULT_CONTEXT } from '../state/subject-names.ts';
 import { schemaAnswer, textOf, versionAnswer } from './answers.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import avro from 'avsc';
 import { checkCompatibility } from '../../../../src/web/registry/compatibility.ts';
-import { type ParsedSchema, parseSchema } from '../../../../src/web/registry/schemas/index.ts';
 import type { SchemaVersion } from '../../../../src/web/registry/state/schema-state.ts';
+import { type ParsedSchema, parseSchema } from '../../../../src/web/schemas/index.ts';
 import { fc } from '../../../fast-check.ts';
 
 /** A schema as a tree of choices, from which a similar one is made by changing some of them. */

@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { isObject, type JsonObject, numberOf, parseExact } from '../json-text.ts';
 import { defaultProblem } from './defaults.ts';
 import {

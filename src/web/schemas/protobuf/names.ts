@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { type Enum, type Message, type ProtoFile, SCALARS } from './types.ts';
 import { wellKnownFiles } from './well-known.ts';
 

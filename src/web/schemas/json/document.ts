@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { isObject, type JsonObject, numberOf, parseExact } from '../json-text.ts';
 import type { NamedText } from '../types.ts';
 import { NUMBERS, TYPES, WITH_LIST, WITH_NAMES, WITH_SCHEMA } from './keywords.ts';

@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { Tokens } from './tokens.ts';
 import {
   ENUM_NUMBER_MAX,

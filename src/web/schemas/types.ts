@@ -1,4 +1,4 @@
-import type { SchemaType } from '../../api/index.ts';
+import type { SchemaType } from '../api/index.ts';
 
 /** A reason why data that was written with one schema cannot be read with another. */
 export interface Problem {

@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { compare, type NamedText, type ParsedSchema } from '../types.ts';
 import { checkFile } from './check.ts';
 import { ProtobufCompatibility, type Side } from './compatibility.ts';

@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import type { Enum, Message, ProtoFile } from './types.ts';
 
 /** Checks what a compiler would refuse and what would make data ambiguous. */

@@ -1,7 +1,8 @@
-import type { SchemaType } from '../../api/index.ts';
-import { InvalidSchemaError } from '../errors.ts';
+import type { SchemaType } from '../api/index.ts';
+import { InvalidSchemaError } from './errors.ts';
 import type { NamedText, ParsedSchema } from './types.ts';
 
+export { InvalidSchemaError, RegistryError } from './errors.ts';
 export type { NamedText, ParsedSchema, Policy, Problem } from './types.ts';
 
 export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];

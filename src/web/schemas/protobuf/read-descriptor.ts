@@ -1,4 +1,4 @@
-import { InvalidSchemaError } from '../../errors.ts';
+import { InvalidSchemaError } from '../errors.ts';
 import { descriptorTypes, toOptions } from './descriptor-options.ts';
 import {
   EDITIONS,
