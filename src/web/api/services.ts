@@ -63,7 +63,7 @@ export interface StoredSchema {
   readonly type: SchemaType;
   /** The text as it was registered. */
   readonly schema: string;
-  /** Schemas that this one names, all of them, also those that references name. */
+  /** All schemas that this one needs, directly or not, each after those that it needs itself. */
   readonly references: readonly { readonly name: string; readonly schema: string }[];
 }
 

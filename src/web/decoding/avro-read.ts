@@ -1,4 +1,4 @@
-import type { AvroType, Logical } from './avro-schema.ts';
+import type { AvroType, Logical } from '../schemas/index.ts';
 import { scaled, signedInteger } from './big-numbers.ts';
 import { type ByteReader, DecodeError, setField, shortFloat } from './byte-reader.ts';
 import { dateText, momentText, timeText, uuidText } from './moments.ts';
@@ -32,13 +32,13 @@ export function readAvro(type: AvroType, reader: ByteReader): unknown {
     case 'enum': {
       const index = reader.safeZigzag();
       const symbol = type.symbols[index];
-      if (symbol === undefined) throw new DecodeError(`the enum ${type.name} has no symbol ${index}`);
+      if (symbol === undefined) throw new DecodeError(`the enum ${type.fullName} has no symbol ${index}`);
       return symbol;
     }
     case 'union': {
       const index = reader.safeZigzag();
-      const branch = type.types[index];
-      if (branch === undefined) throw new DecodeError(`a union of ${type.types.length} types has no type ${index}`);
+      const branch = type.branches[index];
+      if (branch === undefined) throw new DecodeError(`a union of ${type.branches.length} types has no type ${index}`);
       return readAvro(branch, reader);
     }
     default: {
@@ -57,7 +57,7 @@ function readNested(type: AvroType & { readonly kind: 'record' | 'array' | 'map'
     return fields;
   }
   const items: unknown[] = [];
-  const { items: itemType } = type;
+  const itemType = type.kind === 'array' ? type.items : type.values;
   for (let count = readBlock(reader); count > 0; count = readBlock(reader)) {
     for (; count > 0; count--) {
       if (type.kind === 'array') items.push(readAvro(itemType, reader));

@@ -1,6 +1,8 @@
-import type { AvroType, Logical } from './avro-schema.ts';
+import type { AvroType, Logical } from '../schemas/index.ts';
+import { avroName } from '../schemas/index.ts';
 import { signedBytes, unscaled } from './big-numbers.ts';
 import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject } from './byte-writer.ts';
+import { parseJson } from './json.ts';
 import { parseDate, parseMoment, parseTime, parseUuid } from './moments.ts';
 
 /** Unions are tried one type after the other, each with everything below: so much work is enough. */
@@ -25,7 +27,7 @@ class Encoding {
     const { writer } = this;
     switch (type.kind) {
       case 'union':
-        this.#union(type.types, value, place);
+        this.#union(type.branches, value, place);
         return;
       case 'record':
         this.#record(type, value, place);
@@ -95,14 +97,18 @@ class Encoding {
   }
 
   #record(type: AvroType & { readonly kind: 'record' }, value: unknown, place: string): void {
-    if (!isObject(value)) throw mismatch(place, `an object (${type.name})`, value);
+    if (!isObject(value)) throw mismatch(place, `an object (${type.fullName})`, value);
     const names = new Set(type.fields.map(({ name }) => name));
     const unknown = Object.keys(value).find((name) => !names.has(name));
     if (unknown !== undefined)
-      throw new EncodeError(`${place} has a field ${JSON.stringify(unknown)}, which ${type.name} does not have`);
-    for (const { name, type: fieldType, fallback } of type.fields) {
+      throw new EncodeError(`${place} has a field ${JSON.stringify(unknown)}, which ${type.fullName} does not have`);
+    for (const { name, type: fieldType, defaultValue } of type.fields) {
       const field = `${place === 'the value' ? '' : `${place}.`}${name}`;
-      const given = Object.hasOwn(value, name) ? value[name] : fallback;
+      const given = Object.hasOwn(value, name)
+        ? value[name]
+        : defaultValue === undefined
+          ? undefined
+          : parseJson(JSON.stringify(defaultValue));
       if (given === undefined) throw new EncodeError(`${field} is missing, and its schema has no default`);
       this.write(fieldType, given, field);
     }
@@ -114,15 +120,19 @@ class Encoding {
     const entries = Object.entries(value as object);
     if (entries.length > 0) this.writer.zigzag(entries.length);
     for (const [name, item] of entries) {
-      if (type.kind === 'map') this.#primitive({ kind: 'string' }, name, place);
-      this.write(type.items, item, `${place}[${type.kind === 'array' ? name : JSON.stringify(name)}]`);
+      if (type.kind === 'map') this.#primitive({ kind: 'string', properties: [] }, name, place);
+      this.write(
+        type.kind === 'array' ? type.items : type.values,
+        item,
+        `${place}[${type.kind === 'array' ? name : JSON.stringify(name)}]`,
+      );
     }
     this.writer.zigzag(0);
   }
 
   #union(types: readonly AvroType[], value: unknown, place: string): void {
     const [tag, ...others] = isObject(value) ? Object.keys(value) : [];
-    const tagged = others.length > 0 || tag === undefined ? -1 : types.findIndex((type) => branchName(type) === tag);
+    const tagged = others.length > 0 || tag === undefined ? -1 : types.findIndex((type) => avroName(type) === tag);
     if (tagged >= 0 && this.#try(tagged, types, (value as Record<string, unknown>)[tag!], place) === undefined) return;
     let failure: EncodeError | undefined;
     for (const [index, type] of types.entries()) {
@@ -131,7 +141,7 @@ class Encoding {
       // What is wrong inside an object tells more than that it is not null.
       if (failure === undefined || type.kind === 'record') failure = error;
     }
-    const names = types.map(branchName).join(', ');
+    const names = types.map(avroName).join(', ');
     throw types.filter(({ kind }) => kind !== 'null').length === 1 && value !== null && failure !== undefined
       ? failure
       : mismatch(place, `one of ${names}`, value);
@@ -149,10 +159,6 @@ class Encoding {
       return error;
     }
   }
-}
-
-function branchName(type: AvroType): string {
-  return 'name' in type ? type.name : type.kind;
 }
 
 function mismatch(place: string, expected: string, value: unknown): EncodeError {

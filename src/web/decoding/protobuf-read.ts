@@ -1,5 +1,5 @@
+import type { MessageField, MessageType, ProtobufTypes } from '../schemas/index.ts';
 import { type ByteReader, DecodeError, exactInteger, setField, shortFloat } from './byte-reader.ts';
-import type { MessageField, MessageType, ProtobufSchema } from './protobuf-schema.ts';
 import { wellKnown } from './protobuf-well-known.ts';
 
 /** How a field is written, in the lower three bits of its tag. */
@@ -25,7 +25,7 @@ export function wireType(type: string): number {
  * Reads a message up to the end of the reader, or to the end tag of `group`. Fields have the names of the schema. Those that cannot be
  * absent have their default value, unknown ones are left out, and enums are names. Types of google.protobuf are as in Protobuf's JSON.
  */
-export function readMessage(schema: ProtobufSchema, type: MessageType, reader: ByteReader, group?: number): unknown {
+export function readMessage(schema: ProtobufTypes, type: MessageType, reader: ByteReader, group?: number): unknown {
   reader.enter();
   reader.count(1 + type.fields.length);
   const found = new Map<MessageField, unknown>();
@@ -48,7 +48,7 @@ export function readMessage(schema: ProtobufSchema, type: MessageType, reader: B
 }
 
 /** A message of any type, which it names by an address that ends with its name. */
-function readAny(schema: ProtobufSchema, fields: Record<string, unknown>, reader: ByteReader): unknown {
+function readAny(schema: ProtobufTypes, fields: Record<string, unknown>, reader: ByteReader): unknown {
   const url = String(fields['type_url']);
   const type = schema.find(url.slice(url.lastIndexOf('/') + 1));
   if (type === undefined) return fields;
@@ -64,7 +64,7 @@ function readAny(schema: ProtobufSchema, fields: Record<string, unknown>, reader
 
 /** False if the field is not written as its type demands. */
 function readField(
-  schema: ProtobufSchema,
+  schema: ProtobufTypes,
   field: MessageField,
   wire: number,
   reader: ByteReader,
@@ -96,7 +96,7 @@ function readField(
 }
 
 function readEntry(
-  schema: ProtobufSchema,
+  schema: ProtobufTypes,
   field: MessageField,
   reader: ByteReader,
   entries: Record<string, unknown>,
@@ -126,7 +126,7 @@ function within(reader: ByteReader, read: () => void): void {
   reader.end = end;
 }
 
-function readValue(schema: ProtobufSchema, field: MessageField, reader: ByteReader): unknown {
+function readValue(schema: ProtobufTypes, field: MessageField, reader: ByteReader): unknown {
   if (field.type !== 'message') {
     const value = readScalar(field.type, reader);
     return field.type === 'enum' ? (field.symbols.get(value as number) ?? value) : value;

@@ -1,6 +1,6 @@
+import type { MessageField, MessageType } from '../schemas/index.ts';
 import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject } from './byte-writer.ts';
 import { Wire, wireType } from './protobuf-read.ts';
-import type { MessageField, MessageType } from './protobuf-schema.ts';
 import { wellKnown } from './protobuf-well-known.ts';
 
 /** Encodes a value from JSON as a message. Fields may have the names of the schema or those of Protobuf's JSON. Throws EncodeError. */

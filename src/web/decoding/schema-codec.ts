@@ -1,6 +1,6 @@
 import type { StoredSchema } from '../api/index.ts';
+import { avroType, protobufTypes } from '../schemas/index.ts';
 import { readAvro } from './avro-read.ts';
-import { parseAvroSchema } from './avro-schema.ts';
 import { writeAvro } from './avro-write.ts';
 import { ByteReader, DecodeError } from './byte-reader.ts';
 import { ByteWriter, EncodeError } from './byte-writer.ts';
@@ -37,9 +37,9 @@ function jsonCodec(id: number): SchemaCodec {
   };
 }
 
-function avroCodec(schema: StoredSchema): SchemaCodec {
-  const type = parseAvroSchema(schema);
-  const name = type.kind === 'record' ? { type: type.name } : {};
+async function avroCodec(schema: StoredSchema): Promise<SchemaCodec> {
+  const type = await avroType(schema.schema, schema.references);
+  const name = type.kind === 'record' ? { type: type.fullName } : {};
   return {
     id: schema.id,
     format: 'avro',
@@ -62,12 +62,11 @@ function avroCodec(schema: StoredSchema): SchemaCodec {
 const FIRST: readonly number[] = [0];
 
 async function protobufCodec(schema: StoredSchema): Promise<SchemaCodec> {
-  const [{ parseProtobufSchema }, { readMessage }, { writeMessage }] = await Promise.all([
-    import('./protobuf-schema.ts'),
+  const [types, { readMessage }, { writeMessage }] = await Promise.all([
+    protobufTypes(schema.schema, schema.references),
     import('./protobuf-read.ts'),
     import('./protobuf-write.ts'),
   ]);
-  const types = parseProtobufSchema(schema);
   return {
     id: schema.id,
     format: 'protobuf',

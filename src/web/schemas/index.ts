@@ -1,8 +1,13 @@
 import type { SchemaType } from '../api/index.ts';
+import type { AvroType } from './avro/types.ts';
 import { InvalidSchemaError } from './errors.ts';
+import type { ProtobufTypes } from './protobuf/message-types.ts';
 import type { NamedText, ParsedSchema } from './types.ts';
 
+export type { Logical } from './avro/logical.ts';
+export { type AvroType, nameOf as avroName } from './avro/types.ts';
 export { InvalidSchemaError, RegistryError } from './errors.ts';
+export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';
 export type { NamedText, ParsedSchema, Policy, Problem } from './types.ts';
 
 export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
@@ -38,4 +43,14 @@ export async function parseSchema(
     if (error instanceof RangeError) throw new InvalidSchemaError('it is nested too deeply');
     throw error;
   }
+}
+
+/** The model of an Avro schema, for decoding and encoding. Throws InvalidSchemaError. */
+export async function avroType(text: string, references: readonly NamedText[]): Promise<AvroType> {
+  return (await import('./avro/parse.ts')).parseWithReferences(text, references, { isLenient: true }).root;
+}
+
+/** The messages of a Protobuf schema, for decoding and encoding. Throws InvalidSchemaError. */
+export async function protobufTypes(text: string, references: readonly NamedText[]): Promise<ProtobufTypes> {
+  return new (await import('./protobuf/message-types.ts')).ProtobufTypes(text, references);
 }

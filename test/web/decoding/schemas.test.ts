@@ -99,8 +99,8 @@ describe('Avro', () => {
 
   it('finds types in references', async () => {
     const references = [
-      { name: 'b.Two', schema: '{"type":"record","name":"b.Two","fields":[{"name":"one","type":"a.One"}]}' },
       { name: 'a.One', schema: '{"type":"enum","name":"One","namespace":"a","symbols":["X"]}' },
+      { name: 'b.Two', schema: '{"type":"record","name":"b.Two","fields":[{"name":"one","type":"a.One"}]}' },
     ];
     const main = '{"type":"record","name":"M","namespace":"b","fields":[{"name":"two","type":"Two"}]}';
     const decoded = await decode(schemas('AVRO', main, references), Buffer.from([0]));
@@ -176,6 +176,37 @@ describe('Protobuf', () => {
     const record = { key: null, value: Buffer.from([8, 5]), headers: [{ key: '__value_schema_id', value: guid }] };
     const decoded = await new Decoder(source).value(record);
     assert.deepEqual([decoded.schemaId, decoded.value], [7, { a: 5 }]);
+  });
+
+  it('decodes the types of google.type that the registry knows', async () => {
+    const proto = `syntax = "proto3"; import "google/type/datetime.proto"; import "google/type/month.proto";
+      message M { google.type.DateTime at = 1; google.type.Month month = 2; }`;
+    const decoded = await decode(
+      schemas('PROTOBUF', proto),
+      Buffer.from([0, 0x0a, 6, 0x18, 9, 0x42, 2, 0x08, 60, 0x10, 3]),
+    );
+    const at = { year: 0, month: 0, day: 9, hours: 0, minutes: 0, seconds: 0, nanos: 0, utc_offset: '60s' };
+    assert.deepEqual(decoded.value, { at, month: 'MARCH' });
+  });
+
+  it('follows the syntax, the options and the features of a file in presence and packing', async () => {
+    const encoded = async (proto: string): Promise<string> => {
+      const bytes = await new Encoder(schemas('PROTOBUF', proto)).encode({ a: [1, 2] }, { schemaId: 7 });
+      return `${bytes!.subarray(6).toString('hex')} ${toJson((await new Decoder(schemas('PROTOBUF', proto)).decode(bytes)).value)}`;
+    };
+    const [packed, expanded] = ['0a020102 {"a":[1,2]', '08010802 {"a":[1,2]'];
+    for (const [proto, expected] of [
+      ['syntax = "proto2"; message M { repeated int32 a = 1; optional int32 b = 2; }', `${expanded}}`],
+      ['syntax = "proto2"; message M { repeated int32 a = 1 [packed = true]; }', `${packed}}`],
+      ['syntax = "proto3"; message M { repeated int32 a = 1; int32 b = 2; optional int32 c = 3; }', `${packed},"b":0}`],
+      ['edition = "2023"; message M { repeated int32 a = 1; int32 b = 2; }', `${packed}}`],
+      [
+        `edition = "2023"; option features.field_presence = IMPLICIT;
+        message M { repeated int32 a = 1 [features = { repeated_field_encoding: EXPANDED }]; int32 b = 2; }`,
+        `${expanded},"b":0}`,
+      ],
+    ] as const)
+      assert.equal(await encoded(proto), expected, proto);
   });
 
   it('shows the types of google.protobuf as JSON does, and reads what has a missing file', async () => {

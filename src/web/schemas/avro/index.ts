@@ -1,6 +1,6 @@
 import { compare, type NamedText, type ParsedSchema } from '../types.ts';
 import { AvroResolution } from './compatibility.ts';
-import { type Names, parseAvro } from './parse.ts';
+import { parseWithReferences } from './parse.ts';
 import type { AvroType } from './types.ts';
 import { writeAvro } from './write.ts';
 
@@ -32,9 +32,6 @@ class AvroSchema implements ParsedSchema {
 
 /** `references` must come after those that they reference themselves. */
 export function parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema {
-  const names: Names = new Map();
-  // The same one may be referenced under several names.
-  for (const schema of new Set(references.map((each) => each.schema))) parseAvro(schema, { names });
-  const known = [...names.keys()];
-  return new AvroSchema(parseAvro(text, { names, checksDefaults: isNewSchema }), known);
+  const { root, known } = parseWithReferences(text, references, { checksDefaults: isNewSchema });
+  return new AvroSchema(root, known);
 }

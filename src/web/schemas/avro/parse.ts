@@ -1,6 +1,8 @@
 import { InvalidSchemaError } from '../errors.ts';
 import { isObject, type JsonObject, numberOf, parseExact } from '../json-text.ts';
+import type { NamedText } from '../types.ts';
 import { defaultProblem } from './defaults.ts';
+import { logicalOf } from './logical.ts';
 import {
   type AvroType,
   type EnumType,
@@ -27,6 +29,8 @@ interface ParseOptions {
   readonly names?: Names;
   /** Refuse default values that don't fit their type. Older registries have accepted them. */
   readonly checksDefaults?: boolean;
+  /** For decoding: accept illegal and repeated names, which do not affect the encoding. */
+  readonly isLenient?: boolean;
 }
 
 /** Throws InvalidSchemaError. */
@@ -42,11 +46,27 @@ export function parseAvro(text: string, options: ParseOptions = {}): AvroType {
   return new Parser(options).type(json, '', 0);
 }
 
+/** Parses a schema with its references, each of which comes after those that it needs. `known`: the names that these define. */
+export function parseWithReferences(
+  text: string,
+  references: readonly NamedText[],
+  options: Omit<ParseOptions, 'names'>,
+): { readonly root: AvroType; readonly known: readonly string[] } {
+  const names: Names = new Map();
+  // The same one may be referenced under several names.
+  for (const schema of new Set(references.map((each) => each.schema)))
+    parseAvro(schema, { ...options, names, checksDefaults: false });
+  const known = [...names.keys()];
+  return { root: parseAvro(text, { ...options, names }), known };
+}
+
 class Parser {
   readonly #names: Names;
   readonly #checksDefaults: boolean;
+  readonly #isLenient: boolean;
 
-  constructor({ names = new Map(), checksDefaults = false }: ParseOptions) {
+  constructor({ names = new Map(), checksDefaults = false, isLenient = false }: ParseOptions) {
+    this.#isLenient = isLenient;
     this.#names = names;
     this.#checksDefaults = checksDefaults;
   }
@@ -70,7 +90,7 @@ class Parser {
     }
     const found = this.#named(type, namespace);
     const properties = propertiesOf(json, ['type']);
-    return isPrimitive(found) && properties.length > 0 ? { ...found, properties } : found;
+    return isPrimitive(found) && properties.length > 0 ? { ...found, properties, logical: logicalOf(json) } : found;
   }
 
   #named(name: string, namespace: string): AvroType {
@@ -97,8 +117,8 @@ class Parser {
     const { name, namespace, doc } = json;
     if (typeof name !== 'string' || name === '') throw new InvalidSchemaError(`no name in ${shorten(json)}`);
     const fullName = qualified(name, typeof namespace === 'string' ? namespace : outer);
-    for (const part of fullName.split('.')) checkName(part);
-    if (this.#names.has(fullName)) throw new InvalidSchemaError(`${fullName} is defined twice`);
+    for (const part of fullName.split('.')) this.#checkName(part);
+    if (!this.#isLenient && this.#names.has(fullName)) throw new InvalidSchemaError(`${fullName} is defined twice`);
     const space = namespaceOf(fullName);
     const shared = {
       fullName,
@@ -128,7 +148,7 @@ class Parser {
     if (!isObject(json)) throw new InvalidSchemaError(`a field of ${fullName} is no object`);
     const { name, doc, order } = json;
     if (typeof name !== 'string') throw new InvalidSchemaError(`a field of ${fullName} has no name`);
-    checkName(name);
+    this.#checkName(name);
     const type = this.type(required(json, 'type'), namespaceOf(fullName), depth + 1);
     const defaultValue = json['default'];
     if (this.#checksDefaults && defaultValue !== undefined) {
@@ -149,7 +169,7 @@ class Parser {
 
   #enum(json: JsonObject, shared: Omit<EnumType, 'kind' | 'symbols' | 'defaultSymbol' | 'properties'>): EnumType {
     const symbols = strings(required(json, 'symbols'));
-    for (const symbol of symbols) checkName(symbol);
+    for (const symbol of symbols) this.#checkName(symbol);
     if (new Set(symbols).size < symbols.length) throw new InvalidSchemaError(`${shared.fullName} has a symbol twice`);
     const symbol = json['default'];
     if (symbol !== undefined && !symbols.includes(symbol as string))
@@ -166,6 +186,11 @@ class Parser {
     return type;
   }
 
+  #checkName(name: string): void {
+    if (!this.#isLenient && !NAME.test(name))
+      throw new InvalidSchemaError(`illegal name "${name}": only letters, digits and _ are allowed`);
+  }
+
   #fixed(json: JsonObject, shared: Omit<FixedType, 'kind' | 'size' | 'properties'>): FixedType {
     const size = numberOf(json['size']);
     if (size === undefined || !Number.isInteger(size) || size < 0)
@@ -174,6 +199,7 @@ class Parser {
       kind: 'fixed',
       ...shared,
       size,
+      logical: logicalOf(json),
       properties: propertiesOf(json, [...TYPE_ATTRIBUTES, 'size']),
     };
     this.#names.set(shared.fullName, type);
@@ -187,10 +213,6 @@ function isPrimitive(type: AvroType): type is Primitive {
 
 function qualified(name: string, namespace: string): string {
   return name.includes('.') || namespace === '' ? name : `${namespace}.${name}`;
-}
-
-function checkName(name: string): void {
-  if (!NAME.test(name)) throw new InvalidSchemaError(`illegal name "${name}": only letters, digits and _ are allowed`);
 }
 
 function required(json: JsonObject, name: string): unknown {

@@ -1,3 +1,5 @@
+import type { Logical } from './logical.ts';
+
 /** Attributes that Avro gives no meaning, and logical types: [name, value]. */
 export type Properties = readonly (readonly [string, unknown])[];
 
@@ -5,6 +7,7 @@ export const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 
 
 export interface Primitive {
   readonly kind: (typeof PRIMITIVES)[number];
+  readonly logical?: Logical | undefined;
   readonly properties: Properties;
 }
 
@@ -43,6 +46,7 @@ export interface EnumType extends Named {
 export interface FixedType extends Named {
   readonly kind: 'fixed';
   readonly size: number;
+  readonly logical?: Logical | undefined;
 }
 
 export interface ArrayType {

@@ -24,12 +24,7 @@ export class Names {
 
   /** The full name that a name means within a message or package; undefined if there is no such type. */
   resolve(name: string, scope: string): string | undefined {
-    if (name.startsWith('.')) return this.#definitions.has(name.slice(1)) ? name.slice(1) : undefined;
-    for (let outer = scope; outer !== ''; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
-      const candidate = `${outer}.${name}`;
-      if (this.#definitions.has(candidate)) return candidate;
-    }
-    return this.#definitions.has(name) ? name : undefined;
+    return resolveName(name, scope, (fullName) => this.#definitions.has(fullName));
   }
 
   /** The shortest way to write a type at a place, so that all ways lead to one text. */
@@ -64,4 +59,14 @@ export class Names {
     for (const each of messages) this.#definitions.set(each, { kind: 'message' });
     for (const each of enums) this.#definitions.set(each, { kind: 'enum' });
   }
+}
+
+/** Protobuf's rule for names: the innermost scope that defines one counts. */
+export function resolveName(name: string, scope: string, isDefined: (fullName: string) => boolean): string | undefined {
+  if (name.startsWith('.')) return isDefined(name.slice(1)) ? name.slice(1) : undefined;
+  for (let outer = scope; outer !== ''; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
+    const candidate = `${outer}.${name}`;
+    if (isDefined(candidate)) return candidate;
+  }
+  return isDefined(name) ? name : undefined;
 }
