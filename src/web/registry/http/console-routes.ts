@@ -38,44 +38,9 @@ export function consoleRoutes(app: FastifyInstance): void {
   const isDryRun = (request: FastifyRequest): boolean => (request.query as { readonly dryRun: boolean }).dryRun;
   const change = { config: { access: 'change' } } as const;
 
-  app.get(`${base}/subjects`, { schema: schema('List the subjects', listQuery) }, async (request) => {
-    const state = await registryOf(request).store.read();
-    return {
-      ...listSubjects(registryOf(request), state, request.query as ListQuery),
-      compatibility: state.config(null)?.compatibilityLevel ?? registryOf(request).store.defaultLevel,
-      mode: state.mode(null) ?? 'READWRITE',
-    };
-  });
+  app.get(`${base}/subjects`, { schema: schema('List the subjects', listQuery) }, subjectsAnswer);
 
-  app.get(`${base}/subjects/:subject`, { schema: schema('Read a subject with its versions', {}) }, async (request) => {
-    const subject = parameter(request, 'subject');
-    const state = await registryOf(request).store.read();
-    const versions = state.versions(subject);
-    if (versions.length === 0) throw errors.noSubject(subject);
-    const row = rowOf(registryOf(request), state, subject);
-    const { topics } = await request.services.kafka.metadata(row.topic === null ? [] : [row.topic]);
-    return {
-      ...row,
-      topic: topics[0]?.errorCode === 0 ? row.topic : null,
-      modeSource: effectiveMode(state, subject).source,
-      ownCompatibility: state.config(subject)?.compatibilityLevel ?? null,
-      ownMode: state.mode(subject) ?? null,
-      versions: versions.toReversed().map(({ version, id, type, isDeleted, value }) => ({
-        version,
-        id,
-        type,
-        isDeleted,
-        schema: value.schema,
-        references: value.references ?? [],
-        metadata: value.metadata ?? null,
-        ruleSet: value.ruleSet ?? null,
-        referencedBy: state
-          .referrers(subject, version)
-          .map((each) => ({ subject: each.subject, version: each.version, isDeleted: each.isDeleted })),
-        alsoIn: [...new Set(state.withId('.', id).map((each) => each.subject))].filter((each) => each !== subject),
-      })),
-    };
-  });
+  app.get(`${base}/subjects/:subject`, { schema: schema('Read a subject with its versions', {}) }, subjectAnswer);
 
   app.post(
     `${base}/subjects/:subject/versions`,
@@ -106,3 +71,46 @@ export function consoleRoutes(app: FastifyInstance): void {
       },
     );
 }
+
+async function subjectsAnswer(request: FastifyRequest) {
+  const state = await registryOf(request).store.read();
+  return {
+    ...listSubjects(registryOf(request), state, request.query as ListQuery),
+    compatibility: state.config(null)?.compatibilityLevel ?? registryOf(request).store.defaultLevel,
+    mode: state.mode(null) ?? 'READWRITE',
+  };
+}
+
+async function subjectAnswer(request: FastifyRequest) {
+  const subject = parameter(request, 'subject');
+  const state = await registryOf(request).store.read();
+  const versions = state.versions(subject);
+  if (versions.length === 0) throw errors.noSubject(subject);
+  const row = rowOf(registryOf(request), state, subject);
+  const { topics } = await request.services.kafka.metadata(row.topic === null ? [] : [row.topic]);
+  return {
+    ...row,
+    topic: topics[0]?.errorCode === 0 ? row.topic : null,
+    modeSource: effectiveMode(state, subject).source,
+    ownCompatibility: state.config(subject)?.compatibilityLevel ?? null,
+    ownMode: state.mode(subject) ?? null,
+    versions: versions.toReversed().map(({ version, id, type, isDeleted, value }) => ({
+      version,
+      id,
+      type,
+      isDeleted,
+      schema: value.schema,
+      references: value.references ?? [],
+      metadata: value.metadata ?? null,
+      ruleSet: value.ruleSet ?? null,
+      referencedBy: state
+        .referrers(subject, version)
+        .map((each) => ({ subject: each.subject, version: each.version, isDeleted: each.isDeleted })),
+      alsoIn: [...new Set(state.withId('.', id).map((each) => each.subject))].filter((each) => each !== subject),
+    })),
+  };
+}
+
+/** For the browser. */
+export type SubjectsAnswer = Awaited<ReturnType<typeof subjectsAnswer>>;
+export type SubjectAnswer = Awaited<ReturnType<typeof subjectAnswer>>;

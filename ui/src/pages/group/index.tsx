@@ -15,7 +15,7 @@ import type { GroupDetails } from './types.ts';
 import { StateBadge } from './words.tsx';
 
 const EVERY_MS = 3_000;
-const TYPE_TEXTS = {
+const TYPE_TEXTS: Readonly<Record<string, string>> = {
   classic: 'classic group',
   consumer: 'consumer group',
   share: 'share group',
@@ -23,7 +23,7 @@ const TYPE_TEXTS = {
 };
 
 /** Those that have an effect. Classic members bring their own; the others apply when they change to the newer protocol. */
-const SETTINGS = {
+const SETTINGS: Readonly<Record<string, readonly string[]>> = {
   classic: ['consumer.'],
   consumer: ['consumer.'],
   share: ['share.', 'errors.'],
@@ -72,7 +72,7 @@ export default function Group() {
       {data !== undefined && !isMissing(error) && (
         <>
           <p class="group-facts">
-            <StateBadge state={data.state} /> <Badge>{TYPE_TEXTS[data.type]}</Badge>{' '}
+            <StateBadge state={data.state} /> <Badge>{TYPE_TEXTS[data.type] ?? data.type}</Badge>{' '}
             {data.protocol && <Badge>{data.protocol}</Badge>} <span class="hint">coordinator {data.coordinator}</span>
           </p>
           <Findings group={data} onMove={openMove} />
@@ -85,7 +85,7 @@ export default function Group() {
             <Topology subtopologies={data.topology} members={data.members} />
           )}
           {tab === 'deliveries' && data.share !== undefined && <Deliveries share={data.share} />}
-          {tab === 'settings' && <SettingList type="group" name={name} prefixes={SETTINGS[data.type]} />}
+          {tab === 'settings' && <SettingList type="group" name={name} prefixes={SETTINGS[data.type] ?? []} />}
           {move !== undefined && <MoveOffsets group={data} start={move} onClose={closeMove} onDone={reload} />}
           {dialog === 'redrive' && <Redrive group={name} onClose={() => setDialog(undefined)} onDone={reload} />}
           {dialog === 'delete' && (

@@ -1,52 +1,11 @@
-export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
-type Source = 'subject' | 'context' | 'global' | 'default';
+import type { SubjectAnswer, SubjectsAnswer } from '../../../../src/web/registry/http/console-routes.ts';
 
-export interface SubjectRow {
-  readonly subject: string;
-  readonly type: SchemaType;
-  readonly versions: number;
-  readonly latest: number;
-  readonly id: number;
-  readonly isDeleted: boolean;
-  readonly compatibility: string;
-  readonly compatibilitySource: Source;
-  readonly mode: string;
-  readonly topic: string | null;
-}
-
-export interface SubjectsAnswer {
-  readonly total: number;
-  readonly offset: number;
-  readonly deletedCount: number;
-  readonly compatibility: string;
-  readonly mode: string;
-}
-
-interface Place {
-  readonly subject: string;
-  readonly version: number;
-}
-
-export interface Version {
-  readonly version: number;
-  readonly id: number;
-  readonly type: SchemaType;
-  readonly isDeleted: boolean;
-  readonly schema: string;
-  readonly references: readonly (Place & { readonly name: string })[];
-  readonly metadata: unknown;
-  readonly ruleSet: unknown;
-  readonly referencedBy: readonly (Place & { readonly isDeleted: boolean })[];
-  /** Other subjects with the same schema. */
-  readonly alsoIn: readonly string[];
-}
-
-export interface Subject extends Omit<SubjectRow, 'versions'> {
-  readonly versions: readonly Version[];
-  readonly modeSource: Source;
-  readonly ownCompatibility: string | null;
-  readonly ownMode: string | null;
-}
+export type { SubjectsAnswer };
+export type SubjectRow = SubjectsAnswer['subjects'][number];
+export type Subject = SubjectAnswer;
+export type Version = Subject['versions'][number];
+export type SchemaType = SubjectRow['type'];
+type Source = SubjectRow['compatibilitySource'];
 
 export const TYPE_NAMES: Readonly<Record<SchemaType, string>> = {
   AVRO: 'Avro',

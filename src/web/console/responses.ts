@@ -1,0 +1,13 @@
+// The types of the console's responses, for the browser: a field that is renamed here fails the type check of ui/.
+import type { describeGroup } from './groups/describe-group.ts';
+import type { GroupList } from './groups/list-groups.ts';
+import type { clusterOverview } from './nodes/overview.ts';
+import type { listTopics } from './topics/list-topics.ts';
+
+export type { Finding } from './groups/findings.ts';
+export type { ShownSetting } from './settings/list-settings.ts';
+
+export type GroupDetails = Awaited<ReturnType<typeof describeGroup>>;
+export type GroupsAnswer = Awaited<ReturnType<GroupList['page']>>;
+export type ClusterAnswer = Awaited<ReturnType<typeof clusterOverview>>;
+export type TopicsAnswer = Awaited<ReturnType<typeof listTopics>>;
