@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildBatch, iterateBatches, readRecords } from '../src/protocol/index.ts';
 import type { Document } from '../src/web/search/document/document.ts';
+import { IndexFileReader } from '../src/web/search/index/index-file-reader.ts';
+import { IndexFileWriter } from '../src/web/search/index/index-file-writer.ts';
 import { searchIndexes } from '../src/web/search/index/index-search.ts';
-import { SliceReader } from '../src/web/search/index/slice-reader.ts';
-import { SliceWriter } from '../src/web/search/index/slice-writer.ts';
 import makeMatcher from '../src/web/search/matcher.worker.ts';
 
 const [records = 500_000, megabytes = 200] = process.argv.slice(2).map(Number);
-const SLICE_RECORDS = 1_000_000;
+const FILE_RECORDS = 1_000_000;
 const COMMIT_RECORDS = 20_000;
 const FIRST_MS = Date.UTC(2026, 0, 1);
 
@@ -96,23 +96,23 @@ await scan('every record', { match_all: {} });
 const folder = await mkdtemp(join(tmpdir(), 'chronik-bench-search-'));
 try {
   const seconds = await cpuSeconds(() => {
-    let writer = SliceWriter.create(folder, 0);
+    let writer = IndexFileWriter.create(folder, 0);
     for (let offset = 0; offset < records; offset++) {
       const place = { topic: 'orders', partition: 0, offset, timestamp: FIRST_MS + offset };
       writer.add({ ...place, key: null, value: order(offset), headers: {}, hasBytes: false });
       if ((offset + 1) % COMMIT_RECORDS === 0) writer.commit(offset + 1);
-      if ((offset + 1) % SLICE_RECORDS !== 0) continue;
+      if ((offset + 1) % FILE_RECORDS !== 0) continue;
       for (let isFirst = true; writer.merge(isFirst); isFirst = false);
       writer.finish();
       writer.close();
-      writer = SliceWriter.create(folder, offset + 1);
+      writer = IndexFileWriter.create(folder, offset + 1);
     }
     writer.commit(records);
     writer.close();
   });
   print({ index: 'write', records, recordsPerSecond: Math.round(records / seconds) });
 
-  const readers = new Map<string, SliceReader>();
+  const readers = new Map<string, IndexFileReader>();
   const tools = {
     records: {
       read: async (places: readonly object[], visit: (document: Document) => void) => {
@@ -120,7 +120,7 @@ try {
       },
     },
     open(path: string) {
-      const reader = readers.get(path) ?? new SliceReader(path);
+      const reader = readers.get(path) ?? new IndexFileReader(path);
       readers.set(path, reader);
       return reader;
     },

@@ -13,7 +13,7 @@ export class Steps {
   readonly #stepMs: number;
   #startMs = 0;
 
-  /** `defer`: runs a callback in a later turn of the event loop. `sharedBy`: so many works may have a step in one turn. */
+  /** `defer`: runs a callback in a later turn of the event loop. `sharedBy`: the number of tasks that share a turn. */
   constructor(
     clock: Clock,
     defer: (callback: () => void) => void = (callback) => void clock.setTimer(0, callback),

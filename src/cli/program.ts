@@ -83,7 +83,7 @@ async function createProgram(args: readonly string[]): Promise<Command> {
     .description('Command line for Chronik, and any broker that speaks the Kafka protocol')
     .version(version(), '-V, --version')
     .addOption(
-      new Option('-b, --bootstrap <host:port>', 'brokers to ask first, divided by commas')
+      new Option('-b, --bootstrap <host:port>', 'brokers to ask first, separated by commas')
         .default(DEFAULT_BOOTSTRAP)
         .env('CHRONIK_BOOTSTRAP_SERVERS'),
     )

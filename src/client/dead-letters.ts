@@ -1,7 +1,7 @@
 import type { KafkaRecord } from '../protocol/index.ts';
 import type { TopicPartition } from './partition-offsets.ts';
 
-/** Who writes dead letters: a share group (KIP-1191), Spring for Apache Kafka, or a connector of Kafka Connect. */
+/** The writer of a dead letter: a share group (KIP-1191), Spring for Apache Kafka, or a connector of Kafka Connect. */
 export type DeadLetterSource = 'share-group' | 'spring' | 'connect';
 
 /** A record that could not be processed, with what its headers tell about its origin. */

@@ -15,7 +15,7 @@ const {
 } = ErrorCode;
 
 /** How long a change waits for a partition without a leader. */
-const PATIENCE_MS = 15_000;
+const RETRY_TIMEOUT_MS = 15_000;
 
 /** Where offsets of a group are to go. */
 export type OffsetTarget =
@@ -91,7 +91,7 @@ export async function offsetsOrThrow(
   partitions: readonly TopicPartition[],
   timestamp: number,
 ): Promise<Map<string, number>> {
-  const found = await offsetsAt(client, partitions, timestamp, { patienceMs: PATIENCE_MS });
+  const found = await offsetsAt(client, partitions, timestamp, { patienceMs: RETRY_TIMEOUT_MS });
   return new Map(
     partitions.map((each) => {
       const offset = found.get(partitionKey(each));
@@ -128,7 +128,7 @@ export async function commitOffsets(
     const refused = topics.flatMap((each) => each.partitions).find(({ errorCode }) => errorCode !== NONE);
     if (refused === undefined) return;
     const error = new KafkaError(refused.errorCode, undefined, `${topic}-${refused.partitionIndex}`);
-    // Who commits without being a member is unknown to a group that has some.
+    // A group with members rejects commits from non-members.
     if (error.is(UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, STALE_MEMBER_EPOCH)) throw hasMembers(group);
     // Groups without committed offsets are created, but share groups keep theirs elsewhere.
     if (error.is(GROUP_ID_NOT_FOUND))

@@ -13,12 +13,12 @@ import type { ConnectionSecurity } from './connection-security.ts';
 import { BrokerUnavailableError, KafkaError } from './errors.ts';
 
 /** How long a request is repeated while leaders and coordinators change. */
-const PATIENCE_MS = 15_000;
+const RETRY_TIMEOUT_MS = 15_000;
 /** How long it tries when none of the named brokers answers at all. */
 const NOBODY_MS = 1_000;
 const RETRY_DELAY_MS = 100;
 const RETRY_DELAY_MAX_MS = 1_000;
-/** With several brokers to choose from, the next is tried when one has not answered for so long. */
+/** With several brokers to choose from, the next is tried when one has not answered for this long. */
 const STAGGER_MS = 500;
 
 const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, NONE } = ErrorCode;
@@ -119,7 +119,7 @@ export class KafkaClient {
   }
 
   /** Repeats `work` while it fails in a way that passes: a broker that stops, a leader or coordinator that moves. */
-  async retry<Result>(work: () => Promise<Result>, patienceMs = PATIENCE_MS): Promise<Result> {
+  async retry<Result>(work: () => Promise<Result>, timeoutMs = RETRY_TIMEOUT_MS): Promise<Result> {
     const startMs = performance.now();
     for (let failures = 1; ; failures++) {
       const delayMs = backoffMs(failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS);
@@ -127,7 +127,7 @@ export class KafkaClient {
         return await work();
       } catch (error) {
         const isPassing = error instanceof KafkaError ? isRetriable(error.code) : isConnectionError(error);
-        const allowedMs = error instanceof NobodyAnswersError ? Math.min(NOBODY_MS, patienceMs) : patienceMs;
+        const allowedMs = error instanceof NobodyAnswersError ? Math.min(NOBODY_MS, timeoutMs) : timeoutMs;
         if (!isPassing || performance.now() - startMs + delayMs > allowedMs) throw error;
         await sleep(delayMs);
       }

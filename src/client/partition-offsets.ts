@@ -33,7 +33,7 @@ export interface TopicPartition {
 export type OffsetOrError = number | KafkaError;
 
 /** How long a report waits for a partition that has no leader. */
-const REPORT_PATIENCE_MS = 3_000;
+const REPORT_TIMEOUT_MS = 3_000;
 const ELECTION_TIMEOUT_MS = 15_000;
 const { NONE, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -86,7 +86,7 @@ async function listOffsets(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  { patienceMs = REPORT_PATIENCE_MS, isStable = false }: OffsetsOptions,
+  { patienceMs = REPORT_TIMEOUT_MS, isStable = false }: OffsetsOptions,
 ): Promise<Map<string, FoundOffset | KafkaError>> {
   const found = new Map<string, FoundOffset | KafkaError>();
   if (partitions.length === 0) return found;

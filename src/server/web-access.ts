@@ -6,11 +6,11 @@ import type { NodeFacts } from '../web/api/index.ts';
 export interface WebAccess {
   /** Index of the listener that it uses. */
   readonly listener: number;
-  /** Visitors log in with the names and passwords of Kafka's clients. */
+  /** Users log in with the names and passwords of Kafka's clients. */
   readonly hasLogin: boolean;
 }
 
-/** As strict as the listeners for clients of Kafka. Throws ConfigError, with the reason, if visitors could not be told apart. */
+/** As strict as the listeners for clients of Kafka. Throws ConfigError, with the reason, if users could not be told apart. */
 export function webAccess({ listeners }: ServerOptions, config: ServerConfig): WebAccess {
   const withLogin = listeners.findIndex(({ protocol }) => protocol.startsWith('SASL'));
   if (withLogin >= 0) return { listener: withLogin, hasLogin: true };

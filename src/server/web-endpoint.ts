@@ -12,9 +12,9 @@ const CONNECTIONS_MAX = 1_024;
 /** After a failure of the web process the next one starts only when this time has passed; doubles with each failure. */
 const PAUSE_MS = 2_000;
 const PAUSE_MS_MAX = 60_000;
-/** A process that ran for so long has not failed at its start. */
+/** A process that ran for this long has not failed at its start. */
 const HEALTHY_MS = 60_000;
-/** Without connections and work for so long, the process ends. */
+/** Without connections and work for this long, the process ends. */
 const IDLE_MS = 600_000;
 
 /**

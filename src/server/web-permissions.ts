@@ -16,7 +16,7 @@ type TopicOf = (id: string) => string | undefined;
 const describeCluster = (): Permission => [AclOperation.Describe, AclResource.Cluster, CLUSTER_RESOURCE];
 const describeGroup = (group: string): Permission => [AclOperation.Describe, AclResource.Group, group];
 
-/** What a visitor needs for the answer. */
+/** What a user needs for the answer. */
 const PERMISSIONS: Permissions = {
   health: () => 'all',
   mayChangeCluster: () => 'all',
@@ -29,15 +29,15 @@ const PERMISSIONS: Permissions = {
   // Only for the web process itself: its indexes and its schema registry.
   relay: () => 'none',
   searchable: () => 'none',
-  // For reading the files of the log. Each file is read only after a broker has sent one of its batches to the visitor.
+  // For reading the files of the log. Each file is read only after a broker has sent one of its batches to the user.
   flushedOffsets(topicId, topicOf) {
     const topic = topicOf(topicId);
     return topic === undefined ? 'none' : [AclOperation.Read, AclResource.Topic, topic];
   },
 };
 
-/** Answers as `answers` does what this visitor may know. Throws HttpError for the rest. */
-export function answerVisitor(
+/** Answers as `answers` does what this user may know. Throws HttpError for the rest. */
+export function answerUser(
   answers: WebAnswers,
   broker: Pick<Broker, 'allows'>,
   user: string,

@@ -29,7 +29,7 @@ export type WebAnswers = {
 
 export interface WebProcessOptions {
   readonly facts: NodeFacts;
-  /** `user`: the visitor who wants to know, if visitors log in. */
+  /** `user`: the user who wants to know, if users log in. */
   readonly answersFor: (user: string | undefined) => WebAnswers;
   readonly logger: Logger;
   /** See the message `start`. */

@@ -12,7 +12,7 @@ import { HistoryRecorder } from './history/node-history.ts';
 import { SearchableTopics } from './searchable-topics.ts';
 import { type WebSources, webAnswers } from './web-answers.ts';
 import { WebEndpoint } from './web-endpoint.ts';
-import { answerVisitor } from './web-permissions.ts';
+import { answerUser } from './web-permissions.ts';
 import type { WebAnswers } from './web-process.ts';
 
 interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSources, 'groups' | 'clock'> {
@@ -23,7 +23,7 @@ interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSour
   readonly broker: Broker;
   readonly transport: Transport | undefined;
   readonly logger: Logger;
-  /** Where the web process reaches the broker, and how its visitors log in. */
+  /** Where the web process reaches the broker, and how its users log in. */
   readonly address: () => Pick<NodeFacts, 'kafka' | 'login'>;
   readonly advertisedHost: string;
   readonly isPersistent: boolean;
@@ -58,8 +58,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       metricsPort: parts.metricsPort ?? null,
       settings: [...options.settings],
     }),
-    (user) =>
-      user === undefined ? answers : answerVisitor(answers, broker, user, (id) => metadata.topicById(id)?.name),
+    (user) => (user === undefined ? answers : answerUser(answers, broker, user, (id) => metadata.topicById(id)?.name)),
     logger,
   );
   const port = listens ? await endpoint.start(options, config) : undefined;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
-import { answerVisitor } from '../../src/server/web-permissions.ts';
+import { answerUser } from '../../src/server/web-permissions.ts';
 import type { WebAnswers } from '../../src/server/web-process.ts';
 
 test('only who may read a topic learns where its files can be read', async () => {
@@ -9,7 +9,7 @@ test('only who may read a topic learns where its files can be read', async () =>
   const allows = (user: string, operation: AclOperation, resource: AclResource, name: string): boolean =>
     user === 'alice' && operation === AclOperation.Read && resource === AclResource.Topic && name === 'orders';
   const topicOf = (id: string): string | undefined => ({ a: 'orders', b: 'secret' })[id];
-  const ask = (user: string, id: string) => answerVisitor(answers, { allows }, user, topicOf).flushedOffsets(id);
+  const ask = (user: string, id: string) => answerUser(answers, { allows }, user, topicOf).flushedOffsets(id);
   assert.deepEqual(await ask('alice', 'a'), { 0: 7 });
   for (const [user, id] of [
     ['alice', 'b'],

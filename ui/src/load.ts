@@ -10,7 +10,7 @@ export interface Loaded<Data> {
 }
 
 interface LoadOptions {
-  /** Asks again after so many milliseconds, while the page is visible. */
+  /** Asks again after this many milliseconds, while the page is visible. */
   readonly everyMs?: number;
 }
 

@@ -52,7 +52,7 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
         .conflicts('group'),
     )
     .option('-g, --group <name>', 'as a member of this consumer group, committing what was shown')
-    .option('-n, --max <count>', 'end after so many records', wholeNumber(1))
+    .option('-n, --max <count>', 'end after this many records', wholeNumber(1))
     .option('-f, --follow', 'go on as records come')
     .option('--filter <regex>', 'only records whose key or value matches this JavaScript expression')
     .option(

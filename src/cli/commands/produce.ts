@@ -145,7 +145,7 @@ async function produceAll(
     // What was read before the mistake is on its way already. Its own failure is the error above, or comes second.
     await sender?.flush().catch(() => undefined);
     progress.end();
-    // Who tries again must know what is there already.
+    // A user who tries again must know what is there already.
     if (sent > 0) note(`${sent} record${sent === 1 ? ' was' : 's were'} sent before this:`);
     throw error;
   } finally {
@@ -176,7 +176,7 @@ async function findTopic(topic: string, options: ProduceOptions): Promise<Destin
         includeSynonyms: false,
         includeDocumentation: false,
       })
-      // Who may write to a topic may not always read its settings: the broker judges then.
+      // A user with Write may lack DescribeConfigs. The broker checks the size then.
       .catch(() => []);
     const batchBytesMax = described[0]?.configs.find(({ name }) => name === 'max.message.bytes')?.value;
     const partitions = metadata.topics.get(topic)?.partitionsCount;

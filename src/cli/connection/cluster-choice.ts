@@ -9,7 +9,7 @@ export const DEFAULT_NODE = 'localhost:9093';
 
 /** One cluster for every command. */
 export interface ClusterChoice {
-  /** Kafka addresses, divided by commas. Undefined where only Raft addresses are named: the members know them. */
+  /** Kafka addresses, separated by commas. Undefined where only Raft addresses are named: the members know them. */
   readonly bootstrap?: string;
   /** Raft addresses. Undefined where only brokers are named: they know them too. */
   readonly nodes?: readonly string[];

@@ -10,7 +10,7 @@ import { withKafka } from './with-kafka.ts';
 
 /** What every command has that talks to the nodes themselves. */
 export interface ClusterOptions extends GlobalOptions {
-  /** Raft addresses as --node gives them, divided by commas. */
+  /** Raft addresses as --node gives them, separated by commas. */
   readonly node?: string;
   /** Raft addresses of the chosen cluster, if they are known. */
   readonly nodes?: readonly string[];

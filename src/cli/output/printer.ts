@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 
-/** Records are written together up to so many bytes. */
+/** Records are written together up to this many bytes. */
 const PIECE_BYTES = 64 * 1024;
 
 /** Writes to standard output, or a stream like it, and knows what has arrived there. */

@@ -3,9 +3,9 @@ import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type InputOptions, type InputRecord, readRecords } from './record-input.ts';
 
-/** So much of a pipe is read before its first record is sent, so that a mistake in it is found in time. */
+/** This much of a pipe is read before its first record is sent, so that a mistake in it is found in time. */
 const AHEAD_BYTES = 16 * 1024 * 1024;
-/** A pipe that has paused for so long may never end: its records are sent as they come, milliseconds. */
+/** A pipe that has paused for this long may never end: its records are sent as they come, milliseconds. */
 const PAUSE_MS = 250;
 
 /** Where `produce` reads: a file can be read again, a pipe cannot. */

@@ -13,9 +13,9 @@ const BATCH_RECORDS = 1_000;
 const BATCH_BYTES = 512 * 1024;
 /** Bytes that wait or are on their way for all partitions, at most, and one record. */
 const BUFFERED_BYTES = 32 * 1024 * 1024;
-/** A batch that is not full leaves after so long, milliseconds. */
+/** A batch that is not full leaves after this long, milliseconds. */
 const LINGER_MS = 10;
-/** So long a batch is sent again, as with Kafka's delivery.timeout.ms. */
+/** Timeout for sending a batch again, as with Kafka's delivery.timeout.ms. */
 export const DELIVERY_MS = 120_000;
 const BATCH_HEADER_BYTES = 61;
 /** Lengths, offset, timestamp and attributes of a record, at most. */

@@ -1,11 +1,11 @@
 import type { ChannelMessage, LogFields } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 
-/** Visitors log in with the names and passwords of Kafka's clients. */
+/** Users log in with the names and passwords of Kafka's clients. */
 export interface WebLogin {
   /** The listener where the web process checks them, whose settings count. */
   readonly listener: string;
-  /** So is then the connection to the visitor. */
+  /** The listener uses TLS, and so does the console. */
   readonly isEncrypted: boolean;
 }
 

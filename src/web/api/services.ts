@@ -28,7 +28,7 @@ export interface NodeQuestions {
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
   /** Members, and partitions that are not as they should be. Waits up to 2 s for nodes that don't answer. */
   readonly clusterStatus: { readonly parameter: null; readonly answer: ClusterFacts };
-  /** Whether the visitor may change the cluster itself, such as its members. */
+  /** Whether the user may change the cluster itself, such as its members. */
   readonly mayChangeCluster: { readonly parameter: null; readonly answer: boolean };
   /** The last hour of every node. Waits up to 2 s for nodes that don't answer. */
   readonly history: { readonly parameter: null; readonly answer: readonly (NodeHistory | MissingHistory)[] };

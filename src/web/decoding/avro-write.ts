@@ -5,7 +5,7 @@ import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObje
 import { parseJson } from './json.ts';
 import { parseDate, parseMoment, parseTime, parseUuid } from './moments.ts';
 
-/** Unions are tried one type after the other, each with everything below: so much work is enough. */
+/** Unions are tried one type after the other, each with everything below: this much work is enough. */
 const STEPS_MAX = 1_000_000;
 
 /**

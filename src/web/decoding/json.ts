@@ -15,7 +15,7 @@ export function parseJson(text: string): unknown {
   return mayBeInexact(text) ? parse(text, exactly) : parse(text);
 }
 
-/** Every double keeps so many digits. */
+/** Every double keeps this many digits. */
 const DIGITS_SAFE = 15;
 
 /**

@@ -92,7 +92,7 @@ async function protobufCodec(schema: StoredSchema): Promise<SchemaCodec> {
   };
 }
 
-/** The position of the message in its file: a count and so many indexes; a count of 0 is the first message. */
+/** The position of the message in its file: a count and that many indexes; a count of 0 is the first message. */
 export function readIndexes(reader: ByteReader): readonly number[] {
   const count = reader.safeZigzag();
   if (count === 0) return FIRST;

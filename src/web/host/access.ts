@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RouteAccess } from '../api/index.ts';
 
-export interface Visitor {
+export interface Requester {
   readonly method: string;
   readonly headers: IncomingHttpHeaders;
   /** Address of the other end of the connection. */
@@ -19,23 +19,23 @@ const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
 const IP_ADDRESS = /^(\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/i;
 
 /** Returns why a request is refused, in a sentence for the person who sent it; undefined if it is allowed. */
-export function refusalOf(visitor: Visitor, access: RouteAccess, rules: AccessRules): string | undefined {
-  const { headers } = visitor;
+export function refusalOf(requester: Requester, access: RouteAccess, rules: AccessRules): string | undefined {
+  const { headers } = requester;
   // A page of another site can make its own name point to this machine, and would then count as a page of this server.
   const host = hostName(headers.host);
   if (isBrowser(headers) && !isKnown(host, rules.hostNames)) {
     return `this server does not know that it is called ${host}: add the name to console.host.names, or use its IP address`;
   }
-  if (isFromOtherSite(headers) && !isLink(visitor)) return 'a web page of another site may only link to this server';
+  if (isFromOtherSite(headers) && !isLink(requester)) return 'a web page of another site may only link to this server';
   if (access === 'read') return undefined;
   if (access === 'program' || rules.changes === 'all') return undefined;
   if (rules.changes === 'none') return 'the console may not change anything here: console.changes is none';
-  if (isLocal(visitor)) return undefined;
+  if (isLocal(requester)) return undefined;
   return 'the console may change things only from the machine that the server runs on: set console.changes = all to allow it from everywhere';
 }
 
 /** Behind a proxy on this machine everyone seems to be here; proxies name the client in a header. */
-function isLocal({ address, headers }: Visitor): boolean {
+function isLocal({ address, headers }: Requester): boolean {
   const isForwarded = headers['x-forwarded-for'] !== undefined || headers['forwarded'] !== undefined;
   return address !== undefined && LOOPBACK.test(address) && !isForwarded;
 }
@@ -65,7 +65,7 @@ function isFromOtherSite(headers: IncomingHttpHeaders): boolean {
 }
 
 /** The user follows a link to a view. */
-function isLink({ method, headers }: Visitor): boolean {
+function isLink({ method, headers }: Requester): boolean {
   return method === 'GET' && headers['sec-fetch-mode'] === 'navigate';
 }
 

@@ -147,13 +147,13 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): void {
       throw new Error(`${method} ${url} must say who may use it: config.access`);
   });
   const setting = config.string('console.changes');
-  // Who has logged in may do from everywhere what the ACLs allow.
+  // For users who have logged in, the ACLs decide, wherever they connect from.
   const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
   app.addHook('onRequest', async (request, reply) => {
     const access: RouteAccess = request.routeOptions.config.access ?? 'read';
-    const visitor = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
+    const requester = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
     const hostNames = [hostname(), facts.advertisedHost, ...config.list('console.host.names')];
-    const refusal = refusalOf(visitor, access, { changes, hostNames });
+    const refusal = refusalOf(requester, access, { changes, hostNames });
     if (refusal !== undefined) return reply.code(403).send({ error: refusal, status: 403 });
   });
 }

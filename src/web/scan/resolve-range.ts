@@ -2,7 +2,7 @@ import { EARLIEST, existingTopics, findOffsets, type KafkaClient, LATEST } from 
 import type { ScanRange } from './types.ts';
 
 /**
- * A place in each partition: its start or end, an offset, the first record that is at least as new as a time, or so many offsets before
+ * A place in each partition: its start or end, an offset, the first record that is at least as new as a time, or this many offsets before
  * the end.
  */
 export type RangePoint =

@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../client/index.ts';
 import { MetadataCachingClient } from './metadata-caching-client.ts';
 import type { ScanSource } from './types.ts';
 
-/** Readers often follow each other, so their connections stay open for so long. */
+/** Readers often follow each other, so their connections stay open for this long. */
 const IDLE_MS = 1_000;
 
 interface Shared {

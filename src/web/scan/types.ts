@@ -30,7 +30,7 @@ export interface ScanRequest {
   readonly order: 'newest' | 'oldest';
   /** A program (workerFile) whose default export is a MakeMatcher. Without it every record is a hit. */
   readonly matcher?: { readonly program: URL; readonly parameter: unknown } | undefined;
-  /** The scan is complete with so many hits. May be Infinity. */
+  /** The scan is complete with this many hits. May be Infinity. */
   readonly hitsMax: number;
   /** Also records of transactions that are open or were aborted. */
   readonly readUncommitted?: boolean | undefined;

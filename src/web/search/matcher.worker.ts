@@ -16,7 +16,7 @@ const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
   const request = compileRequest(parseBody(body), nowMs);
   const collector = new Collector(request);
   const decoder = new Decoder(schemas);
-  const mayMatch = rawFilter(request.clause.need);
+  const mayMatch = rawFilter(request.clause.prefilter);
 
   const isRelevant = ({ key, value, headers }: KafkaRecord): boolean => {
     if (mayMatch === undefined || !isPlain(key) || !isPlain(value)) return true;

@@ -5,7 +5,7 @@ import { assertInstalled } from './installed.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** A process without work ends after so long. */
+/** A process without work ends after this long. */
 const IDLE_MS = 60_000;
 /** Queries that wait for others to end. */
 const WAITING_MAX = 50;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { topicsModule } from '../../../src/web/console/index.ts';
-import { picturesOf } from '../../../src/web/console/picture/index.ts';
+import { snapshotsOf } from '../../../src/web/console/snapshot/index.ts';
 import { startWeb } from '../host/support/web.ts';
 
 test('the list of topics is filtered, sorted and cut on the server', async () => {
@@ -37,7 +37,7 @@ test('topics tell when they were last written', async () => {
     ['empty', null],
   ]);
   await send('old', 1_500);
-  await picturesOf(web.services).renew();
+  await snapshotsOf(web.services).renew();
   const [[name, lastMs]] = await listed();
   assert.equal(name, 'old', 'growing offsets say that it was written just now');
   assert.ok(lastMs > 2_000);

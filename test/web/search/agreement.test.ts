@@ -26,7 +26,7 @@ const REQUESTS = Number(process.env['CHRONIK_TEST_REQUESTS'] ?? 60);
 const FIRST_MS = Date.UTC(2026, 2, 1);
 const TOPIC = 'random';
 /** Small, so that there are several files for each partition. */
-const SLICE_RECORDS = 60;
+const FILE_RECORDS = 60;
 const BATCH_RECORDS = 25;
 
 let web: TestWeb;
@@ -65,7 +65,7 @@ before(async () => {
     isCompacted: false,
   }));
   const node = { ...web.services.node, ask: async () => searchable as never };
-  indexes = new SearchIndexes({ ...web.services.host, ownNode: node }, SLICE_RECORDS);
+  indexes = new SearchIndexes({ ...web.services.host, ownNode: node }, FILE_RECORDS);
   indexing = new SearchEngine(indexes);
   scanning = new SearchEngine(undefined);
   await eventually(() => indexes.statusOf(TOPIC)?.indexedRecords === 2 * RECORDS, 'the index has all records');

@@ -42,7 +42,7 @@ async function opened(t: TestContext) {
     network: {} as ReadNetwork,
     fetcher: log.fetcher,
     decoder: new Decoder(schemas),
-    sliceRecords: 1_000,
+    fileRecords: 1_000,
   };
   const partition = (from: number, to: number) => ({
     topic: 'orders',

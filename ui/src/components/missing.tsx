@@ -7,7 +7,7 @@ import { similarNames } from './similar-names.ts';
 
 /** Mistakes are rare at the beginning of a name. */
 const SAME_LETTERS = 3;
-/** Of the names that have these letters anywhere, so many are compared. */
+/** Of the names that have these letters anywhere, this many are compared. */
 const COMPARED_MAX = 200;
 const SIMILAR_MAX = 5;
 

@@ -41,10 +41,10 @@ export function addBenchCommand(program: Command): void {
     .description('measure what the cluster does from here: writes records to a topic of its own, and reads them back')
     .option(
       '-s, --seconds <seconds>',
-      `write for so long (default: ${DEFAULT_SECONDS}, or as --records says)`,
+      `write for this long (default: ${DEFAULT_SECONDS}, or as --records says)`,
       wholeNumber(1),
     )
-    .option('-n, --records <count>', 'write so many', wholeNumber(1))
+    .option('-n, --records <count>', 'write this many', wholeNumber(1))
     .option('--record-size <bytes>', 'bytes of each record’s value', wholeNumber(1, RECORD_BYTES_MAX), 1_000)
     .option('--rate <count>', 'records a second, evenly, instead of as many as possible', wholeNumber(1))
     .addOption(acksOption())

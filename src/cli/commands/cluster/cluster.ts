@@ -44,7 +44,7 @@ export function addClusterCommands(program: Command): void {
 
   onNodes(cluster.command('add-node').argument('<id>', 'id of the node', nodeId))
     .description('wait until a node that was started with this cluster\u2019s peers takes part')
-    .option('--timeout <seconds>', 'give up after so long', wholeNumber(1), 60)
+    .option('--timeout <seconds>', 'give up after this long', wholeNumber(1), 60)
     .action((id: number, _: unknown, command: Command) => addNode(id, command.optsWithGlobals()));
 
   onNodes(cluster.command('remove-node').argument('<id>', 'id of the node', nodeId))
@@ -55,7 +55,7 @@ export function addClusterCommands(program: Command): void {
   onNodes(cluster.command('rebalance'))
     .description('spread replicas and leaders evenly with few moves')
     .option('--dry-run', 'only show what would move')
-    .option('-r, --replication-factor <count>', 'raise partitions with fewer replicas to so many', wholeNumber(1))
+    .option('-r, --replication-factor <count>', 'raise partitions with fewer replicas to this many', wholeNumber(1))
     .action((_: unknown, command: Command) => rebalance(command.optsWithGlobals()));
 
   onNodes(cluster.command('transfer-leader'))
@@ -63,7 +63,7 @@ export function addClusterCommands(program: Command): void {
     .argument('<partition>', 'number of the partition', wholeNumber(0))
     .description('hand the leadership of a partition to another of its replicas')
     .requiredOption('--to <id>', 'the node that is to lead', nodeId)
-    .option('--timeout <seconds>', 'give up after so long', wholeNumber(1), 10)
+    .option('--timeout <seconds>', 'give up after this long', wholeNumber(1), 10)
     .action((topic: string, partition: number, _: unknown, command: Command) =>
       transferLeader(topic, partition, command.optsWithGlobals()),
     );

@@ -7,7 +7,7 @@ const EVERYONE = 'User:*';
 
 interface Situation {
   readonly acls: readonly AclRule[];
-  /** Names of all topics that the visitor may see. */
+  /** Names of all topics that the user may see. */
   readonly topics: readonly string[];
   /** allow.everyone.if.no.acl.found */
   readonly allowsByDefault: boolean;

@@ -49,7 +49,7 @@ export function userRoutes(app: FastifyInstance): void {
         await changePasswords(services.kafka, user, body.password);
       }
       const effects = isKnown
-        ? [`The password of ${user} is replaced. Who has the old one cannot connect any more.`]
+        ? [`The password of ${user} is replaced. Clients with the old one can no longer connect.`]
         : [`${user} can log in, with SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN where they are offered.`];
       const isOpen = !isKnown && (await aclCounts(services)) !== undefined;
       const warnings = isOpen ? ['What a new user may do is up to ACLs.'] : [];

@@ -30,7 +30,7 @@ export interface Finding {
   readonly member?: string;
 }
 
-/** A consumer commits every 5 s unless told otherwise; one that has not for so long is busy, stuck or reads nothing. */
+/** A consumer commits every 5 s unless told otherwise; one that has not for this long is busy, stuck or reads nothing. */
 const SILENT_MS = 60_000;
 /** One partition with at least this part of the lag is the problem, not the whole group. */
 const UNEVEN_SHARE = 0.8;

@@ -7,7 +7,7 @@ export const SPACING_MS = 10_000;
 const NUMBERS_MAX = 1_500_000;
 /** Partitions of a group whose lag is kept one by one; of others only the sum is. */
 const PARTITIONS_MAX = 500;
-/** Rates are taken over so long, because consumers commit every few seconds only. */
+/** Rates are taken over this long, because consumers commit every few seconds only. */
 const RATE_MS = 60_000;
 const RATE_MS_MIN = 8_000;
 

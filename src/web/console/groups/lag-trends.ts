@@ -5,7 +5,7 @@ const SPACING_MS = 10_000;
 const POINTS_MAX = 30;
 /** For a trend, the points must be so far apart: consumers commit every few seconds. */
 const TREND_MS_MIN = 8_000;
-/** A group that has committed nothing for so long, although there are records, does not read. */
+/** A group that has committed nothing for this long, although there are records, does not read. */
 const STILL_MS = 60_000;
 /** Consumers that left longer ago are no news. */
 const SEEN_MS_MAX = 3_600_000;

@@ -1,8 +1,8 @@
 import type { KafkaClient } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
-import type { Picture, Pictures } from '../picture/index.ts';
-import { picturesOf } from '../picture/index.ts';
+import type { ClusterSnapshot, ClusterSnapshots } from '../snapshot/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { LagTrends } from './lag-trends.ts';
 import { type ListProblem, problemOf } from './list-problems.ts';
 import { Memberships } from './memberships.ts';
@@ -23,19 +23,19 @@ const TOPICS_MAX = 3;
 
 /** The list of groups: filtered, sorted and cut here, from figures that everyone who looks at it shares. */
 export class GroupList {
-  readonly #pictures: Pictures;
+  readonly #snapshots: ClusterSnapshots;
   readonly #memberships: Memberships;
   readonly #trends = new LagTrends();
-  readonly #summaries = new WeakMap<Picture, Promise<readonly ListedGroup[]>>();
+  readonly #summaries = new WeakMap<ClusterSnapshot, Promise<readonly ListedGroup[]>>();
 
-  constructor(client: KafkaClient, pictures: Pictures) {
-    this.#pictures = pictures;
+  constructor(client: KafkaClient, snapshots: ClusterSnapshots) {
+    this.#snapshots = snapshots;
     this.#memberships = new Memberships(client);
   }
 
   async page(query: GroupsQuery) {
-    const picture = await this.#pictures.latest();
-    const all = await this.#summariesOf(picture);
+    const snapshot = await this.#snapshots.latest();
+    const all = await this.#summariesOf(snapshot);
     const chosen = all.filter(
       (group) =>
         (query.state === undefined || group.state === query.state) &&
@@ -53,7 +53,7 @@ export class GroupList {
     return {
       total,
       offset,
-      takenMs: picture.takenMs,
+      takenMs: snapshot.takenMs,
       states: [...new Set(all.map(({ state }) => state))].sort(),
       problems: all.filter(({ isUrgent }) => isUrgent).length,
       groups: items.map(({ topics, committed: _, orphan: __, ...group }) => ({
@@ -68,7 +68,7 @@ export class GroupList {
 
   /** Which groups the clients belong to. */
   async members() {
-    return this.#memberships.of(await this.#pictures.latest());
+    return this.#memberships.of(await this.#snapshots.latest());
   }
 
   readonly #columns: SortColumns<ListedGroup> = {
@@ -84,21 +84,21 @@ export class GroupList {
     problem: ({ isUrgent, lag }) => (isUrgent ? Number.MAX_SAFE_INTEGER / 2 : 0) + (lag ?? 0),
   };
 
-  #summariesOf(picture: Picture): Promise<readonly ListedGroup[]> {
-    let summaries = this.#summaries.get(picture);
+  #summariesOf(snapshot: ClusterSnapshot): Promise<readonly ListedGroup[]> {
+    let summaries = this.#summaries.get(snapshot);
     if (summaries === undefined) {
-      summaries = this.#memberships.of(picture).then((described) => {
-        const all = summariesOf(picture, described);
-        this.#trends.note(picture.takenMs, all);
-        return all.map((each) => ({ ...each, ...problemOf(each, this.#trends, picture.takenMs) }));
+      summaries = this.#memberships.of(snapshot).then((described) => {
+        const all = summariesOf(snapshot, described);
+        this.#trends.note(snapshot.takenMs, all);
+        return all.map((each) => ({ ...each, ...problemOf(each, this.#trends, snapshot.takenMs) }));
       });
-      this.#summaries.set(picture, summaries);
+      this.#summaries.set(snapshot, summaries);
     }
     return summaries;
   }
 }
 
-const createList = (services: WebServices): GroupList => new GroupList(services.kafka, picturesOf(services));
+const createList = (services: WebServices): GroupList => new GroupList(services.kafka, snapshotsOf(services));
 
 export function groupListOf(services: WebServices): GroupList {
   return services.own.get(createList);

@@ -1,28 +1,28 @@
 import { describeGroups, type GroupDescription, type KafkaClient } from '../../../client/index.ts';
-import type { Picture } from '../picture/index.ts';
+import type { ClusterSnapshot } from '../snapshot/index.ts';
 
 /** States of groups that have no members. */
 const EMPTY: ReadonlySet<string> = new Set(['EMPTY', 'DEAD']);
 
-/** The members of all groups of a picture: up to four requests to each coordinator, once for each picture. */
+/** The members of all groups of a snapshot: up to four requests to each coordinator, once for each snapshot. */
 export class Memberships {
   readonly #client: KafkaClient;
-  readonly #known = new WeakMap<Picture, Promise<ReadonlyMap<string, GroupDescription>>>();
+  readonly #known = new WeakMap<ClusterSnapshot, Promise<ReadonlyMap<string, GroupDescription>>>();
 
   constructor(client: KafkaClient) {
     this.#client = client;
   }
 
-  of(picture: Picture): Promise<ReadonlyMap<string, GroupDescription>> {
-    let members = this.#known.get(picture);
+  of(snapshot: ClusterSnapshot): Promise<ReadonlyMap<string, GroupDescription>> {
+    let members = this.#known.get(snapshot);
     if (members === undefined) {
-      members = this.#describe(picture);
-      this.#known.set(picture, members);
+      members = this.#describe(snapshot);
+      this.#known.set(snapshot, members);
     }
     return members;
   }
 
-  async #describe({ brokers, groups }: Picture): Promise<ReadonlyMap<string, GroupDescription>> {
+  async #describe({ brokers, groups }: ClusterSnapshot): Promise<ReadonlyMap<string, GroupDescription>> {
     const found = new Map<string, GroupDescription>();
     const active = Map.groupBy(
       [...groups.values()].filter(({ state }) => !EMPTY.has(state)),

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { disconnectSignal, type WebServices } from '../../api/index.ts';
 import { Decoder } from '../../decoding/index.ts';
 import { listQuery } from '../list.ts';
-import { picturesOf } from '../picture/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { changeOffsets, previewChange } from './change-offsets.ts';
 import { removeGroup, removeMember, removeOffsets } from './deletions.ts';
 import { describeGroup } from './describe-group.ts';
@@ -37,7 +37,7 @@ export function groupRoutes(app: FastifyInstance): void {
   const changed = async <Result>(services: WebServices, work: Promise<Result>, isDone: boolean): Promise<Result> => {
     const result = await work;
     if (isDone)
-      await picturesOf(services)
+      await snapshotsOf(services)
         .renew()
         .catch(() => {});
     return result;

@@ -18,7 +18,7 @@ interface TopicOfTopology {
 }
 
 /** A part of a Kafka Streams application that runs on its own, with the topics at its ends. */
-export interface SubtopologyPicture {
+export interface SubtopologySnapshot {
   readonly id: string;
   readonly sources: readonly TopicOfTopology[];
   readonly repartitionSources: readonly TopicOfTopology[];
@@ -28,7 +28,7 @@ export interface SubtopologyPicture {
 }
 
 /** The subtopologies of an application in the order in which records pass through them, with their tasks. */
-export async function topologyOf(client: KafkaClient, streams: Streams): Promise<SubtopologyPicture[]> {
+export async function topologyOf(client: KafkaClient, streams: Streams): Promise<SubtopologySnapshot[]> {
   const subtopologies = streams.topology?.subtopologies ?? [];
   const names = subtopologies.flatMap((each) => [
     ...each.sourceTopics,
@@ -40,7 +40,7 @@ export async function topologyOf(client: KafkaClient, streams: Streams): Promise
   const counts = new Map(metadata?.topics.map(({ name, partitions }) => [name, partitions.length]));
   const topics = (all: readonly string[]): TopicOfTopology[] =>
     all.map((topic) => ({ topic, partitions: counts.get(topic) ?? 0 }));
-  const pictures = subtopologies.map((each): SubtopologyPicture => {
+  const snapshots = subtopologies.map((each): SubtopologySnapshot => {
     const inputs = [...each.sourceTopics, ...each.repartitionSourceTopics.map(({ name }) => name)];
     return {
       id: each.subtopologyId,
@@ -51,7 +51,7 @@ export async function topologyOf(client: KafkaClient, streams: Streams): Promise
       tasks: tasksOf(streams, each.subtopologyId, Math.max(0, ...inputs.map((name) => counts.get(name) ?? 0))),
     };
   });
-  return inOrder(pictures);
+  return inOrder(snapshots);
 }
 
 /** A subtopology has as many tasks as its largest input has partitions. */
@@ -72,10 +72,10 @@ function tasksOf({ members }: Streams, subtopologyId: string, count: number): St
   }));
 }
 
-/** Whoever writes a repartition topic comes before its reader. Circles, which Kafka Streams does not make, keep their order. */
-function inOrder(pictures: readonly SubtopologyPicture[]): SubtopologyPicture[] {
-  const ordered: SubtopologyPicture[] = [];
-  const rest = [...pictures];
+/** The writer of a repartition topic comes before its reader. Cycles, which Kafka Streams does not make, keep their order. */
+function inOrder(snapshots: readonly SubtopologySnapshot[]): SubtopologySnapshot[] {
+  const ordered: SubtopologySnapshot[] = [];
+  const rest = [...snapshots];
   while (rest.length > 0) {
     const written = new Set(rest.flatMap((each) => each.repartitionSinks.map(({ topic }) => topic)));
     const next = rest.findIndex((each) => !each.repartitionSources.some(({ topic }) => written.has(topic)));

@@ -1,5 +1,5 @@
 import { type GroupDescription, topicsOf } from '../../../client/index.ts';
-import type { GroupPicture, Picture } from '../picture/index.ts';
+import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
 
 /** A group in the list. */
 export interface GroupSummary {
@@ -19,11 +19,18 @@ export interface GroupSummary {
 }
 
 /** Figures of all groups, from what was asked for all of them at once. */
-export function summariesOf(picture: Picture, described: ReadonlyMap<string, GroupDescription>): GroupSummary[] {
-  return [...picture.groups.values()].map((group) => summaryOf(group, picture, described.get(group.id)));
+export function summariesOf(
+  snapshot: ClusterSnapshot,
+  described: ReadonlyMap<string, GroupDescription>,
+): GroupSummary[] {
+  return [...snapshot.groups.values()].map((group) => summaryOf(group, snapshot, described.get(group.id)));
 }
 
-function summaryOf(group: GroupPicture, picture: Picture, description: GroupDescription | undefined): GroupSummary {
+function summaryOf(
+  group: GroupSnapshot,
+  snapshot: ClusterSnapshot,
+  description: GroupDescription | undefined,
+): GroupSummary {
   const members = description?.members ?? [];
   const subscribed = new Set(members.flatMap(topicsOf));
   const topics = new Set([...group.committed.keys(), ...subscribed]);
@@ -35,7 +42,7 @@ function summaryOf(group: GroupPicture, picture: Picture, description: GroupDesc
   let orphan: string | undefined;
   for (const topic of topics) {
     const known = new Map(group.committed.get(topic)?.map((each) => [each.partition, each]));
-    const partitions = picture.topics.get(topic)?.partitions ?? [];
+    const partitions = snapshot.topics.get(topic)?.partitions ?? [];
     for (const { partition, startOffset, endOffset } of partitions) {
       const committed = known.get(partition);
       // Before the first commit, everything that the partition has. Where a share group will start, nobody can tell.

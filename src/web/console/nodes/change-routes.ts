@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { picturesOf } from '../picture/index.ts';
 import { type DryRunQuery, dryRunQuery } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { findTopic } from '../topics/find-topic.ts';
 import { electPreferred, type TransferBody, transferBody, transferLeader } from './leaders.ts';
 import { addNode, cancelRemoval, removeNode } from './members.ts';
@@ -56,7 +56,7 @@ export function nodeChangeRoutes(app: FastifyInstance): void {
     '/_api/cluster/leader',
     { config, schema: { tags, summary: 'Lets another replica lead a partition', querystring, body: transferBody } },
     async ({ query, body, services }) => {
-      const { topic } = await findTopic(services.kafka, picturesOf(services), body.topic);
+      const { topic } = await findTopic(services.kafka, snapshotsOf(services), body.topic);
       return transferLeader(services, topic, body, query.dryRun);
     },
   );

@@ -40,7 +40,7 @@ async function connect(status: ClusterFacts, node: LocalNode, config: LiveConfig
   const own = reachable.filter(({ nodeId }) => nodeId === node.facts.nodeId);
   const others = reachable.filter(({ nodeId }) => nodeId !== node.facts.nodeId);
   const addresses = [...own, ...others].map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort));
-  // Loaded here, because most visitors change nothing.
+  // Loaded here, because most users change nothing.
   const admin = await import('../../../admin/index.ts');
   const encryption = nodeEncryption(config);
   return asHttpErrors(() => admin.AdminClient.connect(addresses, encryption?.client()));

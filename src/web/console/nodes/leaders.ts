@@ -1,8 +1,8 @@
 import { electLeadersApi } from '../../../protocol/generated/elect-leaders.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { HttpError, type WebServices } from '../../api/index.ts';
-import { picturesOf, type TopicPicture } from '../picture/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
+import { snapshotsOf, type TopicSnapshot } from '../snapshot/index.ts';
 import { withCluster } from './cluster-client.ts';
 
 const ELECTION_MS = 20_000;
@@ -11,7 +11,7 @@ const PREFERRED = 0;
 
 /** Lets the first replica of each partition lead, where it is in sync and does not. */
 export async function electPreferred(services: WebServices, isDryRun: boolean): Promise<Preview> {
-  const { topics } = await picturesOf(services).latest();
+  const { topics } = await snapshotsOf(services).latest();
   const moves = [...topics.values()].flatMap(({ name: topic, partitions }) =>
     partitions.flatMap(({ partition, leader, replicas, isr }) => {
       const preferred = replicas[0]!;
@@ -33,7 +33,7 @@ export async function electPreferred(services: WebServices, isDryRun: boolean): 
       throw new HttpError(409, `${failed.topic}-${failed.partitionId} keeps its leader: ${failed.errorMessage}`);
     if (errorCode !== ErrorCode.NONE)
       throw new HttpError(409, 'the cluster cannot move leaders now: it has no controller');
-    await picturesOf(services).renew();
+    await snapshotsOf(services).renew();
   }
   return {
     effects: [...Map.groupBy(moves, ({ preferred }) => preferred)]
@@ -61,7 +61,7 @@ export const transferBody = {
 /** Hands the leadership of a partition to another of its replicas. */
 export async function transferLeader(
   services: WebServices,
-  { name, partitions }: TopicPicture,
+  { name, partitions }: TopicSnapshot,
   { partition, nodeId }: TransferBody,
   isDryRun: boolean,
 ): Promise<Preview> {
@@ -75,7 +75,7 @@ export async function transferLeader(
     throw new HttpError(409, `the replica on node ${nodeId} is not in sync: it can lead when it has caught up`);
   if (!isDryRun) {
     await withCluster(services, (client) => client.transferLeader({ topic: name, partition }, nodeId, TRANSFER_MS));
-    await picturesOf(services).renew();
+    await snapshotsOf(services).renew();
   }
   const preferred = replicas[0]!;
   const returns = services.config.boolean('auto.leader.rebalance.enable') && preferred !== nodeId;

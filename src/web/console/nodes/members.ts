@@ -1,7 +1,7 @@
 import { formatAddress } from '../../../base/index.ts';
 import { HttpError, type MemberFacts, type WebServices } from '../../api/index.ts';
-import { picturesOf } from '../picture/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { followCluster, withCluster } from './cluster-client.ts';
 import type { Operations } from './operations.ts';
 
@@ -42,7 +42,7 @@ export async function removeNode(
   nodeId: number,
   isDryRun: boolean,
 ): Promise<Preview> {
-  const { topics } = await picturesOf(services).latest();
+  const { topics } = await snapshotsOf(services).latest();
   const held = [...topics.values()].flatMap(({ name, partitions }) =>
     partitions.filter(({ replicas }) => replicas.includes(nodeId)).map((each) => ({ ...each, topic: name })),
   );

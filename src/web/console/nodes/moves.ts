@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../protocol/index.ts';
 import { HttpError, type WebServices } from '../../api/index.ts';
-import { type Picture, picturesOf } from '../picture/index.ts';
 import { chronikCommand, counted, type Preview, sized } from '../preview.ts';
+import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
 import { withCluster } from './cluster-client.ts';
 
 export interface Move {
@@ -38,9 +38,9 @@ export const reassignBody = {
 
 /** Places replicas by hand. */
 export async function reassign(services: WebServices, moves: readonly Move[], isDryRun: boolean): Promise<Preview> {
-  const picture = await picturesOf(services).latest();
-  const nodes = new Set(picture.brokers.map(({ nodeId }) => nodeId));
-  const effects = moves.flatMap((move) => effectOf(move, picture, nodes));
+  const snapshot = await snapshotsOf(services).latest();
+  const nodes = new Set(snapshot.brokers.map(({ nodeId }) => nodeId));
+  const effects = moves.flatMap((move) => effectOf(move, snapshot, nodes));
   if (effects.length === 0) return { effects };
   if (!isDryRun) {
     await withCluster(services, async (client) => {
@@ -50,7 +50,7 @@ export async function reassign(services: WebServices, moves: readonly Move[], is
       const which = refused.length === 1 ? '' : `, and ${refused.length - 1} more`;
       throw new HttpError(409, `${topic}-${partition}${which} cannot be moved: ${errorMessage}`);
     });
-    await picturesOf(services).renew();
+    await snapshotsOf(services).renew();
   }
   const isCancel = moves.every(({ replicas }) => replicas === null);
   const words = moves.map(({ topic, partition, replicas }) =>
@@ -62,9 +62,13 @@ export async function reassign(services: WebServices, moves: readonly Move[], is
   };
 }
 
-function effectOf({ topic, partition, replicas }: Move, picture: Picture, nodes: ReadonlySet<number>): string[] {
+function effectOf(
+  { topic, partition, replicas }: Move,
+  snapshot: ClusterSnapshot,
+  nodes: ReadonlySet<number>,
+): string[] {
   const name = `${topic}-${partition}`;
-  const found = picture.topics.get(topic)?.partitions.find((each) => each.partition === partition);
+  const found = snapshot.topics.get(topic)?.partitions.find((each) => each.partition === partition);
   if (found === undefined) throw new HttpError(404, `there is no partition ${name}`);
   if (replicas === null) return [`The move of ${name} is canceled; its replicas stay where they were.`];
   // A node that is away may keep what it has.

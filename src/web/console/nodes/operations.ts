@@ -1,9 +1,9 @@
 import { HttpError, Slots, type WebServices } from '../../api/index.ts';
-import { picturesOf } from '../picture/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 
 /** Operations at the same time, of all users. */
 const RUNNING_MAX = 8;
-/** So many that have ended stay in the list. */
+/** The number of finished operations that stay in the list. */
 const ENDED_MAX = 20;
 
 export interface Step {
@@ -99,7 +99,7 @@ const createSlots = (): Slots =>
 function createOperations(services: WebServices): Operations {
   // Lists show at once what has moved.
   const renew = (): void =>
-    void picturesOf(services)
+    void snapshotsOf(services)
       .renew()
       .catch(() => {});
   return new Operations(services.host.shared.get(createSlots), renew);

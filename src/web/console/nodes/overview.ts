@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../../client/index.ts';
 import { describeQuorumApi } from '../../../protocol/generated/describe-quorum.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { ClusterFacts, WebServices } from '../../api/index.ts';
-import { type BrokerPicture, picturesOf } from '../picture/index.ts';
+import { type BrokerSnapshot, snapshotsOf } from '../snapshot/index.ts';
 
 /** Partitions of each kind in the answer; the totals count all. */
 const LISTED_MAX = 500;
@@ -13,7 +13,7 @@ export async function clusterOverview(services: WebServices) {
   const { kafka, node } = services;
   const [status, { brokers }, quorum] = await Promise.all([
     node.ask('clusterStatus', null),
-    picturesOf(services).latest(),
+    snapshotsOf(services).latest(),
     metadataQuorum(kafka),
   ]);
   const disks = new Map(brokers.map((broker) => [broker.nodeId, broker]));
@@ -36,7 +36,7 @@ export function isAlone({ members }: ClusterFacts): boolean {
   return members.every(({ raftPort }) => raftPort === 0);
 }
 
-function diskOf(broker: BrokerPicture | undefined) {
+function diskOf(broker: BrokerSnapshot | undefined) {
   const { diskBytes = null, diskFreeBytes = null, logBytes = null } = broker ?? {};
   return { diskBytes, diskFreeBytes, logBytes };
 }

@@ -1,5 +1,5 @@
 import { cutList, type ListQuery } from '../list.ts';
-import type { PartitionPicture, Picture } from '../picture/index.ts';
+import type { ClusterSnapshot, PartitionSnapshot } from '../snapshot/index.ts';
 
 export interface PartitionsQuery extends ListQuery {
   /** Those that have a replica on this node. */
@@ -8,13 +8,13 @@ export interface PartitionsQuery extends ListQuery {
   readonly led: boolean;
 }
 
-type Row = PartitionPicture & { readonly topic: string };
+type Row = PartitionSnapshot & { readonly topic: string };
 
 /** Partitions of all topics. */
-export function listPartitions(picture: Picture, query: PartitionsQuery) {
+export function listPartitions(snapshot: ClusterSnapshot, query: PartitionsQuery) {
   const { node, led } = query;
   const rows: Row[] = [];
-  for (const { name, partitions } of picture.topics.values())
+  for (const { name, partitions } of snapshot.topics.values())
     for (const partition of partitions)
       if (node === undefined || (led ? partition.leader === node : partition.replicas.includes(node)))
         rows.push({ topic: name, ...partition });
@@ -22,10 +22,10 @@ export function listPartitions(picture: Picture, query: PartitionsQuery) {
     leader: ({ leader }) => leader,
     records: ({ startOffset, endOffset }) => (endOffset ?? 0) - (startOffset ?? 0),
     sizeBytes: ({ sizeBytes }) => sizeBytes,
-    messagesPerSecond: ({ topic, partition }) => picture.rateOf(topic, partition),
+    messagesPerSecond: ({ topic, partition }) => snapshot.rateOf(topic, partition),
   });
   return {
     ...cut,
-    partitions: items.map((row) => ({ ...row, messagesPerSecond: picture.rateOf(row.topic, row.partition) ?? null })),
+    partitions: items.map((row) => ({ ...row, messagesPerSecond: snapshot.rateOf(row.topic, row.partition) ?? null })),
   };
 }

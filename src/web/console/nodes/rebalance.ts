@@ -1,6 +1,6 @@
 import type { WebServices } from '../../api/index.ts';
-import { picturesOf } from '../picture/index.ts';
 import { chronikCommand, counted, type Preview, sized } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { followCluster, withCluster } from './cluster-client.ts';
 import type { Operations } from './operations.ts';
 
@@ -11,7 +11,11 @@ export interface RebalanceBody {
 export const rebalanceBody = {
   type: 'object',
   properties: {
-    replicationFactor: { type: 'integer', minimum: 1, description: 'raises partitions with fewer replicas to so many' },
+    replicationFactor: {
+      type: 'integer',
+      minimum: 1,
+      description: 'raises partitions with fewer replicas to this many',
+    },
   },
 } as const;
 
@@ -26,7 +30,7 @@ export async function rebalance(
 ): Promise<Preview> {
   const plan = await withCluster(services, (client) => client.planRebalance(options));
   if (plan.moves.length === 0) return { effects: [] };
-  const { topics } = await picturesOf(services).latest();
+  const { topics } = await snapshotsOf(services).latest();
   const bytes = plan.moves.reduce((sum, { topic, partition, from, to }) => {
     const size = topics.get(topic)?.partitions.find((each) => each.partition === partition)?.sizeBytes ?? 0;
     return sum + size * to.filter((id) => !from.includes(id)).length;

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { listQuery } from '../list.ts';
-import { picturesOf } from '../picture/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { clusterOverview } from './overview.ts';
 import { listPartitions, type PartitionsQuery } from './partitions.ts';
 
@@ -30,6 +30,6 @@ export function nodeRoutes(app: FastifyInstance): void {
         },
       },
     },
-    async ({ query, services }) => listPartitions(await picturesOf(services).latest(), query),
+    async ({ query, services }) => listPartitions(await snapshotsOf(services).latest(), query),
   );
 }

@@ -1,6 +1,6 @@
 import type { ClusterFacts, ImpairedPartitionFacts, MissingHistory, NodeHistory } from '../../api/index.ts';
-import type { BrokerPicture } from '../picture/index.ts';
 import { counted, listed } from '../preview.ts';
+import type { BrokerSnapshot } from '../snapshot/index.ts';
 
 /** Something that is wrong now, in sentences. */
 export interface Problem {
@@ -21,7 +21,7 @@ const BUSY_SAMPLES = 6;
 /** The most urgent first. */
 export function problemsOf(
   cluster: ClusterFacts,
-  brokers: readonly BrokerPicture[],
+  brokers: readonly BrokerSnapshot[],
   histories: readonly (NodeHistory | MissingHistory)[],
 ): Problem[] {
   const problems = [
@@ -109,7 +109,7 @@ function memberProblems({ members }: ClusterFacts): Problem[] {
   });
 }
 
-function diskProblems({ nodeId, diskBytes, diskFreeBytes }: BrokerPicture): Problem[] {
+function diskProblems({ nodeId, diskBytes, diskFreeBytes }: BrokerSnapshot): Problem[] {
   if (diskBytes === null || diskFreeBytes === null || diskBytes === 0) return [];
   const used = 1 - diskFreeBytes / diskBytes;
   if (used < DISK_NEARLY_FULL) return [];

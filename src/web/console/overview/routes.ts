@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { type Picture, picturesOf } from '../picture/index.ts';
+import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
 import { problemsOf } from './problems.ts';
 
 const tags = ['node'];
@@ -16,10 +16,10 @@ export function overviewRoutes(app: FastifyInstance): void {
     '/_api/overview',
     { schema: { tags, summary: 'The cluster in figures, and what is wrong' } },
     async ({ services }) => {
-      const [cluster, histories, picture] = await Promise.all([
+      const [cluster, histories, snapshot] = await Promise.all([
         services.node.ask('clusterStatus', null),
         services.node.ask('history', null),
-        picturesOf(services).latest(),
+        snapshotsOf(services).latest(),
       ]);
       return {
         clusterId: cluster.clusterId,
@@ -29,20 +29,20 @@ export function overviewRoutes(app: FastifyInstance): void {
         nodes: cluster.members.length,
         nodesUp: cluster.members.filter(({ state }) => state === 'up').length,
         reassignments: cluster.reassignments.length,
-        ...figuresOf(picture),
+        ...figuresOf(snapshot),
         /** Where clients connect. */
-        bootstrap: picture.brokers
+        bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
-        problems: problemsOf(cluster, picture.brokers, histories),
+        problems: problemsOf(cluster, snapshot.brokers, histories),
       };
     },
   );
 }
 
 /** Of the topics of users. */
-function figuresOf(picture: Picture) {
-  const topics = [...picture.topics.values()].filter(({ isInternal }) => !isInternal);
+function figuresOf(snapshot: ClusterSnapshot) {
+  const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
   const sum = (value: (topic: (typeof topics)[number]) => number): number =>
     topics.reduce((total, topic) => total + value(topic), 0);
   return {
@@ -55,6 +55,6 @@ function figuresOf(picture: Picture) {
     remoteSizeBytes: topics.some(({ remoteSizeBytes }) => remoteSizeBytes !== null)
       ? sum(({ remoteSizeBytes }) => remoteSizeBytes ?? 0)
       : null,
-    groups: picture.groups.size,
+    groups: snapshot.groups.size,
   };
 }

@@ -1,7 +1,7 @@
 import { changeSettings } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { picturesOf } from '../picture/index.ts';
 import { chronikCommand, type Preview, period, sized } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { findTopic } from '../topics/find-topic.ts';
 import { listSettings, type ShownSetting } from './list-settings.ts';
 import { commandName, type ResourceQuery, spokenName, toResource } from './resources.ts';
@@ -75,7 +75,7 @@ async function impactOf(
   changes: readonly (readonly [string, string | null])[],
 ): Promise<Impact> {
   if (query.type !== 'topic') return { effects: [], warnings: [], losesRecords: false };
-  const { topic } = await findTopic(services.kafka, picturesOf(services), query.name);
+  const { topic } = await findTopic(services.kafka, snapshotsOf(services), query.name);
   const before = new Map([...known.values()].map(({ name, value }) => [name, value]));
   const after = new Map(before);
   for (const [name, value] of changes) after.set(name, value ?? known.get(name)?.inherited ?? null);

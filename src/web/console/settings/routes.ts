@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { picturesOf } from '../picture/index.ts';
 import { type DryRunQuery, dryRunQuery } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { applySettings, previewSettings, type SettingChanges } from './change-settings.ts';
 import { listSettings } from './list-settings.ts';
 import { configuredResources, type ResourceQuery, resourceQuery } from './resources.ts';
@@ -46,7 +46,7 @@ export function settingRoutes(app: FastifyInstance): void {
       const preview = await previewSettings(services, query, body);
       if (!query.dryRun && preview.effects.length > 0) {
         await applySettings(services, query, body);
-        await picturesOf(services).renew();
+        await snapshotsOf(services).renew();
       }
       return preview;
     },

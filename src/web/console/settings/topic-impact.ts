@@ -1,6 +1,6 @@
 import { type KafkaClient, planRecordDeletion } from '../../../client/index.ts';
-import type { TopicPicture } from '../picture/index.ts';
 import { counted, period, sized } from '../preview.ts';
+import type { TopicSnapshot } from '../snapshot/index.ts';
 
 /** The values of a topic before and after a change, by name. */
 export interface Values {
@@ -16,7 +16,7 @@ export interface Impact {
 }
 
 /** What a change of settings means for the records of a topic. */
-export async function topicImpact(client: KafkaClient, topic: TopicPicture, values: Values): Promise<Impact> {
+export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, values: Values): Promise<Impact> {
   const { before, after } = values;
   const effects: string[] = [];
   const warnings: string[] = [];

@@ -1,5 +1,5 @@
 import { type KafkaClient, offsetsAt, partitionKey } from '../../../client/index.ts';
-import type { TopicPicture } from '../picture/index.ts';
+import type { TopicSnapshot } from '../snapshot/index.ts';
 
 const PERIOD_MS = 3_600_000;
 const INTERVALS_MAX = 60;
@@ -29,7 +29,7 @@ export class Activities {
   }
 
   /** Empty for topics with too many partitions. */
-  of(topic: TopicPicture): Promise<Activity> {
+  of(topic: TopicSnapshot): Promise<Activity> {
     const known = this.#known.get(topic.id);
     if (known !== undefined && performance.now() - known.atMs < KEPT_MS) return known.activity;
     if (this.#known.size >= KEPT_MAX) this.#known.clear();
@@ -39,7 +39,7 @@ export class Activities {
     return activity;
   }
 
-  async #look({ name, partitions }: TopicPicture): Promise<Activity> {
+  async #look({ name, partitions }: TopicSnapshot): Promise<Activity> {
     const intervals = Math.max(INTERVALS_MIN, Math.min(INTERVALS_MAX, Math.floor(LOOKUPS_MAX / partitions.length)));
     const intervalMs = PERIOD_MS / intervals;
     // Whole intervals, so that the bars of two looks have the same height, except for the last one, which is not over.

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { WebServices } from '../../api/index.ts';
-import { picturesOf } from '../picture/index.ts';
 import { type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { type DeleteRecordsBody, deleteRecords, deleteRecordsBody, deleteTopic, growTopic } from './change.ts';
 import { type CreateBody, createBody, createTopic } from './create.ts';
 import { type FoundTopic, findTopic } from './find-topic.ts';
@@ -12,10 +12,10 @@ const querystring = { type: 'object', properties: dryRunQuery } as const;
 /** What can be changed about topics. Settings are elsewhere. */
 export function topicChangeRoutes(app: FastifyInstance): void {
   const find = (services: WebServices, name: string): Promise<FoundTopic> =>
-    findTopic(services.kafka, picturesOf(services), name);
+    findTopic(services.kafka, snapshotsOf(services), name);
   /** After a change, lists must show it at once. */
   const renewed = async (services: WebServices, preview: Preview, { dryRun }: DryRunQuery): Promise<Preview> => {
-    if (!dryRun) await picturesOf(services).renew();
+    if (!dryRun) await snapshotsOf(services).renew();
     return preview;
   };
   const schema = (summary: string) => ({ tags: ['topics'], summary, querystring, params: topicParams });

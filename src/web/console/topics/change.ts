@@ -8,24 +8,24 @@ import {
   topicRefusal,
 } from '../../../client/index.ts';
 import { HttpError, type WebServices } from '../../api/index.ts';
-import type { Picture } from '../picture/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
+import type { ClusterSnapshot } from '../snapshot/index.ts';
 import type { FoundTopic } from './find-topic.ts';
 
 /** Deletes a topic, or says what would go with it. */
 export async function deleteTopic(services: WebServices, found: FoundTopic, isDryRun: boolean): Promise<Preview> {
-  const { topic, picture } = found;
+  const { topic, snapshot } = found;
   if (!isDryRun) {
     const [result] = await deleteTopics(services.kafka, [topic.name]);
     if (result!.errorCode !== 0) throw topicRefusal(result!);
   }
-  const rate = picture.rateOf(topic.name) ?? 0;
+  const rate = snapshot.rateOf(topic.name) ?? 0;
   const isRemade = services.config.boolean('auto.create.topics.enable');
   const writers = `It receives ${counted(Math.max(1, rate), 'message')} per second now: its producers will fail${isRemade ? ', or create it again, empty' : ''}.`;
   return {
     effects: [
       `Deletes the topic ${topic.name} with ${counted(topic.records, 'record')} (${sized(topic.sizeBytes)}) in ${counted(topic.partitions.length, 'partition')}, for good.`,
-      readersSentence(picture, topic.name),
+      readersSentence(snapshot, topic.name),
     ],
     warnings: [
       ...(rate > 0 ? [writers] : []),
@@ -36,8 +36,8 @@ export async function deleteTopic(services: WebServices, found: FoundTopic, isDr
   };
 }
 
-function readersSentence(picture: Picture, topic: string): string {
-  const readers = picture.readersOf(topic).map(({ group }) => group);
+function readersSentence(snapshot: ClusterSnapshot, topic: string): string {
+  const readers = snapshot.readersOf(topic).map(({ group }) => group);
   if (readers.length === 0) return 'No group has committed offsets for it.';
   return `${counted(readers.length, 'group')} ${readers.length === 1 ? 'reads' : 'read'} it: ${listed(readers)}.`;
 }
@@ -93,7 +93,7 @@ export const deleteRecordsBody = {
 /** Deletes the oldest records of a topic. */
 export async function deleteRecords(
   { kafka, node }: WebServices,
-  { topic, picture }: FoundTopic,
+  { topic, snapshot }: FoundTopic,
   body: DeleteRecordsBody,
   isDryRun: boolean,
 ): Promise<Preview> {
@@ -103,8 +103,8 @@ export async function deleteRecords(
   const records = effective.reduce((sum, each) => sum + each.records, 0);
   if (records === 0) return { effects: [] };
   if (!isDryRun) await deleteRecordsBefore(kafka, effective);
-  const unread = picture.readersOf(topic.name).filter(({ group }) => {
-    const committed = picture.groups.get(group)!.committed.get(topic.name)!;
+  const unread = snapshot.readersOf(topic.name).filter(({ group }) => {
+    const committed = snapshot.groups.get(group)!.committed.get(topic.name)!;
     return committed.some((each) =>
       effective.some((one) => one.partition === each.partition && each.offset < one.after),
     );

@@ -1,15 +1,15 @@
 import { type GroupMember, groupState, type KafkaClient } from '../../../client/index.ts';
-import type { GroupPicture, Picture } from '../picture/index.ts';
+import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
 
 /** Groups whose members are looked up, the furthest behind first. */
 const DESCRIBED_MAX = 30;
 
 /** The groups that read a topic, with their place in each partition and who reads it. */
-export async function consumersOf(client: KafkaClient, topic: string, picture: Picture) {
-  const readers = picture.readersOf(topic);
+export async function consumersOf(client: KafkaClient, topic: string, snapshot: ClusterSnapshot) {
+  const readers = snapshot.readersOf(topic);
   const groups = await Promise.all(
     readers.map(async ({ group: id, lag }, at) => {
-      const group = picture.groups.get(id)!;
+      const group = snapshot.groups.get(id)!;
       const members = at < DESCRIBED_MAX ? await membersOf(client, group) : undefined;
       return {
         group: id,
@@ -32,9 +32,9 @@ function reads({ assigned }: GroupMember, topic: string, partition: number): boo
   return assigned?.some((each) => each.topic === topic && each.partition === partition) === true;
 }
 
-async function membersOf(client: KafkaClient, { id, state }: GroupPicture): Promise<readonly GroupMember[]> {
+async function membersOf(client: KafkaClient, { id, state }: GroupSnapshot): Promise<readonly GroupMember[]> {
   if (state === 'EMPTY') return [];
-  // The group may be gone since the picture was taken.
+  // The group may be gone since the snapshot was taken.
   const described = await groupState(client, id).catch(() => undefined);
   return described?.members ?? [];
 }

@@ -1,7 +1,7 @@
 import { type KafkaClient, MAX_TIMESTAMP } from '../../../client/index.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import type { Picture, TopicPicture } from '../picture/index.ts';
+import type { ClusterSnapshot, TopicSnapshot } from '../snapshot/index.ts';
 
 const KEPT_MAX = 50_000;
 
@@ -13,7 +13,7 @@ interface Known {
 
 /**
  * When topics were last written. The time of their newest record is asked once; from then on growing offsets tell it, to the time between
- * two pictures.
+ * two snapshots.
  */
 export class LastWrites {
   readonly #client: KafkaClient;
@@ -24,17 +24,17 @@ export class LastWrites {
   }
 
   /** By name. A topic whose leaders don't answer is missing. */
-  async of(topics: readonly TopicPicture[], picture: Picture): Promise<ReadonlyMap<string, number | null>> {
+  async of(topics: readonly TopicSnapshot[], snapshot: ClusterSnapshot): Promise<ReadonlyMap<string, number | null>> {
     if (this.#known.size > KEPT_MAX) this.#known.clear();
-    const missing: TopicPicture[] = [];
+    const missing: TopicSnapshot[] = [];
     for (const topic of topics) {
       const [key, end] = [keyOf(topic), endOf(topic)];
       const known = this.#known.get(key);
       if (known === undefined) missing.push(topic);
-      else if (end > known.end) this.#known.set(key, { end, lastMs: picture.takenMs });
+      else if (end > known.end) this.#known.set(key, { end, lastMs: snapshot.takenMs });
     }
     const written = missing.filter(({ records }) => records > 0);
-    const newest = written.length === 0 ? new Map<string, number>() : await this.#newestOf(written, picture);
+    const newest = written.length === 0 ? new Map<string, number>() : await this.#newestOf(written, snapshot);
     for (const topic of missing) {
       const lastMs = topic.records === 0 ? null : newest.get(topic.name);
       if (lastMs !== undefined) this.#known.set(keyOf(topic), { end: endOf(topic), lastMs });
@@ -47,7 +47,7 @@ export class LastWrites {
     );
   }
 
-  async #newestOf(topics: readonly TopicPicture[], { brokers }: Picture): Promise<Map<string, number>> {
+  async #newestOf(topics: readonly TopicSnapshot[], { brokers }: ClusterSnapshot): Promise<Map<string, number>> {
     const newest = new Map<string, number>();
     await Promise.allSettled(
       brokers.map(async (broker) => {
@@ -71,10 +71,10 @@ export class LastWrites {
   }
 }
 
-function keyOf({ id, name }: TopicPicture): string {
+function keyOf({ id, name }: TopicSnapshot): string {
   return `${id} ${name}`;
 }
 
-function endOf({ partitions }: TopicPicture): number {
+function endOf({ partitions }: TopicSnapshot): number {
   return partitions.reduce((sum, { endOffset }) => sum + (endOffset ?? 0), 0);
 }

@@ -1,12 +1,12 @@
 import { groupByLeader, type KafkaClient } from '../../../client/index.ts';
 import { describeProducersApi } from '../../../protocol/generated/describe-producers.ts';
-import type { TopicPicture } from '../picture/index.ts';
+import type { TopicSnapshot } from '../snapshot/index.ts';
 
 /** A broker may remember a producer for a week: a topic can have many. */
 const SHOWN_MAX = 2_000;
 
 /** The idempotent and transactional producers that the leaders of a topic remember, the latest first. */
-export async function producersOf(client: KafkaClient, { name, partitions }: TopicPicture) {
+export async function producersOf(client: KafkaClient, { name, partitions }: TopicSnapshot) {
   const asked = partitions.map(({ partition }) => ({ topic: name, partition }));
   const byLeader = await groupByLeader(client, asked, () => {});
   const answers = await Promise.all(

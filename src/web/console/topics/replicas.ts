@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../../client/index.ts';
 import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dirs.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import type { PartitionPicture, Picture, TopicPicture } from '../picture/index.ts';
+import type { ClusterSnapshot, PartitionSnapshot, TopicSnapshot } from '../snapshot/index.ts';
 
 /** A replica id with which every replica tells its own offsets, and not only the leader. */
 const DEBUGGING_REPLICA = -2;
@@ -24,11 +24,11 @@ interface Told {
 }
 
 /** Asks each node about its own copies of a topic: two requests to each. */
-export async function partitionsWithReplicas(client: KafkaClient, topic: TopicPicture, picture: Picture) {
+export async function partitionsWithReplicas(client: KafkaClient, topic: TopicSnapshot, snapshot: ClusterSnapshot) {
   const nodes = new Set(topic.partitions.flatMap(({ replicas }) => replicas));
   const told = new Map<number, Told>();
   await Promise.allSettled(
-    picture.brokers
+    snapshot.brokers
       .filter(({ nodeId }) => nodes.has(nodeId))
       .map(async (broker) => {
         const held = topic.partitions.filter(({ replicas }) => replicas.includes(broker.nodeId));
@@ -49,7 +49,7 @@ export async function partitionsWithReplicas(client: KafkaClient, topic: TopicPi
         sizeBytes: told.get(nodeId)?.sizes.get(partition.partition) ?? null,
       };
     });
-    return { ...partition, messagesPerSecond: picture.rateOf(topic.name, partition.partition) ?? null, replicas };
+    return { ...partition, messagesPerSecond: snapshot.rateOf(topic.name, partition.partition) ?? null, replicas };
   });
 }
 
@@ -57,7 +57,7 @@ async function askNode(
   client: KafkaClient,
   broker: { readonly host: string; readonly port: number },
   name: string,
-  held: readonly PartitionPicture[],
+  held: readonly PartitionSnapshot[],
 ): Promise<Told> {
   const connection = await client.broker(broker);
   const indexes = held.map(({ partition }) => partition);

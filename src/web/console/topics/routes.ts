@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import type { WebServices } from '../../api/index.ts';
 import { listQuery } from '../list.ts';
-import { picturesOf } from '../picture/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { Activities } from './activity.ts';
 import { consumersOf } from './consumers.ts';
 import { findTopic } from './find-topic.ts';
@@ -25,12 +25,12 @@ const schemaOf = (summary: string): FastifySchema => ({ tags: ['topics'], summar
 
 function createCaches(services: WebServices) {
   const { kafka } = services;
-  const retentions = new Retentions(kafka, () => picturesOf(services).changes);
+  const retentions = new Retentions(kafka, () => snapshotsOf(services).changes);
   return { retentions, lastWrites: new LastWrites(kafka), activities: new Activities(kafka) };
 }
 
 const cachesOf = (services: WebServices) => services.own.get(createCaches);
-const find = (services: WebServices, name: string) => findTopic(services.kafka, picturesOf(services), name);
+const find = (services: WebServices, name: string) => findTopic(services.kafka, snapshotsOf(services), name);
 
 /** What can be read about topics. */
 export function topicRoutes(app: FastifyInstance): void {
@@ -50,18 +50,18 @@ export function topicRoutes(app: FastifyInstance): void {
         },
       },
     },
-    async ({ query, services }) => listTopics(await picturesOf(services).latest(), cachesOf(services), query),
+    async ({ query, services }) => listTopics(await snapshotsOf(services).latest(), cachesOf(services), query),
   );
 
   app.get<TopicRoute>(
     '/_api/topics/:topic',
     { schema: schemaOf('Summary of a topic') },
     async ({ params, services }) => {
-      const { topic, picture } = await find(services, params.topic);
+      const { topic, snapshot } = await find(services, params.topic);
       const { retentions, lastWrites } = cachesOf(services);
-      const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], picture)]);
+      const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], snapshot)]);
       const lastWriteMs = writes.get(topic.name) ?? null;
-      return { ...summaryOf(topic, picture), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
+      return { ...summaryOf(topic, snapshot), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
     },
   );
 
@@ -69,9 +69,9 @@ export function topicRoutes(app: FastifyInstance): void {
     '/_api/topics/:topic/partitions',
     { schema: schemaOf('Partitions of a topic with their replicas') },
     async ({ params, services }) => {
-      const { topic, picture } = await find(services, params.topic);
-      const nodes = picture.brokers.map(({ nodeId }) => nodeId);
-      return { nodes, partitions: await partitionsWithReplicas(services.kafka, topic, picture) };
+      const { topic, snapshot } = await find(services, params.topic);
+      const nodes = snapshot.brokers.map(({ nodeId }) => nodeId);
+      return { nodes, partitions: await partitionsWithReplicas(services.kafka, topic, snapshot) };
     },
   );
 
@@ -85,8 +85,8 @@ export function topicRoutes(app: FastifyInstance): void {
     '/_api/topics/:topic/consumers',
     { schema: schemaOf('Groups that read a topic, with their lag') },
     async ({ params, services }) => {
-      const { topic, picture } = await find(services, params.topic);
-      return consumersOf(services.kafka, topic.name, picture);
+      const { topic, snapshot } = await find(services, params.topic);
+      return consumersOf(services.kafka, topic.name, snapshot);
     },
   );
 

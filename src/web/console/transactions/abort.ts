@@ -7,8 +7,8 @@ import {
   transactionState,
 } from '../../../client/index.ts';
 import { HttpError, type WebServices } from '../../api/index.ts';
-import type { Picture } from '../picture/index.ts';
 import { chronikCommand, counted, listed } from '../preview.ts';
+import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { roughly } from '../words.ts';
 import { type OpenPartition, openPartitions } from './open-transactions.ts';
 
@@ -20,7 +20,12 @@ export interface HangingPlace {
 }
 
 /** Aborts the open transaction of a transactional id, or says what that would do. */
-export async function abortById({ kafka: client, node }: WebServices, picture: Picture, id: string, dryRun: boolean) {
+export async function abortById(
+  { kafka: client, node }: WebServices,
+  snapshot: ClusterSnapshot,
+  id: string,
+  dryRun: boolean,
+) {
   const transaction = await transactionState(client, id);
   if (transaction === undefined) throw new HttpError(404, `there is no transactional id ${id}`);
   if (transaction.state !== 'ONGOING')
@@ -32,7 +37,7 @@ export async function abortById({ kafka: client, node }: WebServices, picture: P
   return {
     effects: [
       `The transaction of ${id} is aborted, which has been open for ${roughly(transaction.openMs ?? 0)}`,
-      ...(await partitionEffects(client, picture, transaction)),
+      ...(await partitionEffects(client, snapshot, transaction)),
       'Its producer is fenced: it gets an error with its next request, and has to start again',
     ],
     command: chronikCommand(node.facts, 'transaction', 'abort', id),
@@ -41,18 +46,18 @@ export async function abortById({ kafka: client, node }: WebServices, picture: P
 
 async function partitionEffects(
   client: KafkaClient,
-  picture: Picture,
+  snapshot: ClusterSnapshot,
   { partitions, producerId }: DescribedTransaction,
 ): Promise<string[]> {
   if (partitions.length === 0) return [];
-  const open = openPartitions(await openProducers(client, partitions), picture);
+  const open = openPartitions(await openProducers(client, partitions), snapshot);
   return effectsOn(open.filter((each) => each.producerId === producerId));
 }
 
 /** Aborts a transaction in one partition, where its coordinator does not, or says what that would do. */
 export async function abortHanging(
   { kafka: client, node }: WebServices,
-  picture: Picture,
+  snapshot: ClusterSnapshot,
   place: HangingPlace,
   dryRun: boolean,
 ) {
@@ -65,7 +70,7 @@ export async function abortHanging(
     await abortInPartition(client, producer);
     return { aborted: place };
   }
-  const open = openPartitions(producers, picture).filter((each) => each.startOffset === startOffset);
+  const open = openPartitions(producers, snapshot).filter((each) => each.startOffset === startOffset);
   return {
     effects: [
       `The transaction of producer ${producer.producerId} in ${topic}-${partition} is aborted, without a write for ${roughly(Date.now() - producer.lastWriteMs)}`,

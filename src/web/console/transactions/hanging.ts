@@ -1,5 +1,5 @@
 import { type KafkaClient, openProducers } from '../../../client/index.ts';
-import type { Picture } from '../picture/index.ts';
+import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { type OpenPartition, openPartitions, type Transactions } from './open-transactions.ts';
 
 /** An open transaction in a partition that no coordinator will end. */
@@ -9,16 +9,16 @@ interface HangingTransaction extends OpenPartition {
 }
 
 /**
- * Looks for hanging transactions in all partitions: one request to each leader. `olderThanMs`: without a write for so long, since a
+ * Looks for hanging transactions in all partitions: one request to each leader. `olderThanMs`: without a write for this long, since a
  * coordinator and the partitions agree only after a moment.
  */
 export async function findHanging(
   client: KafkaClient,
-  picture: Picture,
+  snapshot: ClusterSnapshot,
   { open, idle }: Transactions,
   olderThanMs: number,
 ): Promise<HangingTransaction[]> {
-  const partitions = [...picture.topics.values()].flatMap(({ name: topic, partitions: all }) =>
+  const partitions = [...snapshot.topics.values()].flatMap(({ name: topic, partitions: all }) =>
     all.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
   );
   if (partitions.length === 0) return [];
@@ -29,7 +29,7 @@ export async function findHanging(
     ),
   );
   const ids = new Map([...open, ...idle].map(({ producerId, transactionalId }) => [producerId, transactionalId]));
-  return openPartitions(await openProducers(client, partitions), picture)
+  return openPartitions(await openProducers(client, partitions), snapshot)
     .filter(
       ({ producerId, topic, partition, lastWriteMs }) =>
         nowMs - lastWriteMs > olderThanMs && !coordinated.has(`${producerId}:${topic}:${partition}`),

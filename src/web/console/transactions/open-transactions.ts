@@ -8,7 +8,7 @@ import {
   type TopicPartition,
   transactionStates,
 } from '../../../client/index.ts';
-import type { Picture } from '../picture/index.ts';
+import type { ClusterSnapshot } from '../snapshot/index.ts';
 
 /** A partition to which an open transaction has written. */
 export interface OpenPartition extends TopicPartition {
@@ -36,7 +36,7 @@ export interface Transactions {
 }
 
 /** All transactions. Asks each coordinator once about its open ones, and the leaders of their partitions. */
-export async function readTransactions(client: KafkaClient, picture: Picture): Promise<Transactions> {
+export async function readTransactions(client: KafkaClient, snapshot: ClusterSnapshot): Promise<Transactions> {
   const { transactions, silent } = await allTransactions(client);
   const isOpen = (state: string): boolean => state === 'ONGOING' || state.startsWith('PREPARE');
   const byNode = Map.groupBy(
@@ -45,7 +45,7 @@ export async function readTransactions(client: KafkaClient, picture: Picture): P
   );
   const described = await Promise.all(
     [...byNode].map(async ([node, listed]) => {
-      const broker = picture.brokers.find(({ nodeId }) => nodeId === node);
+      const broker = snapshot.brokers.find(({ nodeId }) => nodeId === node);
       if (broker === undefined) return [];
       const ids = listed.map(({ transactionalId }) => transactionalId);
       const states = await transactionStates(await client.broker(broker), ids);
@@ -56,7 +56,7 @@ export async function readTransactions(client: KafkaClient, picture: Picture): P
   const open = described.flat().filter(({ openMs }) => openMs !== null);
   const partitions = new Map(open.flatMap((each) => each.partitions).map((each) => [partitionKey(each), each]));
   const producers = partitions.size === 0 ? [] : await openProducers(client, [...partitions.values()]);
-  const places = openPartitions(producers, picture);
+  const places = openPartitions(producers, snapshot);
   return {
     open: open
       .map((each) => ({
@@ -74,7 +74,7 @@ export async function readTransactions(client: KafkaClient, picture: Picture): P
 /** What the open transactions of partitions mean for their readers. `producers`: all of each partition, the oldest first. */
 export function openPartitions(
   producers: readonly OpenProducer[],
-  picture: Picture,
+  snapshot: ClusterSnapshot,
 ): (OpenPartition & { readonly producerId: number })[] {
   const oldest = new Map<string, number>();
   for (const each of producers) {
@@ -82,7 +82,7 @@ export function openPartitions(
     oldest.set(key, Math.min(each.startOffset, oldest.get(key) ?? Number.POSITIVE_INFINITY));
   }
   return producers.map(({ topic, partition, startOffset, lastWriteMs, producerId }) => {
-    const end = picture.topics.get(topic)?.partitions.find((each) => each.partition === partition)?.endOffset;
+    const end = snapshot.topics.get(topic)?.partitions.find((each) => each.partition === partition)?.endOffset;
     const isHoldingBack = oldest.get(partitionKey({ topic, partition })) === startOffset;
     return {
       topic,
@@ -92,14 +92,14 @@ export function openPartitions(
       producerId,
       isHoldingBack,
       records: end == null ? null : Math.max(0, end - startOffset),
-      waitingGroups: isHoldingBack ? readersAt(picture, { topic, partition }, startOffset) : [],
+      waitingGroups: isHoldingBack ? readersAt(snapshot, { topic, partition }, startOffset) : [],
     };
   });
 }
 
-function readersAt(picture: Picture, { topic, partition }: TopicPartition, offset: number): string[] {
-  return picture.readersOf(topic).flatMap(({ group }) => {
-    const committed = picture.groups.get(group)?.committed.get(topic);
+function readersAt(snapshot: ClusterSnapshot, { topic, partition }: TopicPartition, offset: number): string[] {
+  return snapshot.readersOf(topic).flatMap(({ group }) => {
+    const committed = snapshot.groups.get(group)?.committed.get(topic);
     const place = committed?.find((each) => each.partition === partition);
     return place !== undefined && place.offset >= offset ? [group] : [];
   });

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { cutList, type ListQuery, listQuery } from '../list.ts';
-import { picturesOf } from '../picture/index.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { abortById, abortHanging, type HangingPlace } from './abort.ts';
 import { findHanging } from './hanging.ts';
 import { readTransactions } from './open-transactions.ts';
@@ -37,8 +37,8 @@ export function transactionRoutes(app: FastifyInstance): void {
       },
     },
     async ({ query, services }) => {
-      const picture = await picturesOf(services).latest();
-      const { open, idle, silent } = await readTransactions(services.kafka, picture);
+      const snapshot = await snapshotsOf(services).latest();
+      const { open, idle, silent } = await readTransactions(services.kafka, snapshot);
       const counts = { openCount: open.length, idleCount: idle.length, silent, takenMs: Date.now() };
       const nameOf = ({ transactionalId }: { readonly transactionalId: string }): string => transactionalId;
       if (query.idle) {
@@ -77,11 +77,11 @@ export function transactionRoutes(app: FastifyInstance): void {
       },
     },
     async ({ query, services }) => {
-      const picture = await picturesOf(services).latest();
-      const transactions = await readTransactions(services.kafka, picture);
+      const snapshot = await snapshotsOf(services).latest();
+      const transactions = await readTransactions(services.kafka, snapshot);
       // Those of a silent coordinator would look as if nobody cared for them.
       const isComplete = transactions.silent.length === 0;
-      const hanging = isComplete ? await findHanging(services.kafka, picture, transactions, query.olderThanMs) : [];
+      const hanging = isComplete ? await findHanging(services.kafka, snapshot, transactions, query.olderThanMs) : [];
       return { hanging, silent: transactions.silent, olderThanMs: query.olderThanMs };
     },
   );
@@ -98,7 +98,7 @@ export function transactionRoutes(app: FastifyInstance): void {
       },
     },
     async ({ params, query, services }) =>
-      abortById(services, await picturesOf(services).latest(), params.id, query.dryRun),
+      abortById(services, await snapshotsOf(services).latest(), params.id, query.dryRun),
   );
 
   app.post<{ Querystring: DryRun; Body: HangingPlace }>(
@@ -121,6 +121,6 @@ export function transactionRoutes(app: FastifyInstance): void {
       },
     },
     async ({ body, query, services }) =>
-      abortHanging(services, await picturesOf(services).latest(), body, query.dryRun),
+      abortHanging(services, await snapshotsOf(services).latest(), body, query.dryRun),
   );
 }

@@ -9,7 +9,7 @@ import type { Credentials } from './credentials.ts';
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'] as const;
 const CLIENT_ID = 'chronik-console';
 
-/** Logs in to the cluster with names and passwords of visitors, as clients of Kafka do: the brokers decide. */
+/** Logs in to the cluster with names and passwords of users, as clients of Kafka do: the brokers decide. */
 export class ClusterLogin {
   readonly #address: ClusterAddress;
   readonly #login: WebLogin;

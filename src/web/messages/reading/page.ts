@@ -4,7 +4,7 @@ import type { FoundRecord } from './found-record.ts';
 import { mergeByTime } from './merge.ts';
 import type { Place } from './place.ts';
 
-/** A page ends early when its records have so many bytes. */
+/** A page ends early when its records have this many bytes. */
 const PAGE_BYTES = 16 * 1024 * 1024;
 
 export interface Page {

@@ -2,7 +2,7 @@ import { iterateBatches, type KafkaRecord, readRecords } from '../../../protocol
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
-/** Backwards, records are read in pieces of so many offsets at first; compaction may have left few of them. */
+/** Backwards, records are read in pieces of this many offsets at first; compaction may have left few of them. */
 const PIECE_OFFSETS_MAX = 100_000;
 
 /** The records of a part of a partition, one after the other, from either end. */

@@ -7,7 +7,7 @@ import type { TailReader } from './tail-reader.ts';
 
 /** Proxies close connections on which nothing happens. */
 const SILENCE_MS_MAX = 15_000;
-/** With a limit, records come in so many portions a second. */
+/** With a limit, records come in this many portions a second. */
 const PORTIONS = 5;
 
 interface TailOptions {

@@ -80,7 +80,7 @@ function prepare(app: FastifyInstance, { config, facts, logger }: WebHost): void
       checkUser(request, reply, config.list('schema.registry.users'));
   });
   app.setErrorHandler((error: Error, request, reply) => {
-    // Who may not use the topic of the schemas may not use the registry.
+    // The ACLs of the schemas' topic apply to the registry.
     const isRefused = error instanceof KafkaError && statusOf(error) === 403;
     const status = error instanceof KafkaError && !isRefused ? 500 : statusOf(error);
     if (status === 500) logger.warn({ err: error, url: request.url }, 'the schema registry cannot answer a request');

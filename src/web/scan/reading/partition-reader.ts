@@ -16,11 +16,11 @@ const FIRST_READ_BYTES = 64 * 1024;
 const FIRST_REMOTE_BYTES = 1024 * 1024;
 /** A guess for short ranges, so that not much more is read. */
 const RECORD_BYTES = 1_000;
-/** So little that other requests of the broker hardly wait for it. */
+/** Small, so that other requests of the broker hardly wait for it. */
 const LEADER_READ_BYTES_MAX = 1024 * 1024;
 /** Larger ones are read from the leader, which has limits of its own. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024;
-/** After so many files in which a batch of the leader is not found, everything comes from the leader. */
+/** After this many files in which a batch of the leader is not found, everything comes from the leader. */
 const MISSES_MAX = 8;
 /** Each waits half a second. */
 const EMPTY_READS_MAX = 30;

@@ -6,7 +6,7 @@ import { ScanWorker } from './scan-worker.ts';
 /** More threads would only wait for the memory. */
 const THREADS_MAX = 6;
 const CHECK_MS = 250;
-/** Without work for so long, the threads end. */
+/** Without work for this long, the threads end. */
 const IDLE_MS = 60_000;
 
 /** Gives out slices, and takes their results. */

@@ -9,7 +9,7 @@ import type { WatchedMatcher } from './watched-matcher.ts';
 
 /** Of batches that a matcher may skip together. Strings of this size are cheap to make, and larger ones are not. */
 const RUN_BYTES = 64 * 1024;
-/** Oldest first, a slice ends early after this time, or with so many bytes of hits. */
+/** Oldest first, a slice ends early after this time, or with this many bytes of hits. */
 const SLICE_MS_MAX = 200;
 const HIT_BYTES_MAX = 8 * 1024 * 1024;
 /** Newest first, the oldest hits are dropped instead; their part of the slice is done again later. */

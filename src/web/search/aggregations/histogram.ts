@@ -237,7 +237,7 @@ interface AutoState {
   buckets: Map<number, Bucket>;
 }
 
-/** Chooses the interval so that there are at most so many buckets. */
+/** Chooses the interval so that the number of buckets stays within the limit. */
 export function autoDateHistogram(options: Options, buckets: Buckets): Aggregation {
   const source = valueSource(options, 'auto_date_histogram');
   const countMax = options.integer('buckets', 1, 1_000) ?? 10;

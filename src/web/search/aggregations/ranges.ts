@@ -52,7 +52,7 @@ export function missing(options: Options, buckets: Buckets): Aggregation {
   if (asked === undefined) throw new SearchError('[missing] needs a [field]');
   const field = findField(asked);
   const score = (document: Document): number => (field.leaves(document).length === 0 ? 1 : NO_MATCH);
-  return filter({ score, need: { kind: 'all' }, marks: [] }, buckets);
+  return filter({ score, prefilter: { kind: 'all' }, marks: [] }, buckets);
 }
 
 /** From each `from` up to, and without, its `to`. */

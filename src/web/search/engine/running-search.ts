@@ -3,15 +3,14 @@ import { type ClusterAddress, KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanRange } from '../../scan/index.ts';
 import { type Findings, mergeFindings } from '../collect/collector.ts';
-import { boundsOf, mayMatchIn } from '../query/need.ts';
+import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
 
 /** Topics that one search looks through at the same time. */
 const TOPICS_AT_ONCE = 3;
 /**
- * A record may be written so much after others with later timestamps. A search by time looks for records that are later than that in no
- * further place.
+ * How late a record may arrive. A search by time stops once timestamps are this far past its range.
  */
 const LATE_MS = 3_600_000;
 
@@ -188,11 +187,11 @@ export class RunningSearch {
 
   /** The offsets at which a match can be. */
   async #ranges(topic: string): Promise<readonly ScanRange[]> {
-    const { need } = this.request.clause;
-    const time = boundsOf(need, 'timestamp');
-    const offset = boundsOf(need, 'offset');
-    const partition = boundsOf(need, 'partition');
-    if (!mayMatchIn(need, topic) || time.min > time.max) return [];
+    const { prefilter } = this.request.clause;
+    const time = boundsOf(prefilter, 'timestamp');
+    const offset = boundsOf(prefilter, 'offset');
+    const partition = boundsOf(prefilter, 'partition');
+    if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
     const ranges = await resolveRange(this.#services.kafka, topic, {
       from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
       to: Number.isFinite(time.max) ? { timestampMs: time.max + 1 + LATE_MS } : 'latest',

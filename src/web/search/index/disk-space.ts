@@ -1,6 +1,6 @@
 import { mkdirSync, statfsSync } from 'node:fs';
 
-/** Left free for the log, which needs it more: a share of the disk, up to so many bytes. */
+/** Left free for the log, which needs it more: a share of the disk, up to this many bytes. */
 const FREE_SHARE = 0.05;
 const FREE_BYTES_MAX = 10 * 2 ** 30;
 const CHECK_MS = 5_000;

@@ -1,15 +1,15 @@
 import type { ScanRange } from '../../scan/index.ts';
 import { Collector } from '../collect/collector.ts';
 import { type Document, idOf, type Place } from '../document/document.ts';
-import { conditions } from '../query/need.ts';
+import { conditions } from '../query/prefilter.ts';
 import { compileRequest, type SearchRequest } from '../request/search-request.ts';
 import { parseBody } from '../request/task.ts';
+import { type IndexFileState, indexFiles, SCHEMAS_MAX } from './index-file.ts';
+import type { Candidates, IndexFileReader } from './index-file-reader.ts';
 import type { LookUp, LookUpResult } from './messages.ts';
 import type { RecordFetcher } from './record-fetcher.ts';
-import { SCHEMAS_MAX, type SliceState, sliceFiles } from './slice-file.ts';
-import type { Candidates, SliceReader } from './slice-reader.ts';
 
-/** So many records are read one by one; more only if they are few among the others. Otherwise a scan is faster. */
+/** This many records are read one by one; more only if they are few among the others. Otherwise a scan is faster. */
 const READS_MAX = 500;
 const READS_SHARE = 1 / 300;
 const READS_LIMIT = 20_000;
@@ -18,13 +18,13 @@ const CHECK_EVERY = 1_024;
 
 interface Tools {
   readonly records: Pick<RecordFetcher, 'read'>;
-  readonly open: (path: string) => SliceReader;
+  readonly open: (path: string) => IndexFileReader;
   readonly close: (path: string) => void;
   /** Of the schema that the registry has now for an id or GUID. */
   readonly fingerprintOf: (key: number | string) => Promise<string>;
 }
 
-/** Answers one search from the slices of some partitions, as far as they go. */
+/** Answers one search from the index files of some partitions, as far as they go. */
 export async function searchIndexes(lookUp: LookUp, tools: Tools): Promise<LookUpResult> {
   // A file may turn out to be damaged when some of it is counted already: then everything is counted again, without it.
   const damaged = new Set<string>();
@@ -58,7 +58,7 @@ class IndexSearch {
     this.#collector = new Collector(this.#request);
     const { clause, sort, aggregations, hasScores } = this.#request;
     this.#needsRecords = hasScores || !aggregations.isPlace || !sort.keys.every(({ isPlace }) => isPlace);
-    const places = conditions(clause.need).flatMap((condition) => {
+    const places = conditions(clause.prefilter).flatMap((condition) => {
       const plain = condition.kind === 'maybe' ? condition.of : condition;
       return plain.kind === 'place' ? [plain] : [];
     });
@@ -68,11 +68,11 @@ class IndexSearch {
   async run(): Promise<Omit<LookUpResult, 'damaged'>> {
     const isNewestFirst = this.#request.sort.time !== 'oldest';
     for (const { partition, folder, from, to, isCompacted } of this.#lookUp.partitions) {
-      const paths = sliceFiles(folder).filter((path) => !this.#damaged.has(path));
+      const paths = indexFiles(folder).filter((path) => !this.#damaged.has(path));
       for (const path of isNewestFirst ? paths.toReversed() : paths) {
         if (this.#isStopped()) break;
         if (await this.#hasCurrentSchemas(path))
-          this.#searchSlice(path, { partition, from, to }, isCompacted, isNewestFirst);
+          this.#searchIndexFile(path, { partition, from, to }, isCompacted, isNewestFirst);
       }
     }
     const { records } = this.#tools;
@@ -90,9 +90,9 @@ class IndexSearch {
     };
   }
 
-  /** A slice whose records were decoded with other schemas has the wrong words, and is built again like a damaged one. */
+  /** An index file whose records were decoded with other schemas has the wrong words, and is built again like a damaged one. */
   async #hasCurrentSchemas(path: string): Promise<boolean> {
-    let used: SliceState['schemas'];
+    let used: IndexFileState['schemas'];
     try {
       used = this.#tools.open(path).read(({ schemas }) => schemas);
     } catch {
@@ -108,7 +108,7 @@ class IndexSearch {
     return false;
   }
 
-  #searchSlice(path: string, range: ScanRange, isCompacted: boolean, isNewestFirst: boolean): void {
+  #searchIndexFile(path: string, range: ScanRange, isCompacted: boolean, isNewestFirst: boolean): void {
     try {
       const reader = this.#tools.open(path);
       reader.read((state) => {
@@ -118,7 +118,7 @@ class IndexSearch {
         // The indexer may have added records with further schemas since they were checked.
         if (from >= to || state.schemas.some(([key, fingerprint]) => this.#fingerprints.get(key) !== fingerprint))
           return;
-        const found = reader.find(this.#request.clause.need, state, from, to, isNewestFirst);
+        const found = reader.find(this.#request.clause.prefilter, state, from, to, isNewestFirst);
         const isAnswered =
           found.isExact && !isCompacted && !this.#needsRecords
             ? this.#countPlaces(found, partition, from, to, isNewestFirst)

@@ -14,7 +14,7 @@ import { PartitionIndex } from './partition-index.ts';
 
 /** While nothing comes in, files are closed after this time. */
 const RELEASE_MS = 30_000;
-/** A partition that is not named for so long has left this node, or needs no index any more. */
+/** A partition that is not named for this long has left this node, or needs no index any more. */
 const FORGET_MS = 60_000;
 const PAUSE_WITHOUT_RECORDS_MS = 500;
 const PAUSE_AFTER_ERROR_MS = 5_000;
@@ -28,13 +28,13 @@ interface Followed {
   pausedUntilMs: number;
 }
 
-const { folder, facts, sliceRecords } = workerData as WorkerSetup;
+const { folder, facts, fileRecords } = workerData as WorkerSetup;
 const channel = new Channel<HostMethods>(tell);
 const network =
   facts.login === undefined
     ? new KafkaClient([facts.kafka], 'chronik-search')
     : nodeNetwork(facts.nodeId, (request) => channel.call('relay', request));
-const tools = { network, fetcher: new Fetcher(network), decoder: new Decoder(remoteSchemas(channel)), sliceRecords };
+const tools = { network, fetcher: new Fetcher(network), decoder: new Decoder(remoteSchemas(channel)), fileRecords };
 const followed = new Map<string, Followed>();
 lowerThreadPriority();
 const signal = new AbortController().signal;

@@ -5,10 +5,10 @@ import { Channel, type ChannelMessage } from '../../../base/index.ts';
 import { remoteSchemas } from '../../api/index.ts';
 import { Decoder, schemaFingerprint } from '../../decoding/index.ts';
 import { UserClients } from '../../scan/index.ts';
+import { IndexFileReader } from './index-file-reader.ts';
 import { searchIndexes } from './index-search.ts';
 import type { HostMethods, LookUp, LookUpMethods, LookUpResult } from './messages.ts';
 import { RecordFetcher } from './record-fetcher.ts';
-import { SliceReader } from './slice-reader.ts';
 
 /** Files that stay open. */
 const READERS_MAX = 64;
@@ -19,11 +19,11 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
 } satisfies LookUpMethods);
 const decoder = new Decoder(remoteSchemas(channel));
 const clients = new UserClients('chronik-search');
-const readers = new Map<string, SliceReader>();
+const readers = new Map<string, IndexFileReader>();
 
-function open(path: string): SliceReader {
+function open(path: string): IndexFileReader {
   const known = readers.get(path);
-  const reader = known ?? new SliceReader(path);
+  const reader = known ?? new IndexFileReader(path);
   // The most recent ones are at the end.
   readers.delete(path);
   readers.set(path, reader);

@@ -1,9 +1,9 @@
 import { covers } from '../document/field.ts';
-import type { Need } from '../query/need.ts';
+import type { Prefilter } from '../query/prefilter.ts';
+import { NAMED_COLUMNS, REST_COLUMN } from './index-file.ts';
 import { encodeWord } from './index-words.ts';
-import { NAMED_COLUMNS, REST_COLUMN } from './slice-file.ts';
 
-/** What to ask the words of a slice for. */
+/** What to ask the words of an index file for. */
 export interface Expression {
   /** For FTS5's match; null: every record; undefined: none. */
   readonly match: string | null | undefined;
@@ -15,12 +15,12 @@ export interface Expression {
 
 type Partial = { readonly match: string | null | undefined; readonly isExact: boolean };
 
-/** Translates a need for a slice with these fields. */
-export function expressionOf(need: Need, names: readonly string[]): Expression {
-  const isInner = need.kind === 'maybe' ? need.of : need;
+/** Translates a prefilter for an index file with these fields. */
+export function expressionOf(prefilter: Prefilter, names: readonly string[]): Expression {
+  const isInner = prefilter.kind === 'maybe' ? prefilter.of : prefilter;
   const parts = isInner.kind === 'and' ? isInner.of : [isInner];
   const excluded: string[] = [];
-  let isExact = need.kind !== 'maybe';
+  let isExact = prefilter.kind !== 'maybe';
   const wanted: Partial[] = [];
   for (const part of parts) {
     // Places are compared one by one.
@@ -38,29 +38,29 @@ export function expressionOf(need: Need, names: readonly string[]): Expression {
   return { match, exclude: excluded.length === 0 ? undefined : excluded.join(' OR '), isExact: isExact && areExact };
 }
 
-function translate(need: Need, names: readonly string[]): Partial {
-  switch (need.kind) {
+function translate(prefilter: Prefilter, names: readonly string[]): Partial {
+  switch (prefilter.kind) {
     case 'all':
       return { match: null, isExact: true };
     case 'none':
       return { match: undefined, isExact: true };
     case 'words':
-      return words(need, names);
+      return words(prefilter, names);
     case 'and':
     case 'or':
       return joined(
-        need.kind,
-        need.of.map((each) => translate(each, names)),
+        prefilter.kind,
+        prefilter.of.map((each) => translate(each, names)),
       );
     case 'maybe':
-      return { ...translate(need.of, names), isExact: false };
+      return { ...translate(prefilter.of, names), isExact: false };
     default:
       return { match: null, isExact: false };
   }
 }
 
 /** Columns are named by their numbers, and words are quoted: nothing of a request is read as an operator. */
-function words({ field, words: all, isPrefix }: Need & { kind: 'words' }, names: readonly string[]): Partial {
+function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, names: readonly string[]): Partial {
   const phrase = `"${all.map((word) => encodeWord(word).replaceAll('"', '')).join(' ')}"${isPrefix ? ' *' : ''}`;
   if (field === '*') return { match: phrase, isExact: true };
   const columns = names.flatMap((name, at) => (covers({ name: field }, name) ? [`c${at}`] : []));

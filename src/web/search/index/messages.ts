@@ -19,7 +19,7 @@ export interface WorkerSetup {
   /** Folder of all indexes of this node. */
   readonly folder: string;
   /** Records of one file. */
-  readonly sliceRecords: number;
+  readonly fileRecords: number;
 }
 
 export type ToIndexer =

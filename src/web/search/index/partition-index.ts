@@ -5,12 +5,12 @@ import type { SearchablePartition } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
 import { readCommittedRange } from '../../scan/index.ts';
 import { toDocument } from '../document/document.ts';
+import { deleteIndexFile, fileBytes, indexFiles } from './index-file.ts';
+import { IndexFileWriter } from './index-file-writer.ts';
 import type { PartitionState } from './messages.ts';
-import { deleteSlice, sliceBytes, sliceFiles } from './slice-file.ts';
-import { SliceWriter } from './slice-writer.ts';
 
-/** A slice ends after so long at the latest: retention deletes whole slices. */
-const SLICE_MS = 86_400_000;
+/** An index file ends after this long at the latest: retention deletes whole index files. */
+const FILE_MS = 86_400_000;
 /** Records in one transaction: larger ones make a smaller index, and searches see them later. */
 const COMMIT_RECORDS = 20_000;
 const COMMIT_MS = 500;
@@ -24,52 +24,52 @@ export interface IndexTools {
   readonly network: ReadNetwork;
   readonly fetcher: Pick<Fetcher, 'read'>;
   readonly decoder: Decoder;
-  /** A slice ends with about so many records. */
-  readonly sliceRecords: number;
+  /** An index file ends with about this many records. */
+  readonly fileRecords: number;
 }
 
-/** What is known of a slice while its file is closed. */
-type Slice = Pick<SliceWriter, 'path' | 'first' | 'next' | 'records' | 'isClosed'>;
+/** What is known of an index file while its file is closed. */
+type IndexFile = Pick<IndexFileWriter, 'path' | 'first' | 'next' | 'records' | 'isClosed'>;
 
-/** Follows one partition. The only writer of its slices. */
+/** Follows one partition. The only writer of its index files. */
 export class PartitionIndex {
   readonly #folder: string;
   readonly #network: ReadNetwork;
   readonly #fetcher: IndexTools['fetcher'];
-  readonly #sliceRecords: number;
+  readonly #fileRecords: number;
   readonly #decoder: Decoder;
   /** By offset; they don't overlap. One of them can be open, and is a writer then. */
-  #slices: Slice[];
-  #open: SliceWriter | undefined;
+  #files: IndexFile[];
+  #open: IndexFileWriter | undefined;
   #partition: SearchablePartition;
-  /** When the newest slice was started, on the monotonic clock. */
+  /** When the newest index file was started, on the monotonic clock. */
   #startedMs = performance.now();
   #isMerging = false;
 
-  constructor(folder: string, partition: SearchablePartition, { network, fetcher, decoder, sliceRecords }: IndexTools) {
-    this.#sliceRecords = sliceRecords;
+  constructor(folder: string, partition: SearchablePartition, { network, fetcher, decoder, fileRecords }: IndexTools) {
+    this.#fileRecords = fileRecords;
     this.#folder = folder;
     this.#partition = partition;
     this.#network = network;
     this.#fetcher = fetcher;
     this.#decoder = decoder;
     mkdirSync(folder, { recursive: true });
-    this.#slices = [];
-    for (const path of sliceFiles(folder)) {
-      const slice = inspect(path);
-      const before = this.#slices.at(-1);
-      if (slice === undefined || (before !== undefined && slice.first < before.next)) deleteSlice(path);
-      else this.#slices.push(slice);
+    this.#files = [];
+    for (const path of indexFiles(folder)) {
+      const file = inspect(path);
+      const before = this.#files.at(-1);
+      if (file === undefined || (before !== undefined && file.first < before.next)) deleteIndexFile(path);
+      else this.#files.push(file);
     }
   }
 
-  /** Deletes slices whose records are all deleted, but not the file that is being written. */
+  /** Deletes index files whose records are all deleted, but not the file that is being written. */
   update(partition: SearchablePartition): void {
     this.#partition = partition;
-    const gone = this.#slices.filter(({ first, next }) => first < partition.from && next <= partition.from);
-    for (const slice of gone) if (slice !== this.#open) this.#drop(slice);
-    // Whoever deletes a file wants it to be made again.
-    for (const slice of this.#slices.filter(({ path }) => !existsSync(path))) this.#drop(slice);
+    const gone = this.#files.filter(({ first, next }) => first < partition.from && next <= partition.from);
+    for (const file of gone) if (file !== this.#open) this.#drop(file);
+    // A file that was deleted by hand is built again.
+    for (const file of this.#files.filter(({ path }) => !existsSync(path))) this.#drop(file);
   }
 
   /** Whether there are records to index. */
@@ -82,7 +82,7 @@ export class PartitionIndex {
     const gap = this.#gap();
     if (gap === undefined) return true;
     const { from, to } = gap;
-    const writer = gap.slice === undefined ? this.#start(from) : this.#write(gap.slice);
+    const writer = gap.file === undefined ? this.#start(from) : this.#write(gap.file);
     this.#decoder.expireSchemas();
     this.#decoder.onSchema = (key, fingerprint) => writer.noteSchema(key, fingerprint);
     const startMs = performance.now();
@@ -97,7 +97,7 @@ export class PartitionIndex {
           count++;
         }
         done = Math.max(done, batchHeader.lastOffset(batches, at) + 1);
-        if (count >= Math.min(COMMIT_RECORDS, this.#sliceRecords) || performance.now() - startMs >= COMMIT_MS) {
+        if (count >= Math.min(COMMIT_RECORDS, this.#fileRecords) || performance.now() - startMs >= COMMIT_MS) {
           writer.commit(Math.min(to, done));
           return true;
         }
@@ -135,13 +135,13 @@ export class PartitionIndex {
     }
   }
 
-  /** Joins the parts of a full slice while there is nothing else to do. Returns whether there was something. */
+  /** Joins the parts of a full index file while there is nothing else to do. Returns whether there was something. */
   tidy(): boolean {
-    const slice = this.#slices.find(
-      (each) => !each.isClosed && (each.records >= this.#sliceRecords || each !== this.#slices.at(-1)),
+    const file = this.#files.find(
+      (each) => !each.isClosed && (each.records >= this.#fileRecords || each !== this.#files.at(-1)),
     );
-    if (slice === undefined) return false;
-    const writer = this.#write(slice);
+    if (file === undefined) return false;
+    const writer = this.#write(file);
     const isUnfinished = writer.merge(!this.#isMerging);
     if (!isUnfinished) writer.finish();
     this.#isMerging = isUnfinished;
@@ -151,20 +151,20 @@ export class PartitionIndex {
   state(): PartitionState {
     const { topicId, partition, from, to } = this.#partition;
     let covered = 0;
-    for (const slice of this.#slices) covered += Math.max(0, Math.min(slice.next, to) - Math.max(slice.first, from));
+    for (const file of this.#files) covered += Math.max(0, Math.min(file.next, to) - Math.max(file.first, from));
     return {
       topicId,
       partition,
-      sizeBytes: this.#slices.reduce((sum, { path }) => sum + sliceBytes(path), 0),
-      records: this.#slices.reduce((sum, { records }) => sum + records, 0),
+      sizeBytes: this.#files.reduce((sum, { path }) => sum + fileBytes(path), 0),
+      records: this.#files.reduce((sum, { records }) => sum + records, 0),
       lag: Math.max(0, to - from - covered),
     };
   }
 
   /** A file that cannot be read is made again from the log. */
   dropPath(path: string): void {
-    const slice = this.#slices.find((each) => each.path === path);
-    if (slice !== undefined) this.#drop(slice);
+    const file = this.#files.find((each) => each.path === path);
+    if (file !== undefined) this.#drop(file);
   }
 
   /** Closes the file that is open; the next record opens it again. */
@@ -172,7 +172,7 @@ export class PartitionIndex {
     const open = this.#open;
     if (open === undefined) return;
     const { path, first, next, records, isClosed } = open;
-    this.#slices = this.#slices.map((each) => (each === open ? { path, first, next, records, isClosed } : each));
+    this.#files = this.#files.map((each) => (each === open ? { path, first, next, records, isClosed } : each));
     this.#open = undefined;
     this.#isMerging = false;
     open.close();
@@ -183,56 +183,56 @@ export class PartitionIndex {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** The oldest offsets that are not indexed, and the slice that they continue, if there is one. */
-  #gap(): { readonly slice: Slice | undefined; readonly from: number; readonly to: number } | undefined {
+  /** The oldest offsets that are not indexed, and the index file that they continue, if there is one. */
+  #gap(): { readonly file: IndexFile | undefined; readonly from: number; readonly to: number } | undefined {
     const { from: start, to: end } = this.#partition;
     let from = start;
     let at = 0;
-    for (; at < this.#slices.length && this.#slices[at]!.first <= from; at++)
-      from = Math.max(from, this.#slices[at]!.next);
-    const to = Math.min(end, this.#slices[at]?.first ?? end);
+    for (; at < this.#files.length && this.#files[at]!.first <= from; at++)
+      from = Math.max(from, this.#files[at]!.next);
+    const to = Math.min(end, this.#files[at]?.first ?? end);
     if (from >= to) return undefined;
-    const before = this.#slices[at - 1];
-    const isNewest = at === this.#slices.length;
+    const before = this.#files[at - 1];
+    const isNewest = at === this.#files.length;
     const isFull =
       before === undefined ||
       before.next !== from ||
       before.isClosed ||
-      before.records >= this.#sliceRecords ||
-      (isNewest && performance.now() - this.#startedMs > SLICE_MS);
-    return { slice: isFull ? undefined : before, from, to };
+      before.records >= this.#fileRecords ||
+      (isNewest && performance.now() - this.#startedMs > FILE_MS);
+    return { file: isFull ? undefined : before, from, to };
   }
 
-  #start(first: number): SliceWriter {
+  #start(first: number): IndexFileWriter {
     this.release();
     mkdirSync(this.#folder, { recursive: true });
-    const writer = SliceWriter.create(this.#folder, first);
-    this.#slices = [...this.#slices, writer].sort((a, b) => a.first - b.first);
+    const writer = IndexFileWriter.create(this.#folder, first);
+    this.#files = [...this.#files, writer].sort((a, b) => a.first - b.first);
     this.#startedMs = performance.now();
     this.#open = writer;
     return writer;
   }
 
-  #write(slice: Slice): SliceWriter {
-    if (this.#open !== undefined && this.#open === slice) return this.#open;
+  #write(file: IndexFile): IndexFileWriter {
+    if (this.#open !== undefined && this.#open === file) return this.#open;
     this.release();
-    const writer = SliceWriter.open(slice.path);
-    this.#slices = this.#slices.map((each) => (each === slice ? writer : each));
+    const writer = IndexFileWriter.open(file.path);
+    this.#files = this.#files.map((each) => (each === file ? writer : each));
     this.#open = writer;
     return writer;
   }
 
-  #drop(slice: Slice): void {
-    if (slice === this.#open) this.release();
-    this.#slices = this.#slices.filter(({ path }) => path !== slice.path);
-    deleteSlice(slice.path);
+  #drop(file: IndexFile): void {
+    if (file === this.#open) this.release();
+    this.#files = this.#files.filter(({ path }) => path !== file.path);
+    deleteIndexFile(file.path);
   }
 }
 
 /** Undefined if the file is damaged. */
-function inspect(path: string): Slice | undefined {
+function inspect(path: string): IndexFile | undefined {
   try {
-    const writer = SliceWriter.open(path);
+    const writer = IndexFileWriter.open(path);
     writer.close();
     const { first, next, records, isClosed } = writer;
     return { path, first, next, records, isClosed };

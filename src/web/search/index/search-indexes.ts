@@ -22,7 +22,7 @@ const FOLLOW_MS = 400;
 const LOOK_MS = 5_000;
 const HEAP_MB_MAX = 512;
 /** Retention deletes whole files, and each search opens all of them. */
-const SLICE_RECORDS = 1_000_000;
+const FILE_RECORDS = 1_000_000;
 /** Folder in the data folder of the server. */
 const FOLDER = 'search';
 
@@ -42,11 +42,11 @@ export class SearchIndexes implements SearchIndex {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(host: WebHost, sliceRecords = SLICE_RECORDS) {
+  constructor(host: WebHost, fileRecords = FILE_RECORDS) {
     this.#host = host;
     const { facts } = host;
     if (facts.dataDir === null) return;
-    this.#setup = { facts, folder: join(facts.dataDir, FOLDER), sliceRecords };
+    this.#setup = { facts, folder: join(facts.dataDir, FOLDER), fileRecords };
     this.#timer = setTimeout(() => void this.#follow(), 0);
   }
 

@@ -9,7 +9,7 @@ export class TimeWriter {
   #offsets: number[] = [];
   #times: number[] = [];
 
-  /** Continues with the last block of the slice. */
+  /** Continues with the last block of the index file. */
   constructor(database: DatabaseSync) {
     this.#database = database;
     const row = database.prepare('select * from times order by first desc limit 1').get();

@@ -1,6 +1,6 @@
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { ALL, type Need, NONE } from './need.ts';
+import { ALL, NONE, type Prefilter } from './prefilter.ts';
 
 /** The score of a document that does not match. Scores are 0 or more. */
 export const NO_MATCH = -1;
@@ -15,24 +15,24 @@ export interface Mark {
 export interface Clause {
   /** {@link NO_MATCH}, or how well the document matches. */
   readonly score: (document: Document) => number;
-  readonly need: Need;
+  readonly prefilter: Prefilter;
   readonly marks: readonly Mark[];
 }
 
-export const NOTHING: Clause = { score: () => NO_MATCH, need: NONE, marks: [] };
+export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, marks: [] };
 
 export function everything(score = 1): Clause {
-  return { score: () => score, need: ALL, marks: [] };
+  return { score: () => score, prefilter: ALL, marks: [] };
 }
 
 /** A clause whose matches all have the same score. */
 export function plainClause(
   matches: (document: Document) => boolean,
-  need: Need,
+  prefilter: Prefilter,
   score: number,
   marks: readonly Mark[] = [],
 ): Clause {
-  return { score: (document) => (matches(document) ? score : NO_MATCH), need, marks };
+  return { score: (document) => (matches(document) ? score : NO_MATCH), prefilter, marks };
 }
 
 export function boosted(clause: Clause, boost: number): Clause {

@@ -1,7 +1,7 @@
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
 import { type Clause, everything, NO_MATCH, NOTHING } from './clause.ts';
-import { ALL, and, maybe, not, or } from './need.ts';
+import { ALL, and, maybe, not, or } from './prefilter.ts';
 
 /** All of the clauses must match; scores add up. */
 export function allOf(clauses: readonly Clause[]): Clause {
@@ -24,9 +24,10 @@ export function atLeast(clauses: readonly Clause[], min: number): Clause {
     }
     return count >= min ? sum : NO_MATCH;
   };
-  const needs = clauses.map(({ need }) => need);
-  const need = min === 0 ? ALL : min === clauses.length ? and(needs) : min === 1 ? or(needs) : maybe(or(needs));
-  return { score, need, marks: clauses.flatMap(({ marks }) => marks) };
+  const prefilters = clauses.map(({ prefilter }) => prefilter);
+  const prefilter =
+    min === 0 ? ALL : min === clauses.length ? and(prefilters) : min === 1 ? or(prefilters) : maybe(or(prefilters));
+  return { score, prefilter, marks: clauses.flatMap(({ marks }) => marks) };
 }
 
 /** The best score of the clauses that match, and `tieBreaker` of each other one. */
@@ -44,7 +45,11 @@ export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
     }
     return best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
   };
-  return { score, need: or(clauses.map(({ need }) => need)), marks: clauses.flatMap(({ marks }) => marks) };
+  return {
+    score,
+    prefilter: or(clauses.map(({ prefilter }) => prefilter)),
+    marks: clauses.flatMap(({ marks }) => marks),
+  };
 }
 
 export interface BoolParts {
@@ -74,16 +79,16 @@ export function boolClause({ must, filter, should, mustNot, shouldMin }: BoolPar
     const more = wanted.score(document);
     return more === NO_MATCH ? NO_MATCH : sum + more;
   };
-  const needs = [
-    ...must.map(({ need }) => need),
-    ...filter.map(({ need }) => need),
-    ...mustNot.map(({ need }) => not(need)),
-    ...(should.length === 0 ? [] : [wanted.need]),
+  const prefilters = [
+    ...must.map(({ prefilter }) => prefilter),
+    ...filter.map(({ prefilter }) => prefilter),
+    ...mustNot.map(({ prefilter }) => not(prefilter)),
+    ...(should.length === 0 ? [] : [wanted.prefilter]),
   ];
-  return { score, need: and(needs), marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks) };
+  return { score, prefilter: and(prefilters), marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks) };
 }
 
-/** Elasticsearch's `minimum_should_match` for so many clauses: 2, -1, 75%, -25%, or conditions such as 2<75%. */
+/** Elasticsearch's `minimum_should_match` for this many clauses: 2, -1, 75%, -25%, or conditions such as 2<75%. */
 export function minimumOf(setting: string, count: number): number {
   const parts = setting.trim().split(/\s+/);
   let result = count;

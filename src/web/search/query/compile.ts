@@ -227,7 +227,7 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     const options = new Options(value, 'constant_score');
     const clause = compiler.compile(options.any('filter'));
     return finish(options, () =>
-      plainClause((document) => clause.score(document) !== NO_MATCH, clause.need, 1, clause.marks),
+      plainClause((document) => clause.score(document) !== NO_MATCH, clause.prefilter, 1, clause.marks),
     );
   },
   dis_max: (value, compiler) => {

@@ -4,7 +4,7 @@ import type { Field } from '../document/field.ts';
 import { type Leaf, numberOf, textOf, wordsOfLeaf } from '../document/values.ts';
 import { normalText, wordsOf } from '../text/words.ts';
 import { type Clause, NOTHING, plainClause } from './clause.ts';
-import { and, type Bounds, maybe, type Need, or, UNKNOWN, wordsNeed } from './need.ts';
+import { and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 
 /**
  * Elasticsearch's term query compares with whole values or with words, depending on how the field was mapped. Here fields have no mapping:
@@ -24,23 +24,23 @@ export function termClause(field: Field, terms: readonly unknown[], ignoreCase =
     if (typeof leaf !== 'string' && typeof leaf !== 'boolean' && numbers.has(numberOf(leaf)!)) return true;
     return words.size > 0 && wordsOfLeaf(leaf).some((word) => words.has(word));
   };
-  const need = or([...texts].map((text) => termNeed(field, text)));
+  const prefilter = or([...texts].map((text) => termPrefilter(field, text)));
   const marked = new Set([...texts].flatMap(wordsOf));
   const mark = { field, isMarked: (word: string) => marked.has(word) };
-  return plainClause((document) => field.leaves(document).some(isMatch), need, 1, [mark]);
+  return plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
 }
 
-function termNeed(field: Field, text: string): Need {
+function termPrefilter(field: Field, text: string): Prefilter {
   const words = wordsOf(text);
   const number = text.trim() === '' ? Number.NaN : Number(text);
   // The number 42 is found as 42.0, and -5 is another word than the text "-5" has.
   if (!Number.isNaN(number) && (words[0] !== text || String(number) !== text)) {
-    const exact = [wordsNeed(field.name, [String(number)]), wordsNeed(field.name, [text])];
-    return words.length === 0 ? UNKNOWN : maybe(or([wordsNeed(field.name, words), ...exact]));
+    const exact = [wordsPrefilter(field.name, [String(number)]), wordsPrefilter(field.name, [text])];
+    return words.length === 0 ? UNKNOWN : maybe(or([wordsPrefilter(field.name, words), ...exact]));
   }
   const isWord = !field.isKeyword && words.length === 1 && words[0] === text;
-  const need = wordsNeed(field.name, words);
-  return isWord ? need : maybe(need);
+  const prefilter = wordsPrefilter(field.name, words);
+  return isWord ? prefilter : maybe(prefilter);
 }
 
 /** Without spreading, which overflows the stack for long lists. */
@@ -71,11 +71,11 @@ export function idsClause(ids: readonly string[]): Clause {
   const offsets = places.map(({ offset }) => offset);
   const bounds = { field: 'offset', ...extremesOf(offsets) } as const;
   const topics = new Set(places.map(({ topic }) => topic));
-  const need = and([
+  const prefilter = and([
     { kind: 'place', field: 'topic', matches: ({ topic }) => topics.has(topic) },
     { kind: 'place', field: 'id', matches, bounds },
   ]);
-  return plainClause(matches, need, 1);
+  return plainClause(matches, prefilter, 1);
 }
 
 /** Values that begin with the text, or that have a word which does. */
@@ -92,11 +92,14 @@ export function prefixClause(field: Field, prefix: string, ignoreCase = false): 
   const isWord = !field.isKeyword && words.length === 1 && words[0] === wanted;
   // A number is one word, with its sign and exponent.
   const isNumber = /^-?\d/.test(wanted) && words[0] !== wanted;
-  const need = or([wordsNeed(field.name, words, true), ...(isNumber ? [wordsNeed(field.name, [wanted], true)] : [])]);
+  const prefilter = or([
+    wordsPrefilter(field.name, words, true),
+    ...(isNumber ? [wordsPrefilter(field.name, [wanted], true)] : []),
+  ]);
   const mark = { field, isMarked: (word: string) => words.length > 0 && word.startsWith(words.at(-1)!) };
   return plainClause(
     (document) => field.leaves(document).some(isMatch),
-    field.place !== undefined ? UNKNOWN : isWord ? need : maybe(need),
+    field.place !== undefined ? UNKNOWN : isWord ? prefilter : maybe(prefilter),
     1,
     [mark],
   );

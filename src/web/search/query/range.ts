@@ -5,7 +5,7 @@ import { SearchError } from '../request/search-error.ts';
 import { normalText } from '../text/words.ts';
 import { type Clause, plainClause } from './clause.ts';
 import { parseDate, parseDateMath } from './dates.ts';
-import { type Bounds, UNKNOWN } from './need.ts';
+import { type Bounds, UNKNOWN } from './prefilter.ts';
 
 export interface RangeLimit {
   readonly value: unknown;

@@ -1,4 +1,4 @@
-import type { Need } from './need.ts';
+import type { Prefilter } from './prefilter.ts';
 
 /** Whether a match can be in these bytes. */
 export type RawFilter = (parts: readonly Buffer[]) => boolean;
@@ -23,18 +23,18 @@ const HIDDEN_NUMBER = /\de[+-]?\d+(?:[\s,\]}]|$)|\.0{6}|0{15}\./i;
  * Looks for the words that a match needs in the bytes of text and JSON, without regard to case. Undefined if no word helps. Where a word can
  * be hidden by the way in which it is written, the filter lets everything pass.
  */
-export function rawFilter(need: Need): RawFilter | undefined {
-  switch (need.kind) {
+export function rawFilter(prefilter: Prefilter): RawFilter | undefined {
+  switch (prefilter.kind) {
     case 'none':
       return () => false;
     case 'maybe':
-      return rawFilter(need.of);
+      return rawFilter(prefilter.of);
     case 'words':
-      return everyFilter(need.words.map(wordFilter));
+      return everyFilter(prefilter.words.map(wordFilter));
     case 'and':
-      return everyFilter(need.of.map(rawFilter));
+      return everyFilter(prefilter.of.map(rawFilter));
     case 'or': {
-      const filters = need.of.map(rawFilter);
+      const filters = prefilter.of.map(rawFilter);
       if (filters.some((each) => each === undefined)) return undefined;
       return (parts) => filters.some((has) => has!(parts));
     }

@@ -4,7 +4,7 @@ import type { Field } from '../document/field.ts';
 import { askedWords, wordsOfLeaf } from '../document/values.ts';
 import type { Options } from '../request/json-object.ts';
 import { type Clause, NO_MATCH } from './clause.ts';
-import { UNKNOWN } from './need.ts';
+import { UNKNOWN } from './prefilter.ts';
 import { wordClause } from './text.ts';
 
 /** How many letters of a word may be wrong, missing, too many, or exchanged with their neighbour. */
@@ -69,5 +69,5 @@ function similarClause(field: Field, word: string, { editsFor, prefixLength }: F
     }
     return least > editsMax ? NO_MATCH : 1 / (1 + least);
   };
-  return { score, need: UNKNOWN, marks: [{ field, isMarked: (found) => editsOf(found) <= editsMax }] };
+  return { score, prefilter: UNKNOWN, marks: [{ field, isMarked: (found) => editsOf(found) <= editsMax }] };
 }

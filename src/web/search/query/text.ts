@@ -2,13 +2,13 @@ import type { Document, Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { askedWords, wordsOfLeaf } from '../document/values.ts';
 import { type Clause, NO_MATCH, NOTHING } from './clause.ts';
-import { type Need, wordsNeed } from './need.ts';
+import { type Prefilter, wordsPrefilter } from './prefilter.ts';
 
 /** How much a further occurrence of a word adds: the first counts 1, all together less than 2.2 (BM25's k1 = 1.2). */
 const SATURATION = 1.2;
 
 /**
- * The score of a word that occurs so often. It depends on nothing but the document, so that scan and index agree, and a record keeps its
+ * The score of a word with this number of occurrences. It depends on nothing but the document, so that scan and index agree, and a record keeps its
  * score while its topic grows.
  */
 function frequencyScore(count: number): number {
@@ -39,9 +39,9 @@ export function phraseClause(field: Field, words: readonly string[], isPrefix = 
   const isMarked = (word: string): boolean => words.includes(word) || (isPrefix && word.startsWith(words[last]!));
   const { place } = field;
   const matches = (at: Place): boolean => score(at as Document) !== NO_MATCH;
-  const need: Need =
-    place === undefined ? wordsNeed(field.name, words, isPrefix) : { kind: 'place', field: place, matches };
-  return { score, need, marks: [{ field, isMarked }] };
+  const prefilter: Prefilter =
+    place === undefined ? wordsPrefilter(field.name, words, isPrefix) : { kind: 'place', field: place, matches };
+  return { score, prefilter, marks: [{ field, isMarked }] };
 }
 
 /** The clauses for the words of a text, one for each. */

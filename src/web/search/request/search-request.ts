@@ -12,7 +12,7 @@ import { parseSource, type SourceFilter } from './source-filter.ts';
 
 /** Elasticsearch's limit (index.max_result_window). Further hits come with search_after. */
 export const HITS_MAX = 10_000;
-/** Up to so many matches are counted exactly unless the request says otherwise, as in Elasticsearch. */
+/** Up to this many matches are counted exactly unless the request says otherwise, as in Elasticsearch. */
 const COUNTED_USUALLY = 10_000;
 /** Clients of Elasticsearch give up after 30 s. */
 const TIMEOUT_MS = 25_000;

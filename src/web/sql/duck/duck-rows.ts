@@ -13,7 +13,7 @@ import {
 import { rowWriter } from './rows.ts';
 import type { DuckRun, FromDuck } from './types.ts';
 
-/** Rows are sent in pieces of about so many characters. */
+/** Rows are sent in pieces of about this many characters. */
 const PIECE_LENGTH = 128 * 1024;
 /** Pieces that may be on their way. */
 const PIECES_MAX = 4;

@@ -11,7 +11,7 @@ import {
   Signal,
 } from './types.ts';
 
-/** After so long without a page it looks whether the query was cancelled, even if nobody woke it. */
+/** After this long without a page it looks whether the query was cancelled, even if nobody woke it. */
 const WAIT_MS = 100;
 
 interface Scan {

@@ -100,5 +100,5 @@ export type FromDuck =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array<ArrayBuffer>; readonly rowCount: number }
   | { readonly kind: 'end'; readonly rowCount: number; readonly isTruncated: boolean }
-  /** Places in the error count from the start of the statement, which has so many bytes before the query. */
+  /** Places in the error count from the start of the statement, which has this many bytes before the query. */
   | { readonly kind: 'failed'; readonly error: string; readonly prefixBytes: number };

@@ -5,9 +5,9 @@ import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
 import { TopicTable } from './topic-table.ts';
 
-/** The names of topics are asked for again after so long. */
+/** The names of topics are asked for again after this long. */
 const NAMES_MS = 2_000;
-/** The newest records are looked at again after so long, for fields that are new. */
+/** The newest records are looked at again after this long, for fields that are new. */
 const SAMPLE_MS = 5_000;
 /** Of each partition. */
 const NEWEST_RECORDS = 200;

@@ -122,7 +122,7 @@ function expression({ alias, id, columns }: NamedTopic, root: string, field: Fie
 const NAME = /"(?:[^"]|"")*"|[\p{L}_][\p{L}\p{N}_$]*/uy;
 const DOT = /\s*\.\s*/y;
 
-/** Where so many names with dots between them end. */
+/** Where this many names with dots between them end. */
 function endOfNames(sql: string, from: number, count: number): number | undefined {
   let at = from;
   for (let index = 0; index < count; index++) {

@@ -5,7 +5,7 @@ import type { EngineParts } from './parts.ts';
 import { constantOf, type Syntax, type SyntaxNode, serialized, visit } from './syntax.ts';
 import type { TopicView } from './views.ts';
 
-/** Below so many offsets a whole topic is read as fast as its end is found. */
+/** Below this many offsets a whole topic is read as fast as its end is found. */
 const WORTHWHILE_RECORDS = 20_000;
 const ROWS_MAX = 10_000;
 /** Of each partition, at first. */
@@ -20,7 +20,7 @@ interface Newest {
 }
 
 /**
- * For `… order by _timestamp desc limit 10` and the like: reads only the end of a topic, as much as is needed to find so many rows. All
+ * For `… order by _timestamp desc limit 10` and the like: reads only the end of a topic, as much as is needed to find that many rows. All
  * records that are as new as the last of them are then read for the query itself, so its result is exact also where times do not ascend.
  */
 export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: EngineParts, feeds: Feeds): Promise<void> {

@@ -6,7 +6,7 @@ import { headersJson, schemaHeader } from './headers-json.ts';
 import { TextArena } from './text-arena.ts';
 import { skipTo, VarintReader } from './varint-reader.ts';
 
-/** A page is given away when it has so many rows or bytes; a single batch may have more. */
+/** A page is given away when it has this many rows or bytes; a single batch may have more. */
 const PAGE_ROWS = 16_384;
 const PAGE_BYTES = 1024 * 1024;
 const UNCOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;

@@ -60,7 +60,7 @@ function Rebalance(events: Events) {
     >
       <p class="hint">Spreads replicas and leaders evenly over the nodes, with few moves.</p>
       <Field
-        label="Give every partition at least so many replicas"
+        label="Give every partition at least this many replicas"
         type="number"
         value={replicas}
         onInput={setReplicas}

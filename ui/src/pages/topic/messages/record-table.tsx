@@ -7,7 +7,7 @@ import { ValueLine } from './value-line.tsx';
 /** Height of a row in pixels, also in styles/messages.css. */
 const ROW_HEIGHT = 30;
 const MARGIN_ROWS = 15;
-/** More are loaded when so many are left below. */
+/** More are loaded when this many are left below. */
 const AHEAD_ROWS = 40;
 
 interface RecordTableProps {

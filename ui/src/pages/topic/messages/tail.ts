@@ -6,7 +6,7 @@ import { type View, viewQuery } from './view.ts';
 const RATE_MAX = 500;
 const ROWS_MAX = 2_000;
 const PREVIEW_LENGTH = 600;
-/** The table is drawn again so often, at most. */
+/** The table is drawn again at most at this interval. */
 const DRAW_MS = 100;
 const RECONNECT_MS = 1_000;
 

@@ -1,5 +1,5 @@
 /** A replica set and its log, as the leader knows them. */
-export interface PartitionPicture {
+export interface PartitionSnapshot {
   readonly partition: number;
   /** -1 if it has none. */
   readonly leader: number;
@@ -18,11 +18,11 @@ export interface PartitionPicture {
   readonly localStartOffset: number | null;
 }
 
-export interface TopicPicture {
+export interface TopicSnapshot {
   readonly name: string;
   readonly id: string;
   readonly isInternal: boolean;
-  readonly partitions: readonly PartitionPicture[];
+  readonly partitions: readonly PartitionSnapshot[];
   /** Distance from the first offsets to the ends. A compacted topic has fewer records. */
   readonly records: number;
   readonly sizeBytes: number;
@@ -32,7 +32,7 @@ export interface TopicPicture {
   readonly leaderless: number;
 }
 
-export interface GroupPicture {
+export interface GroupSnapshot {
   readonly id: string;
   /** classic, consumer, share or streams. */
   readonly type: string;
@@ -51,7 +51,7 @@ export interface CommittedPartition {
   readonly lag: number | null;
 }
 
-export interface BrokerPicture {
+export interface BrokerSnapshot {
   readonly nodeId: number;
   readonly host: string;
   readonly port: number;
@@ -64,16 +64,16 @@ export interface BrokerPicture {
 }
 
 /** A cluster at one moment. */
-export interface Picture {
+export interface ClusterSnapshot {
   readonly takenMs: number;
   /** How long the brokers and this process worked on it. */
   readonly costMs: number;
   readonly clusterId: string;
   readonly controllerId: number;
-  readonly brokers: readonly BrokerPicture[];
-  readonly topics: ReadonlyMap<string, TopicPicture>;
-  readonly groups: ReadonlyMap<string, GroupPicture>;
-  /** Records per second of a topic, or one partition, since the picture before; undefined if there is none. */
+  readonly brokers: readonly BrokerSnapshot[];
+  readonly topics: ReadonlyMap<string, TopicSnapshot>;
+  readonly groups: ReadonlyMap<string, GroupSnapshot>;
+  /** Records per second of a topic, or one partition, since the snapshot before; undefined if there is none. */
   rateOf(topic: string, partition?: number): number | undefined;
   /** The groups that have committed offsets of a topic, the furthest behind first. */
   readersOf(topic: string): readonly Reader[];

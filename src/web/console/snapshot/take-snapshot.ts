@@ -2,27 +2,34 @@ import type { KafkaClient } from '../../../client/index.ts';
 import type { MetadataResponse, MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { groupsWithOffsets } from './groups.ts';
 import { type ByPartition, type Disks, diskUse, startsAndEnds } from './offsets.ts';
-import type { BrokerPicture, GroupPicture, PartitionPicture, Picture, Reader, TopicPicture } from './types.ts';
+import type {
+  BrokerSnapshot,
+  ClusterSnapshot,
+  GroupSnapshot,
+  PartitionSnapshot,
+  Reader,
+  TopicSnapshot,
+} from './types.ts';
 
 /** A rate over a longer time says little of now. */
 const RATE_MS_MAX = 120_000;
 
 /** Asks the cluster about everything at once: one request for the metadata, and five to each broker. */
-export async function takePicture(client: KafkaClient, before: Picture | undefined): Promise<Picture> {
+export async function takeSnapshot(client: KafkaClient, before: ClusterSnapshot | undefined): Promise<ClusterSnapshot> {
   const startMs = performance.now();
   const metadata = await client.metadata(null);
   const [{ starts, ends }, disks] = await Promise.all([startsAndEnds(client, metadata), diskUse(client, metadata)]);
   const takenMs = Date.now();
   const groups = await groupsWithOffsets(client, metadata, ends);
-  const topics = new Map<string, TopicPicture>();
+  const topics = new Map<string, TopicSnapshot>();
   for (const topic of metadata.topics)
-    if (topic.name !== null) topics.set(topic.name, topicPicture(topic, starts, ends, disks));
+    if (topic.name !== null) topics.set(topic.name, topicSnapshot(topic, starts, ends, disks));
   return {
     takenMs,
     costMs: performance.now() - startMs,
     clusterId: metadata.clusterId ?? '',
     controllerId: metadata.controllerId,
-    brokers: brokerPictures(metadata, disks),
+    brokers: brokerSnapshots(metadata, disks),
     topics,
     groups,
     rateOf: rates(topics, takenMs, before),
@@ -30,16 +37,16 @@ export async function takePicture(client: KafkaClient, before: Picture | undefin
   };
 }
 
-function topicPicture(
+function topicSnapshot(
   { name, topicId, isInternal, partitions }: MetadataResponseTopic,
   starts: ByPartition,
   ends: ByPartition,
   { sizes, remote }: Disks,
-): TopicPicture {
+): TopicSnapshot {
   const [topicStarts, topicEnds, topicSizes] = [starts, ends, sizes].map((each) => each.get(name!));
   const topicRemote = remote.get(name!);
   let [records, sizeBytes, remoteSizeBytes, underReplicated, leaderless] = [0, 0, 0, 0, 0];
-  const pictures = partitions.map((each): PartitionPicture => {
+  const snapshots = partitions.map((each): PartitionSnapshot => {
     const at = each.partitionIndex;
     const [startOffset, endOffset] = [topicStarts?.[at] ?? null, topicEnds?.[at] ?? null];
     if (startOffset !== null && endOffset !== null) records += Math.max(0, endOffset - startOffset);
@@ -60,12 +67,12 @@ function topicPicture(
       localStartOffset: topicRemote?.[at]?.localStartOffset ?? null,
     };
   });
-  pictures.sort((a, b) => a.partition - b.partition);
+  snapshots.sort((a, b) => a.partition - b.partition);
   return {
     name: name!,
     id: topicId,
     isInternal,
-    partitions: pictures,
+    partitions: snapshots,
     records,
     sizeBytes,
     remoteSizeBytes: topicRemote === undefined ? null : remoteSizeBytes,
@@ -74,7 +81,7 @@ function topicPicture(
   };
 }
 
-function brokerPictures({ brokers }: MetadataResponse, { byNode }: Disks): BrokerPicture[] {
+function brokerSnapshots({ brokers }: MetadataResponse, { byNode }: Disks): BrokerSnapshot[] {
   const known = (bytes: number | undefined): number | null => (bytes === undefined || bytes < 0 ? null : bytes);
   return brokers
     .map(({ nodeId, host, port, rack }) => {
@@ -93,12 +100,12 @@ function brokerPictures({ brokers }: MetadataResponse, { byNode }: Disks): Broke
 }
 
 function rates(
-  topics: ReadonlyMap<string, TopicPicture>,
+  topics: ReadonlyMap<string, TopicSnapshot>,
   takenMs: number,
-  before: Picture | undefined,
-): Picture['rateOf'] {
+  before: ClusterSnapshot | undefined,
+): ClusterSnapshot['rateOf'] {
   const elapsedMs = before === undefined ? 0 : takenMs - before.takenMs;
-  // Keeps the offsets and not the picture, which has the one before it.
+  // Keeps the offsets and not the snapshot, which has the one before it.
   const ends = new Map<string, readonly (number | null)[]>();
   if (before !== undefined && elapsedMs > 0 && elapsedMs <= RATE_MS_MAX)
     for (const topic of before.topics.values())
@@ -120,11 +127,11 @@ function rates(
 }
 
 /** A topic that was deleted and created again is another one; internal ones have no id. */
-function identityOf({ id, name }: TopicPicture): string {
+function identityOf({ id, name }: TopicSnapshot): string {
   return `${id} ${name}`;
 }
 
-function readers(groups: ReadonlyMap<string, GroupPicture>): (topic: string) => readonly Reader[] {
+function readers(groups: ReadonlyMap<string, GroupSnapshot>): (topic: string) => readonly Reader[] {
   let byTopic: Map<string, Reader[]> | undefined;
   return (topic) => {
     if (byTopic === undefined) {

@@ -1,10 +1,10 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import type { Need } from '../query/need.ts';
+import type { Prefilter } from '../query/prefilter.ts';
+import { type IndexFileState, openIndexFile, readState } from './index-file.ts';
 import { expressionOf } from './match-expression.ts';
-import { openSlice, readState, type SliceState } from './slice-file.ts';
 import { TimeBlock } from './time-blocks.ts';
 
-/** Blocks of timestamps that stay in memory for each slice, 4,096 records each. */
+/** Blocks of timestamps that stay in memory for each index file, 4,096 records each. */
 const BLOCKS_MAX = 128;
 
 interface BlockHead {
@@ -20,7 +20,7 @@ export interface FoundPlace {
   readonly timestamp: number;
 }
 
-/** What a slice finds, in the order of the offsets that was asked for. */
+/** What an index file finds, in the order of the offsets that was asked for. */
 export interface Candidates {
   readonly isExact: boolean;
   /** All candidates in a range of offsets: an estimate up to `max`. */
@@ -30,8 +30,8 @@ export interface Candidates {
   timeFrom(offset: number): number;
 }
 
-/** Reads a slice. Everything within `read` sees the same moment. */
-export class SliceReader {
+/** Reads an index file. Everything within `read` sees the same moment. */
+export class IndexFileReader {
   readonly path: string;
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
@@ -42,14 +42,14 @@ export class SliceReader {
   /** Throws if the file is damaged. */
   constructor(path: string) {
     this.path = path;
-    this.#database = openSlice(path);
+    this.#database = openIndexFile(path);
   }
 
   close(): void {
     this.#database.close();
   }
 
-  read<Result>(work: (state: SliceState) => Result): Result {
+  read<Result>(work: (state: IndexFileState) => Result): Result {
     this.#database.exec('begin');
     try {
       return work(readState(this.#database));
@@ -59,8 +59,8 @@ export class SliceReader {
   }
 
   /** To be used within `read`. */
-  find(need: Need, state: SliceState, from: number, to: number, isNewestFirst: boolean): Candidates {
-    const { match, exclude, isExact } = expressionOf(need, state.names);
+  find(prefilter: Prefilter, state: IndexFileState, from: number, to: number, isNewestFirst: boolean): Candidates {
+    const { match, exclude, isExact } = expressionOf(prefilter, state.names);
     const heads = this.#headsAt(state.next);
     const timeFrom = (offset: number): number => {
       const rest = heads.filter(({ first, last }) => (isNewestFirst ? first <= offset : last >= offset));

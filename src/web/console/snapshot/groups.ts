@@ -4,7 +4,7 @@ import { listGroupsApi } from '../../../protocol/generated/list-groups.ts';
 import type { MetadataResponse } from '../../../protocol/generated/metadata.ts';
 import { offsetFetchApi } from '../../../protocol/generated/offset-fetch.ts';
 import { type ByPartition, eachBroker } from './offsets.ts';
-import type { CommittedPartition, GroupPicture } from './types.ts';
+import type { CommittedPartition, GroupSnapshot } from './types.ts';
 
 /** The last version of OffsetFetch that names topics instead of their ids; the first one with several groups is 8. */
 const OFFSET_FETCH_VERSION = 9;
@@ -19,8 +19,8 @@ export async function groupsWithOffsets(
   client: KafkaClient,
   { brokers }: MetadataResponse,
   ends: ByPartition,
-): Promise<Map<string, GroupPicture>> {
-  const found = new Map<string, GroupPicture>();
+): Promise<Map<string, GroupSnapshot>> {
+  const found = new Map<string, GroupSnapshot>();
   await eachBroker(brokers, async (broker) => {
     const connection = await client.broker(broker);
     const { groups } = await connection.ask(listGroupsApi, {});

@@ -2,17 +2,17 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-/** Raised when the tables or the words in them change: slices of another format are made anew from the log. */
+/** Raised when the tables or the words in them change: index files of another format are made anew from the log. */
 export const FORMAT = 2;
-/** A slice whose records name more schemas is not used, because each search would have to check all of them. */
+/** An index file whose records name more schemas is not used, because each search would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;
-/** Fields of documents that have a column of their own in a slice. The last column has the words of all others. */
+/** Fields of documents that have a column of their own in an index file. The last column has the words of all others. */
 export const NAMED_COLUMNS = 47;
 export const REST_COLUMN = `c${NAMED_COLUMNS}`;
 const COLUMNS = Array.from({ length: NAMED_COLUMNS + 1 }, (_, index) => `c${index}`);
 
 /**
- * A slice has the words of the records in a range of offsets, in an SQLite file of its own: when retention has deleted the records, the file
+ * An index file is an SQLite database with the words of the records in a range of offsets: when retention has deleted the records, the file
  * goes, at once and without traces. The log has the records themselves; here are only their words, by offset, and their timestamps.
  */
 const SCHEMA = `
@@ -23,8 +23,8 @@ create virtual table words using fts5(${COLUMNS.join(', ')}, content='', columns
 
 const NAME = /^(\d+)-[a-z0-9]+\.db$/;
 
-/** What is in a slice, and up to where: written in one transaction with the words. */
-export interface SliceState {
+/** What is in an index file, and up to where: written in one transaction with the words. */
+export interface IndexFileState {
   readonly first: number;
   /** The first offset that is not in it. */
   readonly next: number;
@@ -36,8 +36,8 @@ export interface SliceState {
   readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
 }
 
-/** Paths of the slices in a folder, by their first offset. A name is used only once, so that nobody confuses a file with its successor. */
-export function sliceFiles(folder: string): readonly string[] {
+/** Paths of the index files in a folder, by their first offset. A name is used only once, so that nobody confuses a file with its successor. */
+export function indexFiles(folder: string): readonly string[] {
   let names: string[];
   try {
     names = readdirSync(folder);
@@ -51,19 +51,19 @@ export function sliceFiles(folder: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-export function newSliceFile(folder: string, first: number): string {
+export function newIndexFile(folder: string, first: number): string {
   return join(folder, `${first}-${Date.now().toString(36)}.db`);
 }
 
-export function openSlice(path: string): DatabaseSync {
+export function openIndexFile(path: string): DatabaseSync {
   const database = new DatabaseSync(path, { timeout: 5_000 });
   // After a crash the file has a recent, consistent state; the rest is indexed again.
   database.exec('pragma journal_mode = wal; pragma synchronous = normal; pragma cache_size = -8192');
   return database;
 }
 
-export function createSlice(path: string, first: number): DatabaseSync {
-  const database = openSlice(path);
+export function createIndexFile(path: string, first: number): DatabaseSync {
+  const database = openIndexFile(path);
   database.exec(`begin; ${SCHEMA}`);
   database.prepare('insert into state values (?, ?, ?, 0, ?, 0, ?)').run(FORMAT, first, first, '[]', '[]');
   database.exec('commit');
@@ -71,24 +71,24 @@ export function createSlice(path: string, first: number): DatabaseSync {
 }
 
 /** Throws if the file is damaged, incomplete or of another format. */
-export function readState(database: DatabaseSync): SliceState {
+export function readState(database: DatabaseSync): IndexFileState {
   const row = database.prepare('select * from state').get();
-  if (row === undefined || row['format'] !== FORMAT) throw new Error('a slice of another format');
+  if (row === undefined || row['format'] !== FORMAT) throw new Error('a file of another format');
   return {
     first: Number(row['first']),
     next: Number(row['next']),
     records: Number(row['records']),
     names: JSON.parse(String(row['names'])) as string[],
     isClosed: row['is_closed'] === 1,
-    schemas: JSON.parse(String(row['schemas'])) as SliceState['schemas'],
+    schemas: JSON.parse(String(row['schemas'])) as IndexFileState['schemas'],
   };
 }
 
-export function deleteSlice(path: string): void {
+export function deleteIndexFile(path: string): void {
   for (const suffix of ['', '-wal', '-shm']) rmSync(path + suffix, { force: true });
 }
 
-export function sliceBytes(path: string): number {
+export function fileBytes(path: string): number {
   const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   return sizeOf(path) + sizeOf(`${path}-wal`);
 }

@@ -1,23 +1,23 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Document } from '../document/document.ts';
 import { eachNamedLeaf } from '../document/field.ts';
-import { indexText, joinTexts } from './index-words.ts';
 import {
-  createSlice,
+  createIndexFile,
+  type IndexFileState,
   NAMED_COLUMNS,
-  newSliceFile,
-  openSlice,
+  newIndexFile,
+  openIndexFile,
   readState,
   SCHEMAS_MAX,
-  type SliceState,
-} from './slice-file.ts';
+} from './index-file.ts';
+import { indexText, joinTexts } from './index-words.ts';
 import { TimeWriter } from './time-blocks.ts';
 
 /** Pages that one step of merging writes: some milliseconds of work. */
 const MERGE_PAGES = 200;
 
-/** Adds documents to a slice. What was added is there after `commit`, all of it or nothing. */
-export class SliceWriter {
+/** Adds documents to an index file. What was added is there after `commit`, all of it or nothing. */
+export class IndexFileWriter {
   readonly path: string;
   readonly first: number;
   readonly #database: DatabaseSync;
@@ -30,7 +30,7 @@ export class SliceWriter {
   #isClosed: boolean;
   #isWriting = false;
 
-  private constructor(path: string, database: DatabaseSync, state: SliceState) {
+  private constructor(path: string, database: DatabaseSync, state: IndexFileState) {
     this.path = path;
     this.first = state.first;
     this.#database = database;
@@ -44,17 +44,17 @@ export class SliceWriter {
     this.#times = new TimeWriter(database);
   }
 
-  static create(folder: string, first: number): SliceWriter {
-    const path = newSliceFile(folder, first);
-    const database = createSlice(path, first);
-    return new SliceWriter(path, database, readState(database));
+  static create(folder: string, first: number): IndexFileWriter {
+    const path = newIndexFile(folder, first);
+    const database = createIndexFile(path, first);
+    return new IndexFileWriter(path, database, readState(database));
   }
 
   /** Throws if the file is damaged. */
-  static open(path: string): SliceWriter {
-    const database = openSlice(path);
+  static open(path: string): IndexFileWriter {
+    const database = openIndexFile(path);
     try {
-      return new SliceWriter(path, database, readState(database));
+      return new IndexFileWriter(path, database, readState(database));
     } catch (error) {
       database.close();
       throw error;
@@ -89,7 +89,7 @@ export class SliceWriter {
     this.#records++;
   }
 
-  /** A record was decoded with this schema. If its records used different ones for one id, the slice matches none. */
+  /** A record was decoded with this schema. If its records used different ones for one id, the index file matches none. */
   noteSchema(key: number | string, fingerprint: string): void {
     const known = this.#schemas.get(key);
     if (known === fingerprint) return;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { commitOffsets, KafkaClient, sendRecords } from '../../../src/client/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { Pictures } from '../../../src/web/console/picture/pictures.ts';
+import { ClusterSnapshots } from '../../../src/web/console/snapshot/snapshots.ts';
 import { eventually } from '../../patience.ts';
 
 /** Counts how often the cluster is looked at. */
@@ -30,13 +30,13 @@ const send = (count: number): Promise<unknown> => {
   return sendRecords(client, { topic: 'orders', partition: 1 }, Array(count).fill(record));
 };
 
-test('many visitors share one picture, which has records, rates and lag', async () => {
+test('many visitors share one snapshot, which has records, rates and lag', async () => {
   await send(10);
   await commitOffsets(client, 'billing', 'orders', [{ partition: 1, after: 4 }]);
   await commitOffsets(client, 'reports', 'orders', [{ partition: 1, after: 1 }]);
-  const pictures = new Pictures(client);
+  const snapshots = new ClusterSnapshots(client);
   client.looks = 0;
-  const [first] = await Promise.all(Array.from({ length: 20 }, () => pictures.latest()));
+  const [first] = await Promise.all(Array.from({ length: 20 }, () => snapshots.latest()));
   assert.equal(client.looks, 1);
   const orders = first!.topics.get('orders')!;
   assert.deepEqual([orders.records, orders.partitions.length, orders.leaderless], [10, 2, 0]);
@@ -45,22 +45,22 @@ test('many visitors share one picture, which has records, rates and lag', async 
     { group: 'reports', lag: 9 },
     { group: 'billing', lag: 6 },
   ]);
-  assert.equal(first!.rateOf('orders'), undefined, 'one picture says nothing of a rate');
+  assert.equal(first!.rateOf('orders'), undefined, 'one snapshot says nothing of a rate');
 
   await send(50);
-  const next = await pictures.renew();
+  const next = await snapshots.renew();
   assert.ok(next.rateOf('orders')! > 0);
   assert.deepEqual([next.rateOf('orders', 0), next.rateOf('idle')], [0, 0]);
 });
 
 test('rates are there soon after the first look', async () => {
-  const pictures = new Pictures(client);
-  await pictures.latest();
-  await eventually(async () => (await pictures.latest()).rateOf('idle') !== undefined, 'a picture with rates');
+  const snapshots = new ClusterSnapshots(client);
+  await snapshots.latest();
+  await eventually(async () => (await snapshots.latest()).rateOf('idle') !== undefined, 'a snapshot with rates');
 });
 
 test('a cluster that does not answer is an error', async () => {
   const away = new KafkaClient([{ host: '127.0.0.1', port: 1 }]);
-  await assert.rejects(new Pictures(away).latest());
+  await assert.rejects(new ClusterSnapshots(away).latest());
   away.close();
 });

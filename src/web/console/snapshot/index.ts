@@ -1,0 +1,10 @@
+export { type ClusterSnapshots, snapshotsOf } from './snapshots.ts';
+export type {
+  BrokerSnapshot,
+  ClusterSnapshot,
+  CommittedPartition,
+  GroupSnapshot,
+  PartitionSnapshot,
+  Reader,
+  TopicSnapshot,
+} from './types.ts';

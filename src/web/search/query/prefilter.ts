@@ -1,0 +1,111 @@
+import type { Place } from '../document/document.ts';
+
+/**
+ * What a document must have to match a query, in terms that can be checked without decoding it: by the index, or in the raw bytes of a
+ * batch. The matcher of the query decides what is right; a prefilter may only be wider.
+ */
+export type Prefilter =
+  /** Every document matches. */
+  | { readonly kind: 'all' }
+  | { readonly kind: 'none' }
+  /** One leaf of the field contains these words, one after the other; the last one may be the beginning of a word. */
+  | { readonly kind: 'words'; readonly field: string; readonly words: readonly string[]; readonly isPrefix: boolean }
+  /** The place of the record decides. */
+  | {
+      readonly kind: 'place';
+      readonly field: keyof Place | 'id';
+      readonly matches: (place: Place) => boolean;
+      readonly bounds?: Bounds;
+    }
+  | { readonly kind: 'and' | 'or'; readonly of: readonly Prefilter[] }
+  | { readonly kind: 'not'; readonly of: Prefilter }
+  /** The matches are among these. */
+  | { readonly kind: 'maybe'; readonly of: Prefilter };
+
+/** Inclusive limits that the place of a match is within. */
+export interface Bounds {
+  readonly field: 'partition' | 'offset' | 'timestamp';
+  readonly min: number;
+  readonly max: number;
+}
+
+export const ALL: Prefilter = { kind: 'all' };
+export const NONE: Prefilter = { kind: 'none' };
+/** Nothing is known: each document must be looked at. */
+export const UNKNOWN: Prefilter = { kind: 'maybe', of: ALL };
+
+export function maybe(of: Prefilter): Prefilter {
+  return of.kind === 'none' || of.kind === 'maybe' ? of : { kind: 'maybe', of };
+}
+
+export function wordsPrefilter(field: string, words: readonly string[], isPrefix = false): Prefilter {
+  return words.length === 0 ? UNKNOWN : { kind: 'words', field, words, isPrefix };
+}
+
+export function and(prefilters: readonly Prefilter[]): Prefilter {
+  if (prefilters.some(({ kind }) => kind === 'none')) return NONE;
+  const of = prefilters
+    .filter(({ kind }) => kind !== 'all')
+    .flatMap((prefilter) => (prefilter.kind === 'and' ? prefilter.of : [prefilter]));
+  return of.length === 0 ? ALL : of.length === 1 ? of[0]! : { kind: 'and', of };
+}
+
+export function or(prefilters: readonly Prefilter[]): Prefilter {
+  const of = prefilters
+    .filter(({ kind }) => kind !== 'none')
+    .flatMap((prefilter) => (prefilter.kind === 'or' ? prefilter.of : [prefilter]));
+  if (of.some(({ kind }) => kind === 'all')) return ALL;
+  return of.length === 0 ? NONE : of.length === 1 ? of[0]! : { kind: 'or', of };
+}
+
+export function not(of: Prefilter): Prefilter {
+  if (of.kind === 'all') return NONE;
+  if (of.kind === 'none') return ALL;
+  return isExact(of) ? { kind: 'not', of } : UNKNOWN;
+}
+
+/** Whether the documents that the prefilter describes are exactly the matches. */
+export function isExact(prefilter: Prefilter): boolean {
+  if (prefilter.kind === 'maybe') return false;
+  if (prefilter.kind === 'and' || prefilter.kind === 'or') return prefilter.of.every(isExact);
+  return prefilter.kind === 'not' ? isExact(prefilter.of) : true;
+}
+
+/** The conditions that all matches fulfil. */
+export function conditions(prefilter: Prefilter): readonly Prefilter[] {
+  if (prefilter.kind === 'and') return prefilter.of.flatMap(conditions);
+  return prefilter.kind === 'maybe' ? conditions(prefilter.of).map(maybe) : [prefilter];
+}
+
+/** The limits for the places of all matches. */
+export function boundsOf(prefilter: Prefilter, field: Bounds['field']): { readonly min: number; readonly max: number } {
+  let min = Number.NEGATIVE_INFINITY;
+  let max = Number.POSITIVE_INFINITY;
+  for (const condition of conditions(prefilter)) {
+    const plain = condition.kind === 'maybe' ? condition.of : condition;
+    if (plain.kind !== 'place' || plain.bounds?.field !== field) continue;
+    min = Math.max(min, plain.bounds.min);
+    max = Math.min(max, plain.bounds.max);
+  }
+  return { min, max };
+}
+
+/** Whether anything in this topic can match. */
+export function mayMatchIn(prefilter: Prefilter, topic: string): boolean {
+  switch (prefilter.kind) {
+    case 'none':
+      return false;
+    case 'place':
+      return prefilter.field !== 'topic' || prefilter.matches({ topic, partition: 0, offset: 0, timestamp: 0 });
+    case 'and':
+      return prefilter.of.every((each) => mayMatchIn(each, topic));
+    case 'or':
+      return prefilter.of.some((each) => mayMatchIn(each, topic));
+    case 'maybe':
+      return mayMatchIn(prefilter.of, topic);
+    case 'not':
+      return prefilter.of.kind !== 'place' || prefilter.of.field !== 'topic' || !mayMatchIn(prefilter.of, topic);
+    default:
+      return true;
+  }
+}
