@@ -1,5 +1,5 @@
 import { assert, type Clock } from '../base/index.ts';
-import { batchHeader } from '../protocol/index.ts';
+import { batchHeader, buildEmptyBatch } from '../protocol/index.ts';
 import type { Index, Term } from '../raft/index.ts';
 import { DiskError } from './disk/disk.ts';
 import type { EntryLog } from './entries/entry-log.ts';
@@ -122,7 +122,7 @@ export class LogReader {
     if (offset >= this.#copiedTo) {
       // The offsets from there to the local records were lost with an earlier log.
       const next = this.#segments.startOffset;
-      return next >= endOffset ? emptyRead(offset) : this.read({ ...request, offset: next });
+      return next >= endOffset ? gapRead(offset, endOffset) : this.read({ ...request, offset: next });
     }
     const read = this.#remoteSegments().read(request, this.#copiedTo);
     return read instanceof Promise ? read.then((found) => this.#orNext(request, found)) : this.#orNext(request, read);
@@ -136,6 +136,7 @@ export class LogReader {
     const read = readBefore(remote, Math.max(request.offset, this.#segments.startOffset));
     if (read.sizeBytes > 0 || read.nextOffset <= request.offset) return read;
     read.release();
+    if (read.nextOffset >= request.endOffset) return gapRead(request.offset, request.endOffset);
     return this.read({ ...request, offset: read.nextOffset });
   }
 
@@ -367,6 +368,12 @@ function readBefore(read: LogRead, offset: Offset): LogRead {
 }
 
 function releaseNothing(): void {}
+
+/** Consumers only get past offsets without records through a later batch, so a gap at the end is returned as an empty one. */
+function gapRead(from: Offset, to: Offset): LogRead {
+  const batch = buildEmptyBatch(from, to);
+  return { buffers: [batch], sizeBytes: batch.length, nextOffset: to, release: releaseNothing };
+}
 
 function emptyRead(offset: Offset): LogRead {
   return { buffers: [], sizeBytes: 0, nextOffset: offset, release: releaseNothing };

@@ -9,6 +9,7 @@ export {
   readControlRecord,
   type TransactionMarker,
 } from './control.ts';
+export { buildEmptyBatch } from './empty-batch.ts';
 export * as batchHeader from './header.ts';
 export { Compression } from './header.ts';
 export { type InspectOptions, inspectRecords, type RecordsSummary } from './inspect.ts';

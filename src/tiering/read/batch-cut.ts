@@ -5,7 +5,7 @@ import { batchHeader } from '../../protocol/index.ts';
 export interface BatchCut {
   readonly start: number;
   readonly end: number;
-  /** Offset after the last of them. */
+  /** Offset after the last of them; without any, where the next batch may be. */
   readonly nextOffset: Offset;
   /** The next batch is more than what the request asks for. */
   readonly isDone: boolean;
@@ -24,6 +24,8 @@ export function cutBatches(batches: Buffer, position: number, request: LogReadRe
     const batchEnd = batchHeader.lastOffset(batches, end) + 1;
     const sizeBytes = batchHeader.sizeBytes(batches, end);
     const fits = end + sizeBytes - start <= bytesMax || (end === start && atLeastOneBatch);
+    // Compaction has removed everything up to the end of the request.
+    if (end === start && batchHeader.baseOffset(batches, end) >= endOffset) nextOffset = endOffset;
     if (batchEnd > endOffset || !fits) return { start, end, nextOffset, isDone: true };
     end += sizeBytes;
     nextOffset = batchEnd;
