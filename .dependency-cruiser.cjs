@@ -5,7 +5,7 @@ const layers = [
   ['broker', 'http', 'admin', 'disaster-recovery'],
   ['coordinator', 'backup'],
   ['cluster', 'tiering'],
-  ['metadata', 'client'],
+  ['metadata', 'client', 'copies'],
   ['replication'],
   ['log', 'transport'],
   ['security', 'object-store'],

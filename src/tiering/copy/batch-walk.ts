@@ -19,6 +19,7 @@ export class BatchWalk {
   #restBytes = 0;
   #position = 0;
   recordsCount = 0;
+  hasTransactions = false;
   /** Largest timestamp, and the offset of the first batch with it; -1 if there is none. */
   maxTimestamp = -1;
   maxTimestampOffset = -1;
@@ -57,6 +58,7 @@ export class BatchWalk {
       this.maxTimestamp = maxTimestamp;
       this.maxTimestampOffset = baseOffset;
     }
+    this.hasTransactions ||= batchHeader.isTransactional(header, 0);
     this.recordsCount += batchHeader.recordsCount(header, 0);
     return count;
   }

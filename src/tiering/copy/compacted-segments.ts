@@ -30,13 +30,15 @@ export class CompactedSegments {
     this.#partition = partition;
   }
 
-  /** Copies the segments that `contents` lacks. Returns it unchanged until nothing is missing. */
-  async copy(contents: RemoteContents, uploads: Uploads, nowMs: TimestampMs): Promise<Round> {
+  /** Copies the segments that `contents` lacks. Returns it unchanged until nothing is missing. `hiddenFrom`: see firstHiddenOffset. */
+  async copy(contents: RemoteContents, uploads: Uploads, nowMs: TimestampMs, hiddenFrom: Offset): Promise<Round> {
     const { log, settings } = this.#partition;
     for (const segment of contents.segments) {
       if (!this.#stored.has(segment.baseOffset)) this.#stored.set(segment.baseOffset, segment);
     }
-    let isOverdue = nextCopyMs(this.#partition, contents, nowMs) <= nowMs;
+    // A restore would hide that transaction, although compaction may have removed the values that it has replaced.
+    const needsRest = hiddenFrom < this.#closedTo && log.lastStableOffset > contents.endOffset;
+    let isOverdue = needsRest || nextCopyMs(this.#partition, contents, nowMs) <= nowMs;
     let copiedTo = contents.endOffset;
     for (;;) {
       const { localStartOffset } = log;

@@ -1,3 +1,4 @@
+import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { RemoteHead, TimestampMs } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import {
@@ -12,6 +13,7 @@ import {
 } from '../format/index.ts';
 import { copyAppended, type Round } from './appended-segments.ts';
 import { CompactedSegments } from './compacted-segments.ts';
+import { extendLedger } from './copy-ledger.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { UnneededObject } from './object-removals.ts';
 import { epochsOf } from './remote-epochs.ts';
@@ -23,6 +25,10 @@ const FIRST_SEARCH_MS = 10 * 60_000;
 /** After an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
+
+interface AgreedContents extends RemoteContents {
+  readonly ledger?: Ledger | undefined;
+}
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
@@ -47,6 +53,8 @@ export class PartitionCopier {
   /** The newest committed head is known: entries of earlier leaders have been committed or dropped. */
   #isSettled = false;
   #lastCounter = 0;
+  /** Whether batches of transactions were uploaded in this term. */
+  #hasTransactions = false;
 
   constructor(partition: CopiedPartition, services: CopyServices) {
     this.partition = partition;
@@ -133,12 +141,13 @@ export class PartitionCopier {
     try {
       if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
-        round = await this.#compacted.copy(previous, uploads, nowMs);
+        round = await this.#compacted.copy(previous, uploads, nowMs, firstHiddenOffset(ledgerOf(previous)));
       } else {
         this.#compacted = undefined;
         round = await copyAppended(partition, previous, uploads, nowMs);
       }
     } finally {
+      this.#hasTransactions ||= uploads.hasTransactions;
       for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
     }
     this.#nextMs = Math.min(round.nextMs, closeMs);
@@ -175,7 +184,7 @@ export class PartitionCopier {
   }
 
   /** Reads what a head refers to. */
-  async #read(head: RemoteHead, signal: AbortSignal): Promise<RemoteContents> {
+  async #read(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents> {
     const { store, health, manifests } = this.#services;
     const { manifest: key, startOffset, endOffset } = head;
     if (key === '') return { startOffset, endOffset, segments: [] };
@@ -185,13 +194,13 @@ export class PartitionCopier {
       health.succeeded();
       manifests.add(key, manifest);
     }
-    return { startOffset, endOffset, segments: manifest.segments };
+    return { startOffset, endOffset, segments: manifest.segments, ledger: manifest.ledger };
   }
 
   /** Stores a manifest and agrees on it in the partition's log. False if this node no longer leads. */
   async #agree(
     head: RemoteHead | undefined,
-    previous: RemoteContents,
+    previous: AgreedContents,
     contents: RemoteContents,
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -208,6 +217,7 @@ export class PartitionCopier {
       endOffset,
       epochs,
       segments,
+      ledger: await this.#ledgerOf(previous, contents, signal),
     };
     const key = manifestKey(id, this.#nextWriter());
     const bytes = encodeManifest(manifest);
@@ -226,6 +236,13 @@ export class PartitionCopier {
       if (head !== undefined) manifests.remove(head.manifest);
     }
     return isAgreed;
+  }
+
+  /** Partitions without transactions are not read for it. */
+  async #ledgerOf(previous: AgreedContents, { endOffset }: RemoteContents, signal: AbortSignal): Promise<Ledger> {
+    const ledger = ledgerOf(previous);
+    if (endOffset <= previous.endOffset || (!this.#hasTransactions && ledger.open.length === 0)) return ledger;
+    return extendLedger(this.partition, ledger, { from: previous.endOffset, to: endOffset }, this.#services, signal);
   }
 
   /** Once another head is committed, it decides which of these objects are still needed. */

@@ -25,7 +25,7 @@ export async function uploadSegments(
   writer: ObjectWriter,
   services: CopyServices,
   signal: AbortSignal,
-): Promise<RemoteSegment> {
+): Promise<{ readonly segment: RemoteSegment; readonly hasTransactions: boolean }> {
   const { baseOffset } = copies[0]!;
   const { nextOffset } = copies.at(-1)!;
   const { store, clock, health, metrics } = services;
@@ -44,7 +44,7 @@ export async function uploadSegments(
   health.succeeded();
   metrics.copies++;
   metrics.copiedBytes += recordsBytes;
-  return {
+  const segment = {
     key,
     baseOffset,
     nextOffset,
@@ -55,6 +55,7 @@ export async function uploadSegments(
     maxTimestampOffset: walk.maxTimestampOffset,
     copiedMs: clock.wallMs(),
   };
+  return { segment, hasTransactions: walk.hasTransactions };
 }
 
 async function* piecesOf(

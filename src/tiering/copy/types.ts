@@ -34,6 +34,8 @@ export interface CopiedPartition {
     | 'copySegments'
     | 'extentFrom'
     | 'epochsIn'
+    | 'read'
+    | 'abortedTransactions'
   >;
   confirmLeadership(): Promise<boolean>;
   /** True: committed. False: this node no longer leads, and the next leader decides. */

@@ -10,6 +10,8 @@ const DURATION_MS_MAX = 60_000;
 
 /** The uploads of one partition between two entries in its log. */
 export class Uploads {
+  /** Whether any of the stored batches belongs to a transaction. */
+  hasTransactions = false;
   readonly #partition: CopiedPartition;
   readonly #services: CopyServices;
   readonly #nextWriter: () => ObjectWriter;
@@ -38,7 +40,15 @@ export class Uploads {
 
   /** See uploadSegments. */
   async add(copies: readonly SegmentCopy[]): Promise<RemoteSegment> {
-    const segment = await uploadSegments(this.#partition, copies, this.#nextWriter(), this.#services, this.#signal);
+    const writer = this.#nextWriter();
+    const { segment, hasTransactions } = await uploadSegments(
+      this.#partition,
+      copies,
+      writer,
+      this.#services,
+      this.#signal,
+    );
+    this.hasTransactions ||= hasTransactions;
     this.#done.push(segment);
     this.#sizeBytes += segment.recordsBytes;
     return segment;

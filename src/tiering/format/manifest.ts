@@ -1,5 +1,7 @@
 import { assert, type Uuid } from '../../base/index.ts';
+import type { Ledger } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset, TimestampMs } from '../../log/index.ts';
+import { readLedger, writeLedger } from './ledger-bytes.ts';
 import { type ObjectWriter, parseObjectKey, partitionPrefix, segmentKey, segmentWriter } from './object-keys.ts';
 import { PackedKind, PackedReader, PackedWriter } from './packed-bytes.ts';
 
@@ -41,6 +43,8 @@ export interface RemoteManifest {
   readonly epochs: readonly (readonly [LeaderEpoch, Offset])[];
   /** Ascending, without overlaps. */
   readonly segments: readonly RemoteSegment[];
+  /** Absent in manifests of release 0.2, which ignores it: it follows all other fields. */
+  readonly ledger?: Ledger;
 }
 
 /** About 25 bytes for each segment. */
@@ -95,6 +99,7 @@ export function encodeManifest(manifest: RemoteManifest): Buffer {
     offset = segment.nextOffset;
     copiedMs = segment.copiedMs;
   });
+  if (manifest.ledger !== undefined) writeLedger(writer, manifest.ledger);
   return writer.seal(PackedKind.Manifest, VERSION);
 }
 
@@ -141,7 +146,8 @@ export function decodeManifest(bytes: Buffer, key: string): RemoteManifest {
   });
   // Offsets may be missing before, between and after segments: compaction has removed their records.
   if (startOffset > endOffset || offset > endOffset) throw reader.damaged('its offsets contradict each other');
-  return { version: 1, topic, topicId, partition, configs, startOffset, endOffset, epochs, segments };
+  const ledger = reader.isAtEnd ? {} : { ledger: readLedger(reader) };
+  return { version: 1, topic, topicId, partition, configs, startOffset, endOffset, epochs, segments, ...ledger };
 }
 
 function list<Item>(reader: PackedReader, bytesMin: number, read: () => Item): Item[] {

@@ -125,6 +125,10 @@ export class PackedReader {
     }
   }
 
+  get isAtEnd(): boolean {
+    return this.#position === this.#end;
+  }
+
   uint(): number {
     const bytes = this.#bytes;
     const end = this.#end;

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { TopicSettings } from '../../../src/config/index.ts';
 import { ServerConfig } from '../../../src/config/index.ts';
 import type { RemoteHead, SegmentCopies, SegmentCopy } from '../../../src/log/index.ts';
@@ -138,6 +139,9 @@ export class FakePartition implements CopiedPartition {
         const sizeBytes = extent.reduce((sum, segment) => sum + segment.sizeBytes, 0);
         return { sizeBytes, closed: extent.filter(({ isClosed }) => isClosed) };
       },
+      // Only for partitions with transactions.
+      read: () => assert.fail('the log is read'),
+      abortedTransactions: () => [],
       epochsIn: (from, to) => (from < to ? [[this.leaderEpoch, from]] : []),
     };
   }

@@ -1,0 +1,68 @@
+import type { Ledger, Transaction } from './ledger.ts';
+
+/** Allowed difference between the clocks of producers and nodes. */
+const CLOCK_SKEW_MS = 1_000;
+
+/**
+ * Why a report names a committed transaction:
+ * - `hidden`: it was not complete in the copy of this partition, so it is aborted there;
+ * - `split`: it is visible here, and may have had records that another partition lacks;
+ * - `unverified`: it is visible, and the copy does not say whether it had more records here.
+ */
+export type TransactionState = 'hidden' | 'split' | 'unverified';
+
+export interface AffectedTransaction extends Transaction {
+  readonly topic: string;
+  readonly partition: number;
+  readonly state: TransactionState;
+}
+
+/** One of the partitions that are restored together. */
+export interface RestoredTransactions {
+  readonly topic: string;
+  readonly partition: number;
+  readonly ledger: Ledger;
+  /** The records that the copy lacks were written at this time or later; undefined if it lacks none. */
+  readonly missingSinceMs: number | undefined;
+  /** What the other partitions lack was only known while this one ended here. */
+  readonly knownEnd?: number;
+  readonly unverified?: readonly Transaction[];
+}
+
+/**
+ * The committed transactions that a restore does not show completely, or may not. Nothing in a partition says where else a
+ * transaction wrote, but it was committed after all its records were written: so only those can be split that were committed
+ * after the first missing record of another partition.
+ */
+export function affectedTransactions(partitions: readonly RestoredTransactions[]): AffectedTransaction[] {
+  const sinceMs = ({ missingSinceMs }: RestoredTransactions): number => missingSinceMs ?? Number.POSITIVE_INFINITY;
+  const [first, second] = partitions
+    .filter(({ missingSinceMs }) => missingSinceMs !== undefined)
+    .sort((a, b) => sinceMs(a) - sinceMs(b));
+  return partitions.flatMap((restored) => {
+    const { topic, partition, ledger, unverified = [], knownEnd = Number.POSITIVE_INFINITY } = restored;
+    const other = restored === first ? second : first;
+    const maySplit = (markerOffset: number, markerMs: number): boolean =>
+      (markerOffset >= knownEnd && partitions.length > 1) ||
+      (other !== undefined && markerMs >= sinceMs(other) - CLOCK_SKEW_MS);
+    const named = (state: TransactionState) => (each: Transaction) => {
+      const { producerId, producerEpoch, firstOffset } = each;
+      return { topic, partition, producerId, producerEpoch, firstOffset, state };
+    };
+    const split = [
+      ...ledger.commits.filter(({ markerOffset, markerMs }) => maySplit(markerOffset, markerMs)),
+      ...ledger.open.filter(
+        ({ outcome, nextOffset }) => outcome === 'whole' && maySplit(nextOffset, Number.POSITIVE_INFINITY),
+      ),
+    ];
+    const hidden = [...ledger.broken, ...ledger.open].filter(({ outcome }) => outcome === 'partial');
+    return [...hidden.map(named('hidden')), ...unverified.map(named('unverified')), ...split.map(named('split'))];
+  });
+}
+
+/** A time before which none of the records was written that follow a copy with these segments. */
+export function lastWriteMs(segments: readonly { readonly maxTimestamp: number; readonly copiedMs: number }[]): number {
+  const last = segments.findLast(({ maxTimestamp }) => maxTimestamp >= 0);
+  // A later timestamp is not the time of writing.
+  return last === undefined || last.maxTimestamp > last.copiedMs + CLOCK_SKEW_MS ? 0 : last.maxTimestamp;
+}

@@ -1,0 +1,18 @@
+export {
+  type AffectedTransaction,
+  affectedTransactions,
+  lastWriteMs,
+  type RestoredTransactions,
+} from './affected-transactions.ts';
+export { chooseGeneration, type Generation, generationAt, generationsByName, lastCopiedMs } from './generations.ts';
+export {
+  EMPTY_LEDGER,
+  firstHiddenOffset,
+  type Ledger,
+  ledgerOf,
+  type Outcome,
+  type Transaction,
+  wholeEnd,
+} from './ledger.ts';
+export { RestoredLog } from './restored-log.ts';
+export { type AbortedTransaction, hasTransactions, TransactionTracker } from './tracker.ts';

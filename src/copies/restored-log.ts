@@ -1,0 +1,116 @@
+import { batchHeader, buildEmptyBatch, buildTransactionMarker, iterateBatches } from '../protocol/index.ts';
+import { EMPTY_LEDGER, type Ledger, type Outcome, type Transaction } from './ledger.ts';
+import { type AbortedTransaction, TransactionTracker } from './tracker.ts';
+
+interface Ending extends Transaction {
+  readonly outcome: Outcome;
+}
+
+/**
+ * Turns the batches of a copy into those of a complete log. Every transaction gets the marker that the copy lacks: it is
+ * committed if the source committed it and the copy has all its records, and aborted otherwise. The result depends only on the
+ * copy, so an interrupted restore can continue.
+ */
+export class RestoredLog {
+  readonly #ledger: Ledger;
+  readonly #tracker = new TransactionTracker(EMPTY_LEDGER);
+  /** Markers for the next unused offsets, by producer id. */
+  readonly #due = new Map<number, Ending>();
+  #broken: Ledger['broken'];
+  #nextOffset: number;
+  #timestampMs: number;
+  /** Committed transactions without a marker that the ledger does not know: they may lack records. Set by {@link end}. */
+  unverified: readonly Transaction[] = [];
+
+  /** `from`: the base offset of the first batch. `timestampMs`: for markers that follow no batch. */
+  constructor(ledger: Ledger, from: number, timestampMs: number) {
+    this.#ledger = ledger;
+    this.#broken = ledger.broken.filter(({ gapOffset }) => gapOffset > from);
+    this.#nextOffset = from;
+    this.#timestampMs = timestampMs;
+  }
+
+  /** To be called before the batches of each segment. */
+  beginSegment(): void {
+    // Without a ledger, the marker of any of them may have been deleted before the next segment was copied. Ending one that
+    // continues does no harm, since both parts get the same outcome.
+    const unknown = this.#tracker.ledger.open.filter(({ firstOffset }) => firstOffset < this.#ledger.knownFrom);
+    const abortedFirst = unknown.map(asItEnded).sort((a, b) => Number(isCommit(a)) - Number(isCommit(b)));
+    for (const each of abortedFirst) this.#due.set(each.producerId, each);
+  }
+
+  /** Sets the aborted transactions of the current segment; needed before its first transactional batch. */
+  expect(aborted: readonly AbortedTransaction[]): void {
+    this.#tracker.expect(aborted);
+  }
+
+  /** Returns these batches, with markers in their gaps. */
+  add(batches: Buffer): Buffer {
+    const parts: Buffer[] = [];
+    let from = 0;
+    for (const at of iterateBatches(batches)) {
+      const markers = this.#markersBefore(batchHeader.baseOffset(batches, at));
+      if (markers.length > 0) {
+        parts.push(batches.subarray(from, at), Buffer.concat(markers));
+        from = at;
+      }
+      this.#tracker.add(batches, at);
+      if (batchHeader.isControl(batches, at)) this.#due.delete(batchHeader.producerId(batches, at));
+      this.#nextOffset = batchHeader.lastOffset(batches, at) + 1;
+      this.#timestampMs = Math.max(this.#timestampMs, batchHeader.maxTimestamp(batches, at));
+    }
+    return parts.length === 0 ? batches : Buffer.concat([...parts, batches.subarray(from)]);
+  }
+
+  /**
+   * Returns the last batches: markers, and an empty batch up to `continueAt`, so that lost offsets are not used again and
+   * consumers get past them. `endOffset`: the end of the copy.
+   */
+  end(endOffset: number, continueAt = endOffset): Buffer {
+    const batches = this.#markersBefore(endOffset);
+    const known = new Map(this.#ledger.open.map((each) => [each.producerId, each]));
+    const unknown = this.#tracker.ledger.open.filter(({ producerId }) => !known.has(producerId)).map(asItEnded);
+    this.unverified = unknown.filter(isCommit);
+    const endings = [...known.values(), ...unknown].sort((a, b) => a.producerId - b.producerId);
+    if (endings.length > 0) this.#nextOffset = Math.max(this.#nextOffset, endOffset);
+    for (const each of endings) batches.push(this.#marker(each));
+    // Offsets below the end of the copy were deleted or compacted, not lost.
+    const lostFrom = Math.max(this.#nextOffset, Math.min(endOffset, continueAt - 1));
+    if (lostFrom < continueAt) batches.push(buildEmptyBatch(lostFrom, continueAt));
+    return Buffer.concat(batches);
+  }
+
+  /** The markers that are due, as far as there are unused offsets before `offset`. */
+  #markersBefore(offset: number): Buffer[] {
+    const markers: Buffer[] = [];
+    if (offset <= this.#nextOffset) return markers;
+    const reached = this.#broken.filter(({ gapOffset }) => gapOffset < offset);
+    if (reached.length > 0) this.#broken = this.#broken.filter(({ gapOffset }) => gapOffset >= offset);
+    for (const each of reached) this.#due.set(each.producerId, each);
+    for (const each of this.#due.values()) {
+      if (this.#nextOffset >= offset) break;
+      markers.push(this.#marker(each));
+    }
+    return markers;
+  }
+
+  #marker(ending: Ending): Buffer {
+    const { producerId, producerEpoch } = ending;
+    const committed = isCommit(ending);
+    const timestampMs = this.#timestampMs;
+    const marker = buildTransactionMarker({ producerId, producerEpoch, coordinatorEpoch: 0, committed, timestampMs });
+    batchHeader.setBaseOffset(marker, 0, this.#nextOffset++);
+    this.#tracker.add(marker, 0);
+    this.#due.delete(producerId);
+    return marker;
+  }
+}
+
+/** A copy has only decided records: what its indexes do not list as aborted was committed. */
+function asItEnded(transaction: Ending): Ending {
+  return transaction.outcome === 'aborted' ? transaction : { ...transaction, outcome: 'whole' };
+}
+
+function isCommit({ outcome }: Ending): boolean {
+  return outcome === 'whole';
+}

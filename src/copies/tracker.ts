@@ -1,0 +1,139 @@
+import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../protocol/index.ts';
+import { type BrokenTransaction, COMMITS_MAX, type Commit, type Ledger, type OpenTransaction } from './ledger.ts';
+
+/** An aborted transaction, as a fetch response or the index of a segment lists it. */
+export interface AbortedTransaction {
+  readonly producerId: number | bigint;
+  readonly firstOffset: number;
+  /** Offset of its marker, if that is known. */
+  readonly lastOffset?: number;
+}
+
+/** Returns whole batches of the source from an offset on, those of open transactions too; nothing at its end. */
+export type ReadSource = (offset: number) => Promise<Buffer>;
+
+type Tracked = { -readonly [Field in keyof OpenTransaction]: OpenTransaction[Field] };
+
+/** Follows the transactions in the batches of a partition, and keeps the ledger of a copy up to date. */
+export class TransactionTracker {
+  readonly #knownFrom: number;
+  #isUsed: boolean;
+  /** By producer id. */
+  readonly #open = new Map<number, Tracked>();
+  readonly #broken: BrokenTransaction[];
+  readonly #commits: Commit[];
+  /** By producer id, the newest first. */
+  #aborted = new Map<number, AbortedTransaction[]>();
+
+  /** Continues at the end of the copy that has this ledger. */
+  constructor({ knownFrom, isUsed, open, broken, commits }: Ledger) {
+    this.#knownFrom = knownFrom;
+    this.#isUsed = isUsed;
+    for (const each of open) this.#open.set(each.producerId, { ...each });
+    this.#broken = [...broken];
+    this.#commits = [...commits];
+  }
+
+  /** The ledger of a copy that ends here. Without {@link lookAhead}, no open transaction counts as whole. */
+  get ledger(): Ledger {
+    return {
+      knownFrom: this.#knownFrom,
+      isUsed: this.#isUsed,
+      open: Array.from(this.#open.values(), (each) => ({ ...each })),
+      broken: [...this.#broken],
+      commits: this.#commits.slice(-COMMITS_MAX),
+    };
+  }
+
+  /** Sets the aborted transactions that overlap the next batches. */
+  expect(aborted: readonly AbortedTransaction[]): void {
+    const newestFirst = aborted.toSorted((a, b) => b.firstOffset - a.firstOffset);
+    this.#aborted = Map.groupBy(newestFirst, ({ producerId }) => Number(producerId));
+  }
+
+  addAll(batches: Buffer): void {
+    for (const at of iterateBatches(batches)) this.add(batches, at);
+  }
+
+  add(bytes: Buffer, at: number): void {
+    if (!batchHeader.isTransactional(bytes, at)) return;
+    this.#isUsed = true;
+    if (batchHeader.isControl(bytes, at)) this.#addMarker(bytes, at);
+    else if (batchHeader.recordsCount(bytes, at) > 0) this.#addRecords(bytes, at);
+  }
+
+  /** The source has deleted the offsets in [from, to), and the copy continues after them. */
+  skip(from: number, to: number): void {
+    for (const { nextOffset, wholeOffset: _, ...transaction } of this.#open.values()) {
+      if (nextOffset >= to) continue;
+      this.#open.delete(transaction.producerId);
+      this.#broken.push({ ...transaction, gapOffset: from });
+    }
+  }
+
+  /** Finds the next batch of each open transaction in the source: a marker means that the copy has all its records. */
+  async lookAhead(endOffset: number, read: ReadSource): Promise<void> {
+    const wanted = new Map([...this.#open].filter(([, { nextOffset }]) => nextOffset < endOffset));
+    for (let offset = endOffset; wanted.size > 0; ) {
+      const bytes = await read(offset);
+      if (bytes.length === 0) break;
+      for (const at of iterateBatches(bytes)) {
+        offset = batchHeader.lastOffset(bytes, at) + 1;
+        const open = batchHeader.isTransactional(bytes, at) && wanted.get(batchHeader.producerId(bytes, at));
+        if (!open) continue;
+        wanted.delete(open.producerId);
+        open.nextOffset = batchHeader.baseOffset(bytes, at);
+        if (batchHeader.isControl(bytes, at)) open.outcome = isAbort(bytes, at) ? 'aborted' : 'whole';
+        else if (open.outcome === 'whole') open.outcome = 'partial';
+      }
+    }
+    // The source has decided them all. A marker is only gone if compaction has removed the records too.
+    for (const producerId of wanted.keys()) this.#open.delete(producerId);
+  }
+
+  #addMarker(bytes: Buffer, at: number): void {
+    const producerId = batchHeader.producerId(bytes, at);
+    const markerOffset = batchHeader.baseOffset(bytes, at);
+    const aborted = this.#aborted.get(producerId) ?? [];
+    while (aborted.length > 0 && aborted.at(-1)!.firstOffset <= markerOffset) aborted.pop();
+    const open = this.#open.get(producerId);
+    this.#open.delete(producerId);
+    if (open === undefined || isAbort(bytes, at)) return;
+    const { producerEpoch, firstOffset } = open;
+    const markerMs = batchHeader.maxTimestamp(bytes, at);
+    this.#commits.push({ producerId, producerEpoch, firstOffset, markerOffset, markerMs });
+    if (this.#commits.length >= 2 * COMMITS_MAX) this.#commits.splice(0, COMMITS_MAX);
+  }
+
+  #addRecords(bytes: Buffer, at: number): void {
+    const producerId = batchHeader.producerId(bytes, at);
+    const offset = batchHeader.baseOffset(bytes, at);
+    const outcome = this.#isAborted(producerId, offset) ? 'aborted' : 'partial';
+    const producerEpoch = batchHeader.producerEpoch(bytes, at);
+    const open = this.#open.get(producerId);
+    const { firstOffset = offset, wholeOffset = offset } = open ?? {};
+    this.#open.set(producerId, { producerId, producerEpoch, firstOffset, outcome, nextOffset: -1, wholeOffset });
+    if (open === undefined || outcome === 'aborted') return;
+    // A copy that ends where a later transaction begins would split this one.
+    for (const other of this.#open.values()) {
+      if (other.firstOffset > firstOffset) other.wholeOffset = Math.min(other.wholeOffset, wholeOffset);
+    }
+  }
+
+  #isAborted(producerId: number, offset: number): boolean {
+    const aborted = this.#aborted.get(producerId) ?? [];
+    while ((aborted.at(-1)?.lastOffset ?? offset) < offset) aborted.pop();
+    return aborted.length > 0 && aborted.at(-1)!.firstOffset <= offset;
+  }
+}
+
+/** Whether some of these batches belong to transactions. */
+export function hasTransactions(batches: Buffer): boolean {
+  for (const at of iterateBatches(batches)) if (batchHeader.isTransactional(batches, at)) return true;
+  return false;
+}
+
+/** Kafka's compaction leaves markers without a record. Their transactions have no records left either. */
+function isAbort(bytes: Buffer, at: number): boolean {
+  return batchHeader.recordsCount(bytes, at) === 0 || readControlRecord(bytes, at).type !== ControlType.Commit;
+}
