@@ -119,6 +119,15 @@ const RestoredPartition = {
 
 const RestoredGroup = { group: text(1), offsets: int(2), setBack: int(3) } satisfies MessageType;
 
+const AffectedTransaction = {
+  topic: text(1),
+  partition: int(2),
+  producerId: int(3),
+  producerEpoch: int(4),
+  firstOffset: int(5),
+  state: text(6),
+} satisfies MessageType;
+
 const RestoreReport = {
   clusterId: text(1),
   copiedMs: int(2),
@@ -129,6 +138,7 @@ const RestoreReport = {
   quotas: int(7),
   settings: int(8),
   notes: texts(9),
+  transactions: messages(10, AffectedTransaction),
 } satisfies MessageType;
 
 /** `reports`: one in the last step. */

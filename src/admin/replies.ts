@@ -53,7 +53,7 @@ export function stepToReply({ report, ...step }: RestoreStep): StepReply {
 }
 
 export function stepFromReply({ reports, ...step }: StepReply): RestoreStep {
-  return { ...step, report: reports[0] };
+  return { ...step, report: reports[0] as RestoreStep['report'] };
 }
 
 function known(value: number): number | undefined {

@@ -1,4 +1,5 @@
 import type { Uuid } from '../base/index.ts';
+import type { AffectedTransaction } from '../copies/index.ts';
 import type { Offset } from '../log/index.ts';
 import type { Progress } from './admin-types.ts';
 
@@ -29,7 +30,7 @@ export interface RestoredGroup {
   readonly group: string;
   /** Partitions with a committed offset. */
   readonly offsets: number;
-  /** Those that were set back to the end of what is left of their partition. */
+  /** Always 0: partitions continue above all committed offsets. */
   readonly setBack: number;
 }
 
@@ -41,6 +42,8 @@ export interface RestoreReport {
   readonly copiedMs: number;
   /** Sorted by topic and partition. */
   readonly partitions: readonly RestoredPartition[];
+  /** Committed transactions that are not visible completely, or may not be. */
+  readonly transactions: readonly AffectedTransaction[];
   readonly groups: readonly RestoredGroup[];
   readonly users: number;
   readonly acls: number;
@@ -51,7 +54,7 @@ export interface RestoreReport {
   readonly notes: readonly string[];
 }
 
-/** The last step has the report. */
+/** The last step has the report. An error follows it if some topics or groups could not be restored. */
 export interface RestoreStep extends Progress {
   readonly report: RestoreReport | undefined;
 }

@@ -9,13 +9,13 @@ import type {
 import type { LiveConfig } from '../config/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
 import { ApiError, type Controller, type Metadata, type NewTopic } from '../metadata/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import type { PartitionDirectory } from '../replication/index.ts';
 import type { AttachedSources } from './attached/attached-sources.ts';
 import { ClusterRestore } from './restore/cluster-restore.ts';
-import { serveRefill } from './restore/refill.ts';
+import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
 import { serveOffsets } from './restore/restore-offsets.ts';
+import { asApiError } from './source/stored-batches.ts';
 import { copyTopic } from './topics/topic-copy.ts';
 
 export interface RecoveryOptions {
@@ -26,7 +26,7 @@ export interface RecoveryOptions {
   /** Completes a topic with `remote.source`. */
   readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
   readonly calls: NodeCalls;
-  readonly partitions: PartitionDirectory;
+  readonly partitions: RefilledPartitions;
   readonly groups: Pick<GroupCoordinator, 'findNode' | 'restoreOffsets'>;
   readonly config: LiveConfig;
   readonly clock: Clock;
@@ -79,6 +79,5 @@ export class Recovery implements ClusterRecovery {
 }
 
 function fail(error: unknown): never {
-  if (error instanceof ObjectStoreError) throw new ApiError(ErrorCode.INVALID_REQUEST, error.message);
-  throw error;
+  throw asApiError(error) ?? error;
 }

@@ -124,7 +124,7 @@ export class ReplicaManager implements PartitionDirectory {
     return this.#scheduler.activeGroups;
   }
 
-  get(topic: string, partition: number): Partition | undefined {
+  get(topic: string, partition: number): RaftPartition | undefined {
     return this.#directory.get(topic, partition);
   }
 

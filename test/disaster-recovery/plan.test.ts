@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../src/base/index.ts';
+import { systemClock, ZERO_UUID } from '../../src/base/index.ts';
 import { CopySeries } from '../../src/disaster-recovery/copies/copy-series.ts';
 import { copyPrefix } from '../../src/disaster-recovery/format/keys.ts';
 import { encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
 import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
 import { chooseCluster } from '../../src/disaster-recovery/restore/choose-cluster.ts';
-import { planGroups } from '../../src/disaster-recovery/restore/restore-offsets.ts';
+import { firstHead } from '../../src/disaster-recovery/restore/log-plan.ts';
 import { planRestore } from '../../src/disaster-recovery/restore/restore-plan.ts';
 import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
 import { surveyClusters } from '../../src/disaster-recovery/restore/survey.ts';
 import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
 import type { ClusterSource } from '../../src/disaster-recovery/source/cluster-source.ts';
 import { storedBatches } from '../../src/disaster-recovery/source/stored-batches.ts';
-import { findStoredPartitions, lossAtStart } from '../../src/disaster-recovery/source/stored-partitions.ts';
+import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { type MetadataEvent, MetadataState } from '../../src/metadata/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { batchAt, storePartition } from './stored-topic.ts';
 
-const ORDERS = 'AAAAAAAAAAAAAAAAAAAAAA';
+const ORDERS = 'EEEEEEEEEEEEEEEEEEEEEE';
 const STATE = 'BBBBBBBBBBBBBBBBBBBBBB';
 const SCHEMAS = 'CCCCCCCCCCCCCCCCCCCCCC';
 const LOCAL = 'DDDDDDDDDDDDDDDDDDDDDD';
@@ -61,13 +61,15 @@ test('a restored partition has what was stored, and continues behind everything 
   watermarks.note(ORDERS, 0, { leaderEpoch: 9, startOffset: 0, highWatermark: 50 });
   watermarks.note(STATE, 0, { leaderEpoch: 2, startOffset: 0, highWatermark: 9 });
   watermarks.note(LOCAL, 0, { leaderEpoch: 4, startOffset: 200, highWatermark: 300 });
-  const offset = { topicId: '', leaderEpoch: 1, metadata: '' };
+  const offset = { topicId: ZERO_UUID, leaderEpoch: 1, metadata: '' };
   const groups = [
     {
       group: 'billing',
       offsets: [
         { ...offset, topic: 'orders', partition: 0, offset: 60 },
         { ...offset, topic: 'state', partition: 0, offset: 9 },
+        // Of a deleted topic that had this name.
+        { ...offset, topic: 'local', topicId: STATE, partition: 0, offset: 999 },
       ],
     },
   ];
@@ -81,7 +83,8 @@ test('a restored partition has what was stored, and continues behind everything 
   const partitions = new Map(
     plan.topics.flatMap((topic) => topic.partitions.map((each) => [`${each.topic}-${each.partition}`, each])),
   );
-  assert.deepEqual(partitions.get('orders-0')!.head, {
+  const orders = partitions.get('orders-0')!;
+  assert.deepEqual(firstHead(orders.log!, stored.key, orders.leaderEpoch), {
     startOffset: 0,
     endOffset: 35,
     sizeBytes: stored.manifest.segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0),
@@ -90,23 +93,20 @@ test('a restored partition has what was stored, and continues behind everything 
       [3, 0],
       [9, 35],
     ],
-    beginAt: 60,
+    beginAt: 35,
   });
-  assert.equal(partitions.get('orders-0')!.lastKnownEnd, 50);
-  assert.match(partitions.get('orders-0')!.problem, /last records/);
-  const { head, refill, endOffset } = partitions.get('state-0')!;
-  assert.deepEqual([head?.beginAt, head?.manifest, refill, endOffset], [0, '', 'segments', 7]);
-  assert.equal(partitions.get('local-0')!.head?.beginAt, 300);
+  assert.deepEqual([orders.lastKnownEnd, orders.continueAt, orders.log!.isRefilled], [60, 60, true]);
+  assert.match(orders.problem, /last records/);
+  const { log, endOffset, continueAt } = partitions.get('state-0')!;
+  assert.deepEqual([log?.beginAt, log?.kept.length, log?.appended.length, endOffset, continueAt], [0, 0, 1, 7, 9]);
+  assert.equal(partitions.get('local-0')!.continueAt, 300);
   assert.deepEqual([partitions.get('local-0')!.startOffset, partitions.get('local-0')!.endOffset], [200, 200]);
   assert.match(partitions.get('local-0')!.problem, /not copied \(remote.storage.enable\)/);
   const registry = partitions.get('_schemas-0')!;
-  assert.deepEqual([registry.startOffset, registry.endOffset, registry.refill], [3, 10, 'schemas']);
-  // A compacted partition ends where its last copied record does, so nobody may be ahead of that.
-  const [billing] = planGroups(plan);
-  assert.deepEqual([billing?.offsets, billing?.setBack], [2, 1]);
+  assert.deepEqual([registry.startOffset, registry.endOffset, registry.schemas], [3, 10, schemas]);
   assert.deepEqual(
-    billing?.restored.offsets.map((each) => each.offset),
-    [60, 7],
+    plan.groups[0]?.offsets.map((each) => each.offset),
+    [60, 9],
   );
 });
 
@@ -122,7 +122,7 @@ test('an older manifest counts if objects of the newest are missing, or else wha
   await store.remove([older.manifest.segments[0]!.key]);
   const left = await look();
   assert.deepEqual([left?.manifestKey, left?.startOffset], [newer.key, 20]);
-  assert.match(lossAtStart(left!).problem, /offsets 0 to 19 are lost/);
+  assert.match(startOf(left!, 0).problem, /offsets 0 to 19 are lost/);
   await store.put(newer.key, Buffer.from('damaged'));
   assert.equal((await look())?.manifestKey, older.key);
 });
@@ -193,12 +193,12 @@ test('a cluster with fewer topics than the one it was restored from is no full r
   };
   await copy('lost', 'a', 'b');
   await copy('next');
-  await markSuccessor(store, 'lost', 'next', 'done');
+  await markSuccessor(store, 'lost', 'next', { state: 'done' });
   assert.equal(await chosen(), 'lost');
   await copy('next', 'a');
   await assert.rejects(chosen, /lost \(2 topics, .*next \(1 topic, /);
   await copy('next', 'a', 'b');
   assert.equal(await chosen(), 'next');
-  await markSuccessor(store, 'lost', 'next', 'begun');
+  await markSuccessor(store, 'lost', 'next', { state: 'begun' });
   await assert.rejects(chosen, /several clusters/);
 });

@@ -170,6 +170,44 @@ test('three nodes are restored as one, from a folder', (t) =>
     await cluster.stop();
   }));
 
+test('a restore that fails for a topic prints its report, exits with an error, and is completed by a second attempt', async (t) => {
+  const store = memoryStore();
+  await (await busyCluster(t, store)).stop();
+  const hidden = new Map<string, Buffer>();
+  for await (const { key } of store.list('topics/state/'))
+    if (key.includes('/segments/')) hidden.set(key, await store.get(key));
+  for (const [key, bytes] of hidden) await store.put(key, Buffer.alloc(bytes.length));
+  const cluster = await startCluster(t, store);
+  const { code, stdout, stderr } = await runInProcess(['cluster', 'restore', ...cluster.options.slice(2)]);
+  assert.deepEqual([code, /orders +1 +0 +2 +0/.test(stdout)], [1, true], stdout + stderr);
+  assert.match(stderr, /not complete: the topic state could not be restored. A record batch of .* is damaged/);
+  assert.doesNotMatch(stderr, /^restored$/m);
+  await command(cluster, ['topic', 'create', 'meanwhile']);
+  for (const [key, bytes] of hidden) await store.put(key, bytes);
+  await command(cluster, ['cluster', 'restore']);
+  assert.deepEqual(await recordsOf(replica(cluster, 'state', 0)), ['0 a 1', '1 b 2', '2 a 3']);
+});
+
+test('the schemas of a topic that was created again are restored, not those of its predecessor', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  for (const schema of ['old', 'new']) {
+    if (schema === 'new') await command(lost, ['topic', 'delete', '_schemas']);
+    await command(lost, ['topic', 'create', '_schemas', '--partitions', '1']);
+    await command(lost, ['produce', '_schemas'], `${schema}\n`);
+    await eventually(async () => {
+      for await (const { key } of store.list('clusters/')) {
+        if (key.includes('/schemas/') && (await store.get(key).catch(() => '')).includes(schema)) return true;
+      }
+      return false;
+    }, `the ${schema} schema is copied`);
+  }
+  await lost.stop();
+  const cluster = await startCluster(t, store);
+  await command(cluster, ['cluster', 'restore']);
+  assert.deepEqual(await recordsOf(replica(cluster, '_schemas', 0)), ['0 null new']);
+});
+
 test('a node that stops in order copies the newest high watermarks first', async (t) => {
   const store = memoryStore();
   const lost = await startCluster(t, store, { settings: { 'recovery.copy.interval.ms': 3_600_000 } });

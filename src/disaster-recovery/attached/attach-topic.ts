@@ -1,5 +1,6 @@
 import { type Clock, newUuid, type Random, type Uuid } from '../../base/index.ts';
-import type { LogId, RemoteHead } from '../../log/index.ts';
+import { ledgerOf, wholeEnd } from '../../copies/index.ts';
+import type { LogId, Offset, RemoteHead } from '../../log/index.ts';
 import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -13,6 +14,8 @@ import { findPartitions, findTopicIds, newestManifest } from './source-topic.ts'
  * leaders of lower ones, so the source must never catch up.
  */
 const EPOCHS_AHEAD = 1_000_000;
+/** Kafka's default for transaction.max.timeout.ms. */
+const HOLD_BACK_MS = 900_000;
 
 export interface AttachOptions {
   /** That of this cluster. */
@@ -58,8 +61,9 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     if (found === undefined) continue;
     const key = manifestKey({ topic: topic.name, topicId: id, partition }, { term: 0, counter: 0 });
     await store.put(key, found.bytes);
-    const head = headOf(decodeManifest(found.bytes, found.key), key);
-    heads.set(partition, { ...head, epochs: raised(head, topic.firstHeads?.[partition]) });
+    const manifest = decodeManifest(found.bytes, found.key);
+    const head = headOf(manifest, key);
+    heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
   const count = partitions.at(-1)! + 1;
@@ -73,14 +77,33 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
   };
 }
 
-/** What an attached partition shows with this manifest of its source, of which `key` is a copy. */
-export function headOf({ startOffset, endOffset, segments, epochs }: RemoteManifest, key: string): RemoteHead {
+/**
+ * What an attached partition shows with this manifest of its source, of which `key` is a copy. `shownTo`: the end that it has
+ * already.
+ */
+export function headOf(manifest: RemoteManifest, key: string, shownTo = 0): RemoteHead {
+  const { startOffset, segments } = manifest;
+  const endOffset = Math.min(manifest.endOffset, Math.max(startOffset, shownTo, endWithWholeTransactions(manifest)));
   const sizeBytes = segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
+  const epochs = manifest.epochs.filter(([, offset]) => offset <= endOffset);
   return { startOffset, endOffset, sizeBytes, manifest: key, epochs, beginAt: endOffset };
 }
 
-function raised({ epochs, endOffset }: RemoteHead, earlier: RemoteHead | null | undefined): RemoteHead['epochs'] {
-  const last = Math.max((epochs.at(-1)?.[0] ?? 0) + EPOCHS_AHEAD, earlier?.epochs.at(-1)?.[0] ?? 0);
+/** Records are held back until the store has the rest of their transaction, but transactions can overlap without end. */
+function endWithWholeTransactions(manifest: RemoteManifest): Offset {
+  const { endOffset, segments } = manifest;
+  const end = wholeEnd(ledgerOf(manifest), endOffset);
+  const heldBack = segments.filter(({ nextOffset }) => nextOffset > end);
+  const waitedMs = (heldBack.at(-1)?.copiedMs ?? 0) - (heldBack[0]?.copiedMs ?? 0);
+  return waitedMs > HOLD_BACK_MS ? endOffset : end;
+}
+
+function raised(
+  { epochs, endOffset }: RemoteHead,
+  source: RemoteManifest,
+  earlier: RemoteHead | null | undefined,
+): RemoteHead['epochs'] {
+  const last = Math.max((source.epochs.at(-1)?.[0] ?? 0) + EPOCHS_AHEAD, earlier?.epochs.at(-1)?.[0] ?? 0);
   return [...epochs, [last, endOffset]];
 }
 

@@ -81,7 +81,7 @@ export class AttachedTopics {
     if (found === undefined) return;
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
     const key = manifestKey(own, { term: leaderEpoch, counter: this.#counter++ });
-    const head = headOf(decodeManifest(found.bytes, found.key), key);
+    const head = headOf(decodeManifest(found.bytes, found.key), key, partition.status.logEndOffset);
     if (head.endOffset < partition.status.logEndOffset) return;
     await store.put(key, found.bytes);
     if (!(await partition.proposeRemoteHead(head))) return;

@@ -2,7 +2,7 @@ import type { Offset } from '../../log/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { Partition, PartitionDirectory } from '../../replication/index.ts';
-import { copyPrefix } from '../format/keys.ts';
+import { copyPrefix, schemasNumber } from '../format/keys.ts';
 import { CopySeries } from './copy-series.ts';
 
 const READ_BYTES = 1_048_576;
@@ -23,6 +23,7 @@ export interface SchemaCopiesOptions {
  */
 export class SchemaCopies {
   readonly #options: SchemaCopiesOptions;
+  #topicId = '';
   #term = -1;
   #copiedEnd: Offset = 0;
   #series: CopySeries | undefined;
@@ -37,10 +38,17 @@ export class SchemaCopies {
     const partition = partitions.get(schemaTopic, 0);
     if (partition?.status.isLeader !== true) return;
     const { leaderEpoch, highWatermark } = partition.status;
-    if (leaderEpoch !== this.#term || this.#series === undefined) {
+    const { topicId } = partition;
+    if (topicId !== this.#topicId || leaderEpoch !== this.#term || this.#series === undefined) {
+      this.#topicId = topicId;
       this.#term = leaderEpoch;
-      this.#copiedEnd = 0;
-      this.#series = new CopySeries(store, copyPrefix(metadata.clusterId, 'schemas'), leaderEpoch);
+      // Also an empty topic is copied, or the copy of its predecessor would be restored.
+      this.#copiedEnd = -1;
+      this.#series = new CopySeries(
+        store,
+        copyPrefix(metadata.clusterId, 'schemas', schemasNumber(topicId)),
+        leaderEpoch,
+      );
     }
     if (highWatermark === this.#copiedEnd) return;
     const batches = await readAll(partition, highWatermark);

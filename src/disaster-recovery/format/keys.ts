@@ -4,7 +4,7 @@ import type { Uuid } from '../../base/index.ts';
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
  * clusters/<cluster id>/watermarks/<version>            high watermarks and leader epochs of all partitions
  * clusters/<cluster id>/offsets/<partition>/<version>   committed offsets of the groups in a partition of __consumer_offsets
- * clusters/<cluster id>/schemas/<version>               the batches of the schema registry's topic
+ * clusters/<cluster id>/schemas/<number>/<version>      the batches of the schema registry's topic; see schemasNumber
  * clusters/<cluster id>/alive/<version>                 written again and again while the cluster runs
  * clusters/<cluster id>/successors/<cluster id>         another cluster was restored from this one, and owns its topics
  */
@@ -16,10 +16,18 @@ const KINDS = ['metadata', 'watermarks', 'offsets', 'schemas', 'alive'] as const
 
 export type CopyKind = (typeof KINDS)[number];
 
-/** Begins the keys of one kind of copy of a cluster; `partition` for offsets only. */
+/** Begins the keys of one kind of copy of a cluster; `partition` for offsets, and a number for schemas. */
 export function copyPrefix(clusterId: Uuid, kind: CopyKind, partition?: number): string {
   const folder = `${CLUSTERS}${clusterId}/${kind}/`;
   return partition === undefined ? folder : `${folder}${partition}/`;
+}
+
+/**
+ * Stands for the id of the schema registry's topic. Terms begin anew when it is created again, so its versions need a folder of
+ * their own. Release 0.2 wrote them without one.
+ */
+export function schemasNumber(topicId: Uuid): number {
+  return Buffer.from(topicId, 'base64url').readUIntBE(0, 6);
 }
 
 /** The folder that names the clusters restored from this one. */
@@ -51,7 +59,7 @@ export interface CopyKey extends CopyVersion {
   readonly key: string;
   readonly clusterId: Uuid;
   readonly kind: CopyKind;
-  /** -1 unless it contains offsets. */
+  /** -1 if the key has no number. */
   readonly partition: number;
 }
 
@@ -61,7 +69,8 @@ const SUCCESSOR = new RegExp(`^${CLUSTERS}([\\w-]+)/${SUCCESSORS}/([\\w-]+)$`);
 /** Undefined if `key` is not that of a copy. */
 export function parseCopyKey(key: string): CopyKey | undefined {
   const [, clusterId, kind, partition, term, counter] = COPY.exec(key) ?? [];
-  if (clusterId === undefined || (partition !== undefined) !== (kind === 'offsets')) return undefined;
+  if (clusterId === undefined) return undefined;
+  if (kind !== 'schemas' && (partition !== undefined) !== (kind === 'offsets')) return undefined;
   return {
     key,
     clusterId,

@@ -1,7 +1,8 @@
 import type { Clock, Logger, Uuid } from '../../base/index.ts';
-import type { ClusterRestoreRequest, NodeCalls, RestoreReport, RestoreStep } from '../../cluster/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import type { ClusterRestoreRequest, NodeCalls, RestoreStep } from '../../cluster/index.ts';
+import { type LiveConfig, ResourceType } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
+import type { Transaction } from '../../copies/index.ts';
 import { ApiError, type Controller, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -9,20 +10,23 @@ import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
+import { asApiError } from '../source/stored-batches.ts';
 import { findStoredPartitions } from '../source/stored-partitions.ts';
 import { chooseCluster } from './choose-cluster.ts';
+import { clusterReport, lossesOf } from './cluster-report.ts';
+import { interrupted } from './fill-log.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
-import { planGroups, restoreGroup } from './restore-offsets.ts';
-import { planRestore, type RestorePlan } from './restore-plan.ts';
-import { restoreSettings, type SettingCounts, skipProducerIds } from './restore-settings.ts';
-import { interrupted, restoreTopic } from './restore-topic.ts';
-import { isRestored, markSuccessor, type RestoreState } from './succession.ts';
+import { restoreGroup } from './restore-offsets.ts';
+import { type PlannedTopic, planRestore, type RestorePlan } from './restore-plan.ts';
+import { restoreSettings, skipProducerIds } from './restore-settings.ts';
+import { restoreTopic } from './restore-topic.ts';
+import { type Losses, markSuccessor, readSuccession, type Succession } from './succession.ts';
 import { surveyClusters } from './survey.ts';
 import { topicsToReplace } from './target-check.ts';
-import { transferPartition } from './transfer.ts';
 
 /** Topics, and groups, that are restored at the same time. */
 const AT_ONCE = 8;
+const NAMED_MAX = 10;
 
 export interface ClusterRestoreOptions {
   /** That of this cluster. */
@@ -49,6 +53,9 @@ export class ClusterRestore {
   readonly #notes: string[] = [];
   /** Ids of the empty topics that make room for restored ones, by name. */
   readonly #replaced = new Map<string, Uuid>();
+  readonly #failures: { readonly name: string; readonly reason: string }[] = [];
+  /** By topic id and partition. */
+  readonly #unverified = new Map<Uuid, readonly (readonly Transaction[])[]>();
   #done = 0;
   #total = 0;
 
@@ -57,46 +64,82 @@ export class ClusterRestore {
     this.#isSameStore = options.source.description === options.store.description;
   }
 
-  /** Rejects with ApiError or ObjectStoreError. */
+  /** Rejects with ApiError or ObjectStoreError; after the report if only some topics or groups have failed. */
   async *run(): AsyncIterable<RestoreStep> {
-    const { metadata, controller, source, config, request } = this.#options;
+    const { metadata, controller, source, request } = this.#options;
     const ownId = metadata.clusterId;
     const clusters = await surveyClusters(source, await listClusters(source));
     const cluster = chooseCluster(clusters, ownId, request.clusterId, source.description);
-    if (!request.dryRun) {
-      await this.#refuseSecondTime(cluster.clusterId);
-      yield* this.#refuseLive(cluster);
-    }
+    const earlier = request.dryRun ? undefined : await this.#refuseSecondTime(cluster.clusterId);
+    if (!request.dryRun) yield* this.#refuseLive(cluster);
     yield this.#step('reading the copies');
-    const lost = await readClusterSource(source, cluster);
-    const isWanted = ({ topicId }: { topicId: string }): boolean =>
-      lost.metadata === undefined || lost.metadata.topicById(topicId) !== undefined;
-    const stored = await findStoredPartitions(source, isWanted);
-    const isCompacted = (configs: ReadonlyMap<string, string>): boolean => config.topicSettings(configs).cleanupCompact;
-    const schemaTopic = config.string('kafkastore.topic');
-    const plan = planRestore({ source: lost, stored, schemaTopic, isCompacted });
-    this.#notes.push(...lost.problems, ...stored.problems);
-    if (lost.metadata === undefined) this.#noteMissingMetadata(plan);
-    else if (plan.topics.length === 0) this.#notes.push('The cluster had no topics when its metadata were copied.');
-    const groups = planGroups(plan);
+    const lost = await readClusterSource(source, cluster, this.#options.config.string('kafkastore.topic'));
+    const plan = await this.#plan(lost);
+    const present = new Set(
+      plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
+    );
+    const losses = (): Losses => lossesOf(plan, this.#unverified, present, earlier?.losses);
     if (!request.dryRun) {
-      this.#total = plan.topics.length + groups.length + 1;
-      for (const topic of topicsToReplace(plan, metadata, await this.#watermarks())) {
+      this.#total = plan.topics.length + plan.groups.length + 1;
+      for (const topic of topicsToReplace(plan, metadata, await this.#watermarks(), earlier !== undefined)) {
         this.#replaced.set(topic.name, topic.id);
       }
-      await this.#mark(cluster.clusterId, 'begun');
+      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
       await skipProducerIds(lost.metadata, metadata, controller);
       this.#done++;
+      // Deleting a topic deletes the offsets that have its name.
+      for (const id of this.#replaced.values()) await controller.deleteTopic(id);
       // Before their topics exist, so that no consumer finds a topic and not its offset.
-      yield* this.#each('groups', groups, ({ restored }) => restoreGroup(this.#options, restored));
-      yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic, lost));
+      yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
+      yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));
     }
-    const report = this.#report(lost, plan, groups, counts);
-    if (!request.dryRun) await this.#mark(cluster.clusterId, 'done');
+    const notes = [...this.#notes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
+    const report = clusterReport(lost, plan, losses(), counts, notes);
+    if (this.#failures.length > 0) {
+      yield { ...this.#step('not everything is restored'), report };
+      throw this.#incomplete();
+    }
+    if (!request.dryRun) await this.#mark(cluster.clusterId, { state: 'done' });
     yield { message: request.dryRun ? 'nothing was changed' : 'restored', done: 1, total: 1, report };
+  }
+
+  async #plan(lost: ClusterSource): Promise<RestorePlan> {
+    const { source, config } = this.#options;
+    const { metadata } = lost;
+    const unknown = new Set<string>();
+    const stored = await findStoredPartitions(source, ({ topic, topicId }) => {
+      if (metadata === undefined || metadata.topicById(topicId) !== undefined) return true;
+      const isOwn = this.#options.metadata.topicById(topicId) !== undefined;
+      if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
+      return false;
+    });
+    // The default of the lost cluster is restored too.
+    const policy = metadata?.dynamicConfigs(ResourceType.Broker, '').get('log.cleanup.policy');
+    const defaults = policy === undefined ? [] : [['cleanup.policy', policy] as const];
+    const isCompacted = (configs: ReadonlyMap<string, string>): boolean =>
+      config.topicSettings(new Map([...defaults, ...configs])).cleanupCompact;
+    const plan = planRestore({ source: lost, stored, schemaTopic: config.string('kafkastore.topic'), isCompacted });
+    this.#notes.push(...lost.problems, ...stored.problems);
+    if (metadata === undefined) this.#noteMissingMetadata(plan);
+    else if (plan.topics.length === 0) this.#notes.push('The cluster had no topics when its metadata were copied.');
+    if (unknown.size > 0) {
+      this.#notes.push(
+        `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
+      );
+    }
+    return plan;
+  }
+
+  #incomplete(): ApiError {
+    const [first, ...others] = this.#failures;
+    const more = others.length === 0 ? '' : ` and ${others.length} more`;
+    return new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `The restore is not complete: ${first!.name}${more} could not be restored. ${first!.reason} Remove the cause and repeat the command: it continues with what is missing.`,
+    );
   }
 
   /** Refuses a cluster that runs, or whose successor runs: both would write to the same objects. */
@@ -121,15 +164,16 @@ export class ClusterRestore {
     }
   }
 
-  #mark(clusterId: Uuid, state: RestoreState): Promise<void> {
+  #mark(clusterId: Uuid, succession: Succession): Promise<void> {
     const { store, metadata } = this.#options;
-    return markSuccessor(store, clusterId, metadata.clusterId, state);
+    return markSuccessor(store, clusterId, metadata.clusterId, succession);
   }
 
   /** Users and topics that were deleted since must not come back. */
-  async #refuseSecondTime(clusterId: Uuid): Promise<void> {
+  async #refuseSecondTime(clusterId: Uuid): Promise<(Succession & { readonly state: 'begun' }) | undefined> {
     const { store, metadata } = this.#options;
-    if (!(await isRestored(store, clusterId, metadata.clusterId))) return;
+    const succession = await readSuccession(store, clusterId, metadata.clusterId);
+    if (succession?.state !== 'done') return succession;
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
       `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
@@ -143,16 +187,9 @@ export class ClusterRestore {
     return watermarks;
   }
 
-  async #restoreTopic(topic: RestorePlan['topics'][number], { schemas }: ClusterSource): Promise<void> {
-    const { source, store, controller, signal } = this.#options;
-    if (!this.#isSameStore) {
-      for (const { stored, refill } of topic.partitions) {
-        if (stored !== undefined && refill === undefined) await transferPartition(source, store, stored, signal);
-      }
-    }
-    const replaced = this.#replaced.get(topic.name);
-    if (replaced !== undefined) await controller.deleteTopic(replaced);
-    await restoreTopic({ ...this.#options, store: source }, topic, schemas);
+  async #restoreTopic(topic: PlannedTopic): Promise<void> {
+    const { source, store } = this.#options;
+    this.#unverified.set(topic.id, await restoreTopic({ ...this.#options, store: source, ownStore: store }, topic));
   }
 
   /** Works on some at a time. What fails is noted, and the others go on. */
@@ -169,9 +206,10 @@ export class ClusterRestore {
           try {
             await work(item);
           } catch (error) {
-            if (!(error instanceof ApiError) || this.#options.signal.aborted) throw error;
+            const reason = asApiError(error)?.message;
+            if (reason === undefined || this.#options.signal.aborted) throw error;
             const name = 'name' in item ? `the topic ${item.name}` : `the group ${item.group}`;
-            this.#notes.push(`Not restored: ${name}. ${error.message}`);
+            this.#failures.push({ name, reason });
           }
           this.#done++;
         }),
@@ -191,25 +229,5 @@ export class ClusterRestore {
 
   #step(message: string): RestoreStep {
     return { message, done: this.#done, total: Math.max(this.#total, this.#done + 1), report: undefined };
-  }
-
-  #report(
-    lost: ClusterSource,
-    { topics }: RestorePlan,
-    groups: ReturnType<typeof planGroups>,
-    counts: SettingCounts,
-  ): RestoreReport {
-    return {
-      clusterId: lost.clusterId,
-      copiedMs: lost.copiedMs,
-      partitions: topics.flatMap(({ partitions }) =>
-        partitions.map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem }) => {
-          return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem };
-        }),
-      ),
-      groups: groups.map(({ group, offsets, setBack }) => ({ group, offsets, setBack })),
-      ...counts,
-      notes: this.#notes,
-    };
   }
 }

@@ -1,13 +1,13 @@
 import { type Clock, Steps, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
-import type { Offset } from '../../log/index.ts';
+import { LogError, type Offset } from '../../log/index.ts';
 import { ApiError, type MetadataView, nextEvent } from '../../metadata/index.ts';
-import { batchHeader, buildTransactionMarker, ErrorCode } from '../../protocol/index.ts';
-import type { AppendResult, Partition, PartitionDirectory } from '../../replication/index.ts';
+import { batchHeader, ErrorCode } from '../../protocol/index.ts';
+import type { AppendResult, Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
 
 const APPEND = 'recovery.append';
-const END_TRANSACTIONS = 'recovery.end-transactions';
+const FINISH = 'recovery.finish';
 const CALL_TIMEOUT_MS = 30_000;
 /** How long a partition may be without a leader. */
 const LEADER_WAIT_MS = 60_000;
@@ -24,9 +24,21 @@ interface AppendRequest extends PartitionRequest {
   readonly batches: string;
 }
 
+interface FinishRequest extends PartitionRequest {
+  readonly startOffset: Offset;
+}
+
+export interface RefilledPartitions {
+  get(topic: string, partition: number): RefilledPartition | undefined;
+}
+
+interface RefilledPartition extends Partition {
+  closeSegment(): Promise<void>;
+}
+
 /** Lets other nodes write the batches of another log to partitions that this node leads. They keep their offsets. */
-export function serveRefill(calls: NodeCalls, partitions: PartitionDirectory, clock: Clock): void {
-  const led = ({ topic, topicId, partition: number }: PartitionRequest): Partition => {
+export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, clock: Clock): void {
+  const led = ({ topic, topicId, partition: number }: PartitionRequest): RefilledPartition => {
     const partition = partitions.get(topic, number);
     if (partition?.topicId === topicId && partition.status.isLeader) return partition;
     throw new ApiError(ErrorCode.NOT_LEADER_OR_FOLLOWER, `This node does not lead ${topic}-${number}.`);
@@ -45,14 +57,17 @@ export function serveRefill(calls: NodeCalls, partitions: PartitionDirectory, cl
     checkAppended(partition, await Promise.all(appends));
     return partition.status.logEndOffset;
   });
-  calls.serve(END_TRANSACTIONS, async (request: PartitionRequest): Promise<void> => {
+  calls.serve(FINISH, async (request: FinishRequest): Promise<void> => {
     const partition = led(request);
-    for (const producer of await partition.activeProducers()) {
-      const { producerId, producerEpoch, coordinatorEpoch, currentTxnStartOffset } = producer;
-      if (currentTxnStartOffset === -1 || typeof producerId !== 'number') continue;
-      const end = { producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch), committed: false };
-      const marker = buildTransactionMarker({ ...end, timestampMs: clock.wallMs() });
-      checkAppended(partition, [await append(partition, marker, partition.status.logEndOffset)]);
+    try {
+      const { logStartOffset, highWatermark } = partition.status;
+      const startOffset = Math.min(request.startOffset, highWatermark);
+      if (startOffset > logStartOffset) await partition.deleteRecordsBefore(startOffset);
+      // Only closed segments are copied, and the objects that these batches came from are about to be deleted.
+      await partition.closeSegment();
+    } catch (error) {
+      if (!(error instanceof LogError)) throw error;
+      throw new ApiError(ErrorCode.KAFKA_STORAGE_ERROR, error.message);
     }
   });
 }
@@ -74,7 +89,7 @@ export interface RefillOptions {
   readonly clock: Clock;
 }
 
-interface TopicToFill {
+export interface TopicToFill {
   readonly name: string;
   readonly id: Uuid;
 }
@@ -92,9 +107,14 @@ export function sendBatches(
   return askLeader(options, APPEND, topic, partition, { batches: batches.toString('base64') });
 }
 
-/** Aborts the transactions whose ends are not among the batches, as otherwise nobody would end them. */
-export function endTransactions(options: RefillOptions, topic: TopicToFill, partition: number): Promise<void> {
-  return askLeader(options, END_TRANSACTIONS, topic, partition, {});
+/** To be called after the last batch. The log starts at `startOffset` then, also within a batch. */
+export function finishLog(
+  options: RefillOptions,
+  topic: TopicToFill,
+  partition: number,
+  startOffset: Offset,
+): Promise<void> {
+  return askLeader(options, FINISH, topic, partition, { startOffset });
 }
 
 async function askLeader<Result>(

@@ -1,11 +1,9 @@
 import type { Clock } from '../../base/index.ts';
-import type { NodeCalls, RestoredGroup } from '../../cluster/index.ts';
+import type { NodeCalls } from '../../cluster/index.ts';
 import type { GroupCoordinator, GroupOffsets } from '../../coordinator/index.ts';
-import type { Offset } from '../../log/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { RpcError } from '../../transport/index.ts';
-import type { RestorePlan } from './restore-plan.ts';
 
 const METHOD = 'recovery.offsets';
 const CALL_TIMEOUT_MS = 15_000;
@@ -18,31 +16,6 @@ export function serveOffsets(calls: NodeCalls, groups: Pick<GroupCoordinator, 'r
     const errorCode = await groups.restoreOffsets(offsets);
     if (errorCode !== ErrorCode.NONE)
       throw new ApiError(errorCode, `The offsets of ${offsets.group} are not restored.`);
-  });
-}
-
-/** The offsets of a group in the restored cluster, with those set back that are above the end of their partition. */
-export interface GroupToRestore extends RestoredGroup {
-  readonly restored: GroupOffsets;
-}
-
-export function planGroups({ topics, groups }: RestorePlan): readonly GroupToRestore[] {
-  const ends = new Map<string, Offset>();
-  for (const { partitions } of topics) {
-    for (const { topic, partition, refill, endOffset } of partitions) {
-      // Other partitions continue above all offsets that were committed.
-      if (refill !== undefined) ends.set(`${topic}/${partition}`, endOffset);
-    }
-  }
-  return groups.map(({ group, offsets }) => {
-    let setBack = 0;
-    const restored = offsets.map((each) => {
-      const end = ends.get(`${each.topic}/${each.partition}`) ?? Number.POSITIVE_INFINITY;
-      if (each.offset <= end) return each;
-      setBack++;
-      return { ...each, offset: end };
-    });
-    return { group, offsets: offsets.length, setBack, restored: { group, offsets: restored } };
   });
 }
 

@@ -1,17 +1,31 @@
-import type { Uuid } from '../../base/index.ts';
+import { type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
-import type { Offset, RemoteHead } from '../../log/index.ts';
+import { chooseGeneration, generationsByName, lastCopiedMs, ledgerOf } from '../../copies/index.ts';
+import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
-import { lossAtStart, type StoredPartition, type StoredTopics } from '../source/stored-partitions.ts';
-import { emptyHead, firstHead, type LastKnown } from './first-head.ts';
+import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
+import { RESTORING } from './fill-log.ts';
+import { type LogPlan, planLog } from './log-plan.ts';
+
+/** How far a partition had been written, as far as that is known. */
+interface LastKnown {
+  readonly leaderEpoch: LeaderEpoch;
+  readonly startOffset: Offset;
+  /** -1: unknown. */
+  readonly endOffset: Offset;
+}
 
 export interface PlannedPartition extends RestoredPartition {
-  readonly head: RemoteHead | null;
-  readonly stored: StoredPartition | undefined;
-  /** What is appended to the new log, because the nodes need all of it. */
-  readonly refill: 'segments' | 'schemas' | undefined;
+  readonly leaderEpoch: LeaderEpoch;
+  /** See Extent. */
+  readonly continueAt: Offset;
+  readonly stored?: StoredPartition;
+  /** Absent if the store has no segments to restore. */
+  readonly log?: LogPlan;
+  /** The batches of the schema registry's topic, which replace the segments. */
+  readonly schemas?: Buffer;
 }
 
 export interface PlannedTopic {
@@ -27,12 +41,6 @@ export interface RestorePlan {
   readonly topics: readonly PlannedTopic[];
   readonly groups: readonly GroupOffsets[];
 }
-
-/**
- * The setting `remote.source` of a topic whose batches are being appended. It refuses producers, and keeps the objects in
- * the store until all batches were read.
- */
-export const RESTORING = 'restore';
 
 const LATE = 'The last records were not copied yet.';
 
@@ -57,28 +65,30 @@ export interface PlanOptions {
 
 /** Decides what the restored cluster will contain. Pure. */
 export function planRestore({ source, stored, schemaTopic, isCompacted }: PlanOptions): RestorePlan {
-  const committed = largestCommitted(source.groups);
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
   const facts = source.metadata === undefined ? factsOfManifests(partitionsOf) : factsOfMetadata(source.metadata);
+  const groups = offsetsOf(facts, source.groups);
+  const committed = largestCommitted(groups);
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, configs, replicationFactor } = topic;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
-    const partitions = Array.from({ length: topic.partitions }, (_, partition) => {
+    // Partitions may have been added after the metadata was copied.
+    const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
+    const partitions = Array.from({ length }, (_, partition) => {
       const watermark = source.watermarks.get(id, partition);
-      const lastKnownEnd = watermark?.highWatermark ?? -1;
       const last: LastKnown = {
         leaderEpoch: Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? 0),
         startOffset: watermark?.startOffset ?? 0,
-        endOffset: Math.max(0, lastKnownEnd, committed.get(`${name}/${partition}`) ?? 0),
+        endOffset: Math.max(watermark?.highWatermark ?? -1, committed.get(`${name}/${partition}`) ?? -1),
       };
       if (name === schemaTopic && partition === 0 && source.schemas !== undefined && source.schemas.length > 0) {
-        return planSchemas(name, source.schemas, last, lastKnownEnd);
+        return planSchemas(name, source.schemas, last);
       }
-      return planPartition(topic, partition, found.get(partition), last, lastKnownEnd, isCompacted(configs));
+      return planPartition(topic, partition, found.get(partition), last, isCompacted(configs));
     });
     return { name, id, replicationFactor, configs, partitions };
   });
-  return { topics, groups: source.groups };
+  return { topics, groups };
 }
 
 function planPartition(
@@ -86,58 +96,62 @@ function planPartition(
   partition: number,
   stored: StoredPartition | undefined,
   last: LastKnown,
-  lastKnownEnd: Offset,
   isCompacted: boolean,
 ): PlannedPartition {
-  const facts = { topic, partition, lastKnownEnd };
+  const facts = { topic, partition, leaderEpoch: last.leaderEpoch, lostAtStart: 0 };
   // It is attached again, and only needs higher leader epochs.
   if (configs.has('remote.source')) {
-    const head = emptyHead(0, last.leaderEpoch);
-    const nothing = { startOffset: 0, endOffset: 0, lastKnownEnd: -1, lostAtStart: 0, problem: '' };
-    return { ...facts, ...nothing, head, stored, refill: undefined };
+    return { ...facts, startOffset: 0, endOffset: 0, lastKnownEnd: -1, continueAt: 0, problem: '' };
   }
-  const { startOffset = last.startOffset, manifest } = stored ?? {};
-  const endOffset = manifest?.endOffset ?? startOffset;
-  const { lostAtStart } = stored === undefined ? { lostAtStart: 0 } : lossAtStart(stored);
-  const problem = problemOf(configs, stored, startOffset, lastKnownEnd);
-  const found = { ...facts, stored, startOffset, endOffset, lostAtStart, problem };
-  if (isCompacted && stored !== undefined) {
-    return { ...found, head: emptyHead(startOffset, last.leaderEpoch), refill: 'segments' };
+  if (stored === undefined) {
+    const { startOffset, endOffset: lastKnownEnd } = last;
+    const problem = lastKnownEnd > startOffset ? whyNotStored(configs) : '';
+    const continueAt = Math.max(startOffset, lastKnownEnd);
+    return { ...facts, startOffset, endOffset: startOffset, lastKnownEnd, continueAt, problem };
   }
-  return { ...found, head: firstHead(stored, last), refill: undefined };
+  const { manifest } = stored;
+  const { startOffset, lostAtStart, problem: loss } = startOf(stored, last.startOffset);
+  const endOffset = Math.max(startOffset, manifest.endOffset);
+  const ledger = ledgerOf(manifest);
+  // The ledger may know of batches that are newer than the watermarks.
+  const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), last.endOffset);
+  const continueAt = Math.max(endOffset, lastKnownEnd);
+  const problem = loss || (endOffset < lastKnownEnd ? LATE : '');
+  const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
+  return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
 }
 
 /** The copy of the schemas has the whole log, and is newer than its segments in the store. */
-function planSchemas(topic: string, schemas: Buffer, last: LastKnown, lastKnownEnd: Offset): PlannedPartition {
+function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPartition {
   const batches = [...iterateBatches(schemas)];
-  const startOffset = batchHeader.baseOffset(schemas, 0);
   const endOffset = batchHeader.lastOffset(schemas, batches.at(-1)!) + 1;
   return {
     topic,
     partition: 0,
-    lastKnownEnd,
-    startOffset,
+    leaderEpoch: last.leaderEpoch,
+    lastKnownEnd: last.endOffset,
+    startOffset: batchHeader.baseOffset(schemas, 0),
     endOffset,
+    continueAt: Math.max(endOffset, last.endOffset),
     lostAtStart: 0,
-    problem: endOffset < lastKnownEnd ? LATE : '',
-    head: emptyHead(startOffset, last.leaderEpoch),
-    stored: undefined,
-    refill: 'schemas',
+    problem: endOffset < last.endOffset ? LATE : '',
+    schemas,
   };
 }
 
-function problemOf(
-  configs: ReadonlyMap<string, string>,
-  stored: StoredPartition | undefined,
-  start: Offset,
-  end: Offset,
-): string {
-  if (stored === undefined) {
-    if (end <= start) return '';
-    const isTiered = configs.get('remote.storage.enable') === 'true';
-    return isTiered ? 'The store has nothing usable of it.' : 'The topic was not copied (remote.storage.enable).';
-  }
-  return lossAtStart(stored).problem || (stored.manifest.endOffset < end ? LATE : '');
+function whyNotStored(configs: ReadonlyMap<string, string>): string {
+  const isTiered = configs.get('remote.storage.enable') === 'true';
+  return isTiered ? 'The store has nothing usable of it.' : 'The topic was not copied (remote.storage.enable).';
+}
+
+/** Without the offsets of other topics with these names: the copies of offsets and metadata are not of the same moment. */
+function offsetsOf(topics: readonly TopicFacts[], groups: readonly GroupOffsets[]): readonly GroupOffsets[] {
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  const isRestored = ({ topic, topicId }: CopiedOffset): boolean =>
+    topicId === ZERO_UUID ? ids.has(topic) : ids.get(topic) === topicId;
+  return groups
+    .map(({ group, offsets }) => ({ group, offsets: offsets.filter(isRestored) }))
+    .filter(({ offsets }) => offsets.length > 0);
 }
 
 /** The end of what any group has consumed: its offsets may be newer than the copied high watermarks. */
@@ -174,21 +188,15 @@ function factsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): Topi
 
 /** Of topics with the same name, the one whose records are the newest was the last. */
 function factsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartition[]>): TopicFacts[] {
-  const newest = new Map<string, { readonly facts: TopicFacts; readonly copiedMs: number }>();
-  for (const [id, partitions] of partitionsOf) {
+  const all = [...partitionsOf].map(([topicId, partitions]) => {
     const manifests = partitions.map(({ manifest }) => manifest);
-    const copiedMs = Math.max(...manifests.map(({ segments }) => segments.at(-1)?.copiedMs ?? 0));
-    const { topic: name, configs } = manifests[0]!;
-    if (copiedMs < (newest.get(name)?.copiedMs ?? -1)) continue;
-    const facts = {
-      name,
-      id,
-      configs: new Map(Object.entries(configs)),
-      partitions: Math.max(...manifests.map(({ partition }) => partition)) + 1,
-      replicationFactor: -1,
-      leaderEpochs: [],
-    };
-    newest.set(name, { facts, copiedMs });
-  }
-  return [...newest.values()].map(({ facts }) => facts).sort((a, b) => (a.name < b.name ? -1 : 1));
+    return { topic: manifests[0]!.topic, topicId, copiedMs: lastCopiedMs(manifests), configs: manifests[0]!.configs };
+  });
+  return [...generationsByName(all).values()]
+    .map((generations) => {
+      const { topic: name, topicId: id, configs } = chooseGeneration(generations)!;
+      const own = settled(new Map(Object.entries(configs)));
+      return { name, id, configs: own, partitions: 0, replicationFactor: -1, leaderEpochs: [] };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

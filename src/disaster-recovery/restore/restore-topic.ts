@@ -1,73 +1,105 @@
-import type { Clock } from '../../base/index.ts';
-import type { NodeCalls } from '../../cluster/index.ts';
 import { ResourceType } from '../../config/index.ts';
-import { ApiError, type Controller, type Metadata, type NewTopic } from '../../metadata/index.ts';
+import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTracker } from '../../copies/index.ts';
+import type { RemoteHead } from '../../log/index.ts';
+import { type Controller, countNodes, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { ErrorCode } from '../../protocol/index.ts';
-import { splitBatches, storedBatches } from '../source/stored-batches.ts';
-import { sendBatches } from './refill.ts';
-import { type PlannedTopic, RESTORING } from './restore-plan.ts';
+import { encodeManifest, manifestKey } from '../../tiering/index.ts';
+import { splitBatches } from '../source/stored-batches.ts';
+import { type FillOptions, fillLog, RESTORING } from './fill-log.ts';
+import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
+import { finishLog, sendBatches } from './refill.ts';
+import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';
+import { transferSegments } from './transfer.ts';
 
-export interface RestoreTopicOptions {
+export interface RestoreTopicOptions extends FillOptions {
   readonly metadata: Metadata;
   readonly controller: Controller;
   /** Completes a topic with `remote.source`. */
   readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
-  readonly calls: NodeCalls;
-  readonly clock: Clock;
-  /** Where the segments are. */
-  readonly store: ObjectStore;
-  readonly signal: AbortSignal;
+  /** The store of this cluster, which may be the one with the segments. */
+  readonly ownStore: ObjectStore;
 }
 
-/** Creates a topic with its old id, unless an earlier attempt did, and completes its log. Rejects with ApiError. */
+/**
+ * Creates a topic with its old id, unless an earlier attempt did, and completes its logs. Returns, by partition, the
+ * transactions that may be incomplete. Rejects with ApiError, ObjectStoreError or RemoteFormatError.
+ */
 export async function restoreTopic(
   options: RestoreTopicOptions,
   topic: PlannedTopic,
-  schemas: Buffer | undefined,
-): Promise<void> {
+): Promise<readonly (readonly Transaction[])[]> {
   const { metadata, controller, attachTopic } = options;
   const { name, id, configs, partitions } = topic;
-  const isRefilled = partitions.some(({ refill }) => refill !== undefined);
+  const isRefilled = partitions.some(({ log, schemas }) => log?.isRefilled === true || schemas !== undefined);
   if (metadata.topicById(id) === undefined) {
-    const wanted = newTopicOf(topic, isRefilled, metadata);
+    const firstHeads: RemoteHead[] = [];
+    for (const partition of partitions) firstHeads.push(await prepareHead(options, partition));
+    const wanted = newTopicOf(topic, isRefilled, firstHeads, metadata);
     const complete = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
     await controller.createTopic(complete, { validateOnly: false });
   }
-  if (!isRefilled || metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) return;
-  for (const partition of partitions) await refillPartition(options, topic, partition, schemas);
-  const finished = new Map([['remote.source', null]]);
-  await controller.alterConfigs(ResourceType.Topic, name, finished, { validateOnly: false });
+  if (metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) return [];
+  const unverified: (readonly Transaction[])[] = [];
+  for (const planned of partitions) {
+    const { partition, log, schemas } = planned;
+    if (schemas !== undefined) await fillSchemas(options, topic, planned, schemas);
+    unverified.push(log?.isRefilled === true ? await fillLog(options, topic, partition, log) : []);
+  }
+  await openTopic(controller, name);
+  return unverified;
 }
 
-async function refillPartition(
+/** Lets producers write to a topic whose logs are complete. */
+export async function openTopic(controller: Controller, name: string): Promise<void> {
+  await controller.alterConfigs(ResourceType.Topic, name, new Map([['remote.source', null]]), { validateOnly: false });
+}
+
+/** Makes sure that the store of this cluster has the objects that the first head names. */
+async function prepareHead(
+  { store, ownStore, clock, signal }: RestoreTopicOptions,
+  { log, stored, schemas, leaderEpoch, startOffset, continueAt }: PlannedPartition,
+): Promise<RemoteHead> {
+  if (log === undefined || stored === undefined) {
+    return emptyHead(schemas === undefined ? continueAt : startOffset, leaderEpoch);
+  }
+  if (log.kept.length === 0) return firstHead(log, '', leaderEpoch);
+  const isSameStore = store.description === ownStore.description;
+  if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
+  if (!isSameStore) await transferSegments(store, ownStore, stored.id, log.kept, signal);
+  // Sorts before the manifests of all leaders, so that another attempt still finds the complete one.
+  const key = manifestKey(stored.id, { term: 0, counter: clock.wallMs() });
+  await ownStore.put(key, encodeManifest(keptManifest(log)), signal);
+  return firstHead(log, key, leaderEpoch);
+}
+
+async function fillSchemas(
   options: RestoreTopicOptions,
   topic: PlannedTopic,
-  { partition, refill, stored, startOffset }: PlannedTopic['partitions'][number],
-  schemas: Buffer | undefined,
+  { partition, startOffset, endOffset, continueAt }: PlannedPartition,
+  schemas: Buffer,
 ): Promise<void> {
-  if (refill === undefined) return;
-  const endOffset = await sendBatches(options, topic, partition, Buffer.alloc(0));
-  const all =
-    refill === 'schemas'
-      ? splitBatches(schemas!, 'the copied schemas')
-      : storedBatches(options.store, stored!, Math.max(endOffset, startOffset));
-  for await (const batches of all) {
-    if (options.signal.aborted) throw interrupted();
+  for (const batches of splitBatches(schemas, 'the copied schemas')) {
     await sendBatches(options, topic, partition, batches);
   }
+  const end = new RestoredLog(ledgerOfSchemas(schemas), endOffset, options.clock.wallMs()).end(endOffset, continueAt);
+  await sendBatches(options, topic, partition, end);
+  await finishLog(options, topic, partition, startOffset);
 }
 
-export function interrupted(): ApiError {
-  return new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'The restore was interrupted. The same command continues it.');
+/** This copy ends at the high watermark, so a transaction without its marker was not decided. */
+function ledgerOfSchemas(schemas: Buffer): Ledger {
+  const tracker = new TransactionTracker(EMPTY_LEDGER);
+  tracker.addAll(schemas);
+  return tracker.ledger;
 }
 
 function newTopicOf(
   { name, id, configs, partitions, replicationFactor }: PlannedTopic,
   isRefilled: boolean,
+  firstHeads: readonly RemoteHead[],
   metadata: Metadata,
 ): NewTopic {
-  const nodes = [...metadata.state.members.values()].filter(({ draining }) => !draining).length;
+  const nodes = countNodes([...metadata.state.members.values()].filter(({ draining }) => !draining));
   return {
     name,
     id,
@@ -75,6 +107,6 @@ function newTopicOf(
     numPartitions: partitions.length,
     replicationFactor: replicationFactor === -1 ? -1 : Math.min(replicationFactor, nodes),
     assignments: new Map(),
-    firstHeads: partitions.map(({ head }) => head),
+    firstHeads,
   };
 }

@@ -2,7 +2,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
 import { readMetadataCopy } from '../source/cluster-source.ts';
-import { isRestored } from './succession.ts';
+import { readSuccession } from './succession.ts';
 
 export interface SurveyedCluster extends ListedCluster {
   /**
@@ -29,7 +29,7 @@ export async function surveyClusters(
     const heirs: Uuid[] = [];
     for (const successor of cluster.successors) {
       const hasAll = (topics.get(successor) ?? Number.POSITIVE_INFINITY) >= (topics.get(id) ?? 0);
-      if (hasAll && (await isRestored(store, id, successor))) heirs.push(successor);
+      if (hasAll && (await readSuccession(store, id, successor))?.state === 'done') heirs.push(successor);
     }
     surveyed.set(id, { ...cluster, heirs, topics: topics.get(id) });
   }

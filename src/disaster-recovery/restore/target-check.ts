@@ -8,12 +8,20 @@ const NAMED_MAX = 5;
 
 /**
  * Returns the topics that must make room for restored ones: those that have the same name and no records, as that of the
- * schema registry. Throws ApiError if the cluster has topics of its own. Those of an interrupted restore are none.
+ * schema registry. Throws ApiError if the cluster has topics of its own. `continues`: an earlier attempt has begun, so only
+ * those count whose names are needed.
  */
-export function topicsToReplace(plan: RestorePlan, metadata: Metadata, watermarks: Watermarks): readonly TopicImage[] {
+export function topicsToReplace(
+  plan: RestorePlan,
+  metadata: Metadata,
+  watermarks: Watermarks,
+  continues: boolean,
+): readonly TopicImage[] {
   const ids = new Set<Uuid>(plan.topics.map(({ id }) => id));
   const names = new Set(plan.topics.map(({ name }) => name));
-  const others = metadata.state.topics().filter(({ internal, id }) => !internal && !ids.has(id));
+  const others = metadata.state
+    .topics()
+    .filter(({ internal, id, name }) => !internal && !ids.has(id) && (!continues || names.has(name)));
   const isEmpty = ({ id, partitions }: TopicImage): boolean =>
     partitions.every(({ partition }) => (watermarks.get(id, partition)?.highWatermark ?? 0) === 0);
   const own = others.filter((topic) => !names.has(topic.name) || !isEmpty(topic));

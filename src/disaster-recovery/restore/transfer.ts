@@ -1,29 +1,27 @@
+import type { LogId } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import type { RemoteSegment } from '../../tiering/index.ts';
-import type { StoredPartition } from '../source/stored-partitions.ts';
+import { partitionPrefix, type RemoteSegment } from '../../tiering/index.ts';
 
 const READ_BYTES = 8_388_608;
 
 /**
- * Copies the objects of a partition from another store to that of this cluster, under the same keys. Those that are there
+ * Copies segments of a partition from another store to that of this cluster, under the same keys. Those that are there
  * already are skipped. Rejects with ObjectStoreError.
  */
-export async function transferPartition(
+export async function transferSegments(
   from: ObjectStore,
   to: ObjectStore,
-  { manifestKey, manifest, startOffset }: StoredPartition,
+  id: LogId,
+  segments: readonly RemoteSegment[],
   signal: AbortSignal,
 ): Promise<void> {
-  const prefix = manifestKey.slice(0, manifestKey.lastIndexOf('/', manifestKey.lastIndexOf('/') - 1) + 1);
   const present = new Map<string, number>();
-  for await (const { key, sizeBytes } of to.list(prefix)) present.set(key, sizeBytes);
-  for (const segment of manifest.segments) {
-    const { key, nextOffset } = segment;
-    const sizeBytes = segment.recordsBytes + segment.indexBytes;
-    if (nextOffset <= startOffset || present.get(key) === sizeBytes) continue;
-    await to.upload(key, sizeBytes, piecesOf(from, segment, signal), signal);
+  for await (const { key, sizeBytes } of to.list(partitionPrefix(id))) present.set(key, sizeBytes);
+  for (const segment of segments) {
+    const { key, recordsBytes, indexBytes } = segment;
+    const sizeBytes = recordsBytes + indexBytes;
+    if (present.get(key) !== sizeBytes) await to.upload(key, sizeBytes, piecesOf(from, segment, signal), signal);
   }
-  await to.put(manifestKey, await from.get(manifestKey, undefined, signal), signal);
 }
 
 async function* piecesOf(

@@ -2,11 +2,12 @@ import type { Uuid } from '../../base/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
 import type { MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { schemasNumber } from '../format/keys.ts';
 import { decodeMetadataCopy } from '../format/metadata-copy.ts';
 import { decodeOffsetsCopy } from '../format/offsets-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
-import type { ListedCluster, ListedCopy } from './cluster-listing.ts';
+import { type ListedCluster, type ListedCopy, seriesOf } from './cluster-listing.ts';
 
 /** The copies of a lost cluster, read and checked. */
 export interface ClusterSource {
@@ -24,7 +25,11 @@ export interface ClusterSource {
 }
 
 /** Reads the newest usable copy of everything. Rejects with ObjectStoreError. */
-export async function readClusterSource(store: ObjectStore, cluster: ListedCluster): Promise<ClusterSource> {
+export async function readClusterSource(
+  store: ObjectStore,
+  cluster: ListedCluster,
+  schemaTopic: string,
+): Promise<ClusterSource> {
   const problems: string[] = [];
   const newest = <Value>(series: string, decode: (body: Buffer) => Value) =>
     newestUsable(store, cluster.copies.get(series), decode, problems);
@@ -39,9 +44,17 @@ export async function readClusterSource(store: ObjectStore, cluster: ListedClust
     copiedMs: metadata?.copy.modifiedMs ?? -1,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
     groups,
-    schemas: (await newest('schemas', (body) => body))?.value,
+    schemas: (await newest(schemaSeries(cluster, metadata?.value.topic(schemaTopic)?.id), (body) => body))?.value,
     problems,
   };
+}
+
+/** The copies of the topic with this id, else those that were written last. */
+function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined): string {
+  const own = topicId === undefined ? '' : seriesOf({ kind: 'schemas', partition: schemasNumber(topicId) });
+  if (copies.has(own)) return own;
+  const all = [...copies].filter(([series]) => series.startsWith('schemas'));
+  return all.sort(([, [a]], [, [b]]) => b!.modifiedMs - a!.modifiedMs)[0]?.[0] ?? '';
 }
 
 /** The newest usable copy of the metadata. Those that are not usable are added to `problems`. */

@@ -1,7 +1,9 @@
+import type { AbortedTransaction } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
+import { ApiError } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { batchHeader, RecordsError, validateBatch } from '../../protocol/index.ts';
-import type { RemoteManifest } from '../../tiering/index.ts';
+import { batchHeader, ErrorCode, RecordsError, validateBatch } from '../../protocol/index.ts';
+import { decodeSegmentIndex, RemoteFormatError, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
 
 /** Bytes of one request, and about the size of what is returned at a time. */
 const READ_BYTES = 2_097_152;
@@ -28,6 +30,20 @@ export async function* storedBatches(
     }
     if (rest.length > 0) throw damaged(`${key} in ${store.description}`);
   }
+}
+
+/** The aborted transactions that overlap a segment. Rejects with ObjectStoreError or RemoteFormatError. */
+export async function abortedIn(store: ObjectStore, segment: RemoteSegment): Promise<readonly AbortedTransaction[]> {
+  const { key, recordsBytes, indexBytes } = segment;
+  const index = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes });
+  return decodeSegmentIndex(index, key).abortedTransactions;
+}
+
+/** The error for the caller of a restore; undefined for an unexpected one. */
+export function asApiError(error: unknown): ApiError | undefined {
+  if (error instanceof ApiError) return error;
+  const isOfStore = error instanceof ObjectStoreError || error instanceof RemoteFormatError;
+  return isOfStore ? new ApiError(ErrorCode.INVALID_REQUEST, error.message) : undefined;
 }
 
 /** Splits a buffer of whole batches into pieces of about `READ_BYTES`, and checks them. */

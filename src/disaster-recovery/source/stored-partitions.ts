@@ -76,11 +76,19 @@ async function* listPartitions(store: ObjectStore, prefix: string): AsyncIterabl
   if (current !== undefined) yield current;
 }
 
-/** What is lost at the start of a partition because objects are missing: how many offsets, and a sentence or ''. */
-export function lossAtStart({ manifest, startOffset }: StoredPartition): { lostAtStart: number; problem: string } {
-  const lostAtStart = startOffset - manifest.startOffset;
-  const offsets = `offsets ${manifest.startOffset} to ${startOffset - 1} are lost`;
-  return { lostAtStart, problem: lostAtStart === 0 ? '' : `Objects are missing in the store: ${offsets}.` };
+/**
+ * Where a restored partition starts, and what is lost before that because objects are missing: how many offsets, and a
+ * sentence or ''. `deletedTo`: the log start, which may be newer than the manifest.
+ */
+export function startOf(
+  stored: StoredPartition,
+  deletedTo: Offset,
+): { startOffset: Offset; lostAtStart: number; problem: string } {
+  const wanted = Math.max(stored.manifest.startOffset, deletedTo);
+  const startOffset = Math.max(stored.startOffset, wanted);
+  const lostAtStart = startOffset - wanted;
+  const problem = `Objects are missing in the store: offsets ${wanted} to ${startOffset - 1} are lost.`;
+  return { startOffset, lostAtStart, problem: lostAtStart === 0 ? '' : problem };
 }
 
 async function newestUsable(

@@ -1,47 +1,115 @@
 import type { RestorePoint } from '../../cluster/index.ts';
-import type { LeaderEpoch, Offset } from '../../log/index.ts';
+import {
+  EMPTY_LEDGER,
+  hasTransactions,
+  type Ledger,
+  ledgerOf,
+  type Transaction,
+  TransactionTracker,
+} from '../../copies/index.ts';
+import type { Offset, TimestampMs } from '../../log/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords } from '../../protocol/index.ts';
-import type { RemoteSegment } from '../../tiering/index.ts';
+import type { RemoteManifest, RemoteSegment } from '../../tiering/index.ts';
+import { abortedIn, storedBatches } from '../source/stored-batches.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 134_217_728;
 
+/** Where the copy of a partition ends. */
+export interface Cut {
+  readonly endOffset: Offset;
+  readonly ledger: Ledger;
+  /** Timestamp of the first batch that is left out; undefined if the store ends before the point. */
+  readonly nextMs: TimestampMs | undefined;
+  /** Records before the point in that batch. */
+  readonly leftOut: number;
+  /** See RestoredLog. */
+  readonly unverified: readonly Transaction[];
+}
+
+/**
+ * Finds the first batch that is not completely before the point. Transactions that are open there count as incomplete; to
+ * know them, a partition with transactions is read from its start. Rejects with ObjectStoreError or RemoteFormatError.
+ */
+export async function findCut(
+  store: ObjectStore,
+  manifest: RemoteManifest,
+  startOffset: Offset,
+  point: RestorePoint,
+  signal: AbortSignal,
+): Promise<Cut> {
+  const stored = ledgerOf(manifest);
+  const present = manifest.segments.filter(({ nextOffset }) => nextOffset > startOffset);
+  const needsAll = stored.isUsed && (stored.knownFrom > startOffset || !present.every((each) => isBefore(each, point)));
+  const tracker = new TransactionTracker(EMPTY_LEDGER);
+  for (const segment of present.filter((each) => needsAll || !isBefore(each, point))) {
+    let hasIndex = false;
+    for await (const batches of storedBatches(store, { manifest: { ...manifest, segments: [segment] } }, startOffset)) {
+      signal.throwIfAborted();
+      if (!hasIndex && hasTransactions(batches)) {
+        tracker.expect(await abortedIn(store, segment));
+        hasIndex = true;
+      }
+      for (const at of iterateBatches(batches)) {
+        if (batchHeader.lastOffset(batches, at) < startOffset) continue;
+        const leftOut = recordsBefore(batches, at, point);
+        if (leftOut === undefined) {
+          tracker.add(batches, at);
+          continue;
+        }
+        const endOffset = Math.max(startOffset, Math.min(batchHeader.baseOffset(batches, at), offsetOf(point)));
+        const nextMs = Math.max(0, batchHeader.maxTimestamp(batches, at));
+        return { endOffset, ledger: tracker.ledger, nextMs, leftOut, unverified: [] };
+      }
+    }
+  }
+  return atEnd(manifest, startOffset, point, tracker.ledger);
+}
+
+/** All batches are before the point. `scanned`: has the transactions that the ledger of the manifest does not know. */
+function atEnd(manifest: RemoteManifest, startOffset: Offset, point: RestorePoint, scanned: Ledger): Cut {
+  const stored = ledgerOf(manifest);
+  const known = new Set(stored.open.map(({ producerId }) => producerId));
+  const unknown = scanned.open.filter(({ producerId }) => !known.has(producerId));
+  // Their markers are at the end of the store or later.
+  const wereOpen = offsetOf(point) <= manifest.endOffset;
+  const committed = wereOpen ? 'partial' : 'whole';
+  const open = [
+    ...stored.open.map((each) => (each.outcome === 'whole' ? ({ ...each, outcome: committed } as const) : each)),
+    ...unknown.map((each) => (each.outcome === 'aborted' ? each : ({ ...each, outcome: committed } as const))),
+  ];
+  return {
+    endOffset: Math.max(startOffset, Math.min(manifest.endOffset, offsetOf(point))),
+    ledger: { ...stored, knownFrom: 0, open, commits: scanned.isUsed ? scanned.commits : stored.commits },
+    nextMs: undefined,
+    leftOut: 0,
+    unverified: wereOpen ? [] : unknown.filter(({ outcome }) => outcome !== 'aborted'),
+  };
+}
+
+/** Infinity for a point that is no offset. */
+export function offsetOf(point: RestorePoint): Offset {
+  return point !== 'end' && 'offset' in point ? point.offset : Number.POSITIVE_INFINITY;
+}
+
 /** Whether a segment has only records before the point. */
-export function isBefore({ nextOffset, maxTimestamp }: RemoteSegment, point: RestorePoint): boolean {
+function isBefore({ nextOffset, maxTimestamp }: RemoteSegment, point: RestorePoint): boolean {
   if (point === 'end') return true;
   return 'offset' in point ? nextOffset <= point.offset : maxTimestamp < point.timestampMs;
 }
 
-/** Where the batches of a buffer reach the point. */
-export interface Cut {
-  /** Position of the first batch with a record that is not before the point; the end if there is none. */
-  readonly at: number;
-  /** Records before the point in that batch, which are left out with it. */
-  readonly leftOut: number;
-}
-
-export function findCut(batches: Buffer, point: Exclude<RestorePoint, 'end'>): Cut {
-  for (const at of iterateBatches(batches)) {
-    if ('offset' in point) {
-      if (batchHeader.lastOffset(batches, at) < point.offset) continue;
-      return { at, leftOut: Math.max(0, point.offset - batchHeader.baseOffset(batches, at)) };
-    }
-    if (batchHeader.maxTimestamp(batches, at) < point.timestampMs) continue;
-    return { at, leftOut: recordsBefore(batches, at, point.timestampMs) };
-  }
-  return { at: batches.length, leftOut: 0 };
-}
-
-function recordsBefore(batches: Buffer, at: number, timestampMs: number): number {
-  if (batchHeader.isControl(batches, at) || batchHeader.isLogAppendTime(batches, at)) return 0;
+/** The number of a batch's records before the point; undefined if that is all of them. */
+function recordsBefore(batches: Buffer, at: number, point: RestorePoint): number | undefined {
+  if (point === 'end') return undefined;
+  const isBeforePoint =
+    'offset' in point
+      ? batchHeader.lastOffset(batches, at) < point.offset
+      : batchHeader.maxTimestamp(batches, at) < point.timestampMs;
+  if (isBeforePoint) return undefined;
+  if (batchHeader.isControl(batches, at)) return 0;
   const records = readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
-  const first = records.findIndex(({ timestamp }) => timestamp >= timestampMs);
-  return Math.max(0, first);
-}
-
-/** The epochs of the records below `end`. */
-export function epochsBefore(
-  epochs: readonly (readonly [LeaderEpoch, Offset])[],
-  end: Offset,
-): readonly (readonly [LeaderEpoch, Offset])[] {
-  return epochs.filter(([, offset]) => offset < end);
+  const first = records.findIndex(({ offset, timestamp }) =>
+    'offset' in point ? offset >= point.offset : timestamp >= point.timestampMs,
+  );
+  return first === -1 ? records.length : first;
 }

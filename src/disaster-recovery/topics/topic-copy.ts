@@ -1,24 +1,34 @@
-import { type Clock, newUuid, type Random, type Uuid } from '../../base/index.ts';
-import type { NodeCalls, RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../cluster/index.ts';
+import { newUuid, type Random } from '../../base/index.ts';
+import type { RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../cluster/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import { affectedTransactions, EMPTY_LEDGER, lastWriteMs, type RestoredTransactions } from '../../copies/index.ts';
+import type { RemoteHead } from '../../log/index.ts';
 import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { endTransactions, sendBatches } from '../restore/refill.ts';
-import { findStoredPartitions, lossAtStart, type StoredPartition } from '../source/stored-partitions.ts';
-import { batchesBefore, type CopiedPartition, copyPartition } from './copied-partition.ts';
+import { askForWatermarks } from '../copies/watermark-reports.ts';
+import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
+import { type FillOptions, fillLog, RESTORING } from '../restore/fill-log.ts';
+import { type LogPlan, planLog } from '../restore/log-plan.ts';
+import { openTopic } from '../restore/restore-topic.ts';
+import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
+import { copyKeptSegments } from './copied-partition.ts';
+import { findCut, offsetOf } from './cut.ts';
 
 /** The copy keeps its records until somebody says otherwise: they may be older than the topic's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
 
-export interface TopicCopyOptions {
-  readonly store: ObjectStore;
+export interface TopicCopyOptions extends FillOptions {
   readonly metadata: Metadata;
   readonly controller: Controller;
-  readonly calls: NodeCalls;
-  readonly clock: Clock;
+  readonly config: LiveConfig;
   readonly random: Random;
   readonly request: TopicRestoreRequest;
-  readonly signal: AbortSignal;
+}
+
+interface PlannedCopy {
+  readonly log: LogPlan | undefined;
+  readonly report: RestoredPartition;
+  readonly transactions: RestoredTransactions;
 }
 
 /** Copies a topic as it was at a point, as a topic of its own. Rejects with ApiError or ObjectStoreError. */
@@ -30,42 +40,50 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     numPartitions: source.partitions.length,
     replicationFactor: metadata.state.assignment(source.id, 0)!.replicas.length,
     assignments: new Map(),
-    configs: new Map([...source.configs, ...Object.entries(KEEPS_EVERYTHING)]),
+    configs: new Map([...source.configs, ...Object.entries(KEEPS_EVERYTHING), ['remote.source', RESTORING]]),
   };
   // Refuses a name that is taken before anything is copied.
   await controller.createTopic(newTopic, { validateOnly: true });
   const total = 2 * source.partitions.length + 1;
-  const { partitions, problems } = await findStoredPartitions(store, () => true, topicOf(source));
+  const watermarks = await currentWatermarks(options);
+  const { partitions, problems } = await findStoredPartitions(store, () => true, {
+    topic: source.name,
+    topicId: source.id,
+  });
   if (partitions.length === 0) {
     throw new ApiError(ErrorCode.INVALID_REQUEST, `${store.description} has nothing of the topic ${source.name} yet.`);
   }
+  const stored = new Map(partitions.map((each) => [each.id.partition, each]));
   const topic = { name: request.as, id: newUuid(random) };
-  const copied = new Map<number, { readonly from: StoredPartition; readonly copy: CopiedPartition }>();
+  const plans: PlannedCopy[] = [];
+  const firstHeads: (RemoteHead | null)[] = [];
   const keys: string[] = [];
   let state: 'copying' | 'created' | 'complete' = 'copying';
   try {
-    for (const from of partitions) {
-      const { partition } = from.id;
-      yield step(`copying ${source.name}-${partition} within the store`, copied.size, total);
+    for (const { partition } of source.partitions) {
+      yield step(`copying ${source.name}-${partition} within the store`, partition, total);
+      const plan = await planCopy(options, partition, stored.get(partition), watermarks.get(source.id, partition));
       const id = { topic: topic.name, topicId: topic.id, partition };
       const onKey = (key: string): void => void keys.push(key);
-      copied.set(partition, { from, copy: await copyPartition(store, from, id, request.to, onKey, signal) });
+      plans.push(plan);
+      firstHeads.push(plan.log === undefined ? null : await copyKeptSegments(store, plan.log, id, onKey, signal));
     }
-    const firstHeads = source.partitions.map(({ partition }) => copied.get(partition)?.copy.head ?? null);
     await controller.createTopic({ ...newTopic, id: topic.id, firstHeads }, { validateOnly: false });
     state = 'created';
-    const found: RestoredPartition[] = [];
-    for (const { partition } of source.partitions) {
-      yield step(`completing ${topic.name}-${partition}`, source.partitions.length + partition, total);
-      found.push(await completePartition(options, topic, partition, copied.get(partition)));
+    for (const [partition, { log }] of plans.entries()) {
+      yield step(`completing ${topic.name}-${partition}`, plans.length + partition, total);
+      if (log?.isRefilled === true) await fillLog(options, topic, partition, log);
     }
+    await openTopic(controller, topic.name);
     state = 'complete';
-    const notes = [
-      ...problems,
-      `${topic.name} keeps all its records until retention.ms, retention.bytes or cleanup.policy is set.`,
-    ];
-    const nothing = { groups: [], users: 0, acls: 0, quotas: 0, settings: 0 };
-    const report = { clusterId: metadata.clusterId, copiedMs: -1, partitions: found, notes, ...nothing };
+    const report = {
+      clusterId: metadata.clusterId,
+      copiedMs: -1,
+      partitions: plans.map((each) => each.report),
+      transactions: affectedTransactions(plans.map((each) => each.transactions)),
+      notes: [...problems, ...notesOf(options, source)],
+      ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
+    };
     yield { message: `${topic.name} is ready`, done: total, total, report };
   } finally {
     // Nobody knows a half of a copy as such.
@@ -74,43 +92,74 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   }
 }
 
-/** Appends what lies between the last whole segment and the point. */
-async function completePartition(
-  options: TopicCopyOptions,
-  topic: { readonly name: string; readonly id: Uuid },
+async function planCopy(
+  { store, request, signal }: TopicCopyOptions,
   partition: number,
-  copied: { readonly from: StoredPartition; readonly copy: CopiedPartition } | undefined,
-): Promise<RestoredPartition> {
-  const { store, request, signal } = options;
-  const facts = { topic: topic.name, partition };
-  if (copied === undefined) {
+  stored: StoredPartition | undefined,
+  watermark: Watermark | undefined,
+): Promise<PlannedCopy> {
+  const place = { topic: request.as, partition };
+  if (stored === undefined) {
+    const isEmpty = watermark !== undefined && watermark.startOffset === watermark.highWatermark;
     const nothing = { startOffset: 0, endOffset: 0, lastKnownEnd: -1, lostAtStart: 0 };
-    return { ...facts, ...nothing, problem: 'The store has nothing of it.' };
+    return {
+      log: undefined,
+      report: { ...place, ...nothing, problem: isEmpty ? '' : 'The store has nothing of it.' },
+      transactions: { ...place, ledger: EMPTY_LEDGER, missingSinceMs: isEmpty ? undefined : 0 },
+    };
   }
-  const { from, copy } = copied;
-  const { startOffset } = copy.head;
-  let { endOffset } = copy.head;
-  let leftOut = 0;
-  if (copy.rest !== undefined && request.to !== 'end') {
-    const batches = batchesBefore(store, from, copy.rest, endOffset, request.to);
-    let next = await batches.next();
-    for (; next.done !== true; next = await batches.next()) {
-      signal.throwIfAborted();
-      endOffset = await sendBatches(options, topic, partition, next.value);
-    }
-    leftOut = next.value;
-    await endTransactions(options, topic, partition);
+  const { manifest } = stored;
+  const { startOffset, lostAtStart, problem: loss } = startOf(stored, watermark?.startOffset ?? 0);
+  const { endOffset, ledger, nextMs, leftOut, unverified } = await findCut(
+    store,
+    manifest,
+    startOffset,
+    request.to,
+    signal,
+  );
+  const topicEnd = watermark?.highWatermark ?? Number.POSITIVE_INFINITY;
+  const problems = [loss];
+  if (leftOut > 0) problems.push(`The point lies within a batch, which is left out with ${leftOut} earlier records.`);
+  if (nextMs === undefined && endOffset < Math.min(topicEnd, offsetOf(request.to))) {
+    const rest = watermark === undefined ? 'Later records, if any,' : `Offsets ${endOffset} to ${topicEnd - 1}`;
+    problems.push(`${rest} are not in the store yet.`);
   }
-  const { lostAtStart, problem: loss } = lossAtStart(from);
-  const cut = leftOut === 0 ? '' : `The point lies within a batch, which is left out with ${leftOut} earlier records.`;
-  const problem = [loss, cut].filter((text) => text !== '').join(' ');
-  return { ...facts, startOffset, endOffset, lastKnownEnd: from.manifest.endOffset, lostAtStart, problem };
+  const problem = problems.filter((text) => text !== '').join(' ');
+  const missingSinceMs = nextMs ?? (endOffset < topicEnd ? lastWriteMs(manifest.segments) : undefined);
+  return {
+    log: planLog({ manifest, startOffset, endOffset, ledger, continueAt: endOffset }, false),
+    report: { ...place, startOffset, endOffset, lastKnownEnd: manifest.endOffset, lostAtStart, problem },
+    transactions: { ...place, ledger, missingSinceMs, unverified },
+  };
+}
+
+/** The store learns of deleted records later than the leaders. A node that is away leads nothing for long. */
+async function currentWatermarks({ metadata, calls }: TopicCopyOptions): Promise<Watermarks> {
+  const watermarks = new Watermarks();
+  await Promise.allSettled([...metadata.brokers.keys()].map((nodeId) => askForWatermarks(calls, nodeId, watermarks)));
+  return watermarks;
+}
+
+function notesOf({ request, config }: TopicCopyOptions, source: TopicImage): string[] {
+  const notes = [`${request.as} keeps all its records until retention.ms, retention.bytes or cleanup.policy is set.`];
+  if (request.to !== 'end' && config.topicSettings(source.configs).cleanupCompact) {
+    notes.push(
+      `${source.name} is compacted: keys that were written again after the point may have no record in the copy.`,
+    );
+  }
+  return notes;
 }
 
 function sourceOf({ metadata, request, store }: TopicCopyOptions): TopicImage {
   const topic = metadata.topic(request.topic);
   if (topic === undefined) {
     throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${request.topic}.`);
+  }
+  if (topic.configs.has('remote.source')) {
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `${topic.name} is attached or still being restored (remote.source), so ${store.description} does not have its records. "chronik backup" and "chronik restore" can copy an attached topic.`,
+    );
   }
   if (topic.internal || topic.configs.get('remote.storage.enable') !== 'true') {
     throw new ApiError(
@@ -119,10 +168,6 @@ function sourceOf({ metadata, request, store }: TopicCopyOptions): TopicImage {
     );
   }
   return topic;
-}
-
-function topicOf({ name, id }: TopicImage): { readonly topic: string; readonly topicId: Uuid } {
-  return { topic: name, topicId: id };
 }
 
 function step(message: string, done: number, total: number): RestoreStep {

@@ -11,12 +11,13 @@ export interface ClusterRestoreOptions extends ClusterOptions {
 /** `chronik cluster restore --from URL [--cluster ID] [--dry-run]` */
 export async function restoreCluster(options: ClusterRestoreOptions): Promise<void> {
   const { from = '', cluster: clusterId = '', dryRun = false } = options;
-  const report = await withCluster(options, async (client) => {
+  await withCluster(options, async (client) => {
     const { members, controllerId } = await client.status();
     const controller = members.filter(({ nodeId }) => nodeId === controllerId);
     await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
     const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, dryRun }, signal);
-    return await followRestore(begin, 'interrupted: the same command continues the restore');
+    await followRestore(begin, 'interrupted: the same command continues the restore', (report) =>
+      printClusterReport(options.output, report),
+    );
   });
-  printClusterReport(options.output, report);
 }

@@ -3,12 +3,14 @@ import type { RestoredPartition, RestoreReport, RestoreStep } from '../../../clu
 import { CommandError, InterruptedError } from '../../failure.ts';
 import { note, type OutputFormat, printJson, printLine, printTable } from '../../output/output.ts';
 import { StepProgress } from '../../output/progress.ts';
+import { transactionNotes } from './transaction-notes.ts';
 
-/** Shows the steps of a restore and returns its report. Ctrl-C ends the work. */
+/** Shows the steps of a restore and prints its report, also if a part has failed. Ctrl-C ends the work. */
 export async function followRestore(
   begin: (signal: AbortSignal) => AsyncIterable<RestoreStep>,
   interrupted: string,
-): Promise<RestoreReport> {
+  print: (report: RestoreReport) => void,
+): Promise<void> {
   const abort = new AbortController();
   const interrupt = (): void => abort.abort();
   const progress = new StepProgress();
@@ -27,10 +29,10 @@ export async function followRestore(
   } finally {
     process.off('SIGINT', interrupt);
     progress.end();
+    if (report !== undefined) print(report);
   }
   if (abort.signal.aborted) throw new InterruptedError(interrupted);
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
-  return report;
 }
 
 /** Records that the partition had and that are not there; null if that is not known. */
@@ -40,11 +42,11 @@ function lostRecords({ endOffset, lastKnownEnd, lostAtStart }: RestoredPartition
 
 /** Prints what was found and lost of a cluster. */
 export function printClusterReport(format: OutputFormat, report: RestoreReport): void {
-  const { partitions, groups, users, acls, quotas, settings, notes, copiedMs, clusterId } = report;
+  const { partitions, groups, users, acls, quotas, settings, transactions, notes, copiedMs, clusterId } = report;
   const copiedAt = copiedMs === -1 ? null : new Date(copiedMs).toISOString();
   if (format === 'json') {
     const found = partitions.map((each) => ({ ...each, lost: lostRecords(each) }));
-    printJson({ clusterId, copiedAt, partitions: found, groups, users, acls, quotas, settings, notes });
+    printJson({ clusterId, copiedAt, partitions: found, groups, users, acls, quotas, settings, transactions, notes });
     return;
   }
   printPartitions(partitions, true);
@@ -60,18 +62,18 @@ export function printClusterReport(format: OutputFormat, report: RestoreReport):
     ['CLUSTER', 'METADATA OF', 'USERS', 'ACLS', 'QUOTAS', 'OTHER SETTINGS'],
     [[clusterId || null, copiedAt, users, acls, quotas, settings]],
   );
-  for (const text of notes) note(text);
+  for (const text of [...transactionNotes(transactions), ...notes]) note(text);
 }
 
 /** Prints what a topic has that was restored under another name. */
-export function printTopicReport(format: OutputFormat, { partitions, notes }: RestoreReport): void {
+export function printTopicReport(format: OutputFormat, { partitions, transactions, notes }: RestoreReport): void {
   if (format === 'json') {
     const found = partitions.map(({ lastKnownEnd: sourceEndOffset, ...each }) => ({ ...each, sourceEndOffset }));
-    printJson({ partitions: found, notes });
+    printJson({ partitions: found, transactions, notes });
     return;
   }
   printPartitions(partitions, false);
-  for (const text of notes) note(text);
+  for (const text of [...transactionNotes(transactions), ...notes]) note(text);
 }
 
 function printPartitions(partitions: readonly RestoredPartition[], showsLost: boolean): void {

@@ -12,13 +12,13 @@ export interface TopicRestoreOptions extends ClusterOptions {
 /** `chronik topic restore TOPIC --as NAME [--to POINT]` */
 export async function restoreTopic(topic: string, options: TopicRestoreOptions): Promise<void> {
   const to = options.to === undefined ? 'end' : pointOf(options.to);
-  const report = await withCluster(options, (client) =>
+  await withCluster(options, (client) =>
     followRestore(
       (signal) => client.restoreTopic({ topic, as: options.as, to }, signal),
       'interrupted: what was copied is deleted again',
+      (report) => printTopicReport(options.output, report),
     ),
   );
-  printTopicReport(options.output, report);
 }
 
 function pointOf(text: string): RestorePoint {

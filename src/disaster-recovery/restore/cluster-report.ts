@@ -1,0 +1,82 @@
+import type { Uuid } from '../../base/index.ts';
+import type { RestoreReport } from '../../cluster/index.ts';
+import {
+  type AffectedTransaction,
+  affectedTransactions,
+  EMPTY_LEDGER,
+  lastWriteMs,
+  type Transaction,
+} from '../../copies/index.ts';
+import type { ClusterSource } from '../source/cluster-source.ts';
+import type { PlannedPartition, RestorePlan } from './restore-plan.ts';
+import type { SettingCounts } from './restore-settings.ts';
+import type { Losses } from './succession.ts';
+
+/**
+ * `unverified`: by topic id and partition, as restoreTopic has returned them. `present`: the topics that an earlier attempt has
+ * created; for them counts what that has found.
+ */
+export function lossesOf(
+  { topics }: RestorePlan,
+  unverified: ReadonlyMap<Uuid, readonly (readonly Transaction[])[]>,
+  present: ReadonlySet<string>,
+  earlier: Losses | undefined,
+): Losses {
+  const transactions = affectedTransactions(
+    topics.flatMap(({ id, partitions }) =>
+      partitions.map((planned) => ({
+        topic: planned.topic,
+        partition: planned.partition,
+        ledger: planned.log?.ledger ?? EMPTY_LEDGER,
+        missingSinceMs: lacksRecords(planned) ? lastWriteMs(planned.log?.manifest.segments ?? []) : undefined,
+        knownEnd: planned.lastKnownEnd,
+        unverified: unverified.get(id)?.[planned.partition] ?? [],
+      })),
+    ),
+  );
+  const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
+  const partitions = topics.flatMap(
+    ({ name, partitions }): Losses['partitions'] => (present.has(name) && before.get(name)) || partitions,
+  );
+  const isNew = ({ topic, state }: AffectedTransaction): boolean =>
+    earlier === undefined || !present.has(topic) || state === 'unverified';
+  const all = [...(earlier?.transactions ?? []), ...transactions.filter(isNew)];
+  return {
+    partitions: partitions.map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem }) => {
+      return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem };
+    }),
+    transactions: [...new Map(all.map((each) => [JSON.stringify(each), each])).values()],
+  };
+}
+
+export function clusterReport(
+  { clusterId, copiedMs }: ClusterSource,
+  { topics, groups }: RestorePlan,
+  losses: Losses,
+  counts: SettingCounts,
+  notes: readonly string[],
+): RestoreReport {
+  const lacksLedger = topics.some(({ partitions }) => partitions.some(endsWithoutLedger));
+  return {
+    clusterId,
+    copiedMs,
+    ...losses,
+    groups: groups.map(({ group, offsets }) => ({ group, offsets: offsets.length, setBack: 0 })),
+    ...counts,
+    notes: lacksLedger ? [...notes, WITHOUT_LEDGER] : notes,
+  };
+}
+
+const WITHOUT_LEDGER =
+  'Release 0.2 did not record which transactions were open at the end of a copy. In partitions that it copied last and that have lost records, the last committed transactions may be incomplete.';
+
+function lacksRecords({ endOffset, continueAt }: PlannedPartition): boolean {
+  return endOffset < continueAt;
+}
+
+function endsWithoutLedger(planned: PlannedPartition): boolean {
+  const { log } = planned;
+  return (
+    log !== undefined && log.startOffset < log.endOffset && log.manifest.ledger === undefined && lacksRecords(planned)
+  );
+}

@@ -1,0 +1,74 @@
+import { hasTransactions, lastWriteMs, RestoredLog, type Transaction } from '../../copies/index.ts';
+import type { Offset } from '../../log/index.ts';
+import { ApiError } from '../../metadata/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
+import { abortedIn, storedBatches } from '../source/stored-batches.ts';
+import type { LogPlan } from './log-plan.ts';
+import { finishLog, type RefillOptions, sendBatches, type TopicToFill } from './refill.ts';
+
+/**
+ * The setting `remote.source` of a topic whose batches are being appended. It refuses producers, and keeps the objects in
+ * the store until all batches were read.
+ */
+export const RESTORING = 'restore';
+
+export interface FillOptions extends RefillOptions {
+  /** Where the segments are. */
+  readonly store: ObjectStore;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Appends what the plan says to a new log, or continues that. Returns the transactions that may be incomplete. Rejects with
+ * ApiError, ObjectStoreError or RemoteFormatError.
+ */
+export async function fillLog(
+  options: FillOptions,
+  topic: TopicToFill,
+  partition: number,
+  plan: LogPlan,
+): Promise<readonly Transaction[]> {
+  const { store, signal } = options;
+  const { manifest, startOffset, endOffset, continueAt, ledger, appended, beginAt } = plan;
+  const logEnd = await sendBatches(options, topic, partition, Buffer.alloc(0));
+  const send = async (batches: Buffer): Promise<void> => {
+    if (signal.aborted) throw interrupted();
+    const missing = batchesIn(batches, logEnd, Number.POSITIVE_INFINITY);
+    if (missing.length > 0) await sendBatches(options, topic, partition, missing);
+  };
+  const log = new RestoredLog(ledger, beginAt, lastWriteMs(plan.kept));
+  for (const segment of appended) {
+    // The ledger has what earlier segments would tell.
+    if (segment.nextOffset < logEnd && ledger.knownFrom <= startOffset) continue;
+    log.beginSegment();
+    let hasIndex = false;
+    for await (const all of storedBatches(store, { manifest: { ...manifest, segments: [segment] } }, startOffset)) {
+      const batches = batchesIn(all, startOffset, endOffset);
+      if (!hasIndex && hasTransactions(batches)) {
+        log.expect(await abortedIn(store, segment));
+        hasIndex = true;
+      }
+      await send(log.add(batches));
+      if (batchHeader.baseOffset(all, 0) >= endOffset) break;
+    }
+  }
+  await send(log.end(endOffset, continueAt));
+  await finishLog(options, topic, partition, startOffset);
+  return log.unverified;
+}
+
+/** The batches whose last offset is in [from, to). */
+function batchesIn(batches: Buffer, from: Offset, to: Offset): Buffer {
+  let start = 0;
+  for (const at of iterateBatches(batches)) {
+    const lastOffset = batchHeader.lastOffset(batches, at);
+    if (lastOffset >= to) return batches.subarray(start, at);
+    if (lastOffset < from) start = at + batchHeader.sizeBytes(batches, at);
+  }
+  return batches.subarray(start);
+}
+
+export function interrupted(): ApiError {
+  return new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'The restore was interrupted. The same command continues it.');
+}

@@ -1,0 +1,85 @@
+import { firstHiddenOffset, type Ledger } from '../../copies/index.ts';
+import type { LeaderEpoch, Offset, RemoteHead } from '../../log/index.ts';
+import type { RemoteManifest, RemoteSegment } from '../../tiering/index.ts';
+
+/** The part of a stored partition that is restored. */
+export interface Extent {
+  readonly manifest: RemoteManifest;
+  readonly startOffset: Offset;
+  readonly endOffset: Offset;
+  /** The ledger at `endOffset`. */
+  readonly ledger: Ledger;
+  /** Offsets below were given to records, and must not be given to others. */
+  readonly continueAt: Offset;
+}
+
+/** How an extent becomes a log: its first segments stay in the store, and the others are appended. */
+export interface LogPlan extends Extent {
+  readonly kept: readonly RemoteSegment[];
+  readonly appended: readonly RemoteSegment[];
+  /** Where the new log itself begins. */
+  readonly beginAt: Offset;
+  /** Whether anything is appended: segments, markers of transactions, or a batch in place of lost records. */
+  readonly isRefilled: boolean;
+}
+
+/**
+ * The index of a segment in the store cannot be changed, so a transaction is hidden by appending its batches and an abort
+ * marker. `appendsAll`: the nodes need all records, as for compaction.
+ */
+export function planLog(extent: Extent, appendsAll: boolean): LogPlan {
+  const { manifest, startOffset, endOffset, ledger, continueAt } = extent;
+  if (startOffset >= endOffset) return { ...extent, kept: [], appended: [], beginAt: continueAt, isRefilled: false };
+  const present = manifest.segments.filter((each) => each.nextOffset > startOffset && each.baseOffset < endOffset);
+  const keptTo = appendsAll ? 0 : Math.min(endOffset, firstHiddenOffset(ledger));
+  const kept = present.filter(({ nextOffset }) => nextOffset <= keptTo);
+  const appended = present.slice(kept.length);
+  const first = appended[0]?.baseOffset ?? endOffset;
+  // The first batch may begin before the log start.
+  const beginAt = kept.length === 0 ? Math.min(startOffset, first) : first;
+  const isRefilled = beginAt < continueAt || ledger.open.length > 0;
+  return { ...extent, kept, appended, beginAt, isRefilled };
+}
+
+/** The manifest of the segments that stay in the store. */
+export function keptManifest({ manifest, startOffset, ledger, kept, appended, beginAt }: LogPlan): RemoteManifest {
+  const commits = ledger.commits.filter(({ markerOffset }) => markerOffset < beginAt);
+  // Which transactions are open where the appended segments begin is not known; all of them end in the new log.
+  const earlier = { ...ledger, knownFrom: ledger.isUsed ? beginAt : 0, open: [], commits };
+  return {
+    ...manifest,
+    startOffset,
+    endOffset: beginAt,
+    epochs: manifest.epochs.filter(([, offset]) => offset < beginAt),
+    segments: kept,
+    ledger: appended.length === 0 ? ledger : earlier,
+  };
+}
+
+/**
+ * The head with which the log begins. `manifestKey`: where {@link keptManifest} is. Leader epochs go on above `leaderEpoch`,
+ * since clients ignore lower ones.
+ */
+export function firstHead(plan: LogPlan, manifestKey: string, leaderEpoch: LeaderEpoch): RemoteHead {
+  const lastEpoch = Math.max(leaderEpoch, plan.manifest.epochs.at(-1)?.[0] ?? 0);
+  if (plan.kept.length === 0) return emptyHead(plan.beginAt, lastEpoch);
+  const { startOffset, endOffset, segments, epochs } = keptManifest(plan);
+  return {
+    startOffset,
+    endOffset,
+    sizeBytes: segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0),
+    manifest: manifestKey,
+    epochs: withEpoch(epochs, lastEpoch, endOffset),
+    beginAt: endOffset,
+  };
+}
+
+/** A log without records that continues at `offset`. */
+export function emptyHead(offset: Offset, leaderEpoch: LeaderEpoch): RemoteHead {
+  const epochs = withEpoch([], leaderEpoch, offset);
+  return { startOffset: offset, endOffset: offset, sizeBytes: 0, manifest: '', epochs, beginAt: offset };
+}
+
+function withEpoch(epochs: RemoteHead['epochs'], last: LeaderEpoch, endOffset: Offset): RemoteHead['epochs'] {
+  return last > (epochs.at(-1)?.[0] ?? 0) ? [...epochs, [last, endOffset]] : epochs;
+}
