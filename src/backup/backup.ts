@@ -1,3 +1,4 @@
+import type { Clock, Random } from '../base/index.ts';
 import {
   committedOffsets,
   describeSettings,
@@ -14,13 +15,12 @@ import {
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
-import { type GroupNote, type TopicNote, writeGroupNote, writeTopicNote } from './notes.ts';
+import { type GroupNote, type SavedRange, type TopicNote, writeGroupNote, writeTopicNote } from './notes.ts';
 import { type CopiedPartition, copyPartition, type PartitionSource } from './partition-copy.ts';
+import { portable, SOURCE_TOPIC } from './saved-settings.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
-/** The source of a setting that was made for the topic itself. */
-const SOURCE_TOPIC = 1;
 const CLEANUP_POLICY = 'cleanup.policy';
 
 export interface BackupOptions {
@@ -30,6 +30,8 @@ export interface BackupOptions {
   readonly groups: readonly string[];
   /** Partitions copied at the same time. */
   readonly parallel: number;
+  readonly clock: Clock;
+  readonly random: Random;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
 }
@@ -56,10 +58,11 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   const [client] = clients as [KafkaClient, ...KafkaClient[]];
   try {
     const topics = await chosenTopics(client, options.topics);
+    const savedMs = options.clock.wallMs();
     // Before the ends of the partitions are asked for: so no group is ahead of its records.
-    const groups = await Promise.all(options.groups.map((group) => groupNote(client, group, topics)));
-    const notes = await topicNotes(client, topics);
-    const { sources, pending } = await partitionSources(client, notes);
+    const groups = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
+    const { notes, sources, pending } = await findSources(client, await topicNotes(client, topics, savedMs));
+    await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     for (const note of notes) await writeTopicNote(store, note);
     const copied = new Map<PartitionSource, CopiedPartition>();
@@ -70,7 +73,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       const log = new RawPartition(clients[worker]!, source, source.topicId);
       copied.set(source, await copyPartition(source, log, { store, ...options }));
     });
-    for (const note of groups) await writeGroupNote(store, note);
+    for (const note of groups.flat()) await writeGroupNote(store, note);
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
     return {
       topics: notes.map(({ topic, topicId }) => ({
@@ -79,7 +82,10 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
         partitions: byTopic.get(topic)!.map((each) => copied.get(each)!),
         pendingRecords: pending.get(topic) ?? 0,
       })),
-      groups: groups.map(({ group, offsets }) => ({ group, partitions: offsets.length })),
+      groups: groups.map((ofTopics) => ({
+        group: ofTopics[0]!.group,
+        partitions: ofTopics.reduce((sum, { offsets }) => sum + offsets.length, 0),
+      })),
     };
   } finally {
     for (const each of clients) each.close();
@@ -95,18 +101,33 @@ async function chosenTopics(
   return topics.filter(({ isInternal }) => !isInternal);
 }
 
-async function groupNote(
+async function groupNotes(
   client: KafkaClient,
   group: string,
   topics: readonly MetadataResponseTopic[],
-): Promise<GroupNote> {
-  const names = new Set(topics.map(({ name }) => name));
-  const offsets = (await committedOffsets(client, group)).filter(({ topic }) => names.has(topic));
-  if (offsets.length === 0) throw new BackupError(`group ${group} has no committed offsets of these topics`);
-  return { group, savedMs: Date.now(), offsets };
+  savedMs: number,
+): Promise<Required<GroupNote>[]> {
+  const committed = Map.groupBy(await committedOffsets(client, group), ({ topic }) => topic);
+  const notes = topics.map(({ name, topicId }) => ({ group, topicId, savedMs, offsets: committed.get(name!) ?? [] }));
+  const used = notes.filter(({ offsets }) => offsets.length > 0);
+  if (used.length === 0) throw new BackupError(`group ${group} has no committed offsets of these topics`);
+  return used;
 }
 
-async function topicNotes(client: KafkaClient, topics: readonly MetadataResponseTopic[]): Promise<TopicNote[]> {
+/** Offsets and settings can only be asked for by name. */
+async function checkIds(client: KafkaClient, notes: readonly TopicNote[]): Promise<void> {
+  const names = notes.map(({ topic }) => topic);
+  const present = await existingTopics(client, names);
+  const replaced = notes.find(({ topicId }, at) => present[at]!.topicId !== topicId);
+  if (replaced === undefined) return;
+  throw new BackupError(`${replaced.topic} was deleted and created again when the backup began: repeat the backup`);
+}
+
+async function topicNotes(
+  client: KafkaClient,
+  topics: readonly MetadataResponseTopic[],
+  savedMs: number,
+): Promise<TopicNote[]> {
   const { clusterId } = await client.metadata([]);
   const resources = topics.map(({ name }) => ({ resourceType: ResourceType.Topic, resourceName: name! }));
   const settings = await describeSettings(client, resources);
@@ -115,38 +136,58 @@ async function topicNotes(client: KafkaClient, topics: readonly MetadataResponse
     topicId,
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicaNodes.length ?? 1,
-    configs: Object.fromEntries(
-      settings[index]!.filter(
-        // With another policy than where it is restored, a topic would lose records.
-        ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
-      ).map((setting) => [setting.name, setting.value ?? '']),
+    configs: portable(
+      Object.fromEntries(
+        settings[index]!.filter(
+          // With another policy than where it is restored, a topic would lose records.
+          ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
+        ).map((setting) => [setting.name, setting.value ?? '']),
+      ),
     ),
     clusterId: clusterId ?? '',
-    savedMs: Date.now(),
+    savedMs,
   }));
 }
 
-async function partitionSources(
+/** Adds the ranges to the notes. `pending`: by topic, see BackedUpTopic. */
+async function findSources(
   client: KafkaClient,
-  notes: readonly TopicNote[],
-): Promise<{ readonly sources: PartitionSource[]; readonly pending: ReadonlyMap<string, number> }> {
-  const partitions = notes.flatMap(({ topic, partitions: count }) =>
-    Array.from({ length: count }, (_, partition) => ({ topic, partition })),
-  );
+  described: readonly TopicNote[],
+): Promise<{
+  readonly notes: readonly TopicNote[];
+  readonly sources: readonly PartitionSource[];
+  readonly pending: ReadonlyMap<string, number>;
+}> {
+  const partitionsOf = ({ topic, partitions }: TopicNote): TopicPartition[] =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
+  const partitions = described.flatMap(partitionsOf);
   // In this order, records that are written meanwhile do not count as pending.
-  const ends = await offsets(client, partitions, LATEST, false);
+  const before = await offsets(client, partitions, LATEST, false);
   const stable = await offsets(client, partitions, LATEST, true);
+  // A transaction that is committed below one stable offset has all its records below these.
+  const after = await offsets(client, partitions, LATEST, false);
   const starts = await offsets(client, partitions, EARLIEST, false);
-  const noteOf = new Map(notes.map((note) => [note.topic, note]));
   const pending = new Map<string, number>();
-  const sources = partitions.map((each): PartitionSource => {
-    const { topicId, configs } = noteOf.get(each.topic)!;
-    const key = partitionKey(each);
-    const [startOffset, endOffset] = [starts.get(key)!, Math.max(starts.get(key)!, stable.get(key)!)];
-    pending.set(each.topic, (pending.get(each.topic) ?? 0) + Math.max(0, ends.get(key)! - endOffset));
-    return { ...each, topicId, configs, startOffset, endOffset };
+  const notes = described.map((note) => {
+    const ranges = partitionsOf(note).map((each): SavedRange => {
+      const key = partitionKey(each);
+      const [startOffset, endOffset] = [starts.get(key)!, Math.max(starts.get(key)!, stable.get(key)!)];
+      pending.set(each.topic, (pending.get(each.topic) ?? 0) + Math.max(0, before.get(key)! - endOffset));
+      return { startOffset, endOffset, highWatermark: after.get(key)! };
+    });
+    return { ...note, ranges };
   });
-  return { sources, pending };
+  const sources = notes.flatMap(({ topic, topicId, configs, ranges }) =>
+    ranges.map(({ startOffset, endOffset }, partition) => ({
+      topic,
+      topicId,
+      partition,
+      configs,
+      startOffset,
+      endOffset,
+    })),
+  );
+  return { notes, sources, pending };
 }
 
 async function offsets(

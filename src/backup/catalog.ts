@@ -1,5 +1,6 @@
+import { type Generation, generationsByName, lastCopiedMs } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { parseTopicKey, type RemoteManifest, TOPICS_PREFIX, topicPrefix } from '../tiering/index.ts';
+import { parseTopicKey, RemoteFormatError, type RemoteManifest, TOPICS_PREFIX, topicPrefix } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest } from './manifests.ts';
 import { readTopicNote, type TopicNote } from './notes.ts';
@@ -9,7 +10,7 @@ import { inParallel } from './workers.ts';
 const LAST = '~';
 const MANIFESTS_AT_ONCE = 8;
 
-export interface TopicId {
+interface TopicId {
   readonly topic: string;
   readonly topicId: string;
 }
@@ -18,10 +19,12 @@ export interface TopicId {
 export interface SavedTopic {
   readonly note: TopicNote;
   readonly manifests: readonly RemoteManifest[];
+  /** Partitions of which the store has nothing. Their manifests are empty ones. */
+  readonly missing: readonly number[];
 }
 
 /** The topics in a store. Asks once for each, not for each object. */
-export async function* savedTopics(store: ObjectStore): AsyncGenerator<TopicId> {
+async function* savedTopics(store: ObjectStore): AsyncGenerator<TopicId> {
   for (let key = await firstKey(store, TOPICS_PREFIX, ''); key !== undefined; ) {
     const id = parseTopicKey(key);
     if (id !== undefined) yield id;
@@ -29,26 +32,70 @@ export async function* savedTopics(store: ObjectStore): AsyncGenerator<TopicId> 
   }
 }
 
-/** Reads what the store has of a topic. Throws if a partition is missing. */
-export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedTopic> {
-  const note = await readTopicNote(store, id);
-  const partitions = note === undefined ? await partitionsIn(store, id) : [...Array(note.partitions).keys()];
-  const manifests: RemoteManifest[] = [];
-  await inParallel(MANIFESTS_AT_ONCE, partitions, async (partition) => {
-    const found = await newestManifest(store, { ...id, partition }, signal);
-    if (found === undefined)
-      throw new BackupError(
-        `${store.description} has nothing of ${id.topic}-${partition}: its backup was interrupted; repeat it`,
-      );
-    manifests[partition] = found.manifest;
-  });
-  return { note: note ?? noteOf(id, manifests), manifests };
+/** The topics in a store by name, oldest first. Times are only read for the names in `wanted`; null: for all. */
+export async function savedGenerations(
+  store: ObjectStore,
+  wanted: readonly string[] | null,
+  signal?: AbortSignal,
+): Promise<Map<string, Generation[]>> {
+  const found: TopicId[] = [];
+  for await (const id of savedTopics(store)) found.push(id);
+  const ids = Map.groupBy(found, ({ topic }) => topic);
+  const all: Generation[] = [];
+  for (const [topic, ofName] of ids) {
+    for (const id of ofName) {
+      const isWanted = wanted === null || wanted.includes(topic);
+      all.push({ ...id, copiedMs: isWanted ? await copiedMsOf(store, id, ofName.length === 1, signal) : 0 });
+    }
+  }
+  return generationsByName(all);
 }
 
-/** For a topic that a cluster keeps here. */
-function noteOf(id: TopicId, manifests: readonly RemoteManifest[]): TopicNote {
-  const configs = manifests[0]?.configs ?? {};
-  return { ...id, partitions: manifests.length, replicationFactor: -1, configs, clusterId: '', savedMs: 0 };
+/** Damage is reported when the topic is read, unless it keeps the newest of several from being known. */
+async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, signal?: AbortSignal): Promise<number> {
+  try {
+    const note = await readTopicNote(store, id);
+    return note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
+  } catch (error) {
+    if (isOnly && (error instanceof BackupError || error instanceof RemoteFormatError)) return 0;
+    throw error;
+  }
+}
+
+/** Reads what the store has of a topic. */
+export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedTopic> {
+  const { topic, topicId } = id;
+  const note = await readTopicNote(store, id);
+  const partitions = note === undefined ? await partitionsIn(store, id) : [...Array(note.partitions).keys()];
+  const found: (RemoteManifest | undefined)[] = [];
+  await inParallel(MANIFESTS_AT_ONCE, partitions, async (partition) => {
+    found[partition] = (await newestManifest(store, { topic, topicId, partition }, signal))?.manifest;
+  });
+  const configs = note?.configs ?? found.find((each) => each !== undefined)?.configs ?? {};
+  const nothing = {
+    version: 1,
+    topic,
+    topicId,
+    configs,
+    startOffset: 0,
+    endOffset: 0,
+    epochs: [],
+    segments: [],
+  } as const;
+  return {
+    // A cluster that keeps its topics here writes no notes.
+    note: note ?? {
+      topic,
+      topicId,
+      partitions: partitions.length,
+      replicationFactor: -1,
+      configs,
+      clusterId: '',
+      savedMs: 0,
+    },
+    manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
+    missing: partitions.filter((partition) => found[partition] === undefined),
+  };
 }
 
 async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number[]> {

@@ -20,11 +20,22 @@ export interface TopicNote {
   readonly clusterId: string;
   /** When the newest backup of it began. */
   readonly savedMs: number;
+  /** By partition, at that time. Release 0.2 did not write them. */
+  readonly ranges?: readonly SavedRange[];
 }
 
-/** What a group has committed. */
+export interface SavedRange {
+  readonly startOffset: number;
+  /** The last stable offset, where the backup ends unless it was interrupted. */
+  readonly endOffset: number;
+  readonly highWatermark: number;
+}
+
+/** What a group has committed in one topic. */
 export interface GroupNote {
   readonly group: string;
+  /** Absent in notes of release 0.2, which have the offsets of all topics of one run. */
+  readonly topicId?: string;
   readonly savedMs: number;
   readonly offsets: readonly CommittedOffset[];
 }
@@ -41,10 +52,10 @@ export function readTopicNote(
   return read<TopicNote>(store, topicPrefix(id) + TOPIC);
 }
 
-export function writeGroupNote(store: ObjectStore, note: GroupNote): Promise<void> {
+export function writeGroupNote(store: ObjectStore, note: Required<GroupNote>): Promise<void> {
   // Names of groups can have any characters and length.
   const name = createHash('sha256').update(note.group).digest('hex').slice(0, 32);
-  return write(store, `${GROUPS}${name}.json`, note);
+  return write(store, `${GROUPS}${name}-${note.topicId}.json`, note);
 }
 
 export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote> {

@@ -1,29 +1,15 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { RawBatches, RawPartition } from '../client/index.ts';
+import type { Clock, Random } from '../base/index.ts';
+import type { RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, RecordsError, validateBatch } from '../protocol/index.ts';
-import {
-  encodeManifest,
-  manifestKey,
-  type ObjectWriter,
-  partitionPrefix,
-  type RemoteManifest,
-  type RemoteSegment,
-  segmentKey,
-} from '../tiering/index.ts';
+import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
-import { newestManifest, objectNames, type PartitionId, removeUnnamed } from './manifests.ts';
-import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
+import { newestManifest, type PartitionId } from './manifests.ts';
+import { PartitionWriter } from './partition-writer.ts';
+import { batchAt, isSameBatch } from './same-records.ts';
+import { isCompacted } from './saved-settings.ts';
+import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
-
-/** Size of the objects. With one being written while the next is collected, a partition takes about 40 MiB of memory. */
-const SEGMENT_BYTES = 16 * 1024 * 1024;
-const FETCH_BYTES = 4 * 1024 * 1024;
-/** An interruption costs the work of so long, at most. */
-const MANIFEST_MS = 10_000;
-/** How long a broker may answer without the records that it had announced. */
-const SILENCE_MS = 30_000;
-const RETRY_MS = 100;
 
 export interface PartitionSource extends PartitionId {
   readonly configs: Readonly<Record<string, string>>;
@@ -40,151 +26,146 @@ export interface CopiedPartition {
   readonly endOffset: number;
   readonly addedRecords: number;
   readonly addedBytes: number;
-  /** Ranges of offsets that the log did not have, although nothing had been compacted. */
+  /** Ranges of offsets that the log did not have, although it is not compacted. */
   readonly missing: readonly (readonly [from: number, to: number])[];
+  /** It was copied from its start again, because compaction had removed records that were not in the backup yet. */
+  readonly isReplaced: boolean;
 }
 
 export interface CopyContext {
   readonly store: ObjectStore;
+  readonly clock: Clock;
+  readonly random: Random;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
 }
 
-/** Continues the backup of a partition where the last one ended. An abort keeps what was done. */
+/**
+ * Continues the backup of a partition where the last one ended. An abort keeps what was done.
+ *
+ * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. Then the
+ * partition is copied anew, and replaces the old copy when it is complete.
+ */
 export async function copyPartition(
   source: PartitionSource,
   log: RawPartition,
   context: CopyContext,
 ): Promise<CopiedPartition> {
   const found = await newestManifest(context.store, source, context.signal);
-  const { endOffset } = source;
-  const name = `${source.topic}-${source.partition}`;
-  if (found !== undefined && found.manifest.endOffset > endOffset)
+  const reader = new SourceReader(log, source, context);
+  if (found !== undefined) await checkSameLog(found.manifest, source, reader, context);
+  const added = await new PartitionCopy(source, context, new PartitionWriter(source, context, found, false)).run(
+    reader,
+  );
+  if (added !== undefined) return added;
+  checkReplaceable(found!.manifest, source);
+  // The attempt may have written manifests.
+  const replaced = await newestManifest(context.store, source, context.signal);
+  return (await new PartitionCopy(source, context, new PartitionWriter(source, context, replaced, true)).run(reader))!;
+}
+
+/** The backup of a topic that is not compacted keeps deleted records, and is not given up unasked. */
+function checkReplaceable(saved: RemoteManifest, { topic, partition, startOffset, configs }: PartitionSource): void {
+  if (isCompacted(configs) || isCompacted(saved.configs) || saved.startOffset >= startOffset) return;
+  throw new BackupError(
+    `${topic}-${partition} was compacted for a while, or has lost records, after its last backup. Continuing that could bring deleted keys back, and replacing it would lose offsets ${saved.startOffset} to ${startOffset - 1}, which only the backup has. Keep it, and use another folder from now on`,
+  );
+}
+
+/** A cluster that was restored has the same topic ids, and may have given the offsets of lost records to others. */
+async function checkSameLog(
+  saved: RemoteManifest,
+  { topic, partition, startOffset, endOffset }: PartitionSource,
+  reader: SourceReader,
+  { store, signal }: CopyContext,
+): Promise<void> {
+  const advice = 'the topic has lost records since. Use another folder for the backup of what is left';
+  if (saved.endOffset > endOffset) {
     throw new BackupError(
-      `${name} ends at offset ${endOffset}, but its backup has records up to ${found.manifest.endOffset}: the topic has lost records since. Use another folder for the backup of what is left`,
+      `${topic}-${partition} ends at offset ${endOffset}, but its backup has records up to ${saved.endOffset}: ${advice}`,
     );
-  const copy = new PartitionCopy(source, context, found?.manifest, found?.writer, found?.keys ?? []);
-  try {
-    await copy.run(log);
-  } catch (error) {
-    await copy.finish().catch(() => {});
-    throw error;
   }
-  await copy.finish();
-  return copy.result();
+  const offset = (saved.segments.at(-1)?.nextOffset ?? 0) - 1;
+  if (offset < startOffset) return;
+  const present = await reader.batchAt(offset);
+  if (present.length === 0 || batchHeader.baseOffset(present, 0) > offset) return;
+  if (batchHeader.partitionLeaderEpoch(present, 0) === saved.epochs.at(-1)?.[0]) return;
+  // A restore puts markers and an empty batch in the place of lost records.
+  if (batchHeader.isControl(present, 0) || batchHeader.recordsCount(present, 0) === 0) return;
+  if (isSameBatch(await batchAt(store, saved.segments.at(-1)!, offset, signal), present)) return;
+  throw new BackupError(`${topic}-${partition} has other records at offset ${offset} than its backup: ${advice}`);
 }
 
 class PartitionCopy {
   readonly #source: PartitionSource;
-  readonly #context: CopyContext;
-  readonly #names: Generator<ObjectWriter>;
-  readonly #collector = new SegmentCollector();
-  readonly #epochs: (readonly [number, number])[];
-  readonly #segments: RemoteSegment[];
+  readonly #transfer: Transfer;
+  readonly #writer: PartitionWriter;
+  readonly #isCompacted: boolean;
   readonly #missing: (readonly [number, number])[] = [];
-  #manifest: RemoteManifest | undefined;
-  #manifestKeys: readonly string[];
-  #manifestMs = performance.now();
-  /** The backup has, or will have, everything before. */
-  #nextOffset: number;
-  #startOffset: number;
-  #upload: Promise<void> = Promise.resolve();
   #addedRecords = 0;
   #addedBytes = 0;
 
-  constructor(
-    source: PartitionSource,
-    context: CopyContext,
-    before: RemoteManifest | undefined,
-    writer: ObjectWriter | undefined,
-    manifestKeys: readonly string[],
-  ) {
+  constructor(source: PartitionSource, { transfer }: CopyContext, writer: PartitionWriter) {
     this.#source = source;
-    this.#context = context;
-    this.#manifest = before;
-    this.#manifestKeys = manifestKeys;
-    this.#names = objectNames(writer, Date.now(), Math.random());
-    this.#segments = [...(before?.segments ?? [])];
-    this.#epochs = [...(before?.epochs ?? [])];
-    const isEmpty = this.#segments.length === 0;
-    this.#nextOffset = Math.max(source.startOffset, before?.endOffset ?? 0);
-    this.#startOffset = isEmpty ? this.#nextOffset : before!.startOffset;
-    if (!isEmpty && source.startOffset > before!.endOffset)
-      this.#missing.push([before!.endOffset, source.startOffset - 1]);
-    context.transfer.skip(this.#nextOffset - source.startOffset);
+    this.#transfer = transfer;
+    this.#writer = writer;
+    this.#isCompacted = isCompacted(source.configs);
   }
 
-  async run(log: RawPartition): Promise<void> {
-    const { signal } = this.#context;
-    const { endOffset } = this.#source;
-    const fetchFrom = (offset: number): Promise<RawBatches> | undefined => {
-      const fetching = offset < endOffset ? log.fetch(offset, FETCH_BYTES) : undefined;
-      // Awaited in the next turn, unless there is none.
-      fetching?.catch(() => {});
-      return fetching;
-    };
-    let answeredMs = performance.now();
-    for (let next = fetchFrom(this.#nextOffset); next !== undefined; ) {
-      const { bytes, aborted, lastStableOffset } = await next;
-      signal.throwIfAborted();
-      const from = this.#nextOffset;
-      if (bytes.length === 0) {
-        // The end of a log from whose tail everything was removed.
-        if (lastStableOffset >= endOffset) break;
-        if (performance.now() - answeredMs > SILENCE_MS)
-          throw new BackupError(
-            `${this.#name} has no records at offset ${from}, although it ended at ${endOffset} before; try again when its leader has them`,
-          );
-        await sleep(RETRY_MS, undefined, { signal });
-        next = fetchFrom(from);
-        continue;
-      }
-      answeredMs = performance.now();
-      const positions = [...iterateBatches(bytes)];
-      const end = batchHeader.lastOffset(bytes, positions.at(-1)!) + 1;
-      // The broker looks for the next ones while these are checked and written.
-      next = fetchFrom(end);
-      this.#check(bytes, positions, from);
-      this.#collector.add(bytes, positions, aborted);
-      this.#nextOffset = end;
-      this.#context.transfer.add(end - from, bytes.length);
-      if (this.#collector.recordsBytes >= SEGMENT_BYTES) await this.#store();
+  /** Undefined if the earlier copy cannot be continued; it is still valid then. */
+  async run(reader: SourceReader): Promise<CopiedPartition | undefined> {
+    const writer = this.#writer;
+    const { partition, startOffset } = this.#source;
+    if (startOffset > writer.nextOffset) {
+      if (this.#isCompacted || writer.wasCompacted) return undefined;
+      this.#missing.push([writer.nextOffset, startOffset - 1]);
+      writer.skipDeleted(startOffset);
     }
-    this.#nextOffset = Math.max(this.#nextOffset, endOffset);
-  }
-
-  /** Writes what was collected, and the manifest if it would be another one. */
-  async finish(): Promise<void> {
-    if (this.#collector.recordsBytes > 0) await this.#store();
-    await this.#upload;
-    const before = this.#manifest;
-    const isSame =
-      before !== undefined &&
-      before.endOffset === this.#nextOffset &&
-      JSON.stringify(before.configs) === JSON.stringify(this.#source.configs);
-    if (!isSame) await this.#writeManifest(this.#nextOffset);
-    await removeUnnamed(this.#context.store, this.#source, this.#manifest!, Date.now());
-  }
-
-  result(): CopiedPartition {
+    const from = writer.nextOffset;
+    this.#transfer.skip(from - startOffset);
+    let isComplete: boolean;
+    try {
+      isComplete = await this.#copy(reader);
+    } catch (error) {
+      await writer.keep().catch(() => {});
+      throw error;
+    }
+    if (!isComplete) {
+      await writer.abandon();
+      this.#transfer.expect(writer.nextOffset - startOffset);
+      return undefined;
+    }
+    await writer.finish((offset) => reader.pending(offset));
     return {
-      partition: this.#source.partition,
-      startOffset: this.#startOffset,
-      endOffset: this.#nextOffset,
+      partition,
+      startOffset: writer.startOffset,
+      endOffset: writer.nextOffset,
       addedRecords: this.#addedRecords,
       addedBytes: this.#addedBytes,
       missing: this.#missing,
+      isReplaced: writer.isReplacing,
     };
   }
 
-  get #name(): string {
-    return `${this.#source.topic}-${this.#source.partition}`;
+  async #copy(reader: SourceReader): Promise<boolean> {
+    const writer = this.#writer;
+    for await (const { bytes, aborted } of reader.batches(writer.nextOffset)) {
+      const from = writer.nextOffset;
+      const positions = [...iterateBatches(bytes)];
+      if (!this.#check(bytes, positions, from) && writer.isContinuing) return false;
+      await writer.add(bytes, positions, aborted);
+      this.#transfer.add(writer.nextOffset - from, bytes.length);
+    }
+    const { endOffset } = this.#source;
+    if (writer.nextOffset < endOffset && writer.isContinuing) return false;
+    writer.skipCompacted(endOffset);
+    return true;
   }
 
-  /** Checks each batch as the producer sent it, and that none is missing. */
-  #check(bytes: Buffer, positions: readonly number[], from: number): void {
-    const isCompacted = this.#source.configs['cleanup.policy']?.includes('compact') === true;
+  /** Checks each batch as the producer sent it. Returns whether every offset has its record. */
+  #check(bytes: Buffer, positions: readonly number[], from: number): boolean {
     let next = from;
+    let hasAll = true;
     for (const at of positions) {
       const baseOffset = batchHeader.baseOffset(bytes, at);
       try {
@@ -192,59 +173,18 @@ class PartitionCopy {
       } catch (error) {
         if (!(error instanceof RecordsError)) throw error;
         throw new BackupError(
-          `the records of ${this.#name} from offset ${baseOffset} on are damaged on the broker, or on the way from it: ${error.message}`,
+          `the records of ${this.#source.topic}-${this.#source.partition} from offset ${baseOffset} on are damaged on the broker, or on the way from it: ${error.message}`,
         );
       }
-      if (baseOffset > next && !isCompacted) this.#missing.push([next, baseOffset - 1]);
+      if (baseOffset > next && !this.#isCompacted) this.#missing.push([next, baseOffset - 1]);
+      const count = batchHeader.recordsCount(bytes, at);
+      // Kafka's compaction leaves empty batches only for their producers.
+      const standsForLost = count === 0 && batchHeader.producerId(bytes, at) === -1;
+      if (baseOffset > next || (count <= batchHeader.lastOffsetDelta(bytes, at) && !standsForLost)) hasAll = false;
       next = batchHeader.lastOffset(bytes, at) + 1;
-      if (!batchHeader.isControl(bytes, at)) this.#addedRecords += batchHeader.recordsCount(bytes, at);
-      const epoch = batchHeader.partitionLeaderEpoch(bytes, at);
-      if (epoch > (this.#epochs.at(-1)?.[0] ?? -1)) this.#epochs.push([epoch, baseOffset]);
+      if (!batchHeader.isControl(bytes, at)) this.#addedRecords += count;
     }
     this.#addedBytes += bytes.length;
+    return hasAll;
   }
-
-  /** Begins to write the collected segment, once the one before is stored. */
-  async #store(): Promise<void> {
-    const { parts, ...segment } = this.#collector.take();
-    await this.#upload;
-    const stored = this.#segments.at(-1)?.nextOffset;
-    if (stored !== undefined && performance.now() - this.#manifestMs > MANIFEST_MS) await this.#writeManifest(stored);
-    const key = segmentKey(partitionPrefix(this.#source), segment.baseOffset, this.#names.next().value);
-    this.#upload = this.#write(key, segment, parts);
-    this.#upload.catch(() => {});
-  }
-
-  async #write(key: string, segment: Omit<CollectedSegment, 'parts'>, parts: readonly Buffer[]): Promise<void> {
-    const sizeBytes = segment.recordsBytes + segment.indexBytes;
-    await this.#context.store.upload(key, sizeBytes, inOrder(parts));
-    this.#segments.push({ key, ...segment, copiedMs: Date.now() });
-  }
-
-  async #writeManifest(endOffset: number): Promise<void> {
-    const { topic, topicId, partition, configs } = this.#source;
-    const { store } = this.#context;
-    const isEmpty = this.#segments.length === 0;
-    const manifest: RemoteManifest = {
-      version: 1,
-      topic,
-      topicId,
-      partition,
-      configs,
-      startOffset: isEmpty ? endOffset : this.#startOffset,
-      endOffset,
-      epochs: this.#epochs.filter(([, firstOffset]) => firstOffset < endOffset),
-      segments: this.#segments,
-    };
-    const key = manifestKey(this.#source, this.#names.next().value);
-    await store.put(key, encodeManifest(manifest));
-    await store.remove(this.#manifestKeys);
-    this.#manifest = { ...manifest, segments: [...this.#segments] };
-    this.#manifestKeys = [key];
-    this.#manifestMs = performance.now();
-  }
-}
-
-async function* inOrder(parts: readonly Buffer[]): AsyncGenerator<Buffer> {
-  yield* parts;
 }

@@ -1,9 +1,14 @@
+import type { Clock } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
+import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { batchHeader, buildBatch, iterateBatches } from '../protocol/index.ts';
+import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
-import { readSegment } from './segment-reader.ts';
+import { batchesFrom, isSameBatch } from './same-records.ts';
+import { isCompacted } from './saved-settings.ts';
+import { readIndex, readSegment } from './segment-reader.ts';
+import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
 /** A partition in the cluster, into which a backup goes. */
@@ -16,6 +21,7 @@ export interface RestoreTarget {
 
 export interface RestoreContext {
   readonly store: ObjectStore;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
 }
@@ -26,6 +32,20 @@ export interface RestoredPartition {
   readonly endOffset: number;
   readonly addedRecords: number;
   readonly addedBytes: number;
+  /** Ranges of offsets that the topic deleted between two backups. */
+  readonly missing: readonly (readonly [from: number, to: number])[];
+}
+
+export interface PartitionResult {
+  readonly restored: RestoredPartition;
+  /** See RestoredLog. */
+  readonly unverified: readonly Transaction[];
+}
+
+/** What a partition has of a backup before anything is added. */
+export function nothingAdded(manifest: RemoteManifest): RestoredPartition {
+  const { partition, startOffset, endOffset } = manifest;
+  return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing: missingIn(manifest) };
 }
 
 /** Appends the records of a backup to a new log, or to one that has the first of them, and checks each on the way. */
@@ -34,74 +54,133 @@ export async function restorePartition(
   log: RawPartition,
   target: RestoreTarget,
   context: RestoreContext,
-): Promise<RestoredPartition> {
-  const { store, signal, transfer } = context;
-  await checkTarget(manifest, log, target, context);
-  const { startOffset, endOffset, segments } = manifest;
+): Promise<PartitionResult> {
+  const { signal, transfer } = context;
+  const { startOffset, endOffset } = manifest;
+  const copy = new SavedBatches(manifest, context);
+  const check = new TargetCheck(manifest, log, target, context);
   let end = target.endOffset;
   let addedRecords = 0;
   let addedBytes = 0;
-  transfer.skip(Math.min(endOffset, Math.max(0, end - startOffset)));
-  for (const segment of segments.filter(({ nextOffset }) => nextOffset > end)) {
-    for await (const bytes of readSegment(store, segment, signal)) {
-      signal.throwIfAborted();
-      const positions = [...iterateBatches(bytes)].filter((at) => batchHeader.lastOffset(bytes, at) >= end);
-      if (positions.length === 0) continue;
-      const missing = bytes.subarray(positions[0]);
-      const before = Math.max(end, startOffset);
-      end = await log.restore(missing, startOffset, end);
-      transfer.add(end - before, missing.length);
-      addedBytes += missing.length;
-      for (const at of positions)
-        if (!batchHeader.isControl(bytes, at)) addedRecords += batchHeader.recordsCount(bytes, at);
-    }
+  transfer.skip(Math.max(0, Math.min(endOffset, end) - startOffset));
+  for await (const bytes of copy.from(check.firstNeeded)) {
+    signal.throwIfAborted();
+    await check.compare(bytes);
+    const missing = batchesFrom(bytes, end);
+    if (missing.length === 0) continue;
+    check.confirm();
+    const before = Math.min(endOffset, Math.max(end, startOffset));
+    end = await log.restore(missing, startOffset, end);
+    transfer.add(Math.min(endOffset, end) - before, missing.length);
+    addedBytes += missing.length;
+    for (const at of iterateBatches(missing))
+      if (!batchHeader.isControl(missing, at)) addedRecords += batchHeader.recordsCount(missing, at);
   }
-  // Nothing is left of the last records, but the next one must not get the offset of one of them.
-  if (end < endOffset) await log.restore(buildBatch([], { baseOffset: endOffset - 1 }), startOffset, end);
-  return { partition: target.partition, startOffset, endOffset, addedRecords, addedBytes };
+  check.confirm();
+  return { restored: { ...nothingAdded(manifest), addedRecords, addedBytes }, unverified: copy.unverified };
+}
+
+/** The batches that a restored partition has: those of the backup, and the markers that it lacks. */
+class SavedBatches {
+  unverified: readonly Transaction[] = [];
+  readonly #manifest: RemoteManifest;
+  readonly #context: RestoreContext;
+
+  constructor(manifest: RemoteManifest, context: RestoreContext) {
+    this.#manifest = manifest;
+    this.#context = context;
+  }
+
+  /** From the batch with `offset` on, or from an earlier one. */
+  async *from(offset: number): AsyncGenerator<Buffer> {
+    const { store, signal } = this.#context;
+    const { startOffset, endOffset, segments: all } = this.#manifest;
+    const ledger = ledgerOf(this.#manifest);
+    // Without a ledger, only the batches tell which transactions are open.
+    const first = ledger.knownFrom > startOffset ? 0 : all.findLastIndex(({ baseOffset }) => baseOffset <= offset);
+    const segments = all.slice(Math.max(0, first)).filter(({ nextOffset }) => nextOffset > startOffset);
+    const from = segments[0]?.baseOffset ?? Math.max(0, endOffset - 1);
+    const log = new RestoredLog(ledger, from, lastWriteMs(all.slice(0, Math.max(0, first))));
+    for (const segment of segments) {
+      log.beginSegment();
+      let hasIndex = false;
+      for await (const whole of readSegment(store, segment, signal)) {
+        const bytes = batchesFrom(whole, startOffset);
+        if (!hasIndex && hasTransactions(bytes)) {
+          log.expect((await readIndex(store, segment, signal)).abortedTransactions);
+          hasIndex = true;
+        }
+        yield log.add(bytes);
+      }
+    }
+    yield log.end(endOffset);
+    this.unverified = log.unverified;
+  }
 }
 
 /** A log that has records must have those of the backup: then an earlier restore was interrupted, or is complete. */
-async function checkTarget(
-  manifest: RemoteManifest,
-  log: RawPartition,
-  target: RestoreTarget,
-  { store, signal }: RestoreContext,
-): Promise<void> {
-  const { topic, partition, startOffset, endOffset } = target;
-  if (endOffset === 0) return;
-  const offset = Math.min(endOffset, manifest.endOffset) - 1;
-  const isEmpty = manifest.startOffset === manifest.endOffset;
-  if (isEmpty && startOffset === manifest.startOffset) return;
-  const segment = manifest.segments.find(({ baseOffset, nextOffset }) => baseOffset <= offset && offset < nextOffset);
-  if (offset >= startOffset && segment !== undefined) {
-    const theirs = (await log.fetch(offset, 1, false)).bytes;
-    for await (const bytes of readSegment(store, segment, signal)) {
-      const at = [...iterateBatches(bytes)].find((each) => batchHeader.lastOffset(bytes, each) >= offset);
-      if (at === undefined) continue;
-      if (hasSameRecords(bytes, at, theirs)) return;
-      break;
+class TargetCheck {
+  /** Offset of the first batch to compare. */
+  readonly firstNeeded: number;
+  readonly #target: RestoreTarget;
+  readonly #reader: SourceReader;
+  /** Offset of the last batch to compare. */
+  readonly #last: number;
+  /** Batches of the target that are not compared yet. */
+  #fetched: Buffer = Buffer.alloc(0);
+  #next: number;
+  #isConfirmed: boolean;
+
+  constructor(manifest: RemoteManifest, log: RawPartition, target: RestoreTarget, context: RestoreContext) {
+    const isEmpty = manifest.startOffset === manifest.endOffset;
+    this.#target = target;
+    this.#reader = new SourceReader(log, target, context);
+    this.#isConfirmed = target.endOffset === 0 || (isEmpty && target.startOffset === manifest.startOffset);
+    this.#last = Math.min(target.endOffset, manifest.endOffset + ledgerOf(manifest).open.length) - 1;
+    // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
+    const comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset;
+    this.firstNeeded = comparesAll ? Math.max(target.startOffset, manifest.startOffset) : this.#last;
+    this.#next = this.firstNeeded;
+  }
+
+  /** To be called with the batches of the backup, in order. */
+  async compare(saved: Buffer): Promise<void> {
+    for (let rest = saved; !this.#isConfirmed; ) {
+      if (this.#next < this.#target.startOffset) throw this.#other();
+      rest = batchesFrom(rest, this.#next);
+      if (rest.length === 0) return;
+      if (this.#fetched.length === 0) this.#fetched = await this.#reader.pending(this.#next);
+      const present = this.#fetched;
+      if (present.length === 0) throw this.#other();
+      const presentTo = batchHeader.lastOffset(present, 0) + 1;
+      // Compaction may have removed batches or records of the target since, but never its last batch.
+      rest = batchesFrom(rest, Math.min(this.#last, batchHeader.baseOffset(present, 0)));
+      if (rest.length === 0) return;
+      if (!isSameBatch(rest, present)) throw this.#other();
+      this.#isConfirmed = presentTo > this.#last;
+      this.#next = presentTo;
+      this.#fetched = present.subarray(batchHeader.sizeBytes(present, 0));
     }
   }
-  throw new BackupError(
-    `${topic}-${partition} has other records than the backup. Records can be restored to a topic that has never had any: choose another name with --as`,
-  );
+
+  /** Throws unless the comparison has reached the end of the target. */
+  confirm(): void {
+    if (!this.#isConfirmed) throw this.#other();
+  }
+
+  #other(): BackupError {
+    const { topic, partition } = this.#target;
+    return new BackupError(
+      `${topic}-${partition} has other records than the backup. Records can be restored to a topic that has never had any: choose another name with --as`,
+    );
+  }
 }
 
-/** Leader epoch and producer, and with it the checksum, are replaced by a restore. */
-function hasSameRecords(saved: Buffer, at: number, restored: Buffer): boolean {
-  if (restored.length < batchHeader.HEADER_BYTES) return false;
-  const sizeBytes = batchHeader.sizeBytes(saved, at);
-  const hasSameOffsets =
-    batchHeader.baseOffset(restored, 0) === batchHeader.baseOffset(saved, at) &&
-    batchHeader.lastOffsetDelta(restored, 0) === batchHeader.lastOffsetDelta(saved, at) &&
-    batchHeader.recordsCount(restored, 0) === batchHeader.recordsCount(saved, at);
-  if (!hasSameOffsets || batchHeader.recordsCount(saved, at) === 0) return hasSameOffsets;
-  return (
-    batchHeader.sizeBytes(restored, 0) === sizeBytes &&
-    batchHeader.maxTimestamp(restored, 0) === batchHeader.maxTimestamp(saved, at) &&
-    restored
-      .subarray(batchHeader.HEADER_BYTES, sizeBytes)
-      .equals(saved.subarray(at + batchHeader.HEADER_BYTES, at + sizeBytes))
-  );
+/** Each run begins a segment, so what was deleted between two runs is missing between segments. */
+function missingIn({ configs, startOffset, endOffset, segments }: RemoteManifest): (readonly [number, number])[] {
+  if (isCompacted(configs)) return [];
+  const starts = [...segments.map(({ baseOffset }) => baseOffset), endOffset];
+  return starts
+    .map((start, at) => [Math.max(startOffset, segments[at - 1]?.nextOffset ?? 0), start - 1] as const)
+    .filter(([from, to]) => from <= to);
 }

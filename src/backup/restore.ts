@@ -1,28 +1,43 @@
+import type { Clock } from '../base/index.ts';
 import {
-  commitOffsets,
   EARLIEST,
-  endInPartition,
   type KafkaClient,
+  KafkaError,
   LATEST,
   offsetsAt,
-  openProducers,
   partitionKey,
   RawPartition,
   requireRestore,
 } from '../client/index.ts';
-import type { ObjectStore } from '../object-store/index.ts';
-import { decodeSegmentIndex } from '../tiering/index.ts';
-import { readSavedTopic, type SavedTopic, savedTopics, type TopicId } from './catalog.ts';
+import {
+  type AffectedTransaction,
+  affectedTransactions,
+  lastWriteMs,
+  ledgerOf,
+  type RestoredTransactions,
+} from '../copies/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
+import { type ChosenTopic, chooseTopics } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
-import { readGroupNotes, readTopicNote } from './notes.ts';
-import { type RestoredPartition, type RestoreTarget, restorePartition } from './partition-restore.ts';
+import {
+  nothingAdded,
+  type PartitionResult,
+  type RestoredPartition,
+  type RestoreTarget,
+  restorePartition,
+} from './partition-restore.ts';
+import { type RestoredGroup, restoreGroups, type TopicWithGroups } from './restore-groups.ts';
 import { prepareTopic } from './restored-topic.ts';
+import { portable } from './saved-settings.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
 export interface RestoreOptions {
   /** Names of topics in the backup; null: all. */
   readonly topics: readonly string[] | null;
+  /** For one topic: the number or id of one of those that had its name. Default: the newest. */
+  readonly generation?: string | undefined;
   /** Another name, for one topic. */
   readonly as?: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
@@ -30,7 +45,10 @@ export interface RestoreOptions {
   readonly replicationFactor: number;
   /** Whether committed offsets of groups are restored too. */
   readonly groups: boolean;
+  /** Leaves out the records that the topic had deleted at the time of its last backup. */
+  readonly withoutDeleted?: boolean | undefined;
   readonly parallel: number;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
   /** What somebody should know, although nothing failed. */
@@ -40,22 +58,30 @@ export interface RestoreOptions {
 export interface RestoredTopic {
   readonly topic: string;
   readonly from: string;
+  /** The id that the topic had when it was saved. */
+  readonly fromId: string;
   readonly partitions: readonly RestoredPartition[];
-}
-
-export interface RestoredGroup {
-  readonly group: string;
-  readonly partitions: number;
-  /** Why its offsets are not as in the backup. */
-  readonly error: string | null;
 }
 
 export interface Restore {
   readonly topics: readonly RestoredTopic[];
   readonly groups: readonly RestoredGroup[];
+  /** Committed transactions that are not visible completely, or may not be. */
+  readonly transactions: readonly AffectedTransaction[];
+  /** Topics that are not restored, or not completely. */
+  readonly failed: readonly { readonly topic: string; readonly error: string }[];
 }
 
-/** Restores topics with the offsets that their records had. Continues what was interrupted. `connect`: see `backUp`. */
+interface TopicResult {
+  readonly restored: RestoredTopic;
+  readonly groups: TopicWithGroups;
+  readonly transactions: readonly RestoredTransactions[];
+}
+
+/**
+ * Restores topics with the offsets that their records had. Continues what was interrupted. A topic that fails does not keep the
+ * others from being restored. `connect`: see `backUp`.
+ */
 export async function restore(
   connect: () => KafkaClient,
   store: ObjectStore,
@@ -63,72 +89,105 @@ export async function restore(
 ): Promise<Restore> {
   const clients = Array.from({ length: options.parallel }, connect);
   const [client] = clients as [KafkaClient, ...KafkaClient[]];
+  const failed: Restore['failed'][number][] = [];
+  const onFailure = (topic: string, error: unknown): void => {
+    const isOfTopic = [BackupError, KafkaError, ObjectStoreError, RemoteFormatError].some(
+      (each) => error instanceof each,
+    );
+    if (!isOfTopic || options.signal.aborted) throw error;
+    failed.push({ topic, error: (error as Error).message });
+  };
   try {
-    const restored: RestoredTopic[] = [];
-    const chosen = await chosenTopics(store, options);
+    const chosen = await chooseTopics(store, { ...options, onFailure });
     // Before a topic is created in vain.
     requireRestore(await client.anyBroker());
     for (const saved of chosen)
       for (const { startOffset, endOffset } of saved.manifests) options.transfer.expect(endOffset - startOffset);
-    for (const saved of chosen) restored.push(await restoreTopic(clients, store, saved, options));
-    const groups = options.groups ? await restoreGroups(client, store, restored) : [];
-    return { topics: restored, groups };
+    const newestMs = chosen.reduce((newest, { note }) => Math.max(newest, note.savedMs), 0);
+    const results: TopicResult[] = [];
+    for (const saved of chosen) {
+      try {
+        results.push(await restoreTopic(clients, store, saved, newestMs, options));
+      } catch (error) {
+        onFailure(options.as ?? saved.note.topic, error);
+      }
+    }
+    const withGroups = options.groups ? results.map(({ groups }) => groups) : [];
+    return {
+      topics: results.map(({ restored }) => restored),
+      groups: await restoreGroups(client, withGroups),
+      transactions: affectedTransactions(results.flatMap(({ transactions }) => transactions)),
+      failed,
+    };
   } finally {
     for (const each of clients) each.close();
   }
 }
 
-/** The topics of these names. Of several that had the same name, the one that was saved last. */
-async function chosenTopics(
-  store: ObjectStore,
-  { topics, signal }: Pick<RestoreOptions, 'topics' | 'signal'>,
-): Promise<readonly SavedTopic[]> {
-  const found = new Map<string, TopicId[]>();
-  for await (const id of savedTopics(store)) found.set(id.topic, [...(found.get(id.topic) ?? []), id]);
-  if (found.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
-  const names = topics ?? [...found.keys()];
-  const missing = names.filter((name) => !found.has(name));
-  if (missing.length > 0)
-    throw new BackupError(
-      `${store.description} has no topic ${missing.join(', ')}; it has ${[...found.keys()].slice(0, 20).join(', ')}`,
-    );
-  const chosen: SavedTopic[] = [];
-  for (const name of new Set(names)) {
-    const ids = found.get(name)!;
-    const savedMs = await Promise.all(ids.map(async (id) => (await readTopicNote(store, id))?.savedMs ?? 0));
-    chosen.push(await readSavedTopic(store, ids[savedMs.indexOf(Math.max(...savedMs))]!, signal));
-  }
-  return chosen;
-}
-
+/** `newestMs`: when the last of the chosen topics was saved. */
 async function restoreTopic(
   clients: readonly KafkaClient[],
   store: ObjectStore,
-  { note, manifests }: SavedTopic,
+  saved: ChosenTopic,
+  newestMs: number,
   options: RestoreOptions,
-): Promise<RestoredTopic> {
+): Promise<TopicResult> {
+  const { note, manifests, groups } = saved;
   const client = clients[0]!;
   const name = options.as ?? note.topic;
-  const times = manifests.map(({ segments }) => segments[0]?.maxTimestamp ?? -1).filter((timeMs) => timeMs >= 0);
-  const complete = await prepareTopic(client, note, {
+  const { topicId, complete } = await prepareTopic(client, note, {
     name,
-    settings: { ...note.configs, ...options.settings },
+    saved: portable(note.configs),
+    given: options.settings,
     replicationFactor: options.replicationFactor,
-    oldestMs: times.length === 0 ? -1 : Math.min(...times),
+    ageMs: options.clock.wallMs() - oldestMs(manifests),
     onNote: options.onNote,
   });
   const targets = await targetsOf(client, name, manifests.length);
-  const topicId = (await client.metadata([name])).topics[0]!.topicId;
-  const restored: RestoredPartition[] = [];
-  await inParallel(options.parallel, targets, async (target, worker) => {
-    options.signal.throwIfAborted();
-    const log = new RawPartition(clients[worker]!, target, topicId);
-    const manifest = manifests[target.partition]!;
-    restored[target.partition] = await restorePartition(manifest, log, target, { store, ...options });
-  });
-  await endTransactions(client, store, { note, manifests }, targets);
+  const isUnharmed =
+    topicId === note.topicId &&
+    targets.every(({ partition, endOffset }) => endOffset >= manifests[partition]!.endOffset);
+  const results: PartitionResult[] = manifests.map((each) => ({ restored: nothingAdded(each), unverified: [] }));
+  if (isUnharmed) {
+    options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
+    for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
+  } else {
+    for (const text of saved.notes) options.onNote(text);
+    await inParallel(options.parallel, targets, async (target, worker) => {
+      options.signal.throwIfAborted();
+      const log = new RawPartition(clients[worker]!, target, topicId);
+      const manifest = manifests[target.partition]!;
+      results[target.partition] = await restorePartition(manifest, log, target, { store, ...options });
+    });
+  }
   await complete();
-  return { topic: name, from: note.topic, partitions: restored };
+  const transactions = manifests.map((manifest, partition) => ({
+    topic: name,
+    partition,
+    ledger: ledgerOf(manifest),
+    missingSinceMs: missingSinceMs(saved, manifest, newestMs),
+    unverified: results[partition]!.unverified,
+  }));
+  const partitions = manifests.map(({ endOffset }, at) => ({ endOffset, wasEmpty: targets[at]!.endOffset === 0 }));
+  return {
+    restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: results.map((each) => each.restored) },
+    groups: { name, groups, partitions },
+    transactions: isUnharmed ? [] : transactions,
+  };
+}
+
+/** Infinity if no record has a timestamp. */
+function oldestMs(manifests: readonly RemoteManifest[]): number {
+  const first = manifests.map(({ segments, startOffset }) => segments.find((each) => each.nextOffset > startOffset));
+  const times = first.map((segment) => segment?.maxTimestamp ?? -1).filter((timeMs) => timeMs >= 0);
+  return times.reduce((oldest, timeMs) => Math.min(oldest, timeMs), Number.POSITIVE_INFINITY);
+}
+
+/** See RestoredTransactions. */
+function missingSinceMs({ note }: ChosenTopic, manifest: RemoteManifest, newestMs: number): number | undefined {
+  const range = note.ranges?.[manifest.partition];
+  if (range === undefined || manifest.endOffset < range.highWatermark) return lastWriteMs(manifest.segments);
+  return note.savedMs < newestMs ? note.savedMs : undefined;
 }
 
 async function targetsOf(client: KafkaClient, topic: string, count: number): Promise<RestoreTarget[]> {
@@ -144,59 +203,4 @@ async function targetsOf(client: KafkaClient, topic: string, count: number): Pro
       throw new BackupError(`${topic}-${each.partition} has no leader now; restore again when it has one`);
     return { ...each, startOffset, endOffset };
   });
-}
-
-/**
- * Ends the transactions whose markers came after the end of the backup. Their records are in it, so the cluster had decided them: they
- * were committed unless the index names them.
- */
-async function endTransactions(
-  client: KafkaClient,
-  store: ObjectStore,
-  { manifests }: SavedTopic,
-  targets: readonly RestoreTarget[],
-): Promise<void> {
-  for (const producer of await openProducers(client, targets)) {
-    const { startOffset, partition } = producer;
-    const { endOffset, segments } = manifests[partition]!;
-    if (startOffset >= endOffset) continue;
-    const segment = segments.find(
-      ({ baseOffset, nextOffset }) => baseOffset <= startOffset && startOffset < nextOffset,
-    );
-    if (segment === undefined) continue;
-    const { key, recordsBytes, indexBytes } = segment;
-    const index = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes });
-    const { abortedTransactions } = decodeSegmentIndex(index, key);
-    const isAborted = abortedTransactions.some(({ firstOffset }) => firstOffset === startOffset);
-    await endInPartition(client, producer, !isAborted);
-  }
-}
-
-async function restoreGroups(
-  client: KafkaClient,
-  store: ObjectStore,
-  topics: readonly RestoredTopic[],
-): Promise<RestoredGroup[]> {
-  const groups: RestoredGroup[] = [];
-  for await (const { group, offsets } of readGroupNotes(store)) {
-    const byTopic = Map.groupBy(offsets, ({ topic }) => topics.find(({ from }) => from === topic)?.topic);
-    byTopic.delete(undefined);
-    let partitions = 0;
-    let error: string | null = null;
-    for (const [topic, committed] of byTopic) {
-      const rows = committed.map(({ partition, committed: after, metadata }) => ({
-        partition,
-        after,
-        ...(metadata === undefined ? {} : { metadata }),
-      }));
-      try {
-        await commitOffsets(client, group, topic!, rows);
-        partitions += rows.length;
-      } catch (failure) {
-        error = failure instanceof Error ? failure.message : String(failure);
-      }
-    }
-    if (byTopic.size > 0) groups.push({ group, partitions, error });
-  }
-  return groups;
 }

@@ -1,77 +1,142 @@
+import { ZERO_UUID } from '../base/index.ts';
 import {
   changeSettings,
   createTopics,
   describeSettings,
   type KafkaClient,
+  KafkaError,
   ResourceType,
+  type Setting,
   topicRefusal,
 } from '../client/index.ts';
-import { ErrorCode } from '../protocol/index.ts';
+import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
+import { SOURCE_TOPIC } from './saved-settings.ts';
 
-const SOURCE_TOPIC = 1;
 /** Old records must not be deleted while the restore is going on, or it could not be continued. */
 const WHILE_RESTORING = { 'retention.ms': '-1', 'retention.bytes': '-1' };
-const DAY_MS = 86_400_000;
+const UNITS_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000 };
 
 type Settings = Readonly<Record<string, string>>;
 
 export interface TopicTarget {
   readonly name: string;
-  readonly settings: Settings;
+  readonly saved: Settings;
+  /** Those of the user, which replace saved ones. */
+  readonly given: Settings;
   /** -1: as before, as far as there are brokers. */
   readonly replicationFactor: number;
-  /** Timestamp of the oldest records, roughly. */
-  readonly oldestMs: number;
+  /** Age of the oldest records, roughly. */
+  readonly ageMs: number;
   readonly onNote: (text: string) => void;
 }
 
-/** Creates the topic for a backup unless it exists. Returns what gives it its own settings when the records are there. */
-export async function prepareTopic(
-  client: KafkaClient,
-  { partitions, replicationFactor: savedFactor }: TopicNote,
-  { name, settings, replicationFactor: wantedFactor, oldestMs, onNote }: TopicTarget,
-): Promise<() => Promise<void>> {
+export interface PreparedTopic {
+  readonly topicId: string;
+  /** Gives the topic its own settings, when the records are there. */
+  complete(): Promise<void>;
+}
+
+/** Creates the topic for a backup unless it exists. */
+export async function prepareTopic(client: KafkaClient, note: TopicNote, target: TopicTarget): Promise<PreparedTopic> {
+  const { name, saved, given, ageMs, onNote } = target;
   const { topics, brokers } = await client.metadata([name]);
   const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
-  const factor = wantedFactor > 0 ? wantedFactor : savedFactor > 0 ? Math.min(savedFactor, brokers.length) : -1;
-  const topic = { name, partitions, replicationFactor: factor };
-  let accepted = settings;
-  if (existing === undefined) {
-    if (wantedFactor < 1 && factor < savedFactor)
-      onNote(
-        `${name} gets ${factor} ${factor === 1 ? 'replica' : 'replicas'} instead of ${savedFactor}: no more brokers are running. "chronik cluster rebalance --replication-factor ${savedFactor}" adds the others later`,
-      );
-    accepted = await acceptedSettings(client, topic, settings, onNote);
-    const whileRestoring = Object.entries({ ...accepted, ...WHILE_RESTORING });
-    const [result] = await createTopics(client, [{ ...topic, settings: whileRestoring }]);
-    if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
-  } else if (existing.partitions.length !== partitions) {
-    throw new BackupError(
-      `${name} exists with ${existing.partitions.length} partitions; its backup has ${partitions}. Choose another name with --as`,
-    );
-  }
+  if (existing?.topicId === note.topicId) return { topicId: existing.topicId, complete: async () => {} };
+  if (existing !== undefined) checkExisting(existing, note, target);
+  const { topicId, settings } =
+    existing === undefined
+      ? await createTopic(client, note, brokers.length, target)
+      : { topicId: existing.topicId, settings: { ...saved, ...given } };
   const resource = { resourceType: ResourceType.Topic, resourceName: name };
-  const own = (await describeSettings(client, [resource], null, true))[0]!;
+  const own = await client.retry(async () => {
+    await awaitTopic(client, name, topicId);
+    return (await describeSettings(client, [resource], null, true))[0]!;
+  });
+  const present = (setting: string): string | undefined =>
+    own.find((each) => each.name === setting)?.value ?? undefined;
   const isRestoring = Object.entries(WHILE_RESTORING).every(([setting, value]) =>
     own.some((each) => each.name === setting && each.configSource === SOURCE_TOPIC && each.value === value),
   );
   // Somebody's own topic, empty or restored before: its settings are their choice.
-  if (!isRestoring) return async () => {};
-  const retention = own.find((each) => each.name === 'retention.ms');
-  const byDefault = retention?.synonyms.find(({ source }) => source !== SOURCE_TOPIC)?.value;
-  const retentionMs = Number(accepted['retention.ms'] ?? byDefault ?? -1);
-  if (retentionMs >= 0 && oldestMs >= 0 && oldestMs < Date.now() - retentionMs)
-    onNote(
-      `${name} keeps records for ${(retentionMs / DAY_MS).toFixed(1)} days (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
-    );
-  return () => {
-    const temporary = Object.keys(WHILE_RESTORING);
-    const set = temporary.flatMap((setting) => (accepted[setting] === undefined ? [] : [[setting, accepted[setting]]]));
-    const remove = temporary.filter((setting) => accepted[setting] === undefined);
-    return changeSettings(client, resource, set as [string, string][], remove);
+  const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
+  const wanted = {
+    ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
+    ...(existing === undefined ? {} : given),
   };
+  const retentionMs = Number(
+    wanted['retention.ms'] ?? (isRestoring ? defaultRetentionMs(own) : present('retention.ms')),
+  );
+  const policy = wanted['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
+  if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
+    onNote(
+      `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
+    );
+  const remove = temporary.filter((setting) => !(setting in wanted));
+  const set = Object.entries(wanted);
+  return {
+    topicId,
+    complete: async () => (set.length + remove.length > 0 ? changeSettings(client, resource, set, remove) : undefined),
+  };
+}
+
+function checkExisting(existing: MetadataResponseTopic, { partitions }: TopicNote, target: TopicTarget): void {
+  const { name, replicationFactor, onNote } = target;
+  if (existing.partitions.length !== partitions) {
+    throw new BackupError(
+      `${name} exists with ${existing.partitions.length} partitions; its backup has ${partitions}. Choose another name with --as`,
+    );
+  }
+  const replicas = existing.partitions[0]!.replicaNodes.length;
+  if (replicationFactor > 0 && replicationFactor !== replicas)
+    onNote(`${name} exists with ${replicas} replicas, so --replication-factor has no effect`);
+}
+
+/** Returns its id, and the settings that the cluster has taken. */
+async function createTopic(
+  client: KafkaClient,
+  { partitions, replicationFactor: savedFactor }: TopicNote,
+  brokers: number,
+  { name, saved, given, replicationFactor: wantedFactor, onNote }: TopicTarget,
+): Promise<{ readonly topicId: string; readonly settings: Settings }> {
+  let factor = wantedFactor > 0 ? wantedFactor : savedFactor > 0 ? Math.min(savedFactor, brokers) : -1;
+  // The event loops of a node are brokers for clients, but have one replica together.
+  for (; wantedFactor < 1 && factor > 1; factor--) {
+    const [result] = await createTopics(client, [{ name, partitions, replicationFactor: factor, settings: [] }], true);
+    if (result!.errorCode !== ErrorCode.INVALID_REPLICATION_FACTOR) break;
+  }
+  if (wantedFactor < 1 && factor < savedFactor)
+    onNote(
+      `${name} gets ${factor} ${factor === 1 ? 'replica' : 'replicas'} instead of ${savedFactor}: no more nodes are running. "chronik cluster rebalance --replication-factor ${savedFactor}" adds the others later`,
+    );
+  const topic = { name, partitions, replicationFactor: factor };
+  const settings = await acceptedSettings(client, topic, { ...saved, ...given }, onNote);
+  const whileRestoring = Object.entries({ ...settings, ...WHILE_RESTORING });
+  const [result] = await createTopics(client, [{ ...topic, settings: whileRestoring }]);
+  if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
+  return { topicId: await client.retry(() => awaitTopic(client, name, result!.topicId)), settings };
+}
+
+/** Returns the id of a new topic. Throws an error that passes while the broker that is asked does not know it yet. */
+async function awaitTopic(client: KafkaClient, name: string, topicId: string | undefined): Promise<string> {
+  const [topic] = (await client.metadata([name])).topics;
+  const isSame = topicId === undefined || topicId === ZERO_UUID || topic?.topicId === topicId;
+  if (topic?.errorCode === ErrorCode.NONE && isSame) return topic.topicId;
+  throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, name);
+}
+
+/** What retention.ms is without a setting of the topic. Brokers may have it in minutes or hours. */
+function defaultRetentionMs(settings: readonly Setting[]): number {
+  const synonyms = settings.find(({ name }) => name === 'retention.ms')?.synonyms ?? [];
+  const first = synonyms.find(({ source, value }) => source !== SOURCE_TOPIC && value !== null);
+  const unit = Object.entries(UNITS_MS).find(([suffix]) => first?.name.endsWith(suffix));
+  return first === undefined ? -1 : Number(first.value) * (unit?.[1] ?? 1);
+}
+
+function durationText(ms: number): string {
+  const [name, unitMs] = Object.entries(UNITS_MS).find(([, each]) => ms >= each) ?? ['milliseconds', 1];
+  return `${(ms / unitMs).toFixed(1)} ${name}`;
 }
 
 /** The settings that this cluster takes: another one, or another release, may not have all of them. */

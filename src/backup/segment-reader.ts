@@ -46,6 +46,26 @@ export async function* readSegment(
   check.end();
 }
 
+/** Throws BackupError if the index of a segment is damaged. */
+export async function readIndex(
+  store: ObjectStore,
+  segment: RemoteSegment,
+  signal?: AbortSignal,
+): Promise<SegmentIndex> {
+  const { key, recordsBytes, indexBytes } = segment;
+  const bytes = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes }, signal);
+  try {
+    return decodeSegmentIndex(bytes, key);
+  } catch (failure) {
+    if (!(failure instanceof RemoteFormatError)) throw failure;
+    throw indexError(store, segment, failure.message);
+  }
+}
+
+function indexError(store: ObjectStore, { key, recordsBytes }: RemoteSegment, problem: string): BackupError {
+  return new BackupError(`${store.description}/${key}, byte ${recordsBytes}: ${problem}`);
+}
+
 /** Checks that the index of a segment is the one of its batches. */
 export async function checkIndex(
   store: ObjectStore,
@@ -53,17 +73,8 @@ export async function checkIndex(
   places: SegmentIndexBuilder,
   signal?: AbortSignal,
 ): Promise<void> {
-  const { key, recordsBytes, indexBytes, baseOffset, nextOffset } = segment;
-  const bytes = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes }, signal);
-  const error = (problem: string): BackupError =>
-    new BackupError(`${store.description}/${key}, byte ${recordsBytes}: ${problem}`);
-  let index: SegmentIndex;
-  try {
-    index = decodeSegmentIndex(bytes, key);
-  } catch (failure) {
-    if (!(failure instanceof RemoteFormatError)) throw failure;
-    throw error(failure.message);
-  }
+  const { baseOffset, nextOffset } = segment;
+  const index = await readIndex(store, segment, signal);
   const expected = places.build(baseOffset, nextOffset, index.abortedTransactions);
   const isSame =
     index.baseOffset === baseOffset &&
@@ -71,7 +82,7 @@ export async function checkIndex(
     isEqual(index.offsets, expected.offsets) &&
     isEqual(index.positions, expected.positions) &&
     isEqual(index.timestamps, expected.timestamps);
-  if (!isSame) throw error('the index does not belong to the record batches before it');
+  if (!isSame) throw indexError(store, segment, 'the index does not belong to the record batches before it');
 }
 
 function isEqual(a: Float64Array, b: Float64Array): boolean {

@@ -1,9 +1,11 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
-import { readSavedTopic, type SavedTopic, savedTopics } from './catalog.ts';
+import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
+import { interrupted } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import { readGroupNotes } from './notes.ts';
+import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
@@ -30,17 +32,33 @@ export interface VerifiedPartition {
   readonly error: string | null;
 }
 
-/** The topics in a store, for those who want to know what is there. */
-export async function listBackup(store: ObjectStore, signal?: AbortSignal): Promise<readonly SavedTopic[]> {
-  const topics: SavedTopic[] = [];
-  for await (const id of savedTopics(store)) topics.push(await readSavedTopic(store, id, signal));
-  return topics;
+/** One of the topics that had a name; `generation` counts them from 1, oldest first. */
+export interface ListedTopic extends SavedTopic {
+  readonly generation: number;
+}
+
+/** The topics in a store, by name and generation. `topics`: only those with these names; null: all. */
+export async function listBackup(
+  store: ObjectStore,
+  topics: readonly string[] | null,
+  signal?: AbortSignal,
+): Promise<readonly ListedTopic[]> {
+  const found = await savedGenerations(store, topics, signal);
+  const listed: ListedTopic[] = [];
+  for (const name of [...found.keys()].filter((each) => topics?.includes(each) !== false).sort()) {
+    for (const [at, id] of found.get(name)!.entries()) {
+      listed.push({ ...(await readSavedTopic(store, id, signal)), generation: at + 1 });
+    }
+  }
+  return listed;
 }
 
 /** Reads a whole backup and checks all of it. Damage ends only the check of its partition. */
 export async function verifyBackup(store: ObjectStore, options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { topics, parallel, signal, transfer } = options;
-  const saved = (await listBackup(store, signal)).filter(({ note }) => topics?.includes(note.topic) !== false);
+  const saved = await listBackup(store, topics, signal);
+  const incomplete = saved.find(({ note, missing }) => missing.length > 0 && note.savedMs !== 0);
+  if (incomplete !== undefined) throw interrupted(store, incomplete);
   const missing = topics?.find((topic) => !saved.some(({ note }) => note.topic === topic));
   if (missing !== undefined) throw new BackupError(`${store.description} has no topic ${missing}`);
   if (saved.length === 0) throw new BackupError(`there is no backup in ${store.description}`);
@@ -60,7 +78,6 @@ async function verifyPartition(
   { signal, transfer }: VerifyOptions,
 ): Promise<VerifiedPartition> {
   const { topic, topicId, partition, startOffset, endOffset, segments, configs } = manifest;
-  const isCompacted = configs['cleanup.policy']?.includes('compact') === true;
   let [next, records, bytesRead, missingOffsets] = [startOffset, 0, 0, 0];
   let error: string | null = null;
   try {
@@ -73,7 +90,7 @@ async function verifyPartition(
         for (const at of iterateBatches(bytes)) {
           const baseOffset = batchHeader.baseOffset(bytes, at);
           places.add(position + at, baseOffset, batchHeader.maxTimestamp(bytes, at));
-          if (!isCompacted) missingOffsets += Math.max(0, baseOffset - next);
+          if (!isCompacted(configs)) missingOffsets += Math.max(0, baseOffset - next);
           next = batchHeader.lastOffset(bytes, at) + 1;
           if (!batchHeader.isControl(bytes, at)) records += batchHeader.recordsCount(bytes, at);
         }

@@ -26,7 +26,6 @@ export {
 export { KafkaClient } from './kafka-client.ts';
 export {
   abortInPartition,
-  endInPartition,
   isCoordinated,
   type OpenProducer,
   openProducers,

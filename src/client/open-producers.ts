@@ -66,14 +66,9 @@ export async function isCoordinated(
 
 /** Aborts a transaction in one partition: writes the marker that the coordinator of a hanging one will not send. */
 export function abortInPartition(client: KafkaClient, producer: OpenProducer): Promise<void> {
-  return endInPartition(client, producer, false);
-}
-
-/** The same for a transaction of which it is known how it ended. */
-export function endInPartition(client: KafkaClient, producer: OpenProducer, isCommitted: boolean): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = producer;
   const topics = [{ name: topic, partitionIndexes: [partition] }];
-  const marker = { producerId, producerEpoch, transactionResult: isCommitted, topics };
+  const marker = { producerId, producerEpoch, transactionResult: false, topics };
   return client.retry(async () => {
     const leaders = await groupByLeader(client, [producer], (_, error) => {
       throw error;

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { ApiKey, batchHeader, buildBatch, type FetchResponse, iterateBatches } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { WireClient } from '../../broker/support/wire-client.ts';
+import { eventually } from '../../patience.ts';
 import { withFolder } from '../../server/process.ts';
 import { readCommitted, TransactionalClient } from '../../server/transactional-client.ts';
 import { produceBatch } from '../support/records.ts';
@@ -216,6 +217,106 @@ test('an interrupted restore continues where it was', () =>
     assert.deepEqual(await contents('resumed', 0), await contents('long', 0));
     const [topic] = await json<{ configs: Record<string, string> }[]>(['topic', 'describe', 'resumed']);
     assert.deepEqual(topic!.configs, { 'cleanup.policy': 'delete', 'retention.ms': '-1' });
+  }));
+
+test('half of a committed transaction is not restored, and the command names it', () =>
+  withFolder(async (folder) => {
+    await done('topic', 'create', 'transfers');
+    const [a, b] = await Promise.all(['c', 'd'].map((id) => TransactionalClient.start(server.port, id, 2)));
+    await a!.produce('transfers', 0, 'debit');
+    await b!.produce('transfers', 0, 'open');
+    await a!.produce('transfers', 0, 'credit');
+    await a!.end(true);
+    await eventually(
+      async () =>
+        (await json<Backup>(['backup', 'transfers', '--to', folder])).topics[0]!.partitions[0]!.endOffset === 1,
+      'the commit',
+    );
+    const { stderr } = await done('restore', 'transfers', '--from', folder, '--as', 'halved');
+    assert.match(stderr, /not complete in the copy.*producer \d+ in halved-0 from offset 0/);
+    await produce('halved', 0, buildBatch([{ value: Buffer.from('next') }]));
+    assert.deepEqual(await readCommitted(server.port, 'halved', 0, 1), ['next']);
+    await b!.end(false);
+    for (const each of [a!, b!]) each.close();
+  }));
+
+const offsetsOf = async (group: string): Promise<string[]> => {
+  const described = await json<{ offsets: { topic: string; committed: number }[] }>(['group', 'describe', group]);
+  return described.offsets.map(({ topic, committed }) => `${topic} ${committed}`);
+};
+
+test('each generation of a topic is listed, and is restored with its own offsets', () =>
+  withFolder(async (folder) => {
+    for (const count of [3, 1]) {
+      await done('topic', 'create', 'again');
+      await produce('again', 0, batchOf(count));
+      await done('group', 'reset-offsets', 'twice', '--topic', 'again', '--to-latest');
+      await done('backup', 'again', '--to', folder, '--groups', 'twice');
+      await done('topic', 'delete', 'again');
+    }
+    const listed = await json<{ generation: number; offsets: number; id: string }[]>([
+      'backup',
+      'list',
+      '--from',
+      folder,
+    ]);
+    assert.deepEqual(
+      listed.map(({ generation, offsets }) => `${generation}: ${offsets}`),
+      ['1: 3', '2: 1'],
+    );
+    assert.match(
+      (await done('restore', '--from', folder)).stderr,
+      new RegExp(`--generation with one of: 1 \\(${listed[0]!.id}`),
+    );
+    await done('restore', 'again', '--from', folder, '--generation', '1', '--as', 'earlier');
+    assert.deepEqual(await offsetsOf('twice'), ['again 1', 'earlier 3']);
+    assert.match(
+      (await chronik(['restore', 'again', '--from', folder, '--generation', '3'])).stderr,
+      /no generation 3 of again/,
+    );
+  }));
+
+test('a topic that cannot be restored fails the command, and neither stops others nor moves their groups back', () =>
+  withFolder(async (folder) => {
+    for (const topic of ['blocked', 'lost', 'unharmed']) {
+      await done('topic', 'create', topic);
+      await produce(topic, 0, batchOf(2));
+      await done('group', 'reset-offsets', 'payout', '--topic', topic, '--to-latest');
+      await done('backup', topic, '--to', folder, '--groups', 'payout');
+    }
+    await produce('unharmed', 0, batchOf(3));
+    await done('group', 'reset-offsets', 'payout', '--topic', 'unharmed', '--to-latest');
+    await done('topic', 'delete', 'blocked', 'lost');
+    await done('topic', 'create', 'blocked', '--partitions', '2');
+    const { code, stderr } = await chronik(['restore', '--from', folder]);
+    assert.deepEqual(
+      [code, /blocked is not restored: blocked exists with 2 partitions/.test(stderr)],
+      [1, true],
+      stderr,
+    );
+    assert.match(stderr, /group payout keeps its own offsets in 1 partitions/);
+    await done('topic', 'delete', 'blocked');
+    await done('restore', '--from', folder);
+    assert.deepEqual(await offsetsOf('payout'), ['blocked 2', 'lost 2', 'unharmed 5']);
+  }));
+
+test('records that were deleted between two backups are restored with a note, or left out', () =>
+  withFolder(async (folder) => {
+    await done('topic', 'create', 'archive');
+    const recent = (): Buffer => buildBatch([{ value: Buffer.from('x'), timestamp: Date.now() - 60_000 }]);
+    await produce('archive', 0, recent());
+    await done('backup', 'archive', '--to', folder);
+    for (let count = 0; count < 2; count++) await produce('archive', 0, recent());
+    await done('topic', 'delete-records', 'archive', '--before-offset', '2', '--yes');
+    await done('backup', 'archive', '--to', folder);
+    const { stderr } = await done('restore', 'archive', '--from', folder, '--as', 'all');
+    assert.match(stderr, /had deleted 2 of the saved offsets.*no records with offsets 1 to 1/s);
+    assert.doesNotMatch(stderr, /retention/);
+    assert.equal((await contents('all', 0)).length, 2);
+    const args = ['--from', folder, '--as', 'rest', '--without-deleted', '--config', 'retention.ms=30000'];
+    const rest = await chronik(['restore', 'archive', ...args, '--output', 'json']);
+    assert.equal(added(JSON.parse(rest.stdout)), 1);
+    assert.match(rest.stderr, /keeps records for 30.0 seconds/);
   }));
 
 test('a command line that makes no sense is explained', async () => {

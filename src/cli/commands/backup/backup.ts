@@ -7,6 +7,7 @@ import {
   type VerifiedPartition,
   verifyBackup,
 } from '../../../backup/index.ts';
+import { systemClock, systemRandom } from '../../../base/index.ts';
 import { wholeNumber } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
@@ -58,8 +59,8 @@ Examples:
   chronik backup verify --from s3://backups/kafka
   chronik restore orders --from /mnt/backup --as orders-of-monday
 
-A repeated backup adds what is new, and keeps what the topic has deleted since. An interrupted one continues. Works with any broker
-that speaks the Kafka protocol.
+A repeated backup adds what is new, and keeps what the topic has deleted since. A compacted topic is copied anew when compaction has
+removed records that the backup never saw. An interrupted backup continues. Works with any broker that speaks the Kafka protocol.
 ${PLACES}`,
     )
     .action((topics: string[], _: unknown, command: Command) => backUpTopics(topics, command.optsWithGlobals()));
@@ -77,7 +78,7 @@ ${PLACES}`,
 
   backup
     .command('list')
-    .description('show the topics of a backup')
+    .description('show the topics of a backup, also earlier ones of the same name')
     .requiredOption('--from <folder>', 'where the backup is')
     .option(...INSTANCE_ROLE)
     .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
@@ -109,7 +110,15 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
   const transfer = new Transfer();
   const result = await withBackup(to, options, 'write', (store, signal) =>
     withProgress('copied', transfer, () =>
-      backUp(clientsOf(options), store, { topics: all ? null : topics, groups, parallel, signal, transfer }),
+      backUp(clientsOf(options), store, {
+        topics: all ? null : topics,
+        groups,
+        parallel,
+        clock: systemClock,
+        random: systemRandom,
+        signal,
+        transfer,
+      }),
     ),
   );
   if (options.output === 'json') printJson(result);
@@ -120,13 +129,21 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
         `${topic}: ${pendingRecords} records are left for the next backup, since they come after the start of an open transaction`,
       );
     for (const { partition, missing } of partitions) {
-      const [first] = missing;
-      if (first !== undefined)
-        note(
-          `${topic}-${partition}: there are no records with offsets ${first[0]} to ${first[1]}${missing.length > 1 ? `, nor in ${missing.length - 1} other ranges` : ''}: they were deleted before they could be copied`,
-        );
+      if (missing.length > 0) note(missingNote(topic, partition, missing));
     }
+    const replaced = partitions.filter(({ isReplaced }) => isReplaced).length;
+    if (replaced > 0)
+      note(
+        `${topic}: ${replaced} partitions were copied anew, since compaction has removed records after the last backup`,
+      );
   }
+}
+
+/** For ranges of offsets that a backup lacks. */
+export function missingNote(topic: string, partition: number, missing: readonly (readonly [number, number])[]): string {
+  const [from, to] = missing[0]!;
+  const more = missing.length > 1 ? `, nor in ${missing.length - 1} other ranges` : '';
+  return `${topic}-${partition}: there are no records with offsets ${from} to ${to}${more}: they were deleted before they could be copied`;
 }
 
 function printBackup({ topics, groups }: Backup): void {
@@ -180,8 +197,8 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
 }
 
 async function list(options: SourceOptions): Promise<void> {
-  const topics = await withBackup(options.from, options, 'read', (store, signal) => listBackup(store, signal));
-  const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests }) => ({
+  const topics = await withBackup(options.from, options, 'read', (store, signal) => listBackup(store, null, signal));
+  const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests, generation }) => ({
     topic,
     partitions: manifests.length,
     offsets: manifests.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0),
@@ -191,6 +208,7 @@ async function list(options: SourceOptions): Promise<void> {
     ),
     saved: savedMs === 0 ? null : new Date(savedMs).toISOString(),
     id: topicId,
+    generation,
   }));
-  printRecords(options.output, rows, ['topic', 'partitions', 'offsets', 'sizeBytes', 'saved', 'id']);
+  printRecords(options.output, rows, ['topic', 'partitions', 'offsets', 'sizeBytes', 'saved', 'id', 'generation']);
 }

@@ -1,16 +1,20 @@
 import type { Command } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
+import { systemClock } from '../../../base/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
 import { bytesText } from '../topic/topic-describe.ts';
-import { source } from './backup.ts';
+import { missingNote, source } from './backup.ts';
 import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
+import { transactionNotes } from './transaction-notes.ts';
 import { withProgress } from './transfer-line.ts';
 
 interface RestoreOptions extends StoreOptions {
   readonly from: string;
   readonly as?: string;
+  readonly generation?: string;
+  readonly withoutDeleted?: boolean;
   readonly config?: readonly (readonly [string, string])[];
   readonly replicationFactor: number;
   readonly groups: boolean;
@@ -22,6 +26,11 @@ export function addRestoreCommand(program: Command): void {
   source(program.command('restore').argument('[topic...]', 'topics of the backup; all if none is named'))
     .description('create topics from a backup, each record with its old offset')
     .option('--as <name>', 'another name for the topic')
+    .option(
+      '--generation <number|id>',
+      'of topics that had the same name, as "chronik backup list" shows; default: the newest',
+    )
+    .option('--without-deleted', 'leave out the records that the topic had deleted at the time of its last backup')
     .option('-c, --config <name=value>', 'a setting instead of the saved one; may be repeated', nameValue)
     .option('-r, --replication-factor <count>', 'replicas of each partition; -1: as before', wholeNumber(-1), -1)
     .option('--no-groups', 'without the committed offsets that were saved')
@@ -31,22 +40,28 @@ export function addRestoreCommand(program: Command): void {
 Examples:
   chronik restore orders --from /mnt/backup
   chronik restore orders --from s3://backups/kafka --as orders-copy --config retention.ms=-1
+  chronik restore orders --from /mnt/backup --generation 1 --as orders-before-deletion
 
-Records go to a new topic, or one that has never had any. An interrupted restore continues with the same command. Also reads the bucket
-of a cluster with tiered topics, without that cluster. Needs Chronik: other brokers give records new offsets.`,
+Records go to a new topic, or one that has never had any. A restore that was interrupted or has failed continues with the same command.
+Groups keep the offsets that they have in topics with records. Also reads the bucket of a cluster with tiered topics.
+Needs Chronik: other brokers give records new offsets.`,
     )
     .action((topics: string[], _: unknown, command: Command) => restoreTopics(topics, command.optsWithGlobals()));
 }
 
 async function restoreTopics(topics: readonly string[], options: RestoreOptions): Promise<void> {
-  const { as, config = [], replicationFactor, groups, parallel } = options;
+  const { as, generation, withoutDeleted, config = [], replicationFactor, groups, parallel } = options;
   if (as !== undefined && topics.length !== 1) throw new UsageError('--as is for one topic: name it');
+  if (generation !== undefined && topics.length !== 1) throw new UsageError('--generation is for one topic: name it');
   const transfer = new Transfer();
   const result = await withBackup(options.from, options, 'read', (store, signal) =>
     withProgress('restored', transfer, () =>
       restore(clientsOf(options), store, {
         topics: topics.length === 0 ? null : topics,
         as,
+        generation,
+        withoutDeleted,
+        clock: systemClock,
         settings: Object.fromEntries(config),
         replicationFactor,
         groups,
@@ -59,14 +74,34 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
   );
   if (options.output === 'json') printJson(result);
   else printRestore(result);
-  const failed = result.groups.filter(({ error }) => error !== null);
-  if (failed.length > 0)
-    throw new CommandError(
-      `the records are restored, but not the offsets of ${failed.map(({ group, error }) => `${group} (${error})`).join(', ')}; the same command tries again`,
-    );
+  for (const text of [...notesOf(result), ...transactionNotes(result.transactions)]) note(text);
+  const failures = [
+    ...result.failed.map(({ topic, error }) => `${topic} is not restored: ${error}`),
+    ...result.groups.flatMap(({ group, error }) =>
+      error === null ? [] : [`the offsets of group ${group} are not restored: ${error}; the same command tries again`],
+    ),
+  ];
+  for (const text of failures.slice(0, -1)) note(`chronik: ${text}`);
+  if (failures.length > 0) throw new CommandError(failures.at(-1)!);
+}
+
+function notesOf({ topics, groups }: Restore): string[] {
+  const notes: string[] = [];
+  for (const { topic, partitions } of topics) {
+    for (const { partition, missing } of partitions) {
+      if (missing.length > 0) notes.push(missingNote(topic, partition, missing));
+    }
+  }
+  for (const { group, kept, setBack } of groups) {
+    if (kept > 0) notes.push(`group ${group} keeps its own offsets in ${kept} partitions, instead of the saved ones`);
+    if (setBack > 0)
+      notes.push(`group ${group} was ahead of the backup in ${setBack} partitions, and continues at its end`);
+  }
+  return notes;
 }
 
 function printRestore({ topics, groups }: Restore): void {
+  if (topics.length === 0) return;
   printTable(
     ['TOPIC', 'PARTITIONS', 'RESTORED RECORDS', 'RESTORED BYTES'],
     topics.map(({ topic, partitions }) => [
@@ -77,5 +112,5 @@ function printRestore({ topics, groups }: Restore): void {
     ]),
   );
   for (const { group, partitions } of groups)
-    note(`restored the offsets of group ${group} in ${partitions} partitions`);
+    if (partitions > 0) note(`restored the offsets of group ${group} in ${partitions} partitions`);
 }

@@ -1,0 +1,135 @@
+import { chooseGeneration, type Generation, generationAt } from '../copies/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
+import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
+import { BackupError } from './errors.ts';
+import { type GroupNote, readGroupNotes } from './notes.ts';
+
+const NAMED_MAX = 20;
+
+/** A saved topic that is to be restored. */
+export interface ChosenTopic extends SavedTopic {
+  /** With the offsets of this topic only. */
+  readonly groups: readonly GroupNote[];
+  /** What the user should know if it is restored. */
+  readonly notes: readonly string[];
+}
+
+export interface Choice {
+  /** See RestoreOptions. */
+  readonly topics: readonly string[] | null;
+  readonly generation?: string | undefined;
+  readonly groups: boolean;
+  readonly withoutDeleted?: boolean | undefined;
+  readonly signal: AbortSignal;
+  readonly onNote: (text: string) => void;
+  /** Called for a topic that cannot be read. */
+  readonly onFailure: (topic: string, error: unknown) => void;
+}
+
+/** Finds the topics that the user means. Throws BackupError if the store does not have one. */
+export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<readonly ChosenTopic[]> {
+  const found = await savedGenerations(store, choice.topics, choice.signal);
+  if (found.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
+  const names = new Set(choice.topics ?? [...found.keys()].sort());
+  const missing = [...names].filter((name) => !found.has(name));
+  if (missing.length > 0) {
+    const present = [...found.keys()].sort().slice(0, NAMED_MAX).join(', ');
+    throw new BackupError(`${store.description} has no topic ${missing.join(', ')}; it has ${present}`);
+  }
+  const groups = choice.groups ? await groupsByTopicId(store, found) : new Map<string, Map<string, GroupNote>>();
+  const chosen: ChosenTopic[] = [];
+  for (const name of names) {
+    const generation = generationOf(store, found.get(name)!, choice);
+    try {
+      const saved = await readSavedTopic(store, generation, choice.signal);
+      if (saved.missing.length > 0 && saved.note.savedMs !== 0) throw interrupted(store, saved);
+      const topic = choice.withoutDeleted === true ? withoutDeleted(saved) : saved;
+      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], notes: notesOf(topic) });
+    } catch (error) {
+      choice.onFailure(name, error);
+    }
+  }
+  return chosen;
+}
+
+export function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupError {
+  return new BackupError(
+    `${store.description} has nothing of ${note.topic}-${missing[0]}: its backup was interrupted; repeat it`,
+  );
+}
+
+function generationOf(store: ObjectStore, all: readonly Generation[], choice: Choice): Generation {
+  const chosen = chooseGeneration(all, choice.generation);
+  const { topic } = all[0]!;
+  const listed = all.map(
+    ({ topicId, copiedMs }, at) => `${at + 1} (${topicId}, saved ${new Date(copiedMs).toISOString()})`,
+  );
+  if (chosen === undefined) {
+    throw new BackupError(
+      `${store.description} has no generation ${choice.generation} of ${topic}; it has ${listed.join(', ')}`,
+    );
+  }
+  if (all.length > 1 && choice.generation === undefined) {
+    choice.onNote(
+      `${topic} was deleted and created again; the newest topic of this name is restored. For an earlier one, add --generation with one of: ${listed.slice(0, -1).slice(-NAMED_MAX).join(', ')}`,
+    );
+  }
+  return chosen;
+}
+
+/** The newest offsets of each group, by topic id and group. */
+async function groupsByTopicId(
+  store: ObjectStore,
+  generations: ReadonlyMap<string, readonly Generation[]>,
+): Promise<Map<string, Map<string, GroupNote>>> {
+  const found = new Map<string, Map<string, GroupNote>>();
+  for await (const note of readGroupNotes(store)) {
+    for (const [topic, offsets] of Map.groupBy(note.offsets, (each) => each.topic)) {
+      const topicId = note.topicId ?? generationAt(generations.get(topic) ?? [], note.savedMs)?.topicId;
+      if (topicId === undefined) continue;
+      const groups = found.get(topicId) ?? new Map<string, GroupNote>();
+      found.set(topicId, groups);
+      if (note.savedMs >= (groups.get(note.group)?.savedMs ?? 0)) groups.set(note.group, { ...note, offsets });
+    }
+  }
+  return found;
+}
+
+function withoutDeleted(saved: SavedTopic): SavedTopic {
+  const { topic, ranges, savedMs } = saved.note;
+  // The bucket of a cluster has no deleted records.
+  if (savedMs === 0) return saved;
+  if (ranges === undefined) {
+    throw new BackupError(
+      `release 0.2 has saved ${topic}, and did not record what the topic had deleted: back it up again, or restore it without --without-deleted`,
+    );
+  }
+  const manifests = saved.manifests.map((manifest) => {
+    const { startOffset, endOffset, partition, ledger } = manifest;
+    const start = Math.min(endOffset, Math.max(startOffset, ranges[partition]!.startOffset));
+    const broken = ledger?.broken.filter(({ gapOffset }) => gapOffset > start) ?? [];
+    return { ...manifest, startOffset: start, ...(ledger === undefined ? {} : { ledger: { ...ledger, broken } }) };
+  });
+  return { ...saved, manifests };
+}
+
+function notesOf({ note: { topic, ranges }, manifests, missing }: SavedTopic): string[] {
+  const notes = missing.map(
+    (partition) => `${topic}-${partition} is empty: the cluster had not copied any of its records`,
+  );
+  const behind = manifests.filter(({ partition, endOffset }) => endOffset < (ranges?.[partition]?.endOffset ?? 0));
+  if (behind.length > 0) {
+    notes.push(`the last backup of ${topic} was interrupted: ${behind.length} partitions lack their newest records`);
+  }
+  const deleted = manifests.reduce(
+    (sum, { partition, startOffset, endOffset }) =>
+      sum + Math.max(0, Math.min(endOffset, ranges?.[partition]?.startOffset ?? 0) - startOffset),
+    0,
+  );
+  if (deleted > 0) {
+    notes.push(
+      `${topic} had deleted ${deleted} of the saved offsets when it was last saved. Their records are restored too; --without-deleted leaves them out`,
+    );
+  }
+  return notes;
+}

@@ -1,0 +1,192 @@
+import type { Clock, Random } from '../base/index.ts';
+import type { AbortedProducer } from '../client/index.ts';
+import { EMPTY_LEDGER, type Ledger, ledgerOf, TransactionTracker } from '../copies/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
+import { batchHeader } from '../protocol/index.ts';
+import {
+  encodeManifest,
+  manifestKey,
+  type ObjectWriter,
+  partitionPrefix,
+  type RemoteManifest,
+  type RemoteSegment,
+  segmentKey,
+} from '../tiering/index.ts';
+import { objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
+import { isCompacted } from './saved-settings.ts';
+import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
+
+/** Size of the objects. With one being written while the next is collected, a partition takes about 40 MiB of memory. */
+const SEGMENT_BYTES = 16 * 1024 * 1024;
+/** Interval of manifests, and so the work that an interruption costs at most. */
+const MANIFEST_MS = 10_000;
+
+interface Written extends PartitionId {
+  readonly configs: Readonly<Record<string, string>>;
+  readonly startOffset: number;
+}
+
+interface WriterContext {
+  readonly store: ObjectStore;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Writes the batches of a partition as segments, and manifests that name them. Only what a manifest names counts. */
+export class PartitionWriter {
+  /** The copy to which the batches are added; undefined if it has no records, or is replaced. */
+  readonly #continued: RemoteManifest | undefined;
+  /** The earlier copy stays until `finish`. */
+  readonly isReplacing: boolean;
+  readonly #source: Written;
+  readonly #context: WriterContext;
+  readonly #names: Generator<ObjectWriter>;
+  readonly #collector = new SegmentCollector();
+  readonly #tracker: TransactionTracker;
+  readonly #epochs: (readonly [number, number])[];
+  readonly #segments: RemoteSegment[];
+  #manifest: RemoteManifest | undefined;
+  #manifestKeys: readonly string[];
+  #manifestMs: number;
+  #nextOffset: number;
+  /** Resolves with the ledger at the end of the last segment, when that is stored. */
+  #upload: Promise<Ledger | undefined> = Promise.resolve(undefined);
+
+  constructor(source: Written, context: WriterContext, found: StoredManifest | undefined, isReplacing: boolean) {
+    const { clock, random } = context;
+    const continued = isReplacing || found?.manifest.segments.length === 0 ? undefined : found?.manifest;
+    this.#continued = continued;
+    this.isReplacing = isReplacing;
+    this.#source = source;
+    this.#context = context;
+    this.#manifest = found?.manifest;
+    this.#manifestKeys = found?.keys ?? [];
+    this.#manifestMs = clock.monotonicMs();
+    this.#names = objectNames(found?.writer, clock.wallMs(), random.next());
+    this.#segments = [...(continued?.segments ?? [])];
+    this.#epochs = [...(continued?.epochs ?? [])];
+    this.#tracker = new TransactionTracker(continued === undefined ? EMPTY_LEDGER : ledgerOf(continued));
+    this.#nextOffset = continued?.endOffset ?? source.startOffset;
+  }
+
+  /** Whether the batches follow those of an earlier run. */
+  get isContinuing(): boolean {
+    return this.#continued !== undefined;
+  }
+
+  get wasCompacted(): boolean {
+    return isCompacted(this.#continued?.configs ?? {});
+  }
+
+  get startOffset(): number {
+    return this.#continued?.startOffset ?? this.#source.startOffset;
+  }
+
+  /** The backup has, or will have, everything before. */
+  get nextOffset(): number {
+    return this.#nextOffset;
+  }
+
+  /** Adds checked batches. `aborted`: as the broker returned them with these. */
+  async add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): Promise<void> {
+    this.#collector.add(bytes, positions, aborted);
+    this.#tracker.expect(aborted);
+    for (const at of positions) {
+      this.#tracker.add(bytes, at);
+      const epoch = batchHeader.partitionLeaderEpoch(bytes, at);
+      if (epoch > (this.#epochs.at(-1)?.[0] ?? -1)) this.#epochs.push([epoch, batchHeader.baseOffset(bytes, at)]);
+    }
+    this.#nextOffset = batchHeader.lastOffset(bytes, positions.at(-1)!) + 1;
+    if (this.#collector.recordsBytes >= SEGMENT_BYTES) await this.#store();
+  }
+
+  /** The source has deleted everything from here to `offset`. */
+  skipDeleted(offset: number): void {
+    this.#tracker.skip(this.#nextOffset, offset);
+    this.#nextOffset = offset;
+  }
+
+  /** Compaction has removed everything from here to `offset`. */
+  skipCompacted(offset: number): void {
+    this.#nextOffset = Math.max(this.#nextOffset, offset);
+  }
+
+  /** Writes the rest. `read`: returns the batches after the end, which tell what became of open transactions. */
+  async finish(read: (offset: number) => Promise<Buffer>): Promise<void> {
+    try {
+      await this.#tracker.lookAhead(this.#nextOffset, read);
+    } catch (error) {
+      await this.keep().catch(() => {});
+      throw error;
+    }
+    await this.#flush();
+    await removeUnnamed(this.#context.store, this.#source, this.#manifest!, this.#context.clock.wallMs());
+  }
+
+  /** After a failure: keeps what was added, so that the next run continues there. */
+  async keep(): Promise<void> {
+    if (!this.isReplacing) await this.#flush();
+  }
+
+  /** Waits for the upload that has begun. A later run removes its object. */
+  async abandon(): Promise<void> {
+    await this.#upload;
+  }
+
+  async #flush(): Promise<void> {
+    if (this.#collector.recordsBytes > 0) await this.#store();
+    await this.#upload;
+    await this.#writeManifest(this.#nextOffset, this.#tracker.ledger);
+  }
+
+  /** Begins to write the collected segment, once the one before is stored. */
+  async #store(): Promise<void> {
+    const { parts, ...segment } = this.#collector.take();
+    const stored = await this.#upload;
+    const isDue = !this.isReplacing && this.#context.clock.monotonicMs() - this.#manifestMs > MANIFEST_MS;
+    const key = segmentKey(partitionPrefix(this.#source), segment.baseOffset, this.#names.next().value);
+    const { ledger } = this.#tracker;
+    // A failure stays in `#upload`, so that no manifest is written with this segment missing.
+    this.#upload = (async () => {
+      if (stored !== undefined && isDue) await this.#writeManifest(this.#segments.at(-1)!.nextOffset, stored);
+      await this.#write(key, segment, parts);
+      return ledger;
+    })();
+    this.#upload.catch(() => {});
+  }
+
+  async #write(key: string, segment: Omit<CollectedSegment, 'parts'>, parts: readonly Buffer[]): Promise<void> {
+    const { store, clock } = this.#context;
+    await store.upload(key, segment.recordsBytes + segment.indexBytes, inOrder(parts));
+    this.#segments.push({ key, ...segment, copiedMs: clock.wallMs() });
+  }
+
+  async #writeManifest(endOffset: number, ledger: Ledger): Promise<void> {
+    const { topic, topicId, partition, configs } = this.#source;
+    const { store, clock } = this.#context;
+    const manifest: RemoteManifest = {
+      version: 1,
+      topic,
+      topicId,
+      partition,
+      configs,
+      startOffset: this.startOffset,
+      endOffset,
+      epochs: this.#epochs.filter(([, firstOffset]) => firstOffset < endOffset),
+      segments: [...this.#segments],
+      ledger,
+    };
+    const bytes = encodeManifest(manifest);
+    if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
+    const key = manifestKey(this.#source, this.#names.next().value);
+    await store.put(key, bytes);
+    await store.remove(this.#manifestKeys);
+    this.#manifest = manifest;
+    this.#manifestKeys = [key];
+    this.#manifestMs = clock.monotonicMs();
+  }
+}
+
+async function* inOrder(parts: readonly Buffer[]): AsyncGenerator<Buffer> {
+  yield* parts;
+}

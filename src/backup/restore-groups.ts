@@ -1,0 +1,54 @@
+import { commitOffsets, committedOffsets, type KafkaClient, partitionKey } from '../client/index.ts';
+import type { GroupNote } from './notes.ts';
+
+export interface RestoredGroup {
+  readonly group: string;
+  readonly partitions: number;
+  /** Partitions in which the group keeps its own, different offset. */
+  readonly kept: number;
+  /** Offsets that were beyond the end of the backup, and are at its end now. */
+  readonly setBack: number;
+  /** Why its offsets are not as in the backup. */
+  readonly error: string | null;
+}
+
+/** A topic whose records are restored, with the groups that were saved for it. */
+export interface TopicWithGroups {
+  readonly name: string;
+  readonly groups: readonly GroupNote[];
+  /** By partition: where the backup ends, and whether the topic had no records before this restore. */
+  readonly partitions: readonly { readonly endOffset: number; readonly wasEmpty: boolean }[];
+}
+
+/**
+ * Commits saved offsets. A group keeps an offset of its own in a partition that had records already: it has read on since the
+ * backup, or since an earlier restore.
+ */
+export async function restoreGroups(client: KafkaClient, topics: readonly TopicWithGroups[]): Promise<RestoredGroup[]> {
+  const saved = topics.flatMap((topic) => topic.groups.map((note) => ({ topic, note })));
+  const groups: RestoredGroup[] = [];
+  for (const [group, ofTopics] of Map.groupBy(saved, ({ note }) => note.group)) {
+    const result = { group, partitions: 0, kept: 0, setBack: 0, error: null as string | null };
+    try {
+      const own = new Map((await committedOffsets(client, group)).map((each) => [partitionKey(each), each.committed]));
+      for (const { topic, note } of ofTopics) {
+        const rows = note.offsets.flatMap(({ partition, committed, metadata = '' }) => {
+          const { endOffset, wasEmpty } = topic.partitions[partition] ?? {};
+          if (endOffset === undefined) return [];
+          const after = Math.min(committed, endOffset);
+          const present = own.get(partitionKey({ topic: topic.name, partition }));
+          if (present === undefined || wasEmpty) return [{ partition, after, metadata, isSetBack: after < committed }];
+          if (present !== after) result.kept++;
+          return [];
+        });
+        if (rows.length > 0) await commitOffsets(client, group, topic.name, rows);
+        result.partitions += rows.length;
+        result.setBack += rows.filter(({ isSetBack }) => isSetBack).length;
+      }
+    } catch (failure) {
+      result.error = failure instanceof Error ? failure.message : String(failure);
+    }
+    groups.push(result);
+  }
+  return groups;
+}

@@ -1,0 +1,13 @@
+type Settings = Readonly<Record<string, string>>;
+
+/** The source of a setting that was made for the topic itself. */
+export const SOURCE_TOPIC = 1;
+
+export function isCompacted(settings: Settings): boolean {
+  return settings['cleanup.policy']?.includes('compact') === true;
+}
+
+/** Without `remote.source`: a restored topic has the records itself, and would be attached again with it. */
+export function portable(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => name !== 'remote.source'));
+}

@@ -1,0 +1,90 @@
+import type { Clock } from '../base/index.ts';
+import type { RawBatches, RawPartition } from '../client/index.ts';
+import { batchHeader, iterateBatches } from '../protocol/index.ts';
+import { BackupError } from './errors.ts';
+
+const FETCH_BYTES = 4 * 1024 * 1024;
+/** How long a broker may answer without the records that it had announced. */
+const SILENCE_MS = 30_000;
+const RETRY_MS = 100;
+
+interface Range {
+  readonly topic: string;
+  readonly partition: number;
+  readonly endOffset: number;
+}
+
+/** Reads a partition up to an offset. An empty answer never counts as its end: the broker may wait for its object store. */
+export class SourceReader {
+  readonly #log: RawPartition;
+  readonly #range: Range;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+
+  constructor(log: RawPartition, range: Range, context: { readonly clock: Clock; readonly signal: AbortSignal }) {
+    this.#log = log;
+    this.#range = range;
+    this.#clock = context.clock;
+    this.#signal = context.signal;
+  }
+
+  /** The batches from an offset to the end of the range, with their aborted transactions. */
+  async *batches(from: number): AsyncGenerator<Pick<RawBatches, 'bytes' | 'aborted'>> {
+    const { endOffset } = this.#range;
+    const fetchFrom = (offset: number): Promise<RawBatches> | undefined => {
+      const fetching = offset < endOffset ? this.#stable(offset) : undefined;
+      // Awaited in the next turn, unless there is none.
+      fetching?.catch(() => {});
+      return fetching;
+    };
+    for (let next = fetchFrom(from); next !== undefined; ) {
+      const { bytes, aborted } = await next;
+      this.#signal.throwIfAborted();
+      const positions = [...iterateBatches(bytes)];
+      const later = positions.find((at) => batchHeader.baseOffset(bytes, at) >= endOffset);
+      if (positions.length === 0 || later === 0) return;
+      // The broker looks for the next ones while these are checked and written.
+      next = fetchFrom(batchHeader.lastOffset(bytes, positions.at(-1)!) + 1);
+      yield { bytes: bytes.subarray(0, later), aborted };
+    }
+  }
+
+  /** Batches from an offset on, also those of open transactions; none at the high watermark. */
+  pending(offset: number, bytesMax = FETCH_BYTES): Promise<Buffer> {
+    return this.#patiently(offset, async () => {
+      const { bytes, lastStableOffset } = await this.#log.fetch(offset, bytesMax, false);
+      return bytes.length > 0 || offset >= lastStableOffset ? bytes : undefined;
+    });
+  }
+
+  /** Begins with the batch that has this offset, or with the next one. */
+  batchAt(offset: number): Promise<Buffer> {
+    return this.pending(offset, 1);
+  }
+
+  /** No batches: compaction has removed all from the offset to the end of the range. */
+  #stable(offset: number): Promise<RawBatches> {
+    return this.#patiently(offset, async () => {
+      const answer = await this.#log.fetch(offset, FETCH_BYTES);
+      if (answer.bytes.length > 0) return answer;
+      const next = (await this.#log.fetch(offset, 1, false)).bytes;
+      return next.length > 0 && batchHeader.baseOffset(next, 0) >= this.#range.endOffset ? answer : undefined;
+    });
+  }
+
+  async #patiently<Result>(offset: number, attempt: () => Promise<Result | undefined>): Promise<Result> {
+    const deadlineMs = this.#clock.monotonicMs() + SILENCE_MS;
+    for (;;) {
+      const result = await attempt();
+      if (result !== undefined) return result;
+      if (this.#clock.monotonicMs() > deadlineMs) {
+        const { topic, partition } = this.#range;
+        throw new BackupError(
+          `${topic}-${partition} returns no records at offset ${offset}, although it ends later; try again when its leader has them`,
+        );
+      }
+      await new Promise<void>((resolve) => this.#clock.setTimer(RETRY_MS, resolve));
+      this.#signal.throwIfAborted();
+    }
+  }
+}
