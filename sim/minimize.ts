@@ -3,7 +3,8 @@ import type { Plan } from './plan.ts';
 
 /** The common fields of plans in all layers. */
 interface Schedule {
-  readonly chaosMs: number;
+  /** Absent if the faults are steps without times. */
+  readonly chaosMs?: number;
   readonly faults: readonly { readonly atMs: number }[];
 }
 
@@ -31,7 +32,7 @@ export async function minimize<P extends Schedule>(
     best = candidate;
     return true;
   };
-  if (failedAtMs < plan.chaosMs) {
+  if (failedAtMs < (plan.chaosMs ?? 0)) {
     await attempt({ ...best, faults: best.faults.filter((fault) => fault.atMs <= failedAtMs) });
   }
   await cutFaults(best.faults, (faults) => attempt({ ...best, faults }));

@@ -51,7 +51,19 @@ export type Invariant =
   | 'objects never change'
   | 'a committed head finds its objects'
   | 'the store is in order after healing'
-  | 'a lost cluster is restored';
+  | 'a lost cluster is restored'
+  | 'a restored transaction keeps its outcome'
+  | 'no restored transaction stays open'
+  | 'the report names split transactions'
+  | 'the report says what is missing'
+  | 'a restored partition can be read to its end'
+  | 'lost offsets are not used again'
+  | 'deleted keys stay deleted'
+  | 'deleted records stay deleted'
+  | 'generations are told apart'
+  | 'a backup has what the topic had'
+  | 'the store has what was promised'
+  | 'a restore can be completed';
 
 /** The simulated system violated an invariant, or did not recover after healing. */
 export class InvariantViolation extends Error {

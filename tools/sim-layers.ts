@@ -37,12 +37,14 @@ export interface SimLayer<P extends AnyPlan> {
   minimize(plan: P, failedAtMs: number, stillFails: (plan: P) => Promise<boolean>): Promise<P>;
 }
 
-export const LAYER_NAMES = ['core', 'log', 'cluster', 'tiered'] as const;
+export const LAYER_NAMES = ['core', 'log', 'cluster', 'tiered', 'restore'] as const;
 export type LayerName = (typeof LAYER_NAMES)[number];
 
 /** Returns a layer by name. The cluster layer is loaded only if it is needed, because it includes a whole server. */
 export async function layerOf(name: LayerName): Promise<SimLayer<AnyPlan>> {
-  const layer: unknown = name === 'core' || name === 'log' ? groupLayer(name) : await clusterLayer(name);
+  let layer: unknown;
+  if (name === 'core' || name === 'log') layer = groupLayer(name);
+  else layer = name === 'restore' ? await restoreLayer() : await clusterLayer(name);
   // Each layer only receives plans that it created, or that were saved as its own.
   return layer as SimLayer<AnyPlan>;
 }
@@ -58,6 +60,17 @@ function groupLayer(name: 'core' | 'log'): SimLayer<Plan> {
     },
     minimize: (plan, failedAtMs, stillFails) => minimize(plan, failedAtMs, groupSimplifications, stillFails),
   };
+}
+
+async function restoreLayer() {
+  const { makeRestorePlan, restoreSimplifications, runRestores } = await import('../sim/restore/index.ts');
+  const layer: SimLayer<ReturnType<typeof makeRestorePlan>> = {
+    makePlan: makeRestorePlan,
+    run: runRestores,
+    achievements: ({ plan }) => `${plan.faults.filter(({ kind }) => kind === 'backup').length} backups`,
+    minimize: (plan, failedAtMs, stillFails) => minimize(plan, failedAtMs, restoreSimplifications, stillFails),
+  };
+  return layer;
 }
 
 async function clusterLayer(name: 'cluster' | 'tiered') {

@@ -17,3 +17,4 @@ bash "$promises/program/run.sh"
 for data in "$promises"/data/*.tar.gz; do
   "$python" "$promises/check-data.py" "$data" "${data%.tar.gz}.json"
 done
+PYTHON=$python CORRECTIONS=.ci/corrections.txt bash "$promises/0.2/run.sh"

@@ -66,6 +66,8 @@ export interface ServerDependencies {
   readonly metrics?: readonly MetricFamily[];
   /** Replaces the object store of the settings. The server does not close it. */
   readonly objectStore?: ObjectStore;
+  /** Opens the stores of other clusters, from which topics are attached or restored. */
+  readonly openOtherStore?: (url: string) => Promise<ObjectStore>;
   /**
    * Loads libraries soon after the start instead of at their first use. For a server in its own process, which keeps
    * running when its package is replaced; in another program this would only use memory.

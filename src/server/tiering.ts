@@ -15,6 +15,8 @@ export interface TieringDependencies {
   readonly logger: Logger;
   /** Replaces the configured store. The server does not close it. */
   readonly objectStore?: ObjectStore | undefined;
+  /** See ServerDependencies. */
+  readonly openOtherStore?: ((url: string) => Promise<ObjectStore>) | undefined;
   /** For the cache; undefined: the server writes nothing to disk. */
   readonly dataDir: string | undefined;
   /** See LogManagerOptions. */
@@ -55,7 +57,9 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   if (store === undefined) return undefined;
   const { copyFamilies, copyPartitionMetrics, RemoteCopier } = await import('../tiering/index.ts');
   const { AttachedSources } = await import('../disaster-recovery/index.ts');
-  const sources = new AttachedSources((url) => openOtherStore(url, { config, clock, random }));
+  const sources = new AttachedSources(
+    dependencies.openOtherStore ?? ((url) => openOtherStore(url, { config, clock, random })),
+  );
   const reads = await openRemoteReads(sources.routed(store), { config, clock, logger, dataDir });
   const families: MetricFamily[] = [...reads.families(), ...(configured?.families ?? [])];
   return {

@@ -1,0 +1,204 @@
+import { committedOffsets, createTopics, deleteTopics, topicRefusal } from '../../src/client/index.ts';
+import type { RestorePoint, RestoreReport, RestoreStep } from '../../src/cluster/index.ts';
+import { ApiError } from '../../src/metadata/index.ts';
+import { ErrorCode } from '../../src/protocol/index.ts';
+import { check } from '../violation.ts';
+import { compare, type Restored } from './compare.ts';
+import type { FaultyStore } from './faulty-store.ts';
+import { GROUP, type History } from './history.ts';
+import type { Bounds, ModelPartition, ModelTopic } from './model.ts';
+import type { Action, RestorePlan } from './restore-plan.ts';
+import type { SimClient } from './sim-client.ts';
+import type { SimCluster } from './sim-cluster.ts';
+import { boundsOf, checkWritable, readCommitted } from './sim-consumer.ts';
+
+// The three ways to get records back from the object store of a cluster.
+
+/** After this time without writes, the store has all that the settings promise. */
+export const SETTLE_MS = 3_000;
+export const SOURCE_ADDRESS = 'sim://source';
+const { signal } = new AbortController();
+
+export interface Side {
+  readonly cluster: SimCluster;
+  readonly client: SimClient;
+}
+
+async function reportOf(steps: AsyncIterable<RestoreStep>): Promise<RestoreReport> {
+  let last: RestoreReport | undefined;
+  for await (const { report } of steps) last = report;
+  return last!;
+}
+
+/** The end that the store must have reached after a quiet time. */
+function promisedEnd({ copiesBy }: RestorePlan, { stableOffset, highWatermark }: Bounds): number {
+  return copiesBy === 'interval' || (copiesBy === 'age' && stableOffset === highWatermark) ? stableOffset : 0;
+}
+
+/** `chronik topic restore` */
+export async function checkTopicRestore(
+  plan: RestorePlan,
+  { cluster, client }: Side,
+  history: History,
+  step: Extract<Action, { kind: 'restore-topic' }> & { readonly atMs: number },
+): Promise<void> {
+  const source = history.topics.get(step.topic)!;
+  const { records } = source.partitions[0]!;
+  const chosen = records[Math.floor((records.length * step.fraction) / 1_001)];
+  let to: RestorePoint = 'end';
+  if (chosen !== undefined && step.to === 'offset') to = { offset: chosen.offset + 1 };
+  if (chosen !== undefined && step.to === 'time') to = { timestampMs: chosen.timestampMs };
+  const topic = `copy-${step.atMs}`;
+  const bounds = await Promise.all(source.partitions.map((each) => history.bounds(each)));
+  let report: RestoreReport;
+  try {
+    report = await reportOf(cluster.recoveries[0]!.restoreTopic({ topic: step.topic, as: topic, to }, signal));
+  } catch (error) {
+    if (error instanceof ApiError && error.message.includes('has nothing of the topic')) return;
+    throw error;
+  }
+  await client.sleep(300);
+  const restored: Restored[] = [];
+  for (const model of source.partitions) {
+    const { partition } = model;
+    const { startOffset, endOffset, problem } = report.partitions[partition]!;
+    const deletedTo = bounds[partition]!.startOffset;
+    const explain = (): string =>
+      `${topic}-${partition} has [${startOffset}, ${endOffset}) for ${JSON.stringify(to)}: "${problem}"`;
+    const isBefore = ({ offset, timestampMs }: (typeof records)[number]): boolean =>
+      to === 'end' || ('offset' in to ? offset < to.offset : timestampMs < to.timestampMs);
+    const inCopy = (offset: number): boolean => offset >= startOffset && offset < endOffset;
+    const seen = await readCommitted(client, { topic, partition }, plan.fetchBytes);
+    check(startOffset === endOffset || startOffset >= deletedTo, 'deleted records stay deleted', explain);
+    const late = model.records.some((each) => !isBefore(each) && seen.some(({ offset }) => offset === each.offset));
+    check(!late, 'no phantom record', explain);
+    const { startOffset: deletedAfter } = await history.bounds(model);
+    const lacks = model.records.some((each) => isBefore(each) && each.offset >= deletedAfter && !inCopy(each.offset));
+    check(!lacks || problem !== '' || source.wasCompacted, 'the report says what is missing', explain);
+    restored.push({ model, topic, startOffset, endOffset, seen, isCut: to !== 'end' });
+  }
+  compare(restored, report.transactions);
+  for (const { model, endOffset } of restored)
+    await checkWritable(client, { topic, partition: model.partition }, endOffset);
+  await deleteTopics(client, [topic]);
+}
+
+/** `chronik topic attach`: topics of the source in the target cluster. */
+export class Attached {
+  private readonly plan: RestorePlan;
+  private readonly topics = new Set<ModelTopic>();
+
+  constructor(plan: RestorePlan) {
+    this.plan = plan;
+  }
+
+  /** Attaches the topic unless it is attached, and compares it. The source must have been quiet. */
+  async check(client: SimClient, history: History, source: ModelTopic): Promise<void> {
+    const topic = `attached-${source.id}`;
+    if (!this.topics.has(source)) {
+      const settings = [['remote.source', `${SOURCE_ADDRESS}#${source.name}/${source.id}`] as const];
+      const [result] = await createTopics(client, [{ name: topic, partitions: 1, replicationFactor: -1, settings }]);
+      if (/has no (topic|records)/.test(result!.errorMessage ?? '')) return;
+      if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
+      this.topics.add(source);
+      await client.sleep(300);
+    }
+    const count = (await client.metadata([topic])).topics[0]!.partitions.length;
+    for (const model of source.partitions.slice(0, count)) {
+      const place = { topic, partition: model.partition };
+      const there = await history.bounds(model);
+      const { startOffset, highWatermark: endOffset } = await boundsOf(client, place);
+      const explain = (): string =>
+        `${topic}-${model.partition} has [${startOffset}, ${endOffset}) of ${JSON.stringify(there)}`;
+      check(startOffset === endOffset || startOffset >= there.startOffset, 'deleted records stay deleted', explain);
+      const isComplete = endOffset >= promisedEnd(this.plan, there) || there.startOffset >= there.stableOffset;
+      check(isComplete || there.stableOffset < there.highWatermark, 'the store has what was promised', explain);
+      const seen = await readCommitted(client, place, this.plan.fetchBytes);
+      compare([{ model, topic, startOffset, endOffset, seen, isCut: true }], undefined);
+    }
+  }
+
+  async detach(client: SimClient): Promise<void> {
+    if (this.topics.size > 0)
+      await deleteTopics(
+        client,
+        [...this.topics].map(({ id }) => `attached-${id}`),
+      );
+  }
+}
+
+/** The source cluster when it was lost. */
+export interface Lost {
+  readonly topics: readonly ModelTopic[];
+  readonly bounds: ReadonlyMap<ModelPartition, Bounds>;
+  /** Generations that the copy of the metadata may still have. */
+  readonly earlier: readonly ModelTopic[];
+}
+
+/** `chronik cluster restore` */
+export async function checkClusterRestore(
+  plan: RestorePlan,
+  target: Side,
+  store: FaultyStore,
+  lost: Lost,
+): Promise<void> {
+  const { client } = target;
+  store.failingRead = plan.failingRead;
+  let report = await restoreCluster(plan, target).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || plan.failingRead === 0) throw error;
+    return undefined;
+  });
+  store.failingRead = 0;
+  report ??= await restoreCluster(plan, target);
+  await client.sleep(300);
+  const present = (await client.metadata(null)).topics;
+  const offsets = await committedOffsets(client, GROUP);
+  const restored: Restored[] = [];
+  for (const { name: topic, id } of lost.topics) {
+    const topicId = present.find(({ name }) => name === topic)?.topicId;
+    const generation = [...lost.topics, ...lost.earlier].find((each) => each.id === topicId);
+    check(
+      topicId === id || !plan.endsQuietly,
+      'a lost cluster is restored',
+      () => `${topic} is missing: ${report.notes}`,
+    );
+    for (const model of generation?.partitions ?? []) {
+      const { partition } = model;
+      const reported = report.partitions.find((each) => each.topic === topic && each.partition === partition)!;
+      const { startOffset, endOffset, lastKnownEnd } = reported;
+      const seen = await readCommitted(client, { topic, partition }, plan.fetchBytes);
+      restored.push({ model, topic, startOffset, endOffset, seen });
+      if (!plan.endsQuietly) continue;
+      const bounds = lost.bounds.get(model)!;
+      const explain = (): string => `${JSON.stringify(reported)} for ${JSON.stringify(bounds)}`;
+      check(startOffset >= bounds.startOffset, 'deleted records stay deleted', explain);
+      check(startOffset === bounds.startOffset, 'the report says what is missing', explain);
+      check(lastKnownEnd === bounds.highWatermark, 'the report says what is missing', explain);
+      check(endOffset >= promisedEnd(plan, bounds), 'the store has what was promised', explain);
+      const found = offsets.find((each) => each.topic === topic && each.partition === partition)?.committed;
+      check(
+        found === model.committed,
+        'committed offsets are kept',
+        () => `the group is at ${found} in ${topic}-${partition}`,
+      );
+    }
+  }
+  compare(restored, report.transactions);
+  for (const { topic, model, endOffset } of restored) {
+    const from = plan.endsQuietly ? lost.bounds.get(model)!.highWatermark : endOffset;
+    await checkWritable(client, { topic, partition: model.partition }, from);
+  }
+}
+
+/** Asks one node after the other, as the command does that looks for the controller. */
+async function restoreCluster({ isSameStore }: RestorePlan, { cluster }: Side): Promise<RestoreReport> {
+  const request = { from: isSameStore ? '' : SOURCE_ADDRESS, clusterId: '', dryRun: false };
+  for (const recovery of cluster.recoveries) {
+    try {
+      return await reportOf(recovery.restoreCluster(request, signal));
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.code !== ErrorCode.NOT_CONTROLLER) throw error;
+    }
+  }
+  throw new Error('no node is the controller');
+}

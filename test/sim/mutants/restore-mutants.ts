@@ -1,0 +1,81 @@
+import { PartitionWriter } from '../../../src/backup/partition-writer.ts';
+import { RestoredLog, TransactionTracker } from '../../../src/copies/index.ts';
+import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-copy.ts';
+import { patch } from './cluster-mutant.ts';
+
+/** A deliberate bug in copies or restores. */
+interface RestoreMutant {
+  readonly name: string;
+  /** The invariant that it breaks. */
+  readonly invariant: string;
+  /** Breaks the code until the returned function is called. */
+  readonly sabotage: () => () => void;
+}
+
+type Method = (...values: unknown[]) => unknown;
+
+const method = (prototype: object, name: string, replace: (original: Method) => unknown) => () =>
+  patch(prototype, name, ({ value }) => ({ value: replace(value) }));
+
+function withOutcome(from: string, to: string): () => () => void {
+  return () =>
+    patch(TransactionTracker.prototype, 'ledger', ({ get }) => ({
+      get(this: TransactionTracker) {
+        const ledger: TransactionTracker['ledger'] = get!.call(this);
+        return {
+          ...ledger,
+          open: ledger.open.map((each) => (each.outcome === from ? { ...each, outcome: to } : each)),
+        };
+      },
+    }));
+}
+
+export const restoreMutants: readonly RestoreMutant[] = [
+  {
+    name: 'commit a transaction whose last records are not in the copy',
+    invariant: 'transactions are visible whole or not at all',
+    sabotage: withOutcome('partial', 'whole'),
+  },
+  {
+    name: 'commit an aborted transaction whose marker is not in the copy',
+    invariant: 'a restored transaction keeps its outcome',
+    sabotage: withOutcome('aborted', 'whole'),
+  },
+  {
+    name: 'append no markers',
+    invariant: 'no restored transaction stays open',
+    sabotage: method(RestoredLog.prototype, 'end', () => () => Buffer.alloc(0)),
+  },
+  {
+    name: 'continue where the copy ends',
+    invariant: 'lost offsets are not used again',
+    sabotage: method(
+      RestoredLog.prototype,
+      'end',
+      (end) =>
+        function (this: RestoredLog, endOffset: number) {
+          return end.call(this, endOffset);
+        },
+    ),
+  },
+  {
+    name: 'forget the last commits',
+    invariant: 'the report names split transactions',
+    sabotage: () =>
+      patch(TransactionTracker.prototype, 'ledger', ({ get }) => ({
+        get(this: TransactionTracker) {
+          return { ...get!.call(this), commits: [] };
+        },
+      })),
+  },
+  {
+    name: 'ignore how far the lost partitions had got',
+    invariant: 'the report says what is missing',
+    sabotage: method(Watermarks.prototype, 'get', () => () => undefined),
+  },
+  {
+    name: 'add to the backup of a topic that was compacted meanwhile',
+    invariant: 'deleted keys stay deleted',
+    sabotage: () => patch(PartitionWriter.prototype, 'isContinuing', () => ({ get: () => false })),
+  },
+];
