@@ -1,32 +1,25 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { version } from './base/index.ts';
-import { ConfigError, type ParsedCommand, parseServerOptions } from './config/index.ts';
+import { ConfigError, type ParsedCommand, parseServerOptions, type ServerOptions } from './config/index.ts';
 import { exitCodeOfStart } from './server/exit-code.ts';
 import { runServer, StartError } from './server/index.ts';
 import { standardOutput } from './server/log-output.ts';
+import { checkReport } from './server/review/report.ts';
+import { type ResolveOptions, securedOptions, withTrialOptions } from './server/secured-options.ts';
 
 async function main(): Promise<void> {
   const parse = (defaults?: ReadonlyMap<string, string>): ParsedCommand =>
     parseServerOptions(process.argv.slice(2), process.env, (path) => readFileSync(path), hostname(), defaults);
-  const given = parse();
-  const command = given.kind === 'run' ? await secured(given, parse) : given;
+  const resolve: ResolveOptions = (defaults) => (parse(defaults) as { readonly options: ServerOptions }).options;
+  const command = parse();
   if (command.kind === 'print') process.stdout.write(`${command.text}\n`);
   else if (command.kind === 'version') process.stdout.write(`chronik-server ${version()}\n`);
-  else await runServer(command.options);
-}
-
-/** With `secure`, the defaults are those of a server whose clients encrypt and log in. */
-async function secured(
-  command: ParsedCommand & { readonly kind: 'run' },
-  parse: (defaults: ReadonlyMap<string, string>) => ParsedCommand,
-): Promise<ParsedCommand> {
-  const { settings, advertised } = command.options;
-  const folder = settings.get('secure');
-  if (!folder) return command;
-  const { secureSettings } = await import('./security/index.ts');
-  const hosts = new Set(['localhost', '127.0.0.1', '::1', hostname(), advertised.host]);
-  return parse(await secureSettings(folder, [...hosts]));
+  else if (command.kind === 'run') await runServer(await securedOptions(command.options, resolve));
+  else {
+    const report = (options: ServerOptions): string => checkReport(options, command.format, Date.now());
+    process.stdout.write(`${await withTrialOptions(command.options, resolve, report)}\n`);
+  }
 }
 
 try {

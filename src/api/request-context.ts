@@ -6,6 +6,8 @@ import type { Login } from './login.ts';
 export interface Principal {
   readonly type: string;
   readonly name: string;
+  /** How release 0.2 spelled the name in the certificate, if that differs. ACLs, quotas and super.users for it apply too. */
+  readonly formerName?: string;
   /** It has logged in with a delegation token, with which it cannot get another one. */
   readonly hasToken?: boolean;
 }

@@ -2,6 +2,7 @@ import type { AddressInfo } from 'node:net';
 import type { AclOperation, AclResource, AnyApiHandler } from '../api/index.ts';
 import { type AssertionError, assert, BufferPool } from '../base/index.ts';
 import type { ListenerOptions } from '../config/index.ts';
+import { aclPolicy } from '../security/index.ts';
 import { serveLivenessChecks } from './elections.ts';
 import { FetchSessionCache } from './fetch/session-cache.ts';
 import { createHandlers } from './handlers/index.ts';
@@ -77,8 +78,8 @@ export interface Broker {
   connections(): Iterable<BrokerConnection>;
   /** Checks passwords with the settings of a port that is no listener for clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck;
-  /** Whether a user who has logged in on this machine without a connection for Kafka may do this. Refusals are in the audit log. */
-  allows(user: string, operation: AclOperation, resource: AclResource, name: string): boolean;
+  /** Whether a user who has logged in without a connection for Kafka may do this, by default from this machine. Refusals are in the audit log. */
+  allows(user: string, operation: AclOperation, resource: AclResource, name: string, host?: string): boolean;
   /** The records that a share group has in delivery, in the partitions that this node leads. */
   shareDeliveries(groupId: string): readonly PartitionDeliveries[];
   /**
@@ -132,7 +133,8 @@ class KafkaBroker implements Broker {
     const leaderContact = new LeaderContact();
     this.metrics.staleReads = (partition) => leaderContact.staleReads(partition);
     serveLivenessChecks(this.#services.transport);
-    if (config.string('authorizer.class.name') !== '') this.#acls = new ClusterAcls(this.#services);
+    const policy = aclPolicy(config);
+    if (policy !== undefined) this.#acls = new ClusterAcls(this.#services, policy);
     const users = new ClusterUsers(this.#services);
     const tokens = new DelegationTokens(this.#services);
     this.#tokens = tokens;
@@ -152,6 +154,7 @@ class KafkaBroker implements Broker {
       users,
       tokens,
       clientQuotas: quotas,
+      renewCertificates: () => listeners.renew(),
       followerReads: options.followerReads ?? true,
       dataDir: options.dataDir ?? '',
     };
@@ -178,7 +181,7 @@ class KafkaBroker implements Broker {
       failures: new RequestFailures(this.metrics, logger, clock, options.onFatal ?? rethrow),
       metrics: this.metrics,
       authorizer: options.authorizer ?? this.#acls?.authorizer,
-      connectionQuotaOf: (address) => quotas.connectionRate(address),
+      claimConnection: (address) => quotas.claimConnection(address),
       waitForRoom: () => this.#services.partitions.waitForRoom(),
       clock,
       logger,
@@ -186,6 +189,7 @@ class KafkaBroker implements Broker {
     this.#endConfigWatch = config.onChange(() => {
       Object.assign(limits, readLimits(config, logger, names), options.limits);
       server.limitsChanged();
+      listeners.renew();
     });
     this.address = await server.listen(announce);
     this.#server = server;
@@ -201,9 +205,9 @@ class KafkaBroker implements Broker {
     return this.#listeners.passwords(listener);
   }
 
-  allows(user: string, operation: AclOperation, resource: AclResource, name: string): boolean {
+  allows(user: string, operation: AclOperation, resource: AclResource, name: string, host = '127.0.0.1'): boolean {
     const authorizer = this.#options.authorizer ?? this.#acls?.authorizer;
-    const client = { principal: { type: 'User', name: user }, host: '127.0.0.1' };
+    const client = { principal: { type: 'User', name: user }, host };
     const isAllowed = authorizer?.allows(client, operation, resource, name) ?? true;
     if (!isAllowed) authorizer?.onRefused?.(client, operation, resource, name);
     return isAllowed;

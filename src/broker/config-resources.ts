@@ -11,6 +11,7 @@ import { ApiError, invalidTopicName, METADATA_TOPIC, TRANSACTIONS_LEVEL } from '
 import { ErrorCode } from '../protocol/index.ts';
 import { asRefusal, type Refusal, refusalOf } from './api-errors.ts';
 import { duplicatesOf } from './duplicates.ts';
+import { storeProblem } from './security/store-changes.ts';
 import { compileMatch } from './telemetry/client-match.ts';
 import type { BrokerServices } from './types.ts';
 
@@ -137,6 +138,8 @@ async function alter<Resource extends AlteredResource>(
   }
   if (!(await services.controller.alterConfigs(resourceType, resourceName, changes, { validateOnly, basis })))
     return false;
+  // Kafka's way to have a replaced file read at once is to set its location again, which changes no setting.
+  if (resourceType === ResourceType.Broker && !validateOnly) services.renewCertificates?.();
   for (const warning of ineffectiveConfigs(resourceType, changedNames(changes))) {
     services.logger.warn({ resourceType, resourceName }, warning);
   }
@@ -189,11 +192,17 @@ export function requireClientMetrics({ metadata }: BrokerServices): void {
 /** For a disallowed setting Kafka answers INVALID_REQUEST for brokers and client metrics, INVALID_CONFIG for others. */
 function requireAllowed(
   services: BrokerServices,
-  { resourceType, resourceName }: AlteredResource,
+  { resourceType, resourceName, configs }: AlteredResource,
   wanted: ReadonlyMap<string, string>,
 ): void {
   if (resourceType === ResourceType.Broker) {
-    const problem = invalidBrokerConfigs(wanted, resourceName !== '');
+    const problem =
+      invalidBrokerConfigs(wanted, resourceName !== '') ??
+      storeProblem(
+        services.config,
+        wanted,
+        configs.map(({ name }) => name),
+      );
     if (problem !== undefined) throw invalid(problem);
     return;
   }

@@ -45,6 +45,10 @@ export interface BrokerServices {
   readonly transactionParticipant: TransactionParticipant;
   /** Connection to the other nodes; undefined: this node runs alone. */
   readonly transport?: Transport | undefined;
+  /** The ids of the other event loops of this node that serve clients. */
+  readonly otherLoops?: (() => readonly number[]) | undefined;
+  /** Has the listeners read key and trust stores that have changed. */
+  readonly renewCertificates?: () => void;
   /** The id of a node's data folder, if it is known. */
   readonly directoryIdOf?: (nodeId: number) => Uuid | undefined;
   /** Buffers for large requests, possibly shared with other modules. Default: a pool of the broker's own. */

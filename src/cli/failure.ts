@@ -1,4 +1,4 @@
-import { BrokerUnavailableError, KafkaError } from '../client/index.ts';
+import { BrokerUnavailableError, type ConnectionSecurity, KafkaError, tlsFailure } from '../client/index.ts';
 
 /** The command could not do what was asked; `message` is what the person reads. Exit code 1. */
 export class CommandError extends Error {
@@ -28,7 +28,7 @@ export function isElecting(error: unknown): boolean {
 }
 
 /** What went wrong, in a line: the broker's own words where it gave some, else the error's name, else the system's. */
-export function explain(error: unknown, bootstrap: string): string {
+export function explain(error: unknown, bootstrap: string, security: ConnectionSecurity = {}): string {
   const all = leaves(error);
   // This one follows from any other error in a fetch.
   const news = all.filter((cause) => !isLibraryAnswer(cause) || cause.apiId !== 'INVALID_FETCH_SESSION_EPOCH');
@@ -36,14 +36,34 @@ export function explain(error: unknown, bootstrap: string): string {
   // Where one broker is silent and another one answers, its words tell more.
   const answers = causes.flatMap((cause) => brokersWords(cause) ?? []);
   if (answers.length > 0) return [...new Set(answers)].join('; ');
+  const unencrypted = [...new Set(causes.flatMap((cause) => tlsWords(cause, bootstrap) ?? []))];
+  if (unencrypted.length > 0) return unencrypted.join('; ');
   const silent = [...new Set(causes.flatMap((cause) => refusedBy(cause) ?? []))];
   if (silent.length > 0)
     return `no broker answers at ${silent.join(', ')}; is it running? Choose another with --bootstrap HOST:PORT`;
-  if (causes.some(isClosed))
-    return `${bootstrap} closed the connection; is it the port for Kafka clients, and does it ask for a login (--command-config)?`;
+  if (causes.some(isClosed)) return `${bootstrap} closed the connection; ${whyClosed(security)}`;
   if (causes.some(isTimeout))
     return `no answer in time from ${bootstrap}, or from a broker that it named; is one of them hanging? Choose another with --bootstrap HOST:PORT`;
   return [...new Set(causes.map((cause) => (cause instanceof Error ? cause.message : String(cause))))].join('; ');
+}
+
+function tlsWords(error: unknown, bootstrap: string): string | undefined {
+  if (error instanceof BrokerUnavailableError) return error.failure === 'tls' ? error.message : undefined;
+  const failure = tlsFailure(error);
+  return failure === undefined ? undefined : `${bootstrap}: ${failure}`;
+}
+
+/** A broker gives no reason when it ends a connection that lacks what its listener asks for. */
+function whyClosed({ tls, login }: ConnectionSecurity): string {
+  if (tls === undefined && login === undefined)
+    return 'is it the port for Kafka clients, and does it ask for a login (--command-config)?';
+  if (tls === undefined)
+    return 'is it the port for Kafka clients, and does it ask for TLS (security.protocol=SASL_SSL)?';
+  const certificate =
+    tls.cert === undefined
+      ? ', and without a client certificate (ssl.keystore.location)'
+      : ', and does it accept the client certificate';
+  return `does this port speak TLS${login === undefined ? ' without a login' : ''} (security.protocol)${certificate}? Its log says why`;
 }
 
 /** The broker that could not be reached, as host:port. */
@@ -56,6 +76,7 @@ function refusedBy(error: unknown): string | undefined {
 
 function isClosed(error: unknown): boolean {
   if (error instanceof BrokerUnavailableError) return error.failure === 'closed';
+  if (codeOf(error) === 'ECONNRESET') return true;
   return codeOf(error) === LIBRARY_NETWORK && /^Connection closed/.test((error as Error).message);
 }
 

@@ -165,7 +165,7 @@ function exitByThrowing(command: Command): void {
 /** Sets `bootstrap` and `nodes` of the options, which every command reads, to those of the cluster that is meant. */
 async function nameCluster(program: Command, command: Command): Promise<void> {
   const path = pathOf(command);
-  if (path[1] === 'context' || path[1] === 'completion') return;
+  if (['context', 'completion', 'secure'].includes(path[1]!)) return;
   const cluster = await chooseCluster(clusterFlags(program), terminal().environment, readContexts);
   program.setOptionValue('nodes', cluster.nodes);
   program.setOptionValue('security', await securityOf(commandConfigOf(program), cluster.settings));
@@ -192,7 +192,7 @@ export async function runCommand(args: readonly string[]): Promise<number> {
     if (error instanceof UsageError) return fail(error.message, EXIT_USAGE);
     if (error instanceof InterruptedError) return fail(error.message, EXIT_INTERRUPTED);
     if (error instanceof CommandError) return fail(error.message, EXIT_FAILED);
-    return fail(explain(error, String(program.opts()['bootstrap'])), EXIT_FAILED);
+    return fail(explain(error, String(program.opts()['bootstrap']), program.opts()['security']), EXIT_FAILED);
   }
 }
 

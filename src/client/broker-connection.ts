@@ -1,10 +1,11 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { formatAddress } from '../base/index.ts';
 import { apiVersionsApi } from '../protocol/generated/api-versions.ts';
-import { type Api, Reader, Writer } from '../protocol/index.ts';
-import type { ConnectionSecurity } from './connection-security.ts';
+import { type Api, ErrorCode, Reader, Writer } from '../protocol/index.ts';
+import type { ClientLogin, ConnectionSecurity } from './connection-security.ts';
 import { BrokerUnavailableError, type Failure, KafkaError } from './errors.ts';
-import { logIn } from './login.ts';
+import { formerLogin, logIn } from './login.ts';
+import { tlsFailure } from './tls-failure.ts';
 
 export interface BrokerAddress {
   readonly host: string;
@@ -20,6 +21,8 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 /** No answer to a command is larger; what another protocol says looks like a larger one. */
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
+/** A login that ends is repeated after this part of its time (KIP-368). */
+const LOGIN_PART = 0.8;
 
 export interface ConnectionOptions {
   /** What brokers see in their logs and metrics. */
@@ -49,6 +52,8 @@ interface Waiting {
  */
 export class BrokerConnection {
   readonly address: string;
+  /** The login that the broker has accepted. */
+  login: ClientLogin | undefined;
   readonly #socket: Socket;
   readonly #clientId: string;
   readonly #waiting = new Map<number, Waiting>();
@@ -57,13 +62,17 @@ export class BrokerConnection {
   #receivedBytes = 0;
   #correlationId = 0;
   #failure: BrokerUnavailableError | undefined;
+  #renewal: { readonly dueMs: number; done?: Promise<void> } | undefined;
 
   private constructor(address: string, socket: Socket, clientId: string) {
     this.address = address;
     this.#clientId = clientId;
     this.#socket = socket;
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
-    socket.on('error', (error) => this.#fail('closed', error.message));
+    socket.on('error', (error) => {
+      const failure = tlsFailure(error);
+      this.#fail(failure === undefined ? 'closed' : 'tls', failure ?? error.message);
+    });
     socket.on('close', () => this.#fail('closed', 'the connection was closed'));
   }
 
@@ -71,7 +80,18 @@ export class BrokerConnection {
    * Connects, logs in where that is asked for, and asks for the versions. Throws {@link BrokerUnavailableError}, or KafkaError if the
    * login is refused.
    */
-  static async open(
+  static async open(address: BrokerAddress, options: ConnectionOptions): Promise<BrokerConnection> {
+    try {
+      return await BrokerConnection.#open(address, options);
+    } catch (error) {
+      const login = formerLogin(options.security?.login);
+      if (login === undefined || !(error instanceof KafkaError && error.is(ErrorCode.SASL_AUTHENTICATION_FAILED)))
+        throw error;
+      return BrokerConnection.#open(address, { ...options, security: { ...options.security, login } });
+    }
+  }
+
+  static async #open(
     { host, port }: BrokerAddress,
     { clientId, security = {}, signal }: ConnectionOptions,
   ): Promise<BrokerConnection> {
@@ -84,13 +104,21 @@ export class BrokerConnection {
         socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error(`no answer in ${CONNECT_TIMEOUT_MS} ms`)));
         socket.once(security.tls === undefined ? 'connect' : 'secureConnect', resolve).once('error', reject);
       }).catch((error: NodeJS.ErrnoException) => {
-        throw new BrokerUnavailableError(address, 'refused', error.message || (error.code ?? 'no connection'));
+        const failure = tlsFailure(error);
+        if (failure !== undefined) throw new BrokerUnavailableError(address, 'tls', failure);
+        // A port that does not encrypt takes the connection, and ends it at the handshake.
+        const isTaken = security.tls !== undefined && error.code === 'ECONNRESET';
+        throw new BrokerUnavailableError(
+          address,
+          isTaken ? 'closed' : 'refused',
+          error.message || (error.code ?? 'no connection'),
+        );
       });
       socket.setTimeout(0);
       const connection = new BrokerConnection(address, socket, clientId);
       try {
         await connection.#askVersions();
-        if (security.login !== undefined) await logIn(connection, security.login);
+        if (security.login !== undefined) await connection.#logIn(security.login);
       } catch (error) {
         connection.close();
         throw error;
@@ -115,6 +143,31 @@ export class BrokerConnection {
 
   /** Sends one request and resolves with the answer. `versionMax` is the newest version that the caller can use. */
   async ask<Request, Input, Response, Output>(
+    api: Api<Request, Input, Response, Output>,
+    body: Input,
+    versionMax?: number,
+  ): Promise<Response> {
+    const renewal = this.#renewal;
+    if (renewal !== undefined && performance.now() >= renewal.dueMs) {
+      renewal.done ??= this.#logIn(this.login!);
+      await renewal.done;
+    }
+    return this.#askNow(api, body, versionMax);
+  }
+
+  async #logIn(login: ClientLogin): Promise<void> {
+    const startMs = performance.now();
+    try {
+      const lifetimeMs = await logIn({ ask: (api, body) => this.#askNow(api, body) }, login);
+      this.login = login;
+      this.#renewal = lifetimeMs > 0 ? { dueMs: startMs + lifetimeMs * LOGIN_PART } : undefined;
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  async #askNow<Request, Input, Response, Output>(
     api: Api<Request, Input, Response, Output>,
     body: Input,
     versionMax?: number,

@@ -1,18 +1,33 @@
 import type { ConnectionOptions } from 'node:tls';
-import { parseJaas, readKeyStore, readTrustStore, type ScramName, StoreError } from '../security/index.ts';
+import { ConfigError } from '../config/index.ts';
+import { connectionOptionsOf, parseJaas, readJaasFile, type ScramName } from '../security/index.ts';
+import { tokenSource } from './access-token.ts';
 
-const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
+const EXTENSION = 'extension_';
+
+interface PasswordLogin {
+  readonly mechanism: 'PLAIN' | ScramName;
+  readonly user: string;
+  readonly password: string;
+  /** User and password are those of a delegation token. */
+  readonly isToken?: boolean;
+}
+
+interface TokenLogin {
+  readonly mechanism: 'OAUTHBEARER';
+  /** Resolves with an access token that is valid for a while. Rejects with KafkaError. */
+  token(): Promise<string>;
+  /** Further fields of the login, which hosted services ask for (KIP-342). */
+  readonly extensions?: ReadonlyMap<string, string>;
+}
+
+export type ClientLogin = PasswordLogin | TokenLogin;
 
 /** How a client encrypts and logs in. Neither, if it is empty. */
 export interface ConnectionSecurity {
   readonly tls?: ConnectionOptions;
-  readonly login?: {
-    readonly mechanism: 'PLAIN' | ScramName;
-    readonly user: string;
-    readonly password: string;
-    /** User and password are those of a delegation token. */
-    readonly isToken?: boolean;
-  };
+  readonly login?: ClientLogin;
 }
 
 /** Settings for clients that cannot be used. The message is a sentence that names the setting. */
@@ -20,68 +35,84 @@ export class ClientSettingsError extends Error {
   override readonly name = 'ClientSettingsError';
 }
 
+type Texts = (name: string) => string | undefined;
+type ReadFile = (path: string) => Buffer;
+
 /**
  * Reads the settings of Kafka's clients, as in the file that its tools take with --command-config: security.protocol, sasl.* and
- * ssl.*. Ignores others. Throws {@link ClientSettingsError}.
+ * ssl.*. Ignores others. `jaasFile` counts without sasl.jaas.config. Throws {@link ClientSettingsError}.
  */
 export function connectionSecurity(
   settings: ReadonlyMap<string, string>,
-  readFile: (path: string) => Buffer,
+  readFile: ReadFile,
+  jaasFile?: string,
 ): ConnectionSecurity {
-  const text = (name: string): string | undefined => settings.get(name)?.trim() || undefined;
-  const protocol = (text('security.protocol') ?? 'PLAINTEXT').toUpperCase();
+  const text: Texts = (name) => settings.get(name)?.trim();
+  const protocol = (text('security.protocol') || 'PLAINTEXT').toUpperCase();
   if (!['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'].includes(protocol))
     throw new ClientSettingsError(
       `security.protocol=${protocol} is not known: use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
     );
-  // An empty algorithm means in Kafka that the name in the certificate does not matter.
-  const isNameChecked = settings.get('ssl.endpoint.identification.algorithm') !== '';
   return {
-    ...(protocol.endsWith('SSL') ? { tls: tlsOf(text, readFile, isNameChecked) } : {}),
-    ...(protocol.startsWith('SASL') ? { login: loginOf(text) } : {}),
+    ...(protocol.endsWith('SSL') ? { tls: tlsOf(text, readFile) } : {}),
+    ...(protocol.startsWith('SASL') ? { login: loginOf(text, readFile, jaasFile) } : {}),
   };
 }
 
-type Texts = (name: string) => string | undefined;
-
-function loginOf(text: Texts): NonNullable<ConnectionSecurity['login']> {
+function loginOf(text: Texts, readFile: ReadFile, jaasFile: string | undefined): ClientLogin {
   const named = text('sasl.mechanism');
   const mechanism = MECHANISMS.find((each) => each === named?.toUpperCase());
   if (mechanism === undefined)
     throw new ClientSettingsError(`sasl.mechanism=${named ?? ''} is not known here: use ${MECHANISMS.join(', ')}`);
-  const module = parseJaas(text('sasl.jaas.config') ?? '');
-  if (typeof module === 'string') throw new ClientSettingsError(`cannot use sasl.jaas.config: ${module}`);
-  const [user, password] = [module.options.get('username'), module.options.get('password')];
+  const options = jaasOptions(text('sasl.jaas.config'), jaasFile);
+  if (mechanism === 'OAUTHBEARER') return tokenLogin(text, options, readFile);
+  const [user, password] = [options.get('username'), options.get('password')];
   if (user === undefined || password === undefined)
     throw new ClientSettingsError('sasl.jaas.config must have username="…" and password="…"');
-  return { mechanism, user, password, isToken: module.options.get('tokenauth') === 'true' };
+  return { mechanism, user, password, isToken: options.get('tokenauth') === 'true' };
 }
 
-function tlsOf(text: Texts, readFile: (path: string) => Buffer, isNameChecked: boolean): ConnectionOptions {
-  const reading = <Result>(place: string, read: () => Result): Result => {
-    try {
-      return read();
-    } catch (error) {
-      if (!(error instanceof StoreError || error instanceof RangeError || 'code' in (error as object))) throw error;
-      throw new ClientSettingsError(`cannot use ${place}: ${(error as Error).message}`);
-    }
-  };
-  const trusted = text('ssl.truststore.location');
-  const authorities = text('ssl.truststore.certificates');
-  const own = text('ssl.keystore.location');
-  const [key, chain] = [text('ssl.keystore.key'), text('ssl.keystore.certificate.chain')];
-  const passwords = { password: text('ssl.keystore.password'), keyPassword: text('ssl.key.password') };
-  return {
-    ...(trusted === undefined
-      ? {}
-      : { ca: reading(trusted, () => readTrustStore(readFile(trusted), text('ssl.truststore.password'))) }),
-    ...(authorities === undefined
-      ? {}
-      : { ca: reading('ssl.truststore.certificates', () => readTrustStore(Buffer.from(authorities))) }),
-    ...(own === undefined ? {} : reading(own, () => readKeyStore(readFile(own), passwords))),
-    ...(key === undefined || chain === undefined
-      ? {}
-      : reading('ssl.keystore.key', () => readKeyStore(Buffer.from(`${key}\n${chain}`), passwords))),
-    ...(isNameChecked ? {} : { checkServerIdentity: () => undefined }),
-  };
+function jaasOptions(text: string | undefined, file: string | undefined): ReadonlyMap<string, string> {
+  if (text) {
+    const module = parseJaas(text);
+    if (typeof module === 'string') throw new ClientSettingsError(`cannot use sasl.jaas.config: ${module}`);
+    return module.options;
+  }
+  const sections = file === undefined ? undefined : readJaasFile(file);
+  if (typeof sections === 'string') throw new ClientSettingsError(`cannot use the JAAS file ${file}: ${sections}`);
+  return sections?.get('KafkaClient')?.[0]?.options ?? new Map();
+}
+
+/** With Kafka's settings for client credentials, or the options of the login module that they replaced (KIP-1139). */
+function tokenLogin(text: Texts, options: ReadonlyMap<string, string>, readFile: ReadFile): TokenLogin {
+  const url = URL.parse(text('sasl.oauthbearer.token.endpoint.url') ?? '');
+  if (url === null || !['http:', 'https:', 'file:'].includes(url.protocol))
+    throw new ClientSettingsError(
+      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: where the issuer gives out tokens, or file: with a token',
+    );
+  const id = text('sasl.oauthbearer.client.credentials.client.id') || options.get('clientId') || '';
+  const secret = text('sasl.oauthbearer.client.credentials.client.secret') || options.get('clientSecret') || '';
+  if (url.protocol !== 'file:' && (id === '' || secret === ''))
+    throw new ClientSettingsError('OAUTHBEARER needs sasl.oauthbearer.client.credentials.client.id and .client.secret');
+  const token = tokenSource({
+    url,
+    id,
+    secret,
+    scope: text('sasl.oauthbearer.scope') || options.get('scope'),
+    encodesHeader: text('sasl.oauthbearer.header.urlencode') === 'true',
+    tls: url.protocol === 'https:' ? tlsOf((name) => options.get(name), readFile) : undefined,
+  });
+  const extensions = [...options].flatMap(([name, value]) =>
+    name.startsWith(EXTENSION) ? [[name.slice(EXTENSION.length), value] as const] : [],
+  );
+  return { mechanism: 'OAUTHBEARER', token, extensions: new Map(extensions) };
+}
+
+function tlsOf(text: Texts, readFile: ReadFile): ConnectionOptions {
+  try {
+    return connectionOptionsOf({ text, readFile, warn: () => {} });
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    throw new ClientSettingsError(error.message.replace(/^Cannot/, 'cannot').replace(/\.$/, ''));
+  }
 }

@@ -1,6 +1,7 @@
 import { type ErrorCode, errorInfo } from '../protocol/index.ts';
 
-export type Failure = 'refused' | 'silent' | 'closed';
+/** `tls`: it answers, but the two ends cannot agree on encryption. */
+export type Failure = 'refused' | 'silent' | 'closed' | 'tls';
 
 /** A broker that could not be asked. */
 export class BrokerUnavailableError extends Error {

@@ -1,6 +1,11 @@
 export { createAcls, deleteAcls, listAcls } from './acls.ts';
 export { type BrokerAddress, BrokerConnection, type ClusterAddress } from './broker-connection.ts';
-export { ClientSettingsError, type ConnectionSecurity, connectionSecurity } from './connection-security.ts';
+export {
+  type ClientLogin,
+  ClientSettingsError,
+  type ConnectionSecurity,
+  connectionSecurity,
+} from './connection-security.ts';
 export type { DeadLetter } from './dead-letters.ts';
 export { BrokerUnavailableError, ExplainedError, KafkaError } from './errors.ts';
 export { deleteGroup, noGroup } from './group-deletion.ts';
@@ -24,6 +29,7 @@ export {
   partitionNames,
 } from './group-state.ts';
 export { KafkaClient } from './kafka-client.ts';
+export { exchangeLogin, formerLogin } from './login.ts';
 export {
   abortInPartition,
   isCoordinated,
@@ -73,6 +79,7 @@ export {
   shareProgress,
   writeShareOffsets,
 } from './share-group-state.ts';
+export { tlsFailure } from './tls-failure.ts';
 export {
   addPartitions,
   createTopics,

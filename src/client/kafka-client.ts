@@ -184,5 +184,10 @@ function firstToAnswer(
 }
 
 function isConnectionError(error: unknown): boolean {
-  return error instanceof BrokerUnavailableError || error instanceof NobodyAnswersError;
+  // Trying again does not help against a refused certificate or login, and fills the log of the broker.
+  if (error instanceof NobodyAnswersError)
+    return error.errors.some(
+      (each) => isConnectionError(each) || (each instanceof KafkaError && isRetriable(each.code)),
+    );
+  return error instanceof BrokerUnavailableError && error.failure !== 'tls';
 }

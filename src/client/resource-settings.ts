@@ -56,7 +56,14 @@ export function describeSettings(
             includeDocumentation: details,
           })
         ).results[0]!;
-        if (result.errorCode !== ErrorCode.NONE) throw new KafkaError(result.errorCode, result.errorMessage);
+        const error =
+          result.errorCode === ErrorCode.NONE ? undefined : new KafkaError(result.errorCode, result.errorMessage);
+        if (error?.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED) === true)
+          throw new KafkaError(
+            error.code,
+            `Authorization failed: reading the settings of ${resource.resourceName} needs DescribeConfigs on it`,
+          );
+        if (error !== undefined) throw error;
         return result.configs;
       }),
     ),

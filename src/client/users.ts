@@ -45,5 +45,5 @@ export async function changePasswords(client: KafkaClient, name: string, passwor
 function salted(name: ScramName, password: string) {
   const [bytes, hash] = name === 'SCRAM-SHA-256' ? ([32, 'sha256'] as const) : ([64, 'sha512'] as const);
   const [salt, iterations] = [randomBytes(20), SCRAM_ITERATIONS_DEFAULT];
-  return { iterations, salt, saltedPassword: pbkdf2Sync(password.normalize('NFKC'), salt, iterations, bytes, hash) };
+  return { iterations, salt, saltedPassword: pbkdf2Sync(password, salt, iterations, bytes, hash) };
 }

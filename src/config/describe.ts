@@ -1,3 +1,4 @@
+import { findSetting } from './names.ts';
 import {
   brokerSchema,
   brokerSynonyms,
@@ -85,11 +86,17 @@ function inheritedValue(config: LiveConfig, setting: Setting, synonym: string | 
 
 /** Describes all settings of this broker, or those in `names`. */
 export function describeBroker(config: LiveConfig, names: readonly string[] | null): readonly DescribedConfig[] {
-  return pick(brokerSchema, names).map((setting) => {
+  const ofListeners = [...config.dynamicListenerSettings()].flatMap(([name, value]) => {
+    const setting = findSetting(name);
+    if (setting === undefined || names?.includes(name) === false) return [];
+    return [describe({ ...setting, name }, [{ name, value, source: ConfigSource.DynamicBroker }], false, value)];
+  });
+  const general = pick(brokerSchema, names).map((setting) => {
     const synonyms = config.sources(setting.name);
     const own = synonyms.find((synonym) => synonym.name === setting.name);
     return describe(setting, synonyms, setting.update === 'read-only', own?.value ?? null);
   });
+  return [...general, ...ofListeners];
 }
 
 /** Describes the dynamic defaults of the cluster: only settings that have one. */

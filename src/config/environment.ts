@@ -1,6 +1,7 @@
-import { decodeText } from './file-text.ts';
+import { readJavaOptions } from './java-options.ts';
 import { ConfigError, findSetting, variableName } from './names.ts';
 import { readOriginalVariables } from './original-variables.ts';
+import { readSecret } from './secret-file.ts';
 import { type Assignment, assign, COMMENT_HINT, endsInComment } from './sources.ts';
 import { unquoted } from './values.ts';
 
@@ -30,16 +31,18 @@ export interface EnvironmentSettings {
  * Kubernetes. Throws ConfigError.
  */
 export function readEnvironment(environment: Environment, readFile: ReadFile): EnvironmentSettings {
+  const java = readJavaOptions(environment['KAFKA_OPTS'] ?? '');
   // First, because the last one of several counts.
-  const assignments: Assignment[] = [...readOriginalVariables(environment)];
-  const warnings: string[] = [];
+  const assignments: Assignment[] = [...readOriginalVariables(environment), ...java.assignments];
+  const warnings = [...java.warnings];
   for (const [given, value = ''] of Object.entries(environment)) {
-    const [variable, text] = contentOfFile(given, value, environment, readFile);
+    const [variable, text, file] = contentOfFile(given, value, environment, readFile);
     if (!variable.startsWith('CHRONIK_') || FOREIGN.test(variable)) continue;
     if (/_(PORT|NAME)$/.test(variable) && FOREIGN_VALUE.test(text)) continue;
+    if (file !== undefined && text === '') warnings.push(`${given} has no effect: the file ${file} is empty.`);
     if (unquoted(text) === '') continue;
     const assignment = readVariable(variable, text);
-    assignments.push(assignment);
+    assignments.push(file === undefined ? assignment : { ...assignment, file });
     if (assignment.setting.type !== 'password' && endsInComment(text)) {
       warnings.push(
         `${variable} is "${assignment.value}": the # and what follows belong to the value. If that is a comment, put it in a line of its own, or else the value in quotes.`,
@@ -49,27 +52,18 @@ export function readEnvironment(environment: Environment, readFile: ReadFile): E
   return { assignments, warnings: [...warnings, ...variablesOfKafka(environment)] };
 }
 
-/** The variable without _FILE, with what the file contains; other variables as they are. */
+/** For a variable with _FILE: its name without that, what the file contains, and the file. Other variables as they are. */
 function contentOfFile(
   variable: string,
   value: string,
   environment: Environment,
   readFile: ReadFile,
-): readonly [variable: string, value: string] {
+): readonly [variable: string, value: string, file?: string] {
   const [, base, name] = /^(CHRONIK_(\w+))_FILE$/.exec(variable) ?? [];
   const isForFile = base !== undefined && findSetting(`${name}_FILE`) === undefined && findSetting(name!) !== undefined;
   if (!isForFile || value === '') return [variable, value];
   if (environment[base]) throw new ConfigError(`${base} and ${variable} are both set: remove one of them.`);
-  try {
-    // Editors end a file with a line break, which does not belong to a password.
-    const content = readFile(unquoted(value));
-    const text = typeof content === 'string' ? content : decodeText(content, value, 'none');
-    return [base, text.replace(/\n$/, '')];
-  } catch (error) {
-    throw new ConfigError(`Cannot read the file that ${variable} names: ${(error as Error).message}.`, {
-      cause: error,
-    });
-  }
+  return [base, readSecret(unquoted(value), variable, readFile), unquoted(value)];
 }
 
 /**

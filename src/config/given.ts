@@ -68,6 +68,11 @@ export class Given {
     }
   }
 
+  /** Gives a setting that was given another value. */
+  amend(name: string, value: string): void {
+    this.#assignments.set(name, { ...this.#assignments.get(name)!, value });
+  }
+
   #leaveOut(loser: Assignment, winner: Assignment): void {
     if (loser.value === '' || (loser.setting === winner.setting && loser.value === winner.value)) return;
     const shown = ({ setting, label, value }: Assignment): string =>

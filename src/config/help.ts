@@ -37,6 +37,7 @@ Flags
 ${flagTable(MAIN_FLAGS)}
 ${table([
   ['--set NAME=VALUE', 'Any setting by its name, Kafka\u2019s too; may be repeated (also --override)'],
+  ['--check[=json]', 'Start and change nothing: show who can connect to each port, and all warnings'],
   ['-h, --help', 'Show this text'],
   ['-v, --version', 'Show the version'],
 ])}

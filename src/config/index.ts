@@ -8,13 +8,18 @@ export {
   describeTopic,
   inheritedListValue,
 } from './describe.ts';
-export type { ListenerOptions, SecurityProtocol } from './listeners.ts';
-export { ServerConfig } from './live.ts';
-export { ConfigError } from './names.ts';
+export { decodeText } from './file-text.ts';
+export { jaasFileOf } from './java-options.ts';
+export { type ListenerOptions, protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listeners.ts';
+export { ServerConfig, withListenerSettings } from './live.ts';
+export { ConfigError, canonicalName, isSecretSetting, listenerSettingName } from './names.ts';
 export { type OffsetReset, parseOffsetReset } from './offset-reset.ts';
 export { type ParsedCommand, parseServerOptions, type ServerOptions } from './options.ts';
 export { readProperties } from './properties.ts';
+export { STORE_SETTINGS } from './schema/security.ts';
+export { readSecret } from './secret-file.ts';
 export { type SettingFacts, settableSettings, settingFacts } from './setting-facts.ts';
+export { TrackedConfig } from './tracked.ts';
 export {
   ConfigSource,
   type LiveConfig,

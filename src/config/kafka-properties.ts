@@ -20,6 +20,10 @@ export function readKafkaProperties(
     // In Kafka, -1 requests a generated id.
     if (property.name === 'broker.id' && value === '-1') continue;
     if (property.name === 'zookeeper.connect') warnings.push(`${label}, has no effect. ${ALONE}`);
+    else if (/^[A-Za-z0-9+/]{24,}$/.test(property.name))
+      warnings.push(
+        `Line ${property.line} of ${file} has no effect. If it continues a key, end the line before it with a backslash.`,
+      );
     else if (findSetting(property.name) === undefined)
       warnings.push(`${label}, is not a setting of this server and has no effect.${similar(property.name)}`);
     else assignments.push(assign(property.name, value, label, (spelled) => spelled));

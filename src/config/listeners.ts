@@ -1,11 +1,12 @@
 import { type Address, hostAndPort, isWildcard } from './addresses.ts';
 import type { Given } from './given.ts';
 import { ConfigError } from './names.ts';
+import { splitList } from './values.ts';
 
-const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
 /** Whether clients of a listener encrypt (SSL) and log in (SASL). */
-export type SecurityProtocol = (typeof PROTOCOLS)[number];
+export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
 
 /** One entry of Kafka's `listeners`; the host is '*' when it is omitted. */
 interface Listener extends Address {
@@ -98,14 +99,39 @@ function isForControllers(given: Given, { name }: Listener): boolean {
  * name.
  */
 function protocolOf(given: Given, name: string): SecurityProtocol {
-  const pairs = given.items('listener.security.protocol.map').map((pair) => pair.toUpperCase().split(':'));
-  const mapped = pairs.find(([mapped]) => mapped === name)?.[1] ?? name;
-  const protocol = PROTOCOLS.find((known) => known === mapped);
+  const mapped = protocolMap(given.text('listener.security.protocol.map') ?? '').get(name) ?? name;
+  const protocol = SECURITY_PROTOCOLS.find((known) => known === mapped);
   if (protocol !== undefined) return protocol;
   const setting = given.label('listener.security.protocol.map');
   throw new ConfigError(
-    `The listener ${name} has no protocol: add ${name}:PROTOCOL to ${setting}, where PROTOCOL is ${PROTOCOLS.join(', ')}.`,
+    `The listener ${name} has no protocol: add ${name}:PROTOCOL to ${setting}, where PROTOCOL is ${SECURITY_PROTOCOLS.join(', ')}.`,
   );
+}
+
+/** The entries of listener.security.protocol.map, in capitals. Of two for one name the first counts. */
+export function protocolMap(text: string): ReadonlyMap<string, string> {
+  const map = new Map<string, string>();
+  for (const pair of splitList(text.toUpperCase())) {
+    const [name = '', protocol = ''] = pair.split(/\s*:\s*/);
+    if (!map.has(name)) map.set(name, protocol);
+  }
+  return map;
+}
+
+/**
+ * Completes the user's listener.security.protocol.map with the entries of `defaults`, which are those of --secure. The map of Kafka's
+ * own server.properties is nobody's choice, and would leave every port open.
+ */
+export function completedProtocolMap(own: string, defaults: string): string {
+  const entries = [...protocolMap(own)];
+  const isStock =
+    entries.length === SECURITY_PROTOCOLS.length + 1 &&
+    entries.every(([name, protocol]) => protocol === (name === CONTROLLER ? 'PLAINTEXT' : name));
+  const merged = new Map([
+    ...protocolMap(defaults),
+    ...entries.filter(([, protocol]) => !isStock || protocol !== 'PLAINTEXT'),
+  ]);
+  return [...merged].map((entry) => entry.join(':')).join(',');
 }
 
 function listenersOf(given: Given, setting: string): readonly Listener[] {

@@ -1,6 +1,7 @@
 import { assert } from '../base/index.ts';
-import { listenerSettingName } from './names.ts';
+import { canonicalName, isListenerSetting, listenerSettingName } from './names.ts';
 import { brokerSchema, brokerSynonyms, groupBound, groupSchema, topicSchema, topicSynonyms } from './schema/index.ts';
+import { fileKey } from './secret-file.ts';
 import { ConfigSource, type LiveConfig, type Overrides, type SourcedValue, type TopicSettings } from './types.ts';
 import { splitList } from './values.ts';
 
@@ -14,12 +15,16 @@ export class ServerConfig implements LiveConfig {
   readonly #static: Overrides;
   #dynamicDefaults: Overrides = NONE;
   #dynamicBroker: Overrides = NONE;
+  /** Those of `#dynamicBroker` that are for one listener, by their canonical names. */
+  #dynamicListeners: Overrides = NONE;
+  readonly #onRead: ((name: string) => void) | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #numbers = new Map<string, number>();
   #topicDefaults: TopicSettings | undefined;
 
-  /** `settings`: the static values by name, already validated. */
-  constructor(settings: Overrides = NONE) {
+  /** `settings`: the static values by name, already validated. `onRead` gets the name of each that is looked up. */
+  constructor(settings: Overrides = NONE, onRead?: (name: string) => void) {
+    this.#onRead = onRead;
     this.#static = settings;
   }
 
@@ -27,6 +32,9 @@ export class ServerConfig implements LiveConfig {
   setDynamic(clusterDefaults: Overrides, ownBroker: Overrides): void {
     this.#dynamicDefaults = clusterDefaults;
     this.#dynamicBroker = ownBroker;
+    this.#dynamicListeners = new Map(
+      [...this.dynamicListenerSettings()].map(([name, value]) => [canonicalName(name), value]),
+    );
     this.#numbers.clear();
     this.#topicDefaults = undefined;
     for (const listener of this.#listeners) listener();
@@ -54,12 +62,29 @@ export class ServerConfig implements LiveConfig {
   }
 
   listenerText(listener: string, name: string, mechanism?: string): string {
-    const names = [
-      ...(mechanism === undefined ? [] : [listenerSettingName(listener, name, mechanism)]),
-      listenerSettingName(listener, name),
-    ];
-    const own = names.map((each) => this.#given(each)).find((value) => value !== undefined);
-    return own ?? this.string(name);
+    const own = mechanism === undefined ? undefined : this.ownListenerText(`${listener}.${mechanism}`, name);
+    return own ?? this.ownListenerText(listener, name) ?? this.string(name);
+  }
+
+  ownListenerText(listener: string, name: string): string | undefined {
+    const own = listenerSettingName(listener, name);
+    return this.#dynamicListeners.get(own) ?? this.#given(own);
+  }
+
+  listenerFile(listener: string, name: string): string | undefined {
+    const own = listenerSettingName(listener, name);
+    if (this.#dynamicListeners.has(own)) return undefined;
+    return this.#static.get(fileKey(this.#static.has(own) ? own : name));
+  }
+
+  withBrokerSettings(overrides: Overrides): LiveConfig {
+    const config = new ServerConfig(this.#static);
+    config.setDynamic(this.#dynamicDefaults, overrides);
+    return config;
+  }
+
+  dynamicListenerSettings(): Overrides {
+    return new Map([...this.#dynamicBroker].filter(([name]) => isListenerSetting(name)));
   }
 
   topicSettings(overrides: Overrides): TopicSettings {
@@ -116,6 +141,7 @@ export class ServerConfig implements LiveConfig {
   }
 
   #given(name: string): string | undefined {
+    this.#onRead?.(name);
     return this.#dynamicBroker.get(name) ?? this.#dynamicDefaults.get(name) ?? this.#static.get(name);
   }
 
@@ -179,4 +205,11 @@ export class ServerConfig implements LiveConfig {
       remoteSource: overrides.get('remote.source') ?? '',
     };
   }
+}
+
+/** Static settings in which dynamic ones of listeners have replaced those of the same name, for a process without the metadata. */
+export function withListenerSettings(settings: Overrides, dynamic: Overrides): Overrides {
+  const merged = new Map(settings);
+  for (const [name, value] of dynamic) merged.set(canonicalName(name), value).delete(fileKey(canonicalName(name)));
+  return merged;
 }

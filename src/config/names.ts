@@ -1,4 +1,5 @@
 import { brokerSchema, groupSchema, type Setting, topicSchema, topicSynonyms } from './schema/index.ts';
+import { STORE_SETTINGS } from './schema/security.ts';
 
 /**
  * A setting that cannot be used: an operating error. The message is one line that names the key and what is allowed.
@@ -9,7 +10,9 @@ export class ConfigError extends Error {
 
 /** Dots, dashes and underscores are equivalent in names: `node_id`, `node-id` and `node.id` are one setting. */
 export function canonicalName(name: string): string {
-  return name.toLowerCase().replaceAll(/[-_]/g, '.');
+  const canonical = name.toLowerCase().replaceAll(/[-_]/g, '.');
+  // The variables of Kafka's images have two underscores for one in the name of a listener, and three for a dash.
+  return isListenerSetting(canonical) ? canonical.replaceAll(/\.{2,}/g, '.') : canonical;
 }
 
 /** `kafka.port` is `--kafka-port` on the command line. */
@@ -39,21 +42,31 @@ export function findSetting(name: string): Setting | undefined {
   );
 }
 
+/** Whether the value of a broker setting must never be shown. */
+export function isSecretSetting(name: string): boolean {
+  return findSetting(name)?.type === 'password';
+}
+
 const LISTENER_PREFIX = 'listener.name.';
 
-/** The name of a setting of one listener, and of one SASL mechanism there, in the form of {@link canonicalName}. */
-export function listenerSettingName(listener: string, name: string, mechanism?: string): string {
-  return canonicalName([LISTENER_PREFIX + listener, ...(mechanism === undefined ? [] : [mechanism]), name].join('.'));
+export function isListenerSetting(canonical: string): boolean {
+  return canonical.startsWith(LISTENER_PREFIX);
+}
+
+/** The name of a setting of one listener, in the form of {@link canonicalName}. `listener` may end with a dot and a SASL mechanism. */
+export function listenerSettingName(listener: string, name: string): string {
+  return canonicalName(`${LISTENER_PREFIX}${listener}.${name}`);
 }
 
 /** Security settings can be set for one listener: `listener.name.client.ssl.keystore.location`. */
 function listenerSetting(canonical: string): Setting | undefined {
-  if (!canonical.startsWith(LISTENER_PREFIX)) return undefined;
+  if (!isListenerSetting(canonical)) return undefined;
   const parts = canonical.slice(LISTENER_PREFIX.length).split('.');
   // The name of a listener can have dots; the longest ending that is a setting counts.
   for (let start = 1; start < parts.length; start++) {
     const setting = brokerSchema.get(parts.slice(start).join('.'));
-    if (setting !== undefined) return { ...setting, name: canonical };
+    if (setting === undefined) continue;
+    return { ...setting, name: canonical, update: STORE_SETTINGS.includes(setting.name) ? 'per-broker' : 'read-only' };
   }
   return undefined;
 }

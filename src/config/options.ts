@@ -11,12 +11,14 @@ import {
   advertisedListener,
   allListeners,
   clientListener,
+  completedProtocolMap,
   controllerListener,
   type ListenerOptions,
 } from './listeners.ts';
 import { advertisedHost, boundHost, type Members, namedPeers, onOneHost, ownId, resolveMembers } from './members.ts';
 import { ConfigError } from './names.ts';
 import { brokerSchema } from './schema/index.ts';
+import { fileKey } from './secret-file.ts';
 import { assign, type Command, readArguments } from './sources.ts';
 
 /** The resolved options with which a server starts. */
@@ -45,12 +47,15 @@ export interface ServerOptions {
   readonly configFile: string | null;
   /** The values of all broker settings that were set, by name: the static level of LiveConfig. */
   readonly settings: ReadonlyMap<string, string>;
+  /** The settings that the user gave a value, each with its name as it was written and its place. */
+  readonly labels?: ReadonlyMap<string, string>;
   /** Lines for the log, about settings that have no effect, are not used or look like a mistake. */
   readonly warnings: readonly string[];
 }
 
 export type ParsedCommand =
   | { readonly kind: 'run'; readonly options: ServerOptions }
+  | { readonly kind: 'check'; readonly options: ServerOptions; readonly format: 'text' | 'json' }
   | { readonly kind: 'print'; readonly text: string }
   | { readonly kind: 'version' };
 
@@ -86,12 +91,19 @@ export function parseServerOptions(
   // source they come from.
   const isKafka = file?.isKafka === true || controllerListener(given) !== undefined;
   if (isKafka) given.addBelow('file', quorumMembers(given));
+  const labels = new Map(
+    [...given.all()].flatMap(({ setting, value, label }) => (value === '' ? [] : [[setting.name, label] as const])),
+  );
+  const protocols = 'listener.security.protocol.map';
+  if (defaults.has(protocols) && [...given.all()].some(({ setting }) => setting.name === protocols))
+    given.amend(protocols, completedProtocolMap(given.text(protocols) ?? '', defaults.get(protocols)!));
   given.addBelow(
     'defaults',
     [...defaults].map(([name, value]) => assign(name, value, name, (each) => each)),
   );
   const warnings = [...variables.warnings, ...(file?.warnings ?? []), ...given.unused];
-  return { kind: 'run', options: resolveOptions(given, line.command, { isKafka, warnings }, hostName) };
+  const options = { ...resolveOptions(given, line.command, { isKafka, warnings }, hostName), labels };
+  return line.check === undefined ? { kind: 'run', options } : { kind: 'check', options, format: line.check };
 }
 
 function readConfigFile(path: string, readFile: (path: string) => Uint8Array | string): Uint8Array {
@@ -311,7 +323,10 @@ function placed(label: string, value: string): string {
 /** The settings that were given, and the resolved options under the names of both Chronik and Kafka. */
 function staticSettings(given: Given, options: ServerOptions): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
-  for (const { setting, value } of given.all()) settings.set(setting.name, value);
+  for (const { setting, value, file } of given.all()) {
+    settings.set(setting.name, value);
+    if (file !== undefined) settings.set(fileKey(setting.name), file);
+  }
   settings.set('node.id', String(options.nodeId));
   settings.set('broker.id', String(options.nodeId));
   settings.set('data.dir', options.dataDir);

@@ -7,6 +7,8 @@ export interface Assignment {
   readonly setting: Setting;
   readonly value: string;
   readonly label: string;
+  /** The file that the value was read from. */
+  readonly file?: string;
 }
 
 /** Words for a boolean. After a boolean flag, such a word is the value of the flag and not a command. */
@@ -20,6 +22,8 @@ export interface CommandLine {
   /** The argument of the command `help`. */
   readonly topic: string | undefined;
   readonly assignments: readonly Assignment[];
+  /** With --check: the format of the report. */
+  readonly check?: 'text' | 'json' | undefined;
 }
 
 /**
@@ -62,6 +66,7 @@ export function readArguments(args: readonly string[]): CommandLine {
   const assignments: Assignment[] = [];
   const words: string[] = [];
   let asked: Command | undefined;
+  let check: CommandLine['check'];
   for (let position = 0; position < args.length; position++) {
     const argument = args[position]!;
     if (!argument.startsWith('-')) {
@@ -77,6 +82,12 @@ export function readArguments(args: readonly string[]): CommandLine {
       continue;
     }
     const [flag, inline] = splitOnce(argument, '=');
+    if (flag === '--check') {
+      if (inline !== undefined && inline !== 'json')
+        throw new ConfigError(`Invalid value "${inline}" for --check: it must be json, or none.`);
+      check = inline ?? 'text';
+      continue;
+    }
     const value = (): string => {
       const next = inline ?? args[++position];
       // The shell makes this of `--data-dir $FOLDER --kafka-port 9092` when the variable is not set.
@@ -105,7 +116,7 @@ export function readArguments(args: readonly string[]): CommandLine {
   if (command === undefined) throw new ConfigError(unknownCommand(word));
   const excess = command === 'help' ? rest[0] : topic;
   if (excess !== undefined) throw new ConfigError(unexpected(excess, command));
-  return { command, topic, assignments };
+  return { command, topic, assignments, check };
 }
 
 function unexpected(argument: string, command: Command): string {
@@ -119,7 +130,7 @@ function unexpected(argument: string, command: Command): string {
 
 function isFlag(word: string): boolean {
   const name = /^--([\w.-]+)/.exec(word)?.[1];
-  return name !== undefined && (name === 'set' || name === 'override' || findSetting(name) !== undefined);
+  return name !== undefined && (['set', 'override', 'check'].includes(name) || findSetting(name) !== undefined);
 }
 
 function unknownCommand(word: string): string {

@@ -89,6 +89,14 @@ export interface LiveConfig {
    * A security setting of a listener: its own value for a SASL mechanism, its own value, or the one for all listeners.
    */
   listenerText(listener: string, name: string, mechanism?: string): string;
+  /** A setting with the prefix of the listener; undefined if it has none of its own. */
+  ownListenerText(listener: string, name: string): string | undefined;
+  /** The file that the value of `listenerText` came from, if a variable with _FILE named one. */
+  listenerFile(listener: string, name: string): string | undefined;
+  /** The settings as they would be with these dynamic ones of this broker. */
+  withBrokerSettings(overrides: Overrides): LiveConfig;
+  /** The dynamic settings of this broker's listeners, by their names as they were set. */
+  dynamicListenerSettings(): Overrides;
   /** The effective settings of a topic: its overrides, or else the values of the broker. */
   topicSettings(overrides: Overrides): TopicSettings;
   /**

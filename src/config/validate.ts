@@ -1,4 +1,4 @@
-import { canonicalName, nearestName } from './names.ts';
+import { canonicalName, findSetting, isListenerSetting, nearestName } from './names.ts';
 import {
   brokerSchema,
   clientMetricsSchema,
@@ -7,6 +7,7 @@ import {
   type Setting,
   topicSchema,
 } from './schema/index.ts';
+import { STORE_SETTINGS } from './schema/security.ts';
 import { type LiveConfig, type Overrides, ResourceType, type TopicSettings } from './types.ts';
 import { invalidValue } from './values.ts';
 
@@ -105,8 +106,10 @@ export function invalidClientMetricsConfigs(overrides: Overrides): string | unde
  */
 export function invalidBrokerConfigs(overrides: Overrides, perBroker: boolean): string | undefined {
   for (const [name, value] of overrides) {
-    const setting = brokerSchema.get(name);
+    const setting = isListenerSetting(name) ? findSetting(name) : brokerSchema.get(name);
     if (setting === undefined) return unknown('broker', name, brokerSchema);
+    if (setting.works && STORE_SETTINGS.includes(name))
+      return `Cannot change ${name} for all listeners while the server runs: set listener.name.LISTENER.${name}.`;
     if (setting.update === 'read-only') {
       return `Cannot change ${name} while the server runs: set it at the start, by flag, variable or file.`;
     }

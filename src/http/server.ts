@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Logger, METRICS_CONTENT_TYPE, systemClock } from '../base/index.ts';
+import { setCertificates } from '../security/index.ts';
 import { refusalOf } from './access.ts';
 import { type MetricsQuery, parseMetricsQuery } from './metrics-query.ts';
 import { Page } from './page.ts';
@@ -89,7 +90,10 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
 
 function serverFor(tls: TlsFiles | undefined, listener: RequestListener): Server {
   if (tls === undefined) return createServer(listener);
-  return process.getBuiltinModule('node:https').createServer(tls.options(), listener);
+  const options = tls.options();
+  const server = process.getBuiltinModule('node:https').createServer(options, listener);
+  setCertificates(server, options);
+  return server;
 }
 
 function renewCertificate(
@@ -102,7 +106,7 @@ function renewCertificate(
     const found = tls.version();
     if (found === version) return;
     try {
-      server.setSecureContext(tls.options());
+      setCertificates(server, tls.options());
       version = found;
     } catch (error) {
       logger.warn({}, `${(error as Error).message} The metrics port keeps its certificate.`);

@@ -3,15 +3,18 @@ export {
   type AclFilter,
   AclPermission,
   type AclRule,
+  isAclHost,
   isValidFilter,
   matchesFilter,
   PatternType,
   principalName,
   problemOf,
 } from './acls/acl.ts';
-export { AclAuthorizer, type AclPolicy } from './acls/acl-authorizer.ts';
+export { AclAuthorizer } from './acls/acl-authorizer.ts';
+export { type AclPolicy, aclPolicy } from './acls/acl-policy.ts';
 export { AclSet } from './acls/acl-set.ts';
 export { entryName, patternName, readAcls } from './acls/stored-acl.ts';
+export { addressKey } from './ip-network.ts';
 export {
   entitiesOf,
   entityName,
@@ -23,7 +26,11 @@ export {
 } from './quotas/quota-entity.ts';
 export { RateLimit } from './quotas/rate-limit.ts';
 export { AccessTokens } from './sasl/access-tokens.ts';
+export { IssuerKeys, type KeySource } from './sasl/issuer-keys.ts';
+export { askIssuer } from './sasl/issuer-request.ts';
 export { type LoginModule, parseJaas } from './sasl/jaas.ts';
+export { readJaasFile } from './sasl/listener-jaas.ts';
+export { configuredPasswords, type LoginSettings, loginSettings } from './sasl/login-settings.ts';
 export {
   SaslError,
   type SaslExchange,
@@ -35,6 +42,7 @@ export { OAuthBearerExchange } from './sasl/oauth-bearer.ts';
 export { PlainExchange } from './sasl/plain.ts';
 export {
   isScramPassword,
+  passwordSpellings,
   SCRAM_ITERATIONS_DEFAULT,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
@@ -49,12 +57,15 @@ export {
 } from './sasl/scram.ts';
 export { type ScramToken, ScramTokenExchange } from './sasl/scram-tokens.ts';
 export { readCredential, writeCredential } from './sasl/stored-credential.ts';
-export { secureNode, secureSettings } from './setup/secure-folder.ts';
+export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './setup/secure-folder.ts';
 export { SecurityResource } from './stored-resources.ts';
-export { certificateName } from './tls/certificate-name.ts';
-export { certificateEndMs } from './tls/expiry.ts';
-export { type NodeEncryption, nodeEncryption, protocolOf } from './tls/node-encryption.ts';
-export { tlsClientOptions, tlsFilesVersion, tlsOptions } from './tls/server-options.ts';
+export { certificateOwner } from './tls/certificate-owner.ts';
+export { certificateEndMs, EXPIRY_WARNING_MS } from './tls/expiry.ts';
+export { type NodeEncryption, nodeEncryption, nodeListener } from './tls/node-encryption.ts';
+export { protocolOf } from './tls/port-protocol.ts';
+export { setCertificates } from './tls/secure-server.ts';
+export { tlsClientOptions, tlsFilesVersion, tlsOptions, type Warn } from './tls/server-options.ts';
+export { connectionOptionsOf } from './tls/ssl-settings.ts';
 export { StoreError } from './tls/store-error.ts';
 export { readKeyStore, readTrustStore } from './tls/stores.ts';
 export {
@@ -65,3 +76,4 @@ export {
   tokenSecret,
   writeToken,
 } from './tokens/delegation-token.ts';
+export { type DelegationTokenSettings, delegationTokenSettings } from './tokens/token-settings.ts';

@@ -1,4 +1,4 @@
-import type { ListenerOptions, ServerOptions } from '../config/index.ts';
+import { type ListenerOptions, ServerConfig, type ServerOptions } from '../config/index.ts';
 
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
@@ -11,8 +11,7 @@ export function accessSummary({ listeners, settings }: Pick<ServerOptions, 'list
 
 function whoConnects({ name, protocol, address }: ListenerOptions, settings: ServerOptions['settings']): string {
   if (protocol.startsWith('SASL')) return 'users who log in';
-  const own = settings.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`);
-  const needsCertificate = (own ?? settings.get('ssl.client.auth')) === 'required';
+  const needsCertificate = new ServerConfig(settings).listenerText(name, 'ssl.client.auth') === 'required';
   if (protocol === 'SSL' && needsCertificate) return 'owners of a certificate';
   return LOOPBACK.test(address.host) ? 'everyone on this machine' : `everyone who reaches port ${address.port}`;
 }

@@ -1,5 +1,6 @@
 import { formatAddress, silentLogger } from '../base/index.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
+import { securedOptions } from './secured-options.ts';
 import { type Server, startServer } from './server.ts';
 
 /**
@@ -37,7 +38,11 @@ export class Chronik {
   static async start(options: ChronikOptions = {}): Promise<Chronik> {
     const ending = Promise.withResolvers<Error | undefined>();
     const { logger = silentLogger, onFatal = rethrow, storage = 'memory', topics = [] } = options;
-    const server = await startServer(serverOptions(options), {
+    const resolved = await securedOptions(serverOptions(options), (defaults) =>
+      serverOptions(options, undefined, defaults),
+    );
+    for (const warning of resolved.warnings) logger.warn({}, warning);
+    const server = await startServer(resolved, {
       logger,
       inMemory: storage === 'memory',
       onFatal: (error) => {

@@ -52,6 +52,7 @@ export interface ChronikOptions {
 export function serverOptions(
   { host, advertisedAddress, port, metricsPort = -1, consolePort = -1, settings = {}, storage }: ChronikOptions,
   more: readonly string[] = ['standalone'],
+  defaults?: ReadonlyMap<string, string>,
 ): ServerOptions {
   const args = ['--metrics-port', String(metricsPort), '--search-port', String(consolePort)];
   // The defaults must not override `listeners`, Kafka's setting for host and port.
@@ -61,7 +62,7 @@ export function serverOptions(
   if (advertisedAddress !== undefined) args.push('--advertised-addr', advertisedAddress);
   if (typeof storage === 'object') args.push('--data-dir', storage.folder);
   for (const [name, value] of Object.entries(settings)) args.push('--set', `${name}=${value}`);
-  const command = parseServerOptions([...args, ...more], {}, (path) => readFileSync(path));
+  const command = parseServerOptions([...args, ...more], {}, (path) => readFileSync(path), undefined, defaults);
   if (command.kind !== 'run') throw new ConfigError('These options start no server.');
   return command.options;
 }

@@ -18,7 +18,7 @@ import { Coordinators, shareGroupSettings } from '../coordinator/index.ts';
 import type { MetricsQuery } from '../http/index.ts';
 import type { Disk } from '../log/index.ts';
 
-import { BINARY_CHECKPOINTS_LEVEL, PLACED_ENTRIES_LEVEL } from '../metadata/index.ts';
+import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL } from '../metadata/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { type PartitionDirectory, ReplicaManager } from '../replication/index.ts';
 import { clientsPage } from './client-pages.ts';
@@ -33,6 +33,8 @@ import { NodeLink, replicationSettings } from './node-link.ts';
 import type { ChronikTopic } from './options.ts';
 import { checkPort } from './port-check.ts';
 import { type NodeRecovery, openRecovery } from './recovery.ts';
+import { reviewSecurity } from './review/review.ts';
+import { announceToAdministrator } from './secured-options.ts';
 import { addressError, orStartError, StartError } from './start-error.ts';
 import { openDisk, openLogs } from './storage.ts';
 import { openTiering } from './tiering.ts';
@@ -147,6 +149,9 @@ async function assemble(
   const config = new ServerConfig(options.settings);
   const logLevels = new LogLevels(dependencies.logger, config.string('log.level'));
   const loggerOf = (module: string): Logger => logLevels.logger(`chronik.${module}`);
+  // Further event loops have the settings of their node.
+  const review = options.owner === undefined ? reviewSecurity(options) : undefined;
+  for (const warning of review?.warnings ?? []) loggerOf('security').warn({}, warning);
 
   // The listener for clients starts last, after the other nodes were found.
   if (makeListener === undefined) await checkPort(options.kafka);
@@ -276,6 +281,7 @@ async function assemble(
       partitions: replicas,
       transactionParticipant: coordinators.transactionParticipant,
       transport,
+      otherLoops: () => otherLoops(metadata, nodeId),
       directoryIdOf: (id) => metadata.state.members.get(id)?.directoryId,
       buffers,
       clock,
@@ -305,6 +311,7 @@ async function assemble(
     addresses = bound;
     for (const [index, { port }] of bound.entries()) listeners[index]!.port ||= port;
     advertised.port = listeners[0]!.port;
+    if (options.settings.has('secure')) await announceToAdministrator(options, advertised.port, loggerOf('security'));
     await orStartError(cluster.serve({ ...advertised, listeners: listeners.map(listenerText).join(',') }));
   });
   disposers.defer(() => {
@@ -357,6 +364,7 @@ async function assemble(
       isPersistent: disk.persistent,
       metricsPort: httpPort,
       notReady: () => endpoint.notReady,
+      alerts: review?.alerts ?? [],
     },
     makeListener === undefined,
   );
@@ -395,6 +403,11 @@ async function leaveCluster(cluster: Cluster, replicas: ReplicaManager, config: 
     await replicas.transferAllLeaderships(config.number('controlled.shutdown.timeout.ms'));
   }
   await cluster.prepareToStop((peer) => replicas.isStopping(peer));
+}
+
+function otherLoops({ brokers, state }: Metadata, nodeId: number): readonly number[] {
+  const owner = state.ownerOf(nodeId);
+  return [...brokers.keys()].filter((id) => id !== nodeId && state.ownerOf(id) === owner);
 }
 
 /** What clients of each listener are told; a port that is 0 is known once it is bound. `advertised` is the first one. */

@@ -1,5 +1,5 @@
 import type { AddressInfo } from 'node:net';
-import { ConfigError, type ServerConfig, type ServerOptions } from '../config/index.ts';
+import { ConfigError, type LiveConfig, type ServerConfig, type ServerOptions } from '../config/index.ts';
 import type { NodeFacts } from '../web/api/index.ts';
 
 /** How the web process reaches the broker. */
@@ -11,7 +11,7 @@ export interface WebAccess {
 }
 
 /** As strict as the listeners for clients of Kafka. Throws ConfigError, with the reason, if users could not be told apart. */
-export function webAccess({ listeners }: ServerOptions, config: ServerConfig): WebAccess {
+export function webAccess({ listeners }: ServerOptions, config: LiveConfig): WebAccess {
   const withLogin = listeners.findIndex(({ protocol }) => protocol.startsWith('SASL'));
   if (withLogin >= 0) return { listener: withLogin, hasLogin: true };
   const open = listeners.findIndex(({ protocol }) => protocol === 'PLAINTEXT');

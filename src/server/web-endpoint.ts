@@ -76,6 +76,12 @@ export class WebEndpoint {
     return port;
   }
 
+  /** Ends the process; the next connection starts another one. */
+  restart(): void {
+    void this.#process?.close();
+    this.#process = undefined;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const listener of this.#listeners) listener.close();

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Logger } from '../base/index.ts';
 import type { Broker } from '../broker/index.ts';
-import type { ServerConfig, ServerOptions } from '../config/index.ts';
+import { type ServerConfig, type ServerOptions, withListenerSettings } from '../config/index.ts';
 import type { Metadata } from '../metadata/index.ts';
 import type { ReplicaManager } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -28,6 +28,8 @@ interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSour
   readonly advertisedHost: string;
   readonly isPersistent: boolean;
   readonly metricsPort: number | undefined;
+  /** See NodeFacts. */
+  readonly alerts: readonly string[];
 }
 
 /** The part of the server behind console, search, SQL and the schema registry. */
@@ -56,7 +58,8 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       advertisedHost: parts.advertisedHost,
       dataDir,
       metricsPort: parts.metricsPort ?? null,
-      settings: [...options.settings],
+      settings: [...withListenerSettings(options.settings, config.dynamicListenerSettings())],
+      alerts: parts.alerts,
     }),
     (user) => (user === undefined ? answers : answerUser(answers, broker, user, (id) => metadata.topicById(id)?.name)),
     logger,
@@ -71,6 +74,13 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   };
   if (port === undefined) return { port, isEncrypted: false, answers, close };
   const { login } = parts.address();
+  const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
+  let known = storeSettings();
+  // The web process gets its settings when it starts.
+  const forgetSettings = config.onChange(() => {
+    if (login?.isEncrypted === true && known !== storeSettings()) endpoint.restart();
+    known = storeSettings();
+  });
   const recorder = new HistoryRecorder({ nodeId, clock, broker: broker.metrics, partitions });
   history = new ClusterHistory(nodeId, recorder, metadata, transport);
   return {
@@ -78,6 +88,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     isEncrypted: login?.isEncrypted === true,
     answers,
     close() {
+      forgetSettings();
       recorder.stop();
       return close();
     },

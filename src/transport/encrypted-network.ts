@@ -11,7 +11,7 @@ import {
   type NetworkAddress,
   type NetworkListener,
 } from '../base/index.ts';
-import type { NodeEncryption } from '../security/index.ts';
+import { type NodeEncryption, setCertificates } from '../security/index.ts';
 import { SocketConnection } from './socket-connection.ts';
 
 /** A node has this long to complete the handshake. */
@@ -94,6 +94,7 @@ async function listen(
   const options = renewed(encryption, () => encryption.server(), logger);
   let used = options();
   const tls = process.getBuiltinModule('node:tls').createServer({ ...used, ...limits });
+  setCertificates(tls, used);
   const serve = (socket: Socket): void => {
     const connection = new SocketConnection(socket, socket.remoteAddress ?? '');
     const events = accept(connection);
@@ -114,7 +115,7 @@ async function listen(
   const server = createServer({ noDelay: true }, (socket) => {
     if (options() !== used) {
       used = options();
-      tls.setSecureContext(used);
+      setCertificates(tls, used);
     }
     if (encryption.isOptional) void acceptEither(socket, tls, serve);
     else tls.emit('connection', socket);

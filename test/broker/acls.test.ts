@@ -40,7 +40,7 @@ test('without an authorizer there are no ACLs', async () => {
 
 test('ACLs are part of the metadata: created once, listed, in effect at once, and deleted', async () => {
   const broker = await AdminServices.start();
-  const acls = new ClusterAcls(broker.services);
+  const acls = new ClusterAcls(broker.services, { superUsers: new Set(), allowIfNoAcl: false });
   Object.assign(broker.services, { acls });
   const client = { principal: { type: 'User', name: 'alice=1,a' }, host: '::1' };
   const mayWrite = (): boolean =>
@@ -71,7 +71,7 @@ test('ACLs are part of the metadata: created once, listed, in effect at once, an
     }),
   });
   // A node that starts later finds them.
-  const later = new ClusterAcls(broker.services);
+  const later = new ClusterAcls(broker.services, { superUsers: new Set(), allowIfNoAcl: false });
   assert.equal(later.authorizer.allows(client, AclOperation.Write, AclResource.Topic, alice.resourceName), true);
 
   const filters = [

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { type CryptoKey, exportJWK, exportSPKI, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
-import { AccessTokens, OAuthBearerExchange, SaslError } from '../../src/security/index.ts';
+import { silentLogger, systemClock } from '../../src/base/index.ts';
+import { AccessTokens, IssuerKeys, OAuthBearerExchange, SaslError } from '../../src/security/index.ts';
 
 const HOUR = 3_600;
 /** From the time of the call: a test may run long after its file was loaded. */
@@ -30,14 +31,10 @@ describe('access tokens', () => {
   after(() => rm(folder, { recursive: true }));
 
   const tokens = (keys = pathToFileURL(file)): AccessTokens =>
-    new AccessTokens({
-      keys,
-      keysMsMax: HOUR * 1_000,
-      audience: ['kafka', 'other'],
-      issuer: claims.iss,
-      clockSkewSeconds: 30,
-      userClaim: 'sub',
-    });
+    new AccessTokens(
+      { audience: ['kafka', 'other'], issuer: claims.iss, clockSkewSeconds: 30, userClaim: 'sub' },
+      new IssuerKeys({ keys, keysMsMax: HOUR * 1_000 }, systemClock, silentLogger),
+    );
   const sign = (changes: object = {}, key = privateKey, alg = 'ES256', kid = 'one'): Promise<string> =>
     new SignJWT({ ...claims, ...changes }).setProtectedHeader({ alg, kid }).sign(key);
 
@@ -78,7 +75,7 @@ describe('access tokens', () => {
     await assert.rejects(subject.identify(await sign()), SaslError);
   });
 
-  test('keys can come from a server, whose failure refuses logins', async () => {
+  test('keys can come from a server, without whose first answer logins are refused', async () => {
     const jwks = JSON.stringify({ keys: [{ ...(await exportJWK(publicKey)), kid: 'one' }] });
     const server = createServer((_, response) => response.end(jwks)).listen(0, '127.0.0.1');
     await once(server, 'listening');

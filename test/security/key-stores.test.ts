@@ -75,7 +75,7 @@ test('PKCS#12 and JKS files: what is wrong is said at once', () => {
     /private key is missing or wrong: set ssl.key.password/,
   );
   assert.throws(() => readKeyStore(jks, { password: 'x' }), /password is wrong/);
-  assert.ok(readKeyStore(pkcs12, { password: 'secret1' }).pfx);
+  assert.match(readKeyStore(pkcs12, { password: 'secret1' }).key, /PRIVATE KEY/);
   for (const options of [{}, { password: 'x' }])
     assert.throws(() => readKeyStore(pkcs12, options), /password is missing or wrong: set ssl.keystore.password/);
   assert.throws(() => readKeyStore(stored('truststore.p12'), { password: 'secret1' }), /no private key/);

@@ -50,7 +50,8 @@ test('the nodes of a cluster have one authority and one administrator, also thos
     const { login, tls } = connectionSecurity(new Map(client.map(({ name, value }) => [name, value])), () => {
       throw new Error('everything is in the settings themselves');
     });
-    assert.equal(login?.user, 'admin');
+    assert.ok(login?.mechanism === 'PLAIN');
+    assert.equal(login.user, 'admin');
     assert.ok(one!.get('sasl.jaas.config')!.includes(`user_admin="${login.password}"`));
     assert.equal(new X509Certificate(String(tls!.cert)).subject, 'CN=admin');
     await rm(join(folder, 'kafka-1', 'server.pem'));

@@ -3,6 +3,11 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { KafkaClient } from '../../src/client/index.ts';
+import { alterClientQuotasApi } from '../../src/protocol/generated/alter-client-quotas.ts';
+import { describeClientQuotasApi } from '../../src/protocol/generated/describe-client-quotas.ts';
+import { produceApi } from '../../src/protocol/generated/produce.ts';
+import { buildBatch } from '../../src/protocol/index.ts';
 import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
 import { freePort } from '../free-port.ts';
 import { eventually } from '../patience.ts';
@@ -57,5 +62,37 @@ test('a node whose second event loop has no port ends with the reason, also whil
     assert.equal(code, 75, stderr);
     assert.match(stderr, new RegExp(`port ${port + 3_000} is already in use`));
     assert.match(stderr, /Event loop 2 of this node has ended/);
+  });
+});
+
+test('a quota holds for all event loops of a node together', async (t) => {
+  await withFolder(async (folder) => {
+    const { port } = await startProcess(t, folder, ['--cores', '2']);
+    const at = ['--bootstrap', `127.0.0.1:${port}`];
+    await runInProcess(['topic', 'create', 'orders', '-p', '2', ...at]);
+    const client = new KafkaClient([{ host: '127.0.0.1', port }], 'limited');
+    t.after(() => client.close());
+    const entity = [{ entityType: 'client-id', entityName: 'limited' }];
+    const ops = [{ key: 'producer_byte_rate', value: 1_000, remove: false }];
+    await client.ask(alterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false });
+    const { brokers } = await client.metadata([]);
+    const loops = await Promise.all(brokers.map((broker) => client.broker(broker)));
+    assert.equal(loops.length, 2);
+    for (const loop of loops) {
+      const isKnown = async () =>
+        (await loop.ask(describeClientQuotasApi, { components: [], strict: false })).entries?.length === 1;
+      await eventually(isKnown, 'the event loop knows the quota');
+    }
+    const topicData = [
+      {
+        name: 'orders',
+        partitionData: [{ index: 0, records: buildBatch([{ timestamp: 0, value: Buffer.alloc(250_000) }]) }],
+      },
+    ];
+    const answers = await Promise.all(
+      loops.map((loop) => loop.ask(produceApi, { transactionalId: null, acks: 1, timeoutMs: 30_000, topicData }, 9)),
+    );
+    // Each alone would ask for 250 s.
+    assert.ok(Math.max(...answers.map(({ throttleTimeMs }) => throttleTimeMs)) > 375_000);
   });
 });

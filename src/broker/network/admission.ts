@@ -13,8 +13,8 @@ const WAIT_MS_MAX = 10_000;
 
 interface AdmissionOptions {
   readonly limits: ConnectionLimits;
-  /** See ConnectionRates. */
-  readonly quotaOf: (address: string) => number | undefined;
+  /** See ClientQuotas. */
+  readonly claimConnection: (address: string) => number;
   readonly metrics: RequestMetrics;
   readonly warnings: LogThrottle;
   readonly clock: Clock;
@@ -30,10 +30,10 @@ export class Admission {
   readonly #waiting = new Map<ClientSocket, Timer>();
 
   constructor(options: AdmissionOptions) {
-    const { limits, quotaOf, clock } = options;
+    const { limits, clock } = options;
     this.#options = options;
     this.#counts = new ConnectionCounts(limits);
-    this.#rates = new ConnectionRates(limits, quotaOf, clock);
+    this.#rates = new ConnectionRates(limits, clock);
     this.#newcomers = new Newcomers(limits);
   }
 
@@ -87,7 +87,7 @@ export class Admission {
   }
 
   #admit(socket: ClientSocket, address: string, listener: string, serve: () => void): void {
-    const excessMs = this.#rates.excessMs(address);
+    const excessMs = this.#options.claimConnection(address);
     if (excessMs > 0) {
       const refuse = (): void =>
         this.#refuse(socket, address, 'connection_creation_rate', 'it connects more often than its quota allows');

@@ -51,13 +51,7 @@ export function readLimits(config: LiveConfig, logger: Logger, listeners: readon
     loginBytesMax: config.number('sasl.server.max.receive.size'),
     connectionsMax: config.number('max.connections'),
     connectionRateMax: rateOf(config.number('max.connection.creation.rate')),
-    listeners: new Map(
-      listeners.map((name) => {
-        const own = (setting: string): number => Number(config.listenerText(name, setting));
-        const rate = rateOf(own('max.connection.creation.rate'));
-        return [name, { connectionsMax: own('max.connections'), connectionRateMax: rate }];
-      }),
-    ),
+    listeners: new Map(listeners.map((name) => [name, listenerLimits(config, name)])),
     newcomersMax: config.number('connection.login.max'),
     loginMsMax: config.number('connection.login.timeout.ms'),
     connectionsPerAddressMax: config.number('max.connections.per.ip'),
@@ -69,6 +63,12 @@ export function readLimits(config: LiveConfig, logger: Logger, listeners: readon
     connectionRequestBytesMax: config.number('connection.inflight.bytes.max'),
     connectionOutgoingBytesMax: CONNECTION_OUTGOING_BYTES_MAX,
   };
+}
+
+/** The limits that a listener can have of its own. */
+export function listenerLimits(config: LiveConfig, listener: string) {
+  const own = (setting: string): number => Number(config.listenerText(listener, setting));
+  return { connectionsMax: own('max.connections'), connectionRateMax: rateOf(own('max.connection.creation.rate')) };
 }
 
 /** Kafka's default is the largest number, which means no limit. */

@@ -45,6 +45,8 @@ export class RequestPipeline {
   /** Ends the pause of a client that has exceeded its quota, at #pauseEndsMs. */
   #pause: Timer | undefined;
   #pauseEndsMs = 0;
+  /** The oldest response waits for the length of its pause. */
+  #isThrottling = false;
   #isClosed = false;
 
   constructor(owner: PipelineOwner, shared: PipelineShared) {
@@ -74,7 +76,7 @@ export class RequestPipeline {
 
   /** No request is being handled. */
   get isIdle(): boolean {
-    return this.#running === 0;
+    return this.#running === 0 && !this.#isThrottling;
   }
 
   add(request: Request): void {
@@ -89,6 +91,7 @@ export class RequestPipeline {
     this.#isProceeding = true;
     while (this.hasWaiting && !this.#isClosed && this.#pause === undefined && !this.#owner.isBlocked) {
       const request = this.#requests[this.#next]!;
+      if (this.#isThrottling) break;
       if (this.#running > 0 && !this.#mayOverlap(request)) break;
       if (request.route.appends && !this.#hasRoom()) break;
       this.#next++;
@@ -171,13 +174,28 @@ export class RequestPipeline {
   /** Passes the responses that are due to the connection, in order. */
   #sendDue(): void {
     const requests = this.#requests;
-    while (requests.length > 0 && requests[0]!.isDone) {
-      const request = requests.shift()!;
-      this.#next--;
-      const pauseMs = this.#shared.steps.throttle(request);
-      if (pauseMs > 0) this.#pauseFor(pauseMs);
-      this.#owner.send(request);
+    while (requests.length > 0 && requests[0]!.isDone && !this.#isThrottling) {
+      const pauseMs = this.#shared.steps.throttle(requests[0]!);
+      if (typeof pauseMs === 'number') this.#sendOldest(pauseMs);
+      else void this.#sendLater(pauseMs);
     }
+  }
+
+  async #sendLater(pause: Promise<number>): Promise<void> {
+    this.#isThrottling = true;
+    const pauseMs = await pause;
+    this.#isThrottling = false;
+    if (this.#isClosed) return;
+    this.#sendOldest(pauseMs);
+    this.#sendDue();
+    this.#onProgress();
+  }
+
+  #sendOldest(pauseMs: number): void {
+    const request = this.#requests.shift()!;
+    this.#next--;
+    if (pauseMs > 0) this.#pauseFor(pauseMs);
+    this.#owner.send(request);
   }
 
   /** The response leaves now, and the next requests begin after the pause (KIP-219). */

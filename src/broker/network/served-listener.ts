@@ -13,8 +13,8 @@ export interface ServedListener {
   readonly tls?: TlsEndpoint | undefined;
   /** Begins the login of a connection from `host`; undefined: clients do not log in. */
   readonly login?: ((host: string, setPrincipal: (principal: Principal) => void) => SaslLogin) | undefined;
-  /** Who the client is before a login, such as the owner of its certificate. Default: ANONYMOUS, as in Kafka. */
-  readonly principalOf?: ((socket: ClientSocket) => Principal) | undefined;
+  /** Who the client is before a login, such as the owner of its certificate. Default: ANONYMOUS, as in Kafka. A text is why it is refused. */
+  readonly principalOf?: ((socket: ClientSocket) => Principal | string) | undefined;
 }
 
 /** The principal of every client that has neither logged in nor shown a certificate. */

@@ -1,4 +1,5 @@
 import type { AddressInfo, Socket } from 'node:net';
+import type { Principal } from '../../api/index.ts';
 import {
   type BufferPool,
   type Clock,
@@ -37,8 +38,8 @@ interface NetworkServerOptions {
   readonly metrics: RequestMetrics;
   /** Undefined: clients may do everything. */
   readonly authorizer: Authorizer | undefined;
-  /** Connections per second that an address may open; undefined: any number. */
-  readonly connectionQuotaOf: (address: string) => number | undefined;
+  /** See ClientQuotas. */
+  readonly claimConnection: (address: string) => number;
   readonly waitForRoom: () => Promise<void> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -81,8 +82,8 @@ export class NetworkServer {
     });
     this.#memory = new RequestMemory(limits.requestMemoryBytesMax, options.buffers);
     this.#warnings = new LogThrottle(logger, clock);
-    const quotaOf = options.connectionQuotaOf;
-    this.#admission = new Admission({ limits, quotaOf, metrics, warnings: this.#warnings, clock });
+    const { claimConnection } = options;
+    this.#admission = new Admission({ limits, claimConnection, metrics, warnings: this.#warnings, clock });
     metrics.requestMemoryBytes = () => this.#memory.usedBytes;
     this.#shared = {
       limits,
@@ -185,29 +186,40 @@ export class NetworkServer {
     const needsTime = tls !== undefined || login !== undefined;
     const newcomer = needsTime ? this.#admission.expectLogin(socket, address) : undefined;
     if (tls === undefined) {
-      this.#open(socket, listener, address, newcomer);
+      this.#open(socket, listener, address, ANONYMOUS, newcomer);
       return;
     }
+    const refuse = (reason: string): void => {
+      this.#admission.leave(address, name);
+      if (newcomer !== undefined) this.#admission.forget(newcomer);
+      this.#options.metrics.handshakesFailed++;
+      this.#warnings.warn(
+        { address, listener: name },
+        `no encrypted connection with ${address} on the listener ${name}: ${reason}`,
+      );
+    };
     tls.secure(socket as Socket).then(
-      (secured) => this.#open(secured, listener, address, newcomer),
-      (error: Error) => {
-        this.#admission.leave(address, name);
-        if (newcomer !== undefined) this.#admission.forget(newcomer);
-        this.#options.metrics.handshakesFailed++;
-        this.#warnings.warn(
-          { address, listener: name },
-          `no encrypted connection with ${address} on the listener ${name}: ${error.message}`,
-        );
+      (secured) => {
+        const principal = listener.principalOf?.(secured) ?? ANONYMOUS;
+        if (typeof principal !== 'string') return this.#open(secured, listener, address, principal, newcomer);
+        secured.destroy();
+        return refuse(principal);
       },
+      (error: Error & { reason?: string }) => refuse(error.reason ?? error.message),
     );
   }
 
-  #open(socket: ClientSocket, listener: ServedListener, address: string, newcomer: Newcomer | undefined): void {
+  #open(
+    socket: ClientSocket,
+    listener: ServedListener,
+    address: string,
+    principal: Principal,
+    newcomer: Newcomer | undefined,
+  ): void {
     const { metrics, authorizer } = this.#options;
     const port = socket.remotePort ?? 0;
     const local = `${plainAddress(socket.localAddress)}:${socket.localPort}`;
     const id = `${local}-${address}:${port}-${this.#accepted++}`;
-    const principal = listener.principalOf?.(socket) ?? ANONYMOUS;
     const client = new Client(id, address, listener.name, principal, authorizer);
     client.login = listener.login?.(address, (identity) => {
       client.principal = identity;

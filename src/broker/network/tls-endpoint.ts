@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import { setCertificates } from '../../security/index.ts';
 
 /** The caller closes connections that take too long. */
 const NO_TIMEOUT = 2 ** 31 - 1;
@@ -19,13 +20,14 @@ export class TlsEndpoint {
     // Loaded here, because most servers never need it.
     const { createServer } = process.getBuiltinModule('node:tls');
     this.#server = createServer({ ...options, handshakeTimeout: NO_TIMEOUT, allowHalfOpen: true });
+    this.renew(options);
     this.#server.on('secureConnection', (socket) => this.#settle(keyOf(socket))?.resolve(socket));
     this.#server.on('tlsClientError', (error, socket) => this.#settle(keyOf(socket))?.reject(error));
   }
 
   /** Uses other certificates for new connections. */
   renew(options: TlsOptions): void {
-    this.#server.setSecureContext(options);
+    setCertificates(this.#server, options);
   }
 
   /** Resolves with the encrypted connection when the handshake is complete; rejects if it fails. */

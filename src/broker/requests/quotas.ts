@@ -7,6 +7,8 @@ export interface Quotas {
    * milliseconds; 0 within its quota. The response contains the time. `busyMs`: how long the request has kept the event loop busy.
    */
   pauseMs(context: RequestContext, sizeBytes: number, response: unknown, busyMs: number): number;
+  /** Corrects a pause by what the client uses on other event loops of the node at the same time. Undefined: it stands. */
+  confirmPause?(context: RequestContext, pauseMs: number): Promise<number> | undefined;
   /** Whether the client could produce so many bytes now without a pause. Counts nothing. */
   mayProduce(context: RequestContext, sizeBytes: number): boolean;
   /** Some quota is about the time of the processor, which is measured only then. */

@@ -79,8 +79,13 @@ export class RequestSteps {
    * Counts a handled request for the quotas of its client. Returns for how long the client has to pause, which the
    * response tells it (KIP-219).
    */
-  throttle(request: Request): number {
+  throttle(request: Request): number | Promise<number> {
     const pauseMs = this.#quotas?.pauseMs(request, request.sizeBytes, request.response, request.busyMs) ?? 0;
+    const confirmed = pauseMs === 0 ? undefined : this.#quotas?.confirmPause?.(request, pauseMs);
+    return confirmed?.then((each) => this.#notePause(request, each)) ?? this.#notePause(request, pauseMs);
+  }
+
+  #notePause(request: Request, pauseMs: number): number {
     request.route.metrics.throttledMs += pauseMs;
     if (pauseMs > 0 && request.response !== undefined) {
       request.response = { ...request.response, throttleTimeMs: pauseMs };

@@ -1,11 +1,9 @@
 import type { TlsOptions } from 'node:tls';
 import type { Clock, Logger } from '../../base/index.ts';
-import { certificateEndMs } from '../../security/index.ts';
+import { certificateEndMs, EXPIRY_WARNING_MS } from '../../security/index.ts';
 import type { RequestMetrics } from '../metrics.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
-/** Some authorities sign for 90 days, and renew after 60. */
-const WARNING_MS = 21 * DAY_MS;
 
 interface Services {
   readonly metrics: RequestMetrics;
@@ -36,7 +34,7 @@ export class CertificateExpiry {
   /** To be called now and then. */
   check(): void {
     const nowMs = this.#services.clock.wallMs();
-    if (nowMs < this.#endMs - WARNING_MS || nowMs < this.#warnedMs + DAY_MS) return;
+    if (nowMs < this.#endMs - EXPIRY_WARNING_MS || nowMs < this.#warnedMs + DAY_MS) return;
     this.#warnedMs = nowMs;
     const days = Math.floor((this.#endMs - nowMs) / DAY_MS);
     const when = days < 0 ? 'has expired: clients refuse it' : `expires in ${days} days`;

@@ -1,8 +1,8 @@
 import type { RequestContext } from '../../api/index.ts';
-import type { Clock } from '../../base/index.ts';
 import type { Controller, MetadataView } from '../../metadata/index.ts';
 import { ApiKey, ErrorCode, type FetchResponseInput, type RecordsInput } from '../../protocol/index.ts';
 import {
+  addressKey,
   entitiesOf,
   entityName,
   type QuotaEntity,
@@ -12,6 +12,7 @@ import {
   SecurityResource,
 } from '../../security/index.ts';
 import type { Quotas } from '../requests/quotas.ts';
+import { LoopQuotas, type LoopServices, type QuotaUse, REPORT_INTERVAL_MS } from './loop-quotas.ts';
 
 /** For clients whose quota for creating and deleting partitions is used up. */
 export const QUOTA_EXCEEDED = 'The throttling quota has been exceeded.';
@@ -36,24 +37,30 @@ const LIMIT_OPTIONS = new Map<QuotaKey, typeof BYTES>([
 /** As in Kafka, a fetch returns at most so many seconds' worth of the quota, so that its pause is not longer. */
 const FETCH_SECONDS = 10;
 
-interface Services {
+interface Services extends LoopServices {
   readonly metadata: MetadataView;
   readonly controller: Controller;
-  readonly clock: Clock;
 }
 
-/** The quotas of clients, which are part of the metadata, and what they have used on this broker. */
+/** A quota, and the name of the counter that its clients share. */
+type Quota = Omit<QuotaUse, 'amount'>;
+
+/** The quotas of clients, which are part of the metadata, and what they have used on this node. */
 export class ClientQuotas implements Quotas {
   readonly #services: Services;
   /** Quotas by the name of their entity. */
   readonly #quotas = new Map<string, ReadonlyMap<string, number>>();
   readonly #counters = new Map<string, RateLimit>();
+  /** Connections per second, by the key of the address. */
+  readonly #addressRates = new Map<string, number>();
+  readonly #loops: LoopQuotas;
   readonly #stopListening: () => void;
   measuresTime = false;
 
   constructor(services: Services) {
     this.#services = services;
     const { metadata } = services;
+    this.#loops = new LoopQuotas(services, (use) => this.#limit(use).use(use.amount, services.clock.monotonicMs()));
     this.#readAll();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
@@ -64,6 +71,7 @@ export class ClientQuotas implements Quotas {
 
   close(): void {
     this.#stopListening();
+    this.#loops.close();
   }
 
   /** All quotas that are set. */
@@ -78,11 +86,18 @@ export class ClientQuotas implements Quotas {
     await this.#services.controller.alterConfigs(SecurityResource.ClientQuota, name, changes, { validateOnly });
   }
 
-  /** Connections per second that an address may open; undefined: any number. */
-  connectionRate(address: string): number | undefined {
-    if (this.#quotas.size === 0) return undefined;
-    const own = this.#quotas.get(entityName({ ip: address })) ?? this.#quotas.get(entityName({ ip: null }));
-    return own?.get(QuotaKey.Connections);
+  /** Counts a connection of the address. Above 0: it must be refused, after this time in milliseconds. */
+  claimConnection(address: string): number {
+    if (this.#quotas.size === 0) return 0;
+    const key = QuotaKey.Connections;
+    const rate =
+      this.#addressRates.get(addressKey(address) ?? '') ?? this.#quotas.get(entityName({ ip: null }))?.get(key);
+    if (rate === undefined) return 0;
+    const quota = { counter: `${key}\0${address}`, key, rate };
+    const excessMs = this.#count(quota, 1);
+    // Refused connections do not count, or a client that tries often enough would never get in.
+    if (excessMs > 0) this.#count(quota, -1);
+    return excessMs;
   }
 
   /**
@@ -90,25 +105,30 @@ export class ClientQuotas implements Quotas {
    * THROTTLING_QUOTA_EXCEEDED if the client has to wait first. Clients that do not know this error only pause afterwards.
    */
   claimPartitions(context: RequestContext, partitions: number): number {
-    const limit = this.#quotas.size === 0 ? undefined : this.#limitOf(context, QuotaKey.Mutations);
-    if (limit === undefined) return ErrorCode.NONE;
-    const nowMs = this.#services.clock.monotonicMs();
+    const quota = this.#quotaOf(context, QuotaKey.Mutations);
+    if (quota === undefined) return ErrorCode.NONE;
     const isStrict = context.apiVersion >= STRICT_VERSIONS.get(context.apiKey)!;
-    if (isStrict && partitions > 0 && limit.use(0, nowMs) > 0) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
-    limit.use(partitions, nowMs);
+    if (isStrict && partitions > 0 && this.#count(quota, 0) > 0) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+    this.#count(quota, partitions);
     return ErrorCode.NONE;
   }
 
   /** The most that a fetch of the client should return. */
   fetchBytesMax(context: RequestContext): number {
-    const limit = this.#quotas.size === 0 ? undefined : this.#limitOf(context, QuotaKey.Consumed);
-    return limit === undefined ? Number.POSITIVE_INFINITY : Math.ceil(limit.rate * FETCH_SECONDS);
+    const quota = this.#quotaOf(context, QuotaKey.Consumed);
+    return quota === undefined ? Number.POSITIVE_INFINITY : Math.ceil(quota.rate * FETCH_SECONDS);
   }
 
   /** See Quotas. */
   mayProduce(context: RequestContext, sizeBytes: number): boolean {
-    const limit = this.#quotas.size === 0 ? undefined : this.#limitOf(context, QuotaKey.Produced);
-    return limit?.has(sizeBytes, this.#services.clock.monotonicMs()) ?? true;
+    const quota = this.#quotaOf(context, QuotaKey.Produced);
+    return quota === undefined || this.#limit(quota).has(sizeBytes, this.#services.clock.monotonicMs());
+  }
+
+  /** See Quotas. A pause that is shorter than the time between reports is made up for by the next one. */
+  confirmPause(context: RequestContext, pauseMs: number): Promise<number> | undefined {
+    if (pauseMs < REPORT_INTERVAL_MS || !this.#loops.isShared) return undefined;
+    return this.#loops.report().then(() => this.pauseMs(context, 0, undefined, 0));
   }
 
   /** See Quotas. */
@@ -126,24 +146,34 @@ export class ClientQuotas implements Quotas {
   }
 
   #use(context: RequestContext, key: QuotaKey, amount: number): number {
-    return this.#limitOf(context, key)?.use(amount, this.#services.clock.monotonicMs()) ?? 0;
+    const quota = this.#quotaOf(context, key);
+    return quota === undefined ? 0 : this.#count(quota, amount);
   }
 
-  /** The counter of the quota that applies to the client; undefined without one. */
-  #limitOf({ principal, clientId }: RequestContext, key: QuotaKey): RateLimit | undefined {
-    for (const { entity, counter } of entitiesOf(principal.name, clientId)) {
-      const rate = this.#quotas.get(entityName(entity))?.get(key);
-      if (rate !== undefined) return this.#limit(`${key}\0${counter}`, rate, key);
+  /** Returns the pause in milliseconds. */
+  #count(quota: Quota, amount: number): number {
+    this.#loops.note({ ...quota, amount });
+    return this.#limit(quota).use(amount, this.#services.clock.monotonicMs());
+  }
+
+  /** The quota that applies to the client; undefined without one. */
+  #quotaOf({ principal: { name, formerName }, clientId }: RequestContext, key: QuotaKey): Quota | undefined {
+    if (this.#quotas.size === 0) return undefined;
+    const rateOf = (entity: QuotaEntity): number | undefined => this.#quotas.get(entityName(entity))?.get(key);
+    for (const { entity, counter } of entitiesOf(name, clientId)) {
+      const hasFormer = formerName !== undefined && entity.user === name;
+      const rate = rateOf(entity) ?? (hasFormer ? rateOf({ ...entity, user: formerName }) : undefined);
+      if (rate !== undefined) return { counter: `${key}\0${counter}`, key, rate };
     }
     return undefined;
   }
 
-  #limit(name: string, rate: number, key: QuotaKey): RateLimit {
-    let limit = this.#counters.get(name);
+  #limit({ counter, rate, key }: Quota): RateLimit {
+    let limit = this.#counters.get(counter);
     if (limit === undefined) {
       if (this.#counters.size >= COUNTERS_MAX) this.#counters.clear();
       limit = new RateLimit(rate, this.#services.clock.monotonicMs(), LIMIT_OPTIONS.get(key));
-      this.#counters.set(name, limit);
+      this.#counters.set(counter, limit);
     }
     limit.rate = rate;
     return limit;
@@ -151,6 +181,7 @@ export class ClientQuotas implements Quotas {
 
   #readAll(): void {
     this.#quotas.clear();
+    this.#addressRates.clear();
     for (const name of this.#services.metadata.configuredResources(SecurityResource.ClientQuota)) this.#read(name);
   }
 
@@ -158,6 +189,10 @@ export class ClientQuotas implements Quotas {
     const values = this.#services.metadata.dynamicConfigs(SecurityResource.ClientQuota, name);
     if (values.size === 0) this.#quotas.delete(name);
     else this.#quotas.set(name, new Map([...values].map(([key, value]) => [key, Number(value)])));
+    const address = addressKey(readEntity(name).ip ?? '');
+    const rate = this.#quotas.get(name)?.get(QuotaKey.Connections);
+    if (address !== undefined && rate === undefined) this.#addressRates.delete(address);
+    else if (address !== undefined) this.#addressRates.set(address, rate!);
     this.measuresTime = [...this.#quotas.values()].some((each) => each.has(QuotaKey.RequestTime));
   }
 }

@@ -1,6 +1,5 @@
 import { AclOperation, AclResource } from '../../api/index.ts';
-import type { Clock, LogLevels } from '../../base/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import type { Clock, Logger, LogLevels } from '../../base/index.ts';
 import type { Controller, MetadataView } from '../../metadata/index.ts';
 import {
   AclAuthorizer,
@@ -9,6 +8,7 @@ import {
   type AclRule,
   AclSet,
   entryName,
+  isAclHost,
   matchesFilter,
   patternName,
   principalName,
@@ -25,7 +25,7 @@ const AUDIT_INTERVAL_MS = 10_000;
 interface AclServices {
   readonly metadata: MetadataView;
   readonly controller: Controller;
-  readonly config: LiveConfig;
+  readonly logger: Logger;
   readonly clock: Clock;
   readonly logLevels: LogLevels;
 }
@@ -40,10 +40,9 @@ export class ClusterAcls {
   readonly #patterns = new Map<string, readonly AclRule[]>();
   readonly #stopListening: () => void;
 
-  constructor(services: AclServices) {
+  constructor(services: AclServices, policy: AclPolicy) {
     this.#services = services;
-    const { metadata, config, clock, logLevels } = services;
-    const policy = policyOf(config);
+    const { metadata, clock, logLevels } = services;
     const decisions = new AclAuthorizer(this.#set, () => policy);
     const audit = new LogThrottle(logLevels.logger('chronik.audit'), clock, AUDIT_LINES_MAX, AUDIT_INTERVAL_MS);
     this.#decisions = decisions;
@@ -57,6 +56,7 @@ export class ClusterAcls {
       },
     };
     this.#readAll();
+    this.#warnOfHosts();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
       else if (change.kind === 'configs-changed' && change.resourceType === SecurityResource.Acl) {
@@ -99,6 +99,16 @@ export class ClusterAcls {
     );
   }
 
+  /** Release 0.2 stored any text as a host. */
+  #warnOfHosts(): void {
+    const hosts = new Set(
+      [...this.#patterns.values()].flat().flatMap(({ host }) => (isAclHost(host) ? [] : [`"${host}"`])),
+    );
+    if (hosts.size === 0) return;
+    const message = `ACLs for ${[...hosts].join(', ')} have no effect: replace these hosts by IP addresses or networks`;
+    this.#services.logger.warn({}, message);
+  }
+
   #readAll(): void {
     const names = new Set([
       ...this.#patterns.keys(),
@@ -120,12 +130,4 @@ export class ClusterAcls {
 /** Kafka's name for a code. */
 function nameOf(codes: Readonly<Record<string, number>>, code: number): string {
   return Object.keys(codes).find((name) => codes[name] === code) ?? String(code);
-}
-
-function policyOf(config: LiveConfig): AclPolicy {
-  const users = config.string('super.users').split(';');
-  return {
-    superUsers: new Set(users.map((user) => user.trim()).filter((user) => user !== '')),
-    allowIfNoAcl: config.boolean('allow.everyone.if.no.acl.found'),
-  };
 }

@@ -5,6 +5,8 @@ import { ApiError, type Controller, type MetadataView } from '../../metadata/ind
 import { ErrorCode } from '../../protocol/index.ts';
 import {
   type DelegationToken,
+  type DelegationTokenSettings,
+  delegationTokenSettings,
   readToken,
   SCRAM_ITERATIONS_MIN,
   type ScramName,
@@ -39,6 +41,7 @@ interface Entry {
 /** The delegation tokens of the cluster, which are part of its metadata. */
 export class DelegationTokens {
   readonly #services: Services;
+  readonly #settings: DelegationTokenSettings | undefined;
   readonly #entries = new Map<string, Entry>();
   /** Ids by secret, in Base64. */
   readonly #bySecret = new Map<string, string>();
@@ -47,6 +50,7 @@ export class DelegationTokens {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#settings = delegationTokenSettings(services.config);
     if (!this.isEnabled) return;
     const { metadata } = services;
     this.#readAll();
@@ -59,11 +63,11 @@ export class DelegationTokens {
   }
 
   get isEnabled(): boolean {
-    return this.#key !== '';
+    return this.#settings !== undefined;
   }
 
   get #key(): string {
-    return this.#services.config.string('delegation.token.secret.key');
+    return this.#settings!.secret;
   }
 
   close(): void {
@@ -88,9 +92,9 @@ export class DelegationTokens {
   ): Promise<{ readonly token: DelegationToken; readonly secret: Buffer }> {
     if (this.#entries.size >= TOKENS_MAX)
       throw new ApiError(ErrorCode.POLICY_VIOLATION, `There are ${TOKENS_MAX} delegation tokens already.`);
-    const { config, clock, random } = this.#services;
+    const { clock, random } = this.#services;
     const issuedMs = clock.wallMs();
-    const longestMs = config.number('delegation.token.max.lifetime.ms');
+    const longestMs = this.#settings!.lifetimeMsMax;
     const lastMs = issuedMs + (lifetimeMs > 0 ? Math.min(lifetimeMs, longestMs) : longestMs);
     const expiresMs = this.#endOf({ lastMs }, 0);
     const token = { id: newUuid(random), ...who, issuedMs, expiresMs, lastMs };
@@ -137,7 +141,7 @@ export class DelegationTokens {
   }
 
   #endOf({ lastMs }: Pick<DelegationToken, 'lastMs'>, periodMs: number): number {
-    const usualMs = this.#services.config.number('delegation.token.expiry.time.ms');
+    const usualMs = this.#settings!.expiryMs;
     return Math.min(lastMs, this.#services.clock.wallMs() + (periodMs > 0 ? Math.min(periodMs, usualMs) : usualMs));
   }
 
@@ -171,8 +175,8 @@ export class DelegationTokens {
   }
 
   #scheduleCleaning(): void {
-    const { config, clock, metadata, nodeId } = this.#services;
-    this.#cleaning = clock.setTimer(config.number('delegation.token.expiry.check.interval.ms'), () => {
+    const { clock, metadata, nodeId } = this.#services;
+    this.#cleaning = clock.setTimer(this.#settings!.cleaningIntervalMs, () => {
       this.#scheduleCleaning();
       if (metadata.controllerId !== nodeId) return;
       for (const { token } of this.#entries.values()) {

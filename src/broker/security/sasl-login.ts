@@ -12,7 +12,7 @@ export interface SaslLoginOptions {
   /** What the listener offers, by name. */
   readonly mechanisms: ReadonlyMap<string, SaslMechanism>;
   /** A login lasts as long at most; 0: no limit (connections.max.reauth.ms). */
-  readonly lifetimeMsMax: () => number;
+  readonly lifetimeMsMax: (mechanism: string) => number;
   /** How long a refused client waits for the answer (connection.failed.authentication.delay.ms). */
   readonly failureDelayMs: () => number;
   readonly clock: Clock;
@@ -117,7 +117,10 @@ export class SaslLogin implements Login {
     this.#user = user;
     this.#setPrincipal(hasToken === true ? { type: 'User', name: user, hasToken } : { type: 'User', name: user });
     onLogin(this.#mechanism!, this.#host, undefined);
-    const limits = [lifetimeMsMax(), expiresMs === undefined ? 0 : Math.max(1, expiresMs - clock.wallMs())];
+    const limits = [
+      lifetimeMsMax(this.#mechanism!),
+      expiresMs === undefined ? 0 : Math.max(1, expiresMs - clock.wallMs()),
+    ];
     const lifetimeMs = Math.min(...limits.filter((limit) => limit > 0));
     this.#endsMs = clock.monotonicMs() + lifetimeMs;
     return Number.isFinite(lifetimeMs) ? lifetimeMs : 0;

@@ -1,17 +1,24 @@
 import type { Clock, Logger, Timer } from '../../base/index.ts';
 import type { ListenerOptions, LiveConfig } from '../../config/index.ts';
-import { tlsFilesVersion, tlsOptions } from '../../security/index.ts';
+import {
+  configuredPasswords,
+  IssuerKeys,
+  type KeySource,
+  loginSettings,
+  tlsFilesVersion,
+  tlsOptions,
+} from '../../security/index.ts';
 import type { RequestMetrics } from '../metrics.ts';
 import type { ServedListener } from '../network/served-listener.ts';
 import { TlsEndpoint } from '../network/tls-endpoint.ts';
 import { CertificateExpiry } from './certificate-expiry.ts';
-import { certificateOwner } from './certificate-owner.ts';
+import { certificateIdentity } from './certificate-identity.ts';
 import type { ClusterUsers } from './cluster-users.ts';
 import type { DelegationTokens } from './delegation-tokens.ts';
 import { SaslLogin, type SaslLoginOptions } from './sasl-login.ts';
-import { passwordCheck, saslMechanisms } from './sasl-mechanisms.ts';
+import { passwordCheck, saslMechanism } from './sasl-mechanisms.ts';
 
-/** How often the files of certificates are looked at. */
+/** How often the files of certificates and the age of issuers' keys are looked at. */
 const RENEWAL_CHECK_MS = 10_000;
 
 interface Services {
@@ -29,7 +36,10 @@ export type PasswordCheck = (user: string, password: string, host: string) => Pr
 /** Creates the listeners of a broker with what their protocols ask for: encryption and logins. */
 export class ServedListeners {
   readonly #services: Services;
-  readonly #renewals: Timer[] = [];
+  /** One for each encrypted listener. */
+  readonly #renewals: (() => void)[] = [];
+  readonly #issuers: IssuerKeys[] = [];
+  #timer: Timer | undefined;
 
   constructor(services: Services) {
     this.#services = services;
@@ -39,20 +49,22 @@ export class ServedListeners {
   serve({ name, protocol, address }: Pick<ListenerOptions, 'name' | 'protocol' | 'address'>): ServedListener {
     const isEncrypted = protocol === 'SSL' || protocol === 'SASL_SSL';
     const hasLogin = protocol === 'SASL_PLAINTEXT' || protocol === 'SASL_SSL';
-    const rules = this.#services.config.listenerText(name, 'ssl.principal.mapping.rules');
+    const rules =
+      protocol === 'SSL' ? this.#services.config.listenerText(name, 'ssl.principal.mapping.rules') : undefined;
+    if (protocol !== 'PLAINTEXT' && this.#timer === undefined) this.#scheduleCheck();
     return {
       name,
       address: { host: address.host === '*' ? undefined : address.host, port: address.port },
       tls: isEncrypted ? this.#encryption(name) : undefined,
       login: hasLogin ? this.#login(name) : undefined,
-      principalOf: protocol === 'SSL' ? certificateOwner(rules) : undefined,
+      principalOf: isEncrypted ? certificateIdentity(rules) : undefined,
     };
   }
 
   /** With the settings of a listener that serves no clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck {
     const { config, users } = this.#services;
-    const isPasswordOf = passwordCheck(config, listener, users);
+    const isPasswordOf = passwordCheck(configuredPasswords(config, listener), users);
     const { onLogin, failureDelayMs, clock } = this.#reports(listener);
     return async (user, password, host) => {
       const isRight = await isPasswordOf(user, password);
@@ -62,20 +74,32 @@ export class ServedListeners {
     };
   }
 
+  /** Uses the key and trust stores that have changed. */
+  renew(): void {
+    for (const renew of this.#renewals) renew();
+  }
+
   close(): void {
-    for (const timer of this.#renewals) timer.cancel();
+    this.#timer?.cancel();
+    for (const keys of this.#issuers) keys.close();
+  }
+
+  #scheduleCheck(): void {
+    this.#timer = this.#services.clock.setTimer(RENEWAL_CHECK_MS, () => {
+      this.#scheduleCheck();
+      this.renew();
+      for (const keys of this.#issuers) void keys.refreshIfDue();
+    });
   }
 
   #encryption(listener: string): TlsEndpoint {
-    const { config, clock, logger } = this.#services;
+    const { config, logger } = this.#services;
     let version = tlsFilesVersion(config, listener);
     const options = tlsOptions(config, listener);
     const endpoint = new TlsEndpoint(options);
     const expiry = new CertificateExpiry(listener, this.#services);
     expiry.renewed(options);
-    const index = this.#renewals.length;
-    const check = (): void => {
-      this.#renewals[index] = clock.setTimer(RENEWAL_CHECK_MS, check);
+    this.#renewals.push(() => {
       expiry.check();
       const found = tlsFilesVersion(config, listener);
       if (found === version) return;
@@ -88,16 +112,22 @@ export class ServedListeners {
       } catch (error) {
         logger.warn({ listener }, `${(error as Error).message} The listener ${listener} keeps its certificate.`);
       }
-    };
-    this.#renewals.push(clock.setTimer(RENEWAL_CHECK_MS, check));
+    });
     return endpoint;
   }
 
   #login(listener: string): ServedListener['login'] {
-    const { config, users, tokens } = this.#services;
+    const { config, users, tokens, clock, logger } = this.#services;
+    const keysOf = (source: KeySource): IssuerKeys => {
+      const keys = new IssuerKeys(source, clock, logger);
+      this.#issuers.push(keys);
+      void keys.refreshIfDue();
+      return keys;
+    };
+    const logins = loginSettings(config, listener);
     const options: SaslLoginOptions = {
-      mechanisms: saslMechanisms(config, listener, users, tokens),
-      lifetimeMsMax: () => Number(config.listenerText(listener, 'connections.max.reauth.ms')),
+      mechanisms: new Map(logins.map((each) => [each.mechanism, saslMechanism(each, { users, tokens, keysOf })])),
+      lifetimeMsMax: (mechanism) => logins.find((each) => each.mechanism === mechanism)!.lifetimeMsMax,
       ...this.#reports(listener),
     };
     return (host, setPrincipal) => new SaslLogin(options, host, setPrincipal);

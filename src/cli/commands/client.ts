@@ -1,15 +1,12 @@
 import type { Command } from 'commander';
-import { describeSettings, type KafkaClient, ResourceType } from '../../client/index.ts';
+import type { KafkaClient } from '../../client/index.ts';
 import { type MetricsPort, readMetricsPage } from '../connection/metrics-page.ts';
+import { httpPortOf } from '../connection/node-http.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError } from '../failure.ts';
 import { note, printHeading, printJson, printRecords } from '../output/output.ts';
 import { type WatchOptions, watch, watchable } from '../output/watch.ts';
-
-/** From the Kafka port to the metrics port, if that is not set. */
-const METRICS_PORT_DISTANCE = 1_000;
-const PROTOCOLS = 'listener.security.protocol.map';
 
 interface ClientSummary {
   readonly instanceId: string;
@@ -155,9 +152,9 @@ async function allClients(
   const silent: string[] = [];
   let left = 0;
   await Promise.all(
-    brokers.map(async ({ nodeId, host }) => {
+    brokers.map(async ({ nodeId, host, port }) => {
       try {
-        const node = { nodeId, host, ...(await metricsPort(client, nodeId)) };
+        const node = { nodeId, host, ...(await metricsPort(client, { nodeId, port }, security?.tls !== undefined)) };
         const { clients, total } = (await readMetricsPage(node, '/clients', security)) as ClientList;
         left += total - clients.length;
         for (const each of clients) {
@@ -173,12 +170,12 @@ async function allClients(
   return { clients, left, silent };
 }
 
-async function metricsPort(client: KafkaClient, nodeId: number): Promise<Omit<MetricsPort, 'host'>> {
-  const resource = { resourceType: ResourceType.Broker, resourceName: String(nodeId) };
-  const [settings] = await describeSettings(client, [resource], ['metrics.port', 'kafka.port', PROTOCOLS]);
-  const values = new Map(settings!.map(({ name, value }) => [name, value]));
-  const kafkaPort = Number(values.get('kafka.port') ?? 0);
-  const port = Number(values.get('metrics.port') ?? (kafkaPort > 0 ? kafkaPort + METRICS_PORT_DISTANCE : -1));
-  if (port > 0) return { port, isEncrypted: /\bMETRICS:\w*SSL\b/i.test(values.get(PROTOCOLS) ?? '') };
-  throw new CommandError('it has no known metrics port; set metrics.port');
+async function metricsPort(
+  client: KafkaClient,
+  broker: { readonly nodeId: number; readonly port: number },
+  usesTls: boolean,
+): Promise<Omit<MetricsPort, 'host'>> {
+  const { port, protocols } = await httpPortOf(client, broker, 'metrics.port');
+  if (port <= 0) throw new CommandError('it has no known metrics port; set metrics.port');
+  return { port, isEncrypted: protocols === undefined ? usesTls : /\bMETRICS:\w*SSL\b/i.test(protocols) };
 }

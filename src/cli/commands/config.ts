@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { changeSettings, describeSettings, type Resource, ResourceType, settingSources } from '../../client/index.ts';
+import { isSecretSetting } from '../../config/index.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../failure.ts';
@@ -103,7 +104,9 @@ async function setSettings(text: string, changes: readonly string[], options: Se
   const set = pairs.filter(([, value]) => value !== '');
   const remove = pairs.filter(([, value]) => value === '').map(([name]) => name);
   await withKafka(options, (client) => changeSettings(client, resource, set, remove, options.dryRun === true));
-  const result = { resource: text, set: Object.fromEntries(set), deleted: remove };
+  // Null, as brokers describe them.
+  const shown = set.map(([name, value]) => [name, isSecretSetting(name) ? null : value]);
+  const result = { resource: text, set: Object.fromEntries(shown), deleted: remove };
   if (options.dryRun === true)
     report(options.output, { ...result, dryRun: true }, 'the values are valid; nothing was changed (--dry-run)');
   else report(options.output, result, `changed ${text}`);

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { secureNode } from '../../security/index.ts';
+import { formatAddress } from '../../base/index.ts';
+import { noteBootstrap, secureNode } from '../../security/index.ts';
+import { wholeNumber } from '../arguments.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { CommandError } from '../failure.ts';
 import { report } from '../output/output.ts';
@@ -18,6 +20,7 @@ A single server needs no preparation: chronik-server --secure secure standalone`
 
 interface SecureOptions extends GlobalOptions {
   readonly dir: string;
+  readonly port: number;
 }
 
 /** `chronik secure …` */
@@ -26,15 +29,23 @@ export function addSecureCommand(program: Command): void {
     .command('secure <host...>')
     .description('create certificates and an administrator for the nodes of a cluster')
     .option('--dir <folder>', 'folder for the authority and those of the nodes', 'secure')
+    .option(
+      '--port <number>',
+      'Kafka port of the nodes, for bootstrap.servers in admin.properties',
+      wholeNumber(1, 65_535),
+      9092,
+    )
     .addHelpText('after', HELP)
     .action((hosts: readonly string[], _: unknown, command: Command) => secure(hosts, command.optsWithGlobals()));
 }
 
-async function secure(hosts: readonly string[], { dir, output }: SecureOptions): Promise<void> {
+async function secure(hosts: readonly string[], { dir, port, output }: SecureOptions): Promise<void> {
   const folders = hosts.map((host) => join(dir, host));
   const known = folders.find((folder) => existsSync(folder));
   if (known !== undefined) throw new CommandError(`${known} is there already: delete it to create it again`);
   for (const [index, host] of hosts.entries()) await secureNode(folders[index]!, dir, [host, 'localhost']);
+  const bootstrap = hosts.map((host) => formatAddress(host, port)).join(',');
+  for (const folder of [dir, ...folders]) await noteBootstrap(folder, bootstrap, false);
   const client = join(dir, 'admin.properties');
   const text = `created ${folders.join(', ')}\nadministrators connect with --command-config ${client}`;
   report(output, { folders, commandConfig: client }, text);

@@ -50,7 +50,7 @@ async function setPassword(name: string, input: Readable, options: GlobalOptions
 }
 
 async function readPassword(input: Readable): Promise<string> {
-  const variable = terminal().environment['CHRONIK_PASSWORD'];
+  const variable = terminal().environment['CHRONIK_PASSWORD']?.replace(/\r?\n$/, '');
   if (variable !== undefined && variable !== '') return variable;
   if ((input as { isTTY?: boolean }).isTTY === true) note('password, then Enter and Ctrl-D (it is visible):');
   const [line = ''] = (await readText(input)).replace(/^\ufeff/, '').split(/\r?\n/);

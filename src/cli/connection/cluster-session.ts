@@ -81,7 +81,7 @@ export async function withCluster<Result>(
     client = await connect(addresses, options);
     return await work(client);
   } catch (error) {
-    if (error instanceof AdminError) throw new CommandError(explainAdmin(error, client === undefined));
+    if (error instanceof AdminError) throw new CommandError(explainAdmin(error, client === undefined, options));
     throw error;
   } finally {
     client?.close();
@@ -91,7 +91,7 @@ export async function withCluster<Result>(
 /** With a certificate, nodes that encrypt are tried first: whether these do is not known here. */
 async function connect(addresses: readonly string[], { security }: ClusterOptions): Promise<AdminClient> {
   const tls = security?.tls;
-  if (tls?.cert !== undefined || tls?.pfx !== undefined) {
+  if (tls?.cert !== undefined) {
     try {
       return await AdminClient.connect(addresses, tls);
     } catch (error) {
@@ -107,7 +107,12 @@ export async function brokerAddresses(options: ClusterOptions): Promise<string> 
   return members.map(({ host, port }) => formatAddress(host, port)).join(',');
 }
 
-function explainAdmin(error: AdminError, unconnected: boolean): string {
+function explainAdmin(error: AdminError, unconnected: boolean, { security }: ClusterOptions): string {
+  if (unconnected && security?.tls !== undefined) {
+    const lack =
+      security.tls.cert === undefined ? 'set ssl.keystore.location' : 'check the certificate and the trust store';
+    return `${error.message}. Nodes that encrypt (TLS) take this command only with the certificate of a super user: ${lack} in --command-config. Is --node HOST:PORT the Raft port of a running member?`;
+  }
   if (unconnected) {
     return `${error.message}. Name the Raft port of a running member with --node HOST:PORT; a standalone server has none: see chronik cluster info`;
   }

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { ClientSettingsError, type ConnectionSecurity, connectionSecurity } from '../../client/index.ts';
-import { readProperties } from '../../config/index.ts';
+import { decodeText, jaasFileOf, readProperties } from '../../config/index.ts';
 import { CommandError, UsageError } from '../failure.ts';
+import { terminal } from '../output/terminal.ts';
+import { refusedAsUsage } from './addresses.ts';
 
 const SECURITY = /^(security\.protocol|sasl\.|ssl\.)/;
 
@@ -17,11 +19,7 @@ export function bootstrapServersOf(path: string): string | undefined {
 }
 
 function readSettings(path: string): ReturnType<typeof readProperties> {
-  return readProperties(
-    readFile(path)
-      .toString()
-      .replace(/^\ufeff/, ''),
-  );
+  return readProperties(refusedAsUsage(() => decodeText(readFile(path), path, 'latin1')));
 }
 
 /** How to connect: as the file of --command-config says, else as the chosen context does. */
@@ -31,7 +29,11 @@ export async function securityOf(
 ): Promise<ConnectionSecurity> {
   const settings = file === undefined ? ofContext : await readSecuritySettings(file);
   try {
-    return connectionSecurity(new Map(Object.entries(settings ?? {})), readFile);
+    return connectionSecurity(
+      new Map(Object.entries(settings ?? {})),
+      readFile,
+      jaasFileOf(terminal().environment['KAFKA_OPTS'] ?? ''),
+    );
   } catch (error) {
     if (error instanceof ClientSettingsError) throw new UsageError(`${file ?? 'the context'}: ${error.message}`);
     throw error;

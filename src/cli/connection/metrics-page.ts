@@ -1,9 +1,7 @@
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { formatAddress } from '../../base/index.ts';
 import type { ConnectionSecurity } from '../../client/index.ts';
 import { CommandError } from '../failure.ts';
+import { askNode } from './node-http.ts';
 
 const ANSWER_TIMEOUT_MS = 5_000;
 
@@ -17,23 +15,12 @@ export interface MetricsPort {
 export async function readMetricsPage(
   { host, port, isEncrypted }: MetricsPort,
   path: string,
-  { tls, login }: ConnectionSecurity = {},
+  security: ConnectionSecurity = {},
 ): Promise<unknown> {
   const url = `${isEncrypted ? 'https' : 'http'}://${formatAddress(host, port)}${path}`;
-  const options = {
-    signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
-    ...(login === undefined ? {} : { auth: `${login.user}:${login.password}` }),
-  };
-  const asked = isEncrypted
-    ? process.getBuiltinModule('node:https').request(url, { ...tls, ...options })
-    : request(url, options);
-  try {
-    const [response] = (await once(asked.end(), 'response')) as [IncomingMessage];
-    const body = await text(response);
-    if (response.statusCode !== 200) throw new CommandError(`${url} answers ${response.statusCode}: ${body.trim()}`);
-    return JSON.parse(body);
-  } catch (error) {
-    if (error instanceof CommandError) throw error;
-    throw new CommandError(`${url} does not answer (${(error as Error).message})`);
-  }
+  const response = await askNode(url, security, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+  if (!response.ok) throw new CommandError(`${url} answers ${response.status}: ${(await response.text()).trim()}`);
+  return response.json().catch((error: Error) => {
+    throw new CommandError(`${url} does not answer (${error.message})`);
+  });
 }

@@ -1,6 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin, type BaseOptions } from '@platformatic/kafka';
-import type { ConnectionSecurity } from '../../client/index.ts';
+import {
+  type BrokerAddress,
+  BrokerConnection,
+  type ClientLogin,
+  type ConnectionSecurity,
+  exchangeLogin,
+  formerLogin,
+} from '../../client/index.ts';
 import { isElecting } from '../failure.ts';
 import type { OutputFormat } from '../output/output.ts';
 import { bootstrapBrokers } from './addresses.ts';
@@ -15,6 +22,7 @@ export interface GlobalOptions {
   readonly security?: ConnectionSecurity;
 }
 
+const CLIENT_ID = 'chronik-cli';
 const CONNECT_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 /** How long a command waits for the election of a leader. The client library waits for less than a second. */
@@ -24,7 +32,7 @@ const ELECTION_RETRY_MS = 250;
 /** Options for the clients of one command. */
 export function clientOptions(options: GlobalOptions): BaseOptions {
   return {
-    clientId: 'chronik-cli',
+    clientId: CLIENT_ID,
     bootstrapBrokers: bootstrapBrokers(options),
     retries: 3,
     retryDelay: 250,
@@ -37,12 +45,39 @@ export function clientOptions(options: GlobalOptions): BaseOptions {
 }
 
 /** The same in the words of the client library. */
-function librarySecurity({ tls, login }: ConnectionSecurity = {}): Pick<BaseOptions, 'tls' | 'sasl'> {
+function librarySecurity(security: ConnectionSecurity = {}): Pick<BaseOptions, 'tls' | 'sasl'> {
+  const { tls, login } = security;
   return {
     ...(tls === undefined ? {} : { tls }),
-    ...(login === undefined
-      ? {}
-      : { sasl: { mechanism: login.mechanism, username: login.user, password: login.password } }),
+    ...(login === undefined ? {} : { sasl: libraryLogin(login, security) }),
+  };
+}
+
+/** With our own messages: the library's lack delegation tokens, and take a refused access token for a login. */
+function libraryLogin(login: ClientLogin, security: ConnectionSecurity): NonNullable<BaseOptions['sasl']> {
+  /** The library tries once, so a connection of our own finds out which spelling of the password is stored. */
+  const accepted = async (address: BrokerAddress): Promise<ClientLogin> => {
+    if (formerLogin(login) === undefined) return login;
+    const trial = await BrokerConnection.open(address, { clientId: CLIENT_ID, security });
+    trial.close();
+    return trial.login!;
+  };
+  return {
+    mechanism: login.mechanism,
+    authenticate(_mechanism, connection, send, _user, _password, _token, done) {
+      let last: Parameters<typeof done>[1];
+      const ask = (message: Buffer): Promise<Buffer> =>
+        new Promise((resolve, reject) => {
+          send(connection, message, (error, response) => {
+            last = response;
+            if (error === null) resolve(response!.authBytes);
+            else reject(error);
+          });
+        });
+      accepted({ host: connection.host!, port: connection.port! })
+        .then((each) => exchangeLogin(each, ask))
+        .then(() => done(null, last), done);
+    },
   };
 }
 

@@ -50,7 +50,6 @@ security.inter.broker.protocol string PLAINTEXT M - PLAINTEXT|SSL|SASL_PLAINTEXT
 security.providers string ~ L - -
 ssl.allow.dn.changes boolean false L - -
 ssl.allow.san.changes boolean false L - -
-ssl.endpoint.identification.algorithm string https L B -
 ssl.engine.factory.class class ~ L B -
 ssl.keymanager.algorithm string SunX509 M B -
 ssl.protocol string TLSv1.3 M B -

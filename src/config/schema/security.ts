@@ -6,6 +6,13 @@ const AUTHORIZERS = [
   'kafka.security.authorizer.AclAuthorizer',
 ];
 
+/** The key and trust store of a listener. With the prefix of the listener, they can change while the server runs. */
+export const STORE_SETTINGS: readonly string[] = [
+  ...['location', 'type', 'password', 'key', 'certificate.chain'].map((name) => `ssl.keystore.${name}`),
+  ...['location', 'type', 'password', 'certificates'].map((name) => `ssl.truststore.${name}`),
+  'ssl.key.password',
+];
+
 export const securitySettings: readonly Setting[] = [
   string(
     'secure',
@@ -65,19 +72,42 @@ export const securitySettings: readonly Setting[] = [
   string('sasl.oauthbearer.expected.issuer', null, 'Tokens must have this issuer (iss). If not set: any.', {
     importance: 'low',
   }),
+  boolean(
+    'sasl.oauthbearer.allow.unverified.audience',
+    true,
+    'Whether the server starts without an expected audience, and warns. Release 0.2 did.',
+    { kafkaDefault: 'false', importance: 'low' },
+  ),
+  boolean(
+    'sasl.oauthbearer.allow.unverified.issuer',
+    true,
+    'Whether the server starts without an expected issuer, and warns. Release 0.2 did.',
+    { kafkaDefault: 'false', importance: 'low' },
+  ),
   string('sasl.oauthbearer.sub.claim.name', 'sub', 'The claim of a token that names the user.', { importance: 'low' }),
   int('sasl.oauthbearer.clock.skew.seconds', 30, 'How far the clocks of issuer and server may differ.', {
     min: 0,
     importance: 'low',
   }),
-  long('sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000, 'How long fetched keys are used.', {
-    min: 1_000,
-    importance: 'low',
-  }),
+  long(
+    'sasl.oauthbearer.jwks.endpoint.refresh.ms',
+    3_600_000,
+    'How often the keys are fetched again. If that fails, the former ones stay in use.',
+    {
+      min: 1_000,
+      importance: 'low',
+    },
+  ),
   password(
     'sasl.jaas.config',
     null,
-    'Users for PLAIN besides those of the cluster: the options user_NAME="password" of Kafka’s PlainLoginModule.',
+    'Users for PLAIN besides those of the cluster: the options user_NAME="password" of Kafka’s PlainLoginModule. For OAUTHBEARER: the trust store for the issuer.',
+  ),
+  string(
+    'java.security.auth.login.config',
+    null,
+    'JAAS file with a section KafkaServer, for listeners without sasl.jaas.config. Also taken from KAFKA_OPTS.',
+    { importance: 'low', placeholder: 'FILE' },
   ),
   password(
     'delegation.token.secret.key',
@@ -105,12 +135,23 @@ export const securitySettings: readonly Setting[] = [
   string(
     'ssl.client.auth',
     'none',
-    'Whether clients of SSL listeners need a certificate, which is then their identity: required, requested or none.',
+    'Whether clients of SSL listeners need a certificate, which is then their identity: required, requested or none. For SASL_SSL it counts only with the prefix of the listener.',
     { choices: ['required', 'requested', 'none'] },
   ),
-  list('ssl.enabled.protocols', 'TLSv1.2,TLSv1.3', 'Versions of TLS that clients can use.', {
-    choices: ['TLSv1.2', 'TLSv1.3'],
-  }),
+  list(
+    'ssl.enabled.protocols',
+    'TLSv1.2,TLSv1.3',
+    'Versions of TLS that clients can use. Those before 1.2 have no effect.',
+    {
+      choices: ['TLSv1.2', 'TLSv1.3', 'TLSv1.1', 'TLSv1'],
+    },
+  ),
+  string(
+    'ssl.endpoint.identification.algorithm',
+    'https',
+    'Empty: a node does not check that the certificate of another node names its host.',
+    { importance: 'low' },
+  ),
   list('ssl.cipher.suites', '', 'Cipher suites in OpenSSL’s or Java’s names. Empty: those that Node recommends.'),
   string(
     'ssl.keystore.location',

@@ -1,14 +1,7 @@
 import type { AclOperation, AclResource, Principal } from '../../api/index.ts';
-import { principalName } from './acl.ts';
+import { principalNames } from './acl.ts';
+import type { AclPolicy } from './acl-policy.ts';
 import type { AclSet } from './acl-set.ts';
-
-/** Settings of Kafka's StandardAuthorizer. */
-export interface AclPolicy {
-  /** May do everything; as in `User:admin`. */
-  readonly superUsers: ReadonlySet<string>;
-  /** Whether resources without any ACL are open for everyone. */
-  readonly allowIfNoAcl: boolean;
-}
 
 interface AclClient {
   readonly principal: Principal;
@@ -68,9 +61,9 @@ export class AclAuthorizer {
 
   #decide(client: AclClient, operation: AclOperation, resource: AclResource, name: string | null): boolean {
     const { superUsers, allowIfNoAcl } = this.#policy();
-    const principal = principalName(client.principal);
-    if (superUsers.has(principal)) return true;
-    const question = { principal, host: client.host, operation };
+    const names = principalNames(client.principal);
+    if (names.some((each) => superUsers.has(each))) return true;
+    const question = { principal: names[0]!, formerPrincipal: names[1], host: client.host, operation };
     const verdict = this.#acls.decide(question, resource, name ?? SOME_NAME);
     const isAllowed = verdict === 'allowed' || (verdict === 'none' && allowIfNoAcl);
     return isAllowed || (name === null && this.#acls.allowsAny(question, resource));

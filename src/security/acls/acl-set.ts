@@ -1,4 +1,5 @@
 import { AclOperation, type AclResource } from '../../api/index.ts';
+import { type IpNetwork, isInNetwork, readIpNetwork } from '../ip-network.ts';
 import { AclPermission, type AclRule, aclKey, PatternType, WILDCARD } from './acl.ts';
 
 const EVERYONE = 'User:*';
@@ -15,18 +16,24 @@ export type Verdict = 'allowed' | 'denied' | 'none';
 
 interface Question {
   readonly principal: string;
+  /** Another name of the same user. */
+  readonly formerPrincipal?: string | undefined;
   readonly host: string;
   readonly operation: AclOperation;
 }
 
+/** A rule with its host as a network; undefined for `*` and for texts that are no address. */
+type Entry = AclRule & { readonly network: IpNetwork | undefined };
+type Asked = Question & { readonly address: IpNetwork | undefined };
+
 /** The ACLs of one kind of resource. */
 class ResourceAcls {
-  readonly literal = new Map<string, AclRule[]>();
-  readonly prefixed = new Map<string, AclRule[]>();
+  readonly literal = new Map<string, Entry[]>();
+  readonly prefixed = new Map<string, Entry[]>();
   /** Lengths of the prefixes: only these beginnings of a name need to be looked up. */
   readonly prefixLengths = new Map<number, number>();
 
-  *about(name: string): Iterable<readonly AclRule[]> {
+  *about(name: string): Iterable<readonly Entry[]> {
     const exact = this.literal.get(name);
     if (exact !== undefined) yield exact;
     const all = name === WILDCARD ? undefined : this.literal.get(WILDCARD);
@@ -62,12 +69,13 @@ export class AclSet {
     }
     const isPrefix = acl.patternType === PatternType.Prefixed;
     const rules = isPrefix ? resource.prefixed : resource.literal;
+    const entry = { ...acl, network: readIpNetwork(acl.host) };
     const present = rules.get(acl.resourceName);
     if (present !== undefined) {
-      present.push(acl);
+      present.push(entry);
       return;
     }
-    rules.set(acl.resourceName, [acl]);
+    rules.set(acl.resourceName, [entry]);
     if (isPrefix) count(resource.prefixLengths, acl.resourceName.length, 1);
   }
 
@@ -88,12 +96,13 @@ export class AclSet {
 
   /** Decides about one resource, as Kafka's StandardAuthorizer does: denying comes before allowing. */
   decide(question: Question, resource: AclResource, name: string): Verdict {
+    const asked = { ...question, address: readIpNetwork(question.host) };
     let isAllowed = false;
     let isNamed = false;
     for (const rules of this.#byResource.get(resource)?.about(name) ?? []) {
       isNamed = true;
       for (const rule of rules) {
-        if (!applies(rule, question)) continue;
+        if (!applies(rule, asked)) continue;
         if (rule.permission === AclPermission.Deny) return 'denied';
         isAllowed = true;
       }
@@ -106,15 +115,16 @@ export class AclSet {
    * Whether there is any resource of the kind, existing or not, for which the operation is allowed. As in Kafka, implied operations do
    * not count here.
    */
-  allowsAny({ principal, host, operation }: Question, resource: AclResource): boolean {
+  allowsAny(question: Question, resource: AclResource): boolean {
+    const asked = { ...question, address: readIpNetwork(question.host) };
     const acls = this.#byResource.get(resource);
     if (acls === undefined) return false;
-    const has = (rules: readonly AclRule[] | undefined, permission: AclPermission): boolean =>
+    const has = (rules: readonly Entry[] | undefined, permission: AclPermission): boolean =>
       rules?.some(
         (rule) =>
           rule.permission === permission &&
-          isAbout(rule, principal, host) &&
-          (rule.operation === operation || rule.operation === All),
+          isAbout(rule, asked) &&
+          (rule.operation === asked.operation || rule.operation === All),
       ) === true;
     const { Allow, Deny } = AclPermission;
     if (has(acls.literal.get(WILDCARD), Deny)) return false;
@@ -136,14 +146,15 @@ function count(counts: Map<number, number>, key: number, change: number): void {
   else counts.set(key, next);
 }
 
-function isAbout(rule: AclRule, principal: string, host: string): boolean {
-  return (
-    (rule.principal === principal || rule.principal === EVERYONE) && (rule.host === WILDCARD || rule.host === host)
-  );
+function isAbout(rule: Entry, { principal, formerPrincipal, host, address }: Asked): boolean {
+  if (rule.principal !== principal && rule.principal !== EVERYONE && rule.principal !== formerPrincipal) return false;
+  if (rule.host === WILDCARD || rule.host === host) return true;
+  return address !== undefined && rule.network !== undefined && isInNetwork(address, rule.network);
 }
 
-function applies(rule: AclRule, { principal, host, operation }: Question): boolean {
-  if (!isAbout(rule, principal, host)) return false;
+function applies(rule: Entry, asked: Asked): boolean {
+  const { operation } = asked;
+  if (!isAbout(rule, asked)) return false;
   if (rule.operation === operation || rule.operation === All) return true;
   return rule.permission === AclPermission.Allow && IMPLIED_BY.get(operation)?.includes(rule.operation) === true;
 }

@@ -1,4 +1,5 @@
 import { AclOperation, AclResource, CLUSTER_RESOURCE, type Principal } from '../../api/index.ts';
+import { readIpNetwork } from '../ip-network.ts';
 
 /** How an ACL names its resources, with Kafka's codes (PatternType). */
 export const PatternType = { Literal: 3, Prefixed: 4 } as const;
@@ -22,7 +23,7 @@ export interface AclRule {
   readonly resourceName: string;
   /** As in `User:alice`; `User:*` is everyone. */
   readonly principal: string;
-  /** An IP address, or `*`. */
+  /** An IP address, a network such as `10.0.0.0/8`, or `*`. */
   readonly host: string;
   readonly operation: AclOperation;
   readonly permission: AclPermission;
@@ -55,6 +56,8 @@ export function problemOf(acl: AclFields): string | undefined {
     return `The only valid name for the CLUSTER resource is ${CLUSTER_RESOURCE}`;
   if (!acl.principal.includes(':'))
     return `expected a string in format principalType:principalName but got ${acl.principal}`;
+  if (!isAclHost(acl.host))
+    return `Invalid host "${acl.host}": it must be an IP address, a network such as 10.0.0.0/8, or *`;
   return undefined;
 }
 
@@ -101,4 +104,15 @@ export function aclKey(acl: AclRule): string {
 /** As in `User:alice`. */
 export function principalName({ type, name }: Principal): string {
   return `${type}:${name}`;
+}
+
+/** All names by which rules can mean the principal, its own first. */
+export function principalNames(principal: Principal): readonly string[] {
+  const { type, formerName } = principal;
+  return [principalName(principal), ...(formerName === undefined ? [] : [`${type}:${formerName}`])];
+}
+
+/** Whether any client can come from the host of an ACL. */
+export function isAclHost(host: string): boolean {
+  return host === WILDCARD || readIpNetwork(host) !== undefined;
 }

@@ -1,3 +1,5 @@
+import { addressKey } from '../ip-network.ts';
+
 /** Whom a quota is for, with Kafka's names. Null is the default for all that have no quota of their own. */
 export type QuotaEntity = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>;
 
@@ -45,6 +47,8 @@ export function entityOf(
 /** Returns what is wrong with a quota, in a sentence; undefined if nothing is. */
 export function quotaProblem(entity: QuotaEntity, key: string, value: number): string | undefined {
   if (!(entity.ip === undefined ? CLIENT_KEYS : IP_KEYS).includes(key)) return `Invalid configuration key ${key}`;
+  if (typeof entity.ip === 'string' && addressKey(entity.ip) === undefined)
+    return `${entity.ip} is not a valid IP address`;
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   if (WHOLE.includes(key) && !Number.isInteger(value)) return `${key} cannot be a fractional value.`;
   return undefined;

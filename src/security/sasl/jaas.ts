@@ -5,8 +5,14 @@ export interface LoginModule {
   readonly options: ReadonlyMap<string, string>;
 }
 
-const MODULE = /^\s*([\w.$]+)\s+(required|requisite|sufficient|optional)\s*(.*?);\s*$/is;
-const OPTION = /\s*([\w.:@-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s;"]+))/sy;
+const SKIPPED = /^(?:\s+|\/\/[^\n]*|\/\*.*?\*\/)*/s;
+const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')/s;
+const NAME = /^[^\s=;{}"'/]+/;
+/** Java takes only words without quotes. */
+const BARE_VALUE = /^[^\s;"]+/;
+const FLAG = /^(?:required|requisite|sufficient|optional)\b/i;
+const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
+const FORM = 'it must be: CLASS required NAME="VALUE" …; with a semicolon at the end';
 
 /**
  * Parses the value of sasl.jaas.config, which names one module:
@@ -14,17 +20,74 @@ const OPTION = /\s*([\w.:@-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s;"]+))/sy;
  * says what is wrong, without its values, which are secret.
  */
 export function parseJaas(text: string): LoginModule | string {
-  const match = MODULE.exec(text);
-  if (match === null) return 'it must be: CLASS required NAME="VALUE" …; with a semicolon at the end';
-  const [, name, , rest] = match as unknown as [string, string, string, string];
-  const options = new Map<string, string>();
-  OPTION.lastIndex = 0;
-  let end = 0;
-  for (let found = OPTION.exec(rest); found !== null; found = OPTION.exec(rest)) {
-    options.set(found[1]!, found[2]?.replaceAll(/\\(.)/gs, '$1') ?? found[3]!);
-    end = OPTION.lastIndex;
+  const words = new Words(text);
+  const module = readModule(words);
+  return typeof module === 'string' || words.take(/^;*\s*$/) !== undefined ? module : 'it must name one login module';
+}
+
+/** Parses a JAAS file: `KafkaServer { MODULE; MODULE; };`. Returns the modules of each section, or what is wrong in a sentence. */
+export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> | string {
+  const words = new Words(text);
+  const sections = new Map<string, LoginModule[]>();
+  while (words.take(/^$/) === undefined) {
+    const name = words.word(NAME);
+    if (name === undefined || words.take(/^\{/) === undefined)
+      return `in line ${words.line}, NAME { must begin a section`;
+    const modules: LoginModule[] = [];
+    while (words.take(/^\}\s*;?/) === undefined) {
+      const module = readModule(words);
+      if (typeof module === 'string') return `in line ${words.line}, ${module}`;
+      modules.push(module);
+    }
+    sections.set(name, modules);
   }
-  if (rest.slice(end).trim() !== '')
-    return `after the option ${[...options.keys()].at(-1) ?? '(none)'} something is not NAME="VALUE"`;
+  return sections;
+}
+
+function readModule(words: Words): LoginModule | string {
+  const name = words.word(NAME);
+  if (name === undefined || words.take(FLAG) === undefined) return FORM;
+  const options = new Map<string, string>();
+  while (words.take(/^;/) === undefined) {
+    if (words.take(/^$/) !== undefined) return FORM;
+    const key = words.word(NAME);
+    const value = key === undefined || words.take(/^=/) === undefined ? undefined : words.word(BARE_VALUE);
+    if (value === undefined)
+      return `after the option ${[...options.keys()].at(-1) ?? '(none)'} something is not NAME="VALUE"`;
+    options.set(key!, value);
+  }
   return { name, options };
+}
+
+/** Divides a text as Java's StreamTokenizer does for JAAS: with both kinds of quotes, escapes and comments. */
+class Words {
+  readonly #text: string;
+  #position = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  get line(): number {
+    return this.#text.slice(0, this.#position).split('\n').length;
+  }
+
+  take(expected: RegExp): RegExpExecArray | undefined {
+    this.#position += SKIPPED.exec(this.#text.slice(this.#position))![0].length;
+    const match = expected.exec(this.#text.slice(this.#position)) ?? undefined;
+    this.#position += match?.[0].length ?? 0;
+    return match;
+  }
+
+  /** A text in quotes, or else what `bare` matches. */
+  word(bare: RegExp): string | undefined {
+    const quoted = this.take(QUOTED);
+    if (quoted === undefined) return this.take(bare)?.[0];
+    // A line break before the closing quote comes from a secret that a template has put in.
+    return (quoted[1] ?? quoted[2]!)
+      .replace(/\r?\n$/, '')
+      .replaceAll(/\\([0-3][0-7]{2}|[0-7]{1,2}|.)/gs, (_, escaped: string) =>
+        /^[0-7]/.test(escaped) ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? escaped),
+      );
+  }
 }

@@ -22,6 +22,11 @@ const SALT_BYTES = 20;
 
 const hashOf = (name: ScramName): string => (name === 'SCRAM-SHA-256' ? 'sha256' : 'sha512');
 
+/** A password as it is, which is what Kafka's clients salt; then, if that differs, as release 0.2 stored it (NFKC). */
+export function passwordSpellings(password: string): readonly string[] {
+  return [...new Set([password, password.normalize('NFKC')])];
+}
+
 /** Creates the credential for a password; `salt` and `iterations` are only given to check one. */
 export function scramCredential(
   name: ScramName,
@@ -31,12 +36,7 @@ export function scramCredential(
 ): ScramCredential {
   const hash = hashOf(name);
   const bytes = hash === 'sha256' ? 32 : 64;
-  return scramCredentialOf(
-    name,
-    pbkdf2Sync(password.normalize('NFKC'), salt, iterations, bytes, hash),
-    salt,
-    iterations,
-  );
+  return scramCredentialOf(name, pbkdf2Sync(password, salt, iterations, bytes, hash), salt, iterations);
 }
 
 /** Creates the credential for a password without blocking the event loop. */
@@ -51,7 +51,7 @@ export async function scramCredentialLater(
 
 function saltedLater(name: ScramName, password: string, salt: Buffer, iterations: number): Promise<Buffer> {
   const hash = hashOf(name);
-  return promisify(pbkdf2)(password.normalize('NFKC'), salt, iterations, hash === 'sha256' ? 32 : 64, hash);
+  return promisify(pbkdf2)(password, salt, iterations, hash === 'sha256' ? 32 : 64, hash);
 }
 
 /** The credential for a password that a client has salted already, as AlterUserScramCredentials sends it. */
@@ -195,7 +195,7 @@ export class ScramClient {
     }
     const hash = hashOf(this.#name);
     const salt = Buffer.from(match[2]!, 'base64');
-    const salted = pbkdf2Sync(this.#password.normalize('NFKC'), salt, iterations, hash === 'sha256' ? 32 : 64, hash);
+    const salted = pbkdf2Sync(this.#password, salt, iterations, hash === 'sha256' ? 32 : 64, hash);
     const clientKey = createHmac(hash, salted).update('Client Key').digest();
     const { storedKey, serverKey } = scramCredentialOf(this.#name, salted, salt, iterations);
     const withoutProof = `c=biws,r=${match[1]}`;

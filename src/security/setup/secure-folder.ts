@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { ConfigError, readProperties } from '../../config/index.ts';
+import { ConfigError, decodeText, readProperties } from '../../config/index.ts';
 import { parseJaas } from '../sasl/jaas.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from './certificates.ts';
 
@@ -18,6 +18,8 @@ const AUTHORITY = 'authority.pem';
 const AUTHORITY_KEY = 'authority-key.pem';
 const CLIENT = 'admin.properties';
 const KCAT = 'admin.kcat';
+/** Stands above an address that follows the server's. */
+const FOLLOWED = '# The server updates the next line while this comment is here.';
 
 /** Creates an authority that signs the certificates of nodes, and an administrator, unless `folder` has them. */
 async function prepareAuthority(folder: string): Promise<KeyedCertificate> {
@@ -56,8 +58,8 @@ export async function secureNode(folder: string, cluster: string, hosts: readonl
  */
 export async function secureSettings(folder: string, hosts: readonly string[]): Promise<ReadonlyMap<string, string>> {
   try {
-    if (!existsSync(join(folder, SERVER))) await secureNode(folder, folder, hosts);
-    const admin = readProperties(await readFile(join(folder, CLIENT), 'utf8'));
+    if (!isSecureFolder(folder)) await secureNode(folder, folder, hosts);
+    const admin = readProperties(decodeText(await readFile(join(folder, CLIENT)), CLIENT, 'latin1'));
     const module = parseJaas(admin.find(({ name }) => name === 'sasl.jaas.config')?.value ?? '');
     const password = typeof module === 'string' ? undefined : module.options.get('password');
     if (password === undefined) throw new Error(`${CLIENT} has no password`);
@@ -79,6 +81,28 @@ export async function secureSettings(folder: string, hosts: readonly string[]): 
       cause: error,
     });
   }
+}
+
+/**
+ * Writes where the cluster is into the administrator's files in `folder`, unless they say so already. `isFollowed`: the next call
+ * replaces the address.
+ */
+export async function noteBootstrap(folder: string, address: string, isFollowed: boolean): Promise<void> {
+  for (const path of [CLIENT, KCAT].map((file) => join(folder, file))) {
+    // Byte for byte, in whichever encoding of ASCII it is.
+    const text = await readFile(path, 'latin1');
+    const rest = text.replace(new RegExp(`^${FOLLOWED}\nbootstrap\\.servers=.*\n`, 'm'), '');
+    if (text.includes('\0') || readProperties(rest).some(({ name }) => name === 'bootstrap.servers')) continue;
+    const next = `${rest.trimEnd()}\n${isFollowed ? `${FOLLOWED}\n` : ''}bootstrap.servers=${address}\n`;
+    if (next === text) continue;
+    await writeFile(`${path}.new`, next, { mode: 0o600, encoding: 'latin1' });
+    await rename(`${path}.new`, path);
+  }
+}
+
+/** Whether `folder` has the certificate of a server, so that a start creates nothing. */
+export function isSecureFolder(folder: string): boolean {
+  return existsSync(join(folder, SERVER));
 }
 
 /** For Kafka's tools, Java clients and `chronik`. Certificates are in the file, so that it works on other machines. */

@@ -2,28 +2,41 @@
 export interface DerElement {
   readonly tag: number;
   readonly content: Buffer;
+  /** With tag and length. */
+  readonly encoded: Buffer;
 }
 
 export const DerTag = { Integer: 0x02, OctetString: 0x04, ObjectId: 0x06, Sequence: 0x30, Context0: 0xa0 } as const;
+const CONSTRUCTED = 0x20;
+const INDEFINITE_LENGTH = 0x80;
 
-/** Reads the elements that follow each other in `bytes`. Throws RangeError if they are cut off. */
+/**
+ * Reads the elements that follow each other in `bytes`. Takes the indefinite lengths of BER too, which Bouncy Castle writes. Throws
+ * RangeError if they are cut off.
+ */
 export function readDer(bytes: Buffer): DerElement[] {
   const elements: DerElement[] = [];
-  let position = 0;
-  while (position < bytes.length) {
-    const tag = bytes[position]!;
-    let length = bytes.readUInt8(position + 1);
-    position += 2;
-    if (length > 0x80) {
-      const size = length - 0x80;
-      length = bytes.readUIntBE(position, size);
-      position += size;
-    } else if (length === 0x80) throw new RangeError('elements of unknown length are not DER');
-    if (position + length > bytes.length) throw new RangeError('an element is cut off');
-    elements.push({ tag, content: bytes.subarray(position, position + length) });
-    position += length;
-  }
+  for (let rest = bytes; rest.length > 0; rest = rest.subarray(elements.at(-1)!.encoded.length))
+    elements.push(firstElement(rest));
   return elements;
+}
+
+function firstElement(bytes: Buffer): DerElement {
+  const [tag, first] = [bytes.readUInt8(0), bytes.readUInt8(1)];
+  if (first === INDEFINITE_LENGTH) {
+    let end = 2;
+    while (bytes.readUInt16BE(end) !== 0) end += firstElement(bytes.subarray(end)).encoded.length;
+    return { tag, content: bytes.subarray(2, end), encoded: bytes.subarray(0, end + 2) };
+  }
+  const size = Math.max(0, first - INDEFINITE_LENGTH);
+  const end = 2 + size + (size === 0 ? first : bytes.readUIntBE(2, size));
+  if (end > bytes.length) throw new RangeError('an element is cut off');
+  return { tag, content: bytes.subarray(2 + size, end), encoded: bytes.subarray(0, end) };
+}
+
+/** The bytes of an octet string, which BER may divide into pieces. */
+export function octets({ tag, content }: DerElement): Buffer {
+  return (tag & CONSTRUCTED) === 0 ? content : Buffer.concat(readDer(content).map(octets));
 }
 
 /** The element inside an element, and inside that one, by their positions. Throws RangeError if there is none. */
@@ -31,8 +44,8 @@ export function derAt(bytes: Buffer, ...path: readonly number[]): DerElement {
   let inside = bytes;
   let found: DerElement | undefined;
   for (const index of path) {
-    found = readDer(inside)[index];
-    if (found === undefined) throw new RangeError('an element is missing');
+    for (let skipped = 0; skipped < index; skipped++) inside = inside.subarray(firstElement(inside).encoded.length);
+    found = firstElement(inside);
     inside = found.content;
   }
   return found!;

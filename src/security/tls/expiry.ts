@@ -1,18 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import type { TlsOptions } from 'node:tls';
-import { readPkcs12Certificates } from './pkcs12.ts';
-import { StoreError } from './store-error.ts';
+import { certificatesOf, readPem } from './pem.ts';
 
-/**
- * When the certificate of a server ends, or an earlier end of one that came with it, in milliseconds since 1970. Infinite if only node:tls
- * can read the key store.
- */
-export function certificateEndMs({ cert, pfx, passphrase = '' }: TlsOptions): number {
-  try {
-    const chain = typeof cert === 'string' ? [cert] : readPkcs12Certificates(pfx as Buffer, passphrase);
-    return Math.min(...chain.map((each) => Date.parse(new X509Certificate(each).validTo)));
-  } catch (error) {
-    if (error instanceof StoreError || error instanceof RangeError) return Number.POSITIVE_INFINITY;
-    throw error;
-  }
+/** Some authorities sign for 90 days, and renew after 60. */
+export const EXPIRY_WARNING_MS = 21 * 24 * 60 * 60 * 1_000;
+
+/** When the certificate of a server ends, or an earlier end of one that came with it, in milliseconds since 1970. */
+export function certificateEndMs({ cert }: TlsOptions): number {
+  const chain = certificatesOf(readPem(Buffer.from(String(cert))));
+  return Math.min(...chain.map((each) => Date.parse(new X509Certificate(each).validTo)));
 }

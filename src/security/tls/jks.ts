@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { derAt } from './der.ts';
-import { StoreError } from './store-error.ts';
+import type { StoreContent } from './store-content.ts';
+import { WrongPassword } from './store-error.ts';
 
 const MAGIC = 0xfeedfeed;
 /** Added to the password in the checksum of every store. */
@@ -8,24 +9,17 @@ const CHECKSUM_TEXT = 'Mighty Aphrodite';
 const HASH_BYTES = 20;
 const KEY_ENTRY = 1;
 
-export interface JksContent {
-  /** PKCS#8, DER. */
-  readonly keys: readonly { readonly key: Buffer; readonly chain: readonly Buffer[] }[];
-  /** DER. */
-  readonly trusted: readonly Buffer[];
-}
-
 export function isJks(bytes: Buffer): boolean {
   return bytes.length >= 4 && bytes.readUInt32BE(0) === MAGIC;
 }
 
 /** Reads Java's own format of key stores. As in Java, certificates can be read without the password. Throws StoreError. */
-export function readJks(bytes: Buffer, password: string, keyPassword = password): JksContent {
+export function readJks(bytes: Buffer, password: string): StoreContent {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const content = bytes.subarray(0, -HASH_BYTES);
   const checksum = createHash('sha1').update(secret).update(CHECKSUM_TEXT).update(content).digest();
   if (password !== '' && !checksum.equals(bytes.subarray(-HASH_BYTES)))
-    throw new StoreError('the password is wrong, or the file is damaged');
+    throw new WrongPassword('the password is wrong, or the file is damaged');
   let position = 8;
   const take = (length: number): Buffer => {
     position += length;
@@ -38,15 +32,16 @@ export function readJks(bytes: Buffer, password: string, keyPassword = password)
     if (version === 2) text();
     return Buffer.from(take(number()));
   };
-  const keys: { key: Buffer; chain: Buffer[] }[] = [];
+  const keys: StoreContent['keys'][number][] = [];
   const trusted: Buffer[] = [];
   for (let left = number(); left > 0; left--) {
     const kind = number();
     text();
     take(8);
     if (kind === KEY_ENTRY) {
-      const key = decryptedKey(take(number()), keyPassword);
-      keys.push({ key, chain: Array.from({ length: number() }, certificate) });
+      const entry = take(number());
+      const chain = Array.from({ length: number() }, certificate);
+      keys.push({ decrypt: (keyPassword) => decryptedKey(entry, keyPassword), chain });
     } else trusted.push(certificate());
   }
   return { keys, trusted };
@@ -69,7 +64,7 @@ function decryptedKey(entry: Buffer, password: string): Buffer {
     for (let i = at; i < Math.min(at + HASH_BYTES, encrypted.length); i++) key[i] = encrypted[i]! ^ stream[i - at]!;
   }
   if (!hash(secret, key).equals(wrapped.subarray(-HASH_BYTES))) {
-    throw new StoreError('the password of its private key is missing or wrong: set ssl.key.password');
+    throw new WrongPassword('the password of its private key is missing or wrong: set ssl.key.password');
   }
   return key;
 }

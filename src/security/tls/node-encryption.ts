@@ -1,7 +1,10 @@
 import type { ConnectionOptions, TLSSocket, TlsOptions } from 'node:tls';
-import { ConfigError, type LiveConfig, splitList } from '../../config/index.ts';
-import { certificateName } from './certificate-name.ts';
-import { tlsClientOptions, tlsFilesVersion, tlsOptions } from './server-options.ts';
+import { ConfigError, type LiveConfig } from '../../config/index.ts';
+import { principalNames } from '../acls/acl.ts';
+import { aclPolicy } from '../acls/acl-policy.ts';
+import { certificateOwner } from './certificate-owner.ts';
+import { protocolOf } from './port-protocol.ts';
+import { tlsClientOptions, tlsContext, tlsFilesVersion, type Warn } from './server-options.ts';
 
 /** How nodes encrypt their connections to each other. Both ends show a certificate. */
 export interface NodeEncryption {
@@ -14,21 +17,17 @@ export interface NodeEncryption {
   /** Changes when one of the files with certificates is replaced. */
   version(): string;
   /** Why a certificate that is trusted does not belong to a node, in a sentence; undefined if it does. */
-  refusal(socket: TLSSocket): string | undefined;
+  refusal(socket: Pick<TLSSocket, 'getPeerX509Certificate'>): string | undefined;
 }
 
-/** Kafka's usual name for the listener between controllers, whose settings are those between nodes. */
-const LISTENER = 'CONTROLLER';
-
-/** What listener.security.protocol.map says about a port that is not among `listeners`; PLAINTEXT if nothing. */
-export function protocolOf(config: LiveConfig, listener: string): string {
-  const pairs = splitList(config.string('listener.security.protocol.map')).map((pair) => pair.toUpperCase().split(':'));
-  return pairs.find(([name]) => name === listener)?.[1] ?? 'PLAINTEXT';
+/** The listener whose settings are those between nodes: the one that Kafka has between controllers. */
+export function nodeListener(config: LiveConfig): string {
+  return config.list('controller.listener.names')[0]?.toUpperCase() ?? 'CONTROLLER';
 }
 
 /** Undefined if nodes don't encrypt. Throws ConfigError. */
-export function nodeEncryption(config: LiveConfig): NodeEncryption | undefined {
-  const listener = config.list('controller.listener.names')[0]?.toUpperCase() ?? LISTENER;
+export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption | undefined {
+  const listener = nodeListener(config);
   const protocol = protocolOf(config, listener);
   if (protocol === 'PLAINTEXT') return undefined;
   if (protocol !== 'SSL') {
@@ -36,23 +35,32 @@ export function nodeEncryption(config: LiveConfig): NodeEncryption | undefined {
       `Invalid value for listener.security.protocol.map: nodes know each other by their certificates, so ${listener} must be SSL or PLAINTEXT, not ${protocol}.`,
     );
   }
-  const nameOf = certificateName(config.listenerText(listener, 'ssl.principal.mapping.rules'));
+  const ownerOf = certificateOwner(config.listenerText(listener, 'ssl.principal.mapping.rules'));
   const hasNameCheck = config.listenerText(listener, 'ssl.endpoint.identification.algorithm') !== '';
+  const policy = aclPolicy(config);
   return {
     isOptional: config.boolean('raft.ssl.optional'),
-    client: () => ({
-      ...tlsClientOptions(config, listener),
-      ...(hasNameCheck ? {} : { checkServerIdentity: () => undefined }),
-    }),
-    server: () => ({ ...tlsOptions(config, listener), requestCert: true, rejectUnauthorized: true }),
+    client() {
+      const context = tlsContext(config, listener);
+      // A trust store alone says who is a node.
+      const ca = context.ca ?? tlsClientOptions(config, listener).ca;
+      return {
+        ...context,
+        ca,
+        allowPartialTrustChain: true,
+        ...(hasNameCheck ? {} : { checkServerIdentity: () => undefined }),
+      };
+    },
+    server: () => ({ ...tlsContext(config, listener, warn), requestCert: true, rejectUnauthorized: true }),
     version: () => tlsFilesVersion(config, listener),
     refusal(socket) {
+      const certificate = socket.getPeerX509Certificate();
+      const owner = certificate === undefined ? 'it has no certificate' : ownerOf(certificate);
+      if (typeof owner === 'string') return owner;
       // Clients may have certificates of the same authority. As in Kafka, nodes are super users.
-      if (config.string('authorizer.class.name') === '') return undefined;
-      const user = `User:${nameOf(socket)}`;
-      const superUsers = config.string('super.users').split(';');
-      if (superUsers.some((name) => name.trim() === user)) return undefined;
-      return `${user} is not in super.users, as nodes have to be`;
+      const names = principalNames(owner);
+      if (policy === undefined || names.some((name) => policy.superUsers.has(name))) return undefined;
+      return `${names[0]} is not in super.users, as nodes have to be`;
     },
   };
 }

@@ -1,5 +1,6 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { StoreError } from './store-error.ts';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { type KeyStore, keyWithChain, readCertificate } from './store-content.ts';
+import { StoreError, WrongPassword } from './store-error.ts';
 
 export interface PemPart {
   readonly label: string;
@@ -32,32 +33,10 @@ export function certificatesOf(parts: readonly PemPart[]): string[] {
 }
 
 /** The private key and the certificates of a server, its own first, as TLS sends them. Throws StoreError. */
-export function readPemKeyStore(
-  parts: readonly PemPart[],
-  passphrase: string,
-): { readonly key: string; readonly cert: string } {
+export function readPemKeyStore(parts: readonly PemPart[], passphrase: string): KeyStore {
   const found = parts.find(({ label }) => label.endsWith('PRIVATE KEY'));
   if (found === undefined) throw new StoreError('it has no private key');
-  const key = readKey(found.text, passphrase);
-  const certificates = certificatesOf(parts).map(readCertificate);
-  if (certificates.length === 0) throw new StoreError('it has no certificate');
-  const chain: X509Certificate[] = [];
-  let next = certificates.find((each) => each.checkPrivateKey(key));
-  if (next === undefined) throw new StoreError('its private key belongs to none of its certificates');
-  while (next !== undefined) {
-    const last: X509Certificate = next;
-    chain.push(last);
-    next = certificates.find((each) => !chain.includes(each) && last.checkIssued(each));
-  }
-  return { key: key.export({ format: 'pem', type: 'pkcs8' }).toString(), cert: chain.join('') };
-}
-
-function readCertificate(pem: string): X509Certificate {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    throw new StoreError('one of its certificates is damaged');
-  }
+  return keyWithChain(readKey(found.text, passphrase), certificatesOf(parts).map(readCertificate));
 }
 
 function readKey(pem: string, passphrase: string): KeyObject {
@@ -67,6 +46,6 @@ function readKey(pem: string, passphrase: string): KeyObject {
     const isEncrypted = /ENCRYPTED/.test(pem);
     if (!isEncrypted) throw new StoreError('its private key is damaged');
     const what = passphrase === '' ? 'its private key is encrypted' : 'the password of its private key is wrong';
-    throw new StoreError(`${what}: set ssl.key.password`);
+    throw new WrongPassword(`${what}: set ssl.key.password`);
   }
 }

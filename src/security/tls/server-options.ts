@@ -1,77 +1,74 @@
+import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
-import { ConfigError, type LiveConfig } from '../../config/index.ts';
-import { StoreError } from './store-error.ts';
-import { readKeyStore, readTrustStore } from './stores.ts';
+import { ConfigError, type LiveConfig, readSecret, STORE_SETTINGS } from '../../config/index.ts';
+import { protocolOf } from './port-protocol.ts';
+import { algorithmsOf, keyStoreOf, type SslSettings, trustStoreOf } from './ssl-settings.ts';
+import { readTrustStore } from './stores.ts';
+
+/** Receives a sentence about a setting that has no effect, or not the one that its author may expect. */
+export type Warn = (sentence: string) => void;
 
 /** The settings of a listener for encryption, as node:tls takes them. Throws ConfigError. */
-export function tlsOptions(config: LiveConfig, listener: string): TlsOptions {
-  const text = (name: string): string | undefined => config.listenerText(listener, name) || undefined;
-  const clientAuth = text('ssl.client.auth');
-  const versions = (text('ssl.enabled.protocols') ?? '').split(',').map((each) => each.trim());
-  const ciphers = text('ssl.cipher.suites')?.split(',');
+export function tlsOptions(config: LiveConfig, listener: string, warn: Warn = () => {}): TlsOptions {
+  // As in Kafka, the setting for all listeners is not for those whose users log in (KIP-684).
+  const clientAuth =
+    protocolOf(config, listener) === 'SASL_SSL'
+      ? config.ownListenerText(listener, 'ssl.client.auth')
+      : config.listenerText(listener, 'ssl.client.auth');
   return {
-    ...keyStore(text, listener),
-    ca: trustStore(text),
+    ...tlsContext(config, listener, warn),
     requestCert: clientAuth === 'required' || clientAuth === 'requested',
     rejectUnauthorized: clientAuth === 'required',
-    minVersion: versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
-    maxVersion: versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
-    ...(ciphers === undefined ? {} : { ciphers: ciphers.map((each) => each.trim()).join(':') }),
   };
 }
 
-/**
- * How a node connects to this listener of others, with its own certificate as brokers of Kafka do among each other. Can be sent to
- * another thread. Throws ConfigError.
- */
-export function tlsClientOptions(config: LiveConfig, listener: string): ConnectionOptions {
-  const { key, cert, pfx, passphrase, ca } = tlsOptions(config, listener);
-  if (ca !== undefined) return { key, cert, pfx, passphrase, ca };
-  // Without authorities of its own, the listener has a public certificate, or signed it itself.
-  const own = typeof cert === 'string' ? [cert] : [];
-  return { key, cert, pfx, passphrase, ca: [...process.getBuiltinModule('node:tls').getCACertificates(), ...own] };
-}
-
-type Texts = (name: string) => string | undefined;
-
-function keyStore(text: Texts, listener: string): TlsOptions {
-  const passwords = { password: text('ssl.keystore.password'), keyPassword: text('ssl.key.password') };
-  const [key, chain] = [text('ssl.keystore.key'), text('ssl.keystore.certificate.chain')];
-  if (key !== undefined && chain !== undefined) {
-    return readingStore('ssl.keystore.key', () => readKeyStore(Buffer.from(`${key}\n${chain}`), passwords));
-  }
-  const file = text('ssl.keystore.location');
-  if (file === undefined) {
+/** The certificates and algorithms of a listener, for both ends of connections. Throws ConfigError. */
+export function tlsContext(config: LiveConfig, listener: string, warn: Warn = () => {}) {
+  const settings: SslSettings = {
+    text(name) {
+      const text = config.listenerText(listener, name);
+      const file = config.listenerFile(listener, name);
+      return file === undefined ? text : readSecret(file, name, readFileSync);
+    },
+    readFile: (path) => readFileSync(path),
+    warn,
+  };
+  const own = keyStoreOf(settings);
+  if (own === undefined) {
     throw new ConfigError(
       `The listener ${listener} is encrypted and has no certificate: set ssl.keystore.location, a PEM, PKCS#12 or JKS file with the private key and the certificate.`,
     );
   }
-  return readingStore(file, () => readKeyStore(readFileSync(file), passwords));
+  return { ...own, ca: trustStoreOf(settings), ...algorithmsOf(settings) };
 }
 
-function trustStore(text: Texts): string[] | undefined {
-  const certificates = text('ssl.truststore.certificates');
-  if (certificates !== undefined)
-    return readingStore('ssl.truststore.certificates', () => readTrustStore(Buffer.from(certificates)));
-  const file = text('ssl.truststore.location');
-  if (file === undefined) return undefined;
-  return readingStore(file, () => readTrustStore(readFileSync(file), text('ssl.truststore.password')));
+/**
+ * How the web process connects to this listener on its own node and on others. The trust store may be for clients only, so the
+ * listener's own certificates count too. Can be sent to another thread. Throws ConfigError.
+ */
+export function tlsClientOptions(config: LiveConfig, listener: string): ConnectionOptions {
+  const { key, cert, ca } = tlsContext(config, listener);
+  const others = ca ?? process.getBuiltinModule('node:tls').getCACertificates();
+  return { key, cert, allowPartialTrustChain: true, ca: [...others, ...readTrustStore(Buffer.from(cert))] };
 }
 
-function readingStore<Result>(place: string, read: () => Result): Result {
-  try {
-    return read();
-  } catch (error) {
-    const isExpected = error instanceof StoreError || error instanceof RangeError || 'code' in (error as object);
-    if (!isExpected) throw error;
-    throw new ConfigError(`Cannot use ${place}: ${(error as Error).message}.`, { cause: error });
-  }
-}
-
-/** Changes when one of the listener's files is replaced. */
+/** Changes when one of the listener's files is replaced, or a setting names another key or trust store. */
 export function tlsFilesVersion(config: LiveConfig, listener: string): string {
-  return ['ssl.keystore.location', 'ssl.truststore.location']
-    .map((name) => statSync(config.listenerText(listener, name), { throwIfNoEntry: false })?.mtimeMs ?? 0)
-    .join();
+  const parts = STORE_SETTINGS.map((name) => {
+    const text = config.listenerText(listener, name);
+    const file = name.endsWith('.location') ? text : config.listenerFile(listener, name);
+    return [text, file ? fileVersion(file) : ''];
+  });
+  return hash('sha256', JSON.stringify(parts));
+}
+
+/** Kubernetes and `cp -p` replace a file without a later time of modification. */
+function fileVersion(path: string): string {
+  try {
+    const { ino, size, mtimeMs, ctimeMs } = statSync(path);
+    return [ino, size, mtimeMs, ctimeMs].join();
+  } catch {
+    return 'missing';
+  }
 }

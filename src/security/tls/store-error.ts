@@ -2,3 +2,6 @@
 export class StoreError extends Error {
   override readonly name = 'StoreError';
 }
+
+/** Another password might open the store or its key. */
+export class WrongPassword extends StoreError {}

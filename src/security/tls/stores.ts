@@ -1,63 +1,72 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { SecureContextOptions } from 'node:tls';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { isJks, readJks } from './jks.ts';
 import { certificatesOf, readPem, readPemKeyStore } from './pem.ts';
-import { OUTDATED_PKCS12, readPkcs12Certificates } from './pkcs12.ts';
-import { StoreError } from './store-error.ts';
+import { readPkcs12 } from './pkcs12.ts';
+import { type KeyStore, keyWithChain, readCertificate, type StoreContent } from './store-content.ts';
+import { StoreError, WrongPassword } from './store-error.ts';
 
 const OTHER_FORMAT = 'it is not a PEM, PKCS#12 or JKS file, or it is damaged';
-/** What node:tls says about PKCS#12 files that it cannot use, and what that means. */
-const PKCS12_ERRORS: readonly (readonly [RegExp, string])[] = [
-  [/mac verify/i, 'the password is missing or wrong: set ssl.keystore.password'],
-  [/private key/i, 'it has no private key'],
-  [/unsupported/i, OUTDATED_PKCS12],
-];
+/** What OpenSSL reads after a TRUSTED CERTIFICATE: it is trusted for servers and for clients (X509_CERT_AUX). */
+const TRUST_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
-/** The private key and certificates of a server, in a form that node:tls takes. Finds out the format by itself. Throws StoreError. */
+/** The private key and certificates of a server or client. Finds out the format by itself. Throws StoreError. */
 export function readKeyStore(
   bytes: Buffer,
   { password = '', keyPassword }: { readonly password?: string | undefined; readonly keyPassword?: string | undefined },
-): Pick<SecureContextOptions, 'key' | 'cert' | 'pfx' | 'passphrase'> {
+): KeyStore {
   const pem = readPem(bytes);
-  if (pem.length > 0) return readPemKeyStore(pem, keyPassword ?? password);
-  if (!isJks(bytes)) {
-    checkPkcs12(bytes, password);
-    return { pfx: bytes, passphrase: password };
-  }
-  const [entry, ...others] = readJks(bytes, password, keyPassword).keys;
+  if (pem.length > 0) return withPasswords([keyPassword ?? password], (each) => readPemKeyStore(pem, each));
+  const [entry, ...others] = readBinary(bytes, password, 'ssl.keystore.password').keys;
   if (entry === undefined) throw new StoreError('it has no private key');
-  if (others.length > 0)
+  // Of a PKCS#12 file, OpenSSL takes the first key too.
+  if (others.length > 0 && isJks(bytes))
     throw new StoreError(`it has ${others.length + 1} private keys: leave only that of the server`);
-  const key = createPrivateKey({ key: entry.key, format: 'der', type: 'pkcs8' });
-  return { key: key.export({ format: 'pem', type: 'pkcs8' }), cert: entry.chain.map(toPem).join('') };
+  const key = withPasswords([keyPassword ?? password, password], entry.decrypt);
+  return keyWithChain(createPrivateKey({ key, format: 'der', type: 'pkcs8' }), entry.chain.map(readCertificate));
 }
 
-/** The authorities whose certificates are trusted, in PEM. Throws StoreError. */
+/** The certificates that are trusted, as node:tls takes them. Throws StoreError. */
 export function readTrustStore(bytes: Buffer, password = ''): string[] {
   const pem = readPem(bytes);
-  const found = pem.length > 0 ? certificatesOf(pem) : binaryCertificates(bytes, password).map(toPem);
+  const found =
+    pem.length > 0 ? certificatesOf(pem) : trustedOf(readBinary(bytes, password, 'ssl.truststore.password'));
   if (found.length === 0) throw new StoreError('it has no certificates');
-  return found;
+  return [...new Set(found.map((each) => trustAnchor(readCertificate(each))))];
 }
 
-function binaryCertificates(bytes: Buffer, password: string): readonly Buffer[] {
+/** As in Java, the certificate of a key counts too, but not its issuers. */
+function trustedOf({ keys, trusted }: StoreContent): readonly Buffer[] {
+  return [...trusted, ...keys.flatMap(({ chain }) => chain.slice(0, 1))];
+}
+
+/** Java trusts every authority of a trust store; OpenSSL only those that signed themselves, unless they are marked. */
+function trustAnchor(certificate: X509Certificate): string {
+  if (certificate.subject === certificate.issuer) return certificate.toString();
+  const lines = Buffer.concat([certificate.raw, TRUST_FOR_TLS])
+    .toString('base64')
+    .match(/.{1,64}/g)!;
+  return ['-----BEGIN TRUSTED CERTIFICATE-----', ...lines, '-----END TRUSTED CERTIFICATE-----', ''].join('\n');
+}
+
+function readBinary(bytes: Buffer, password: string, setting: string): StoreContent {
   try {
-    return isJks(bytes) ? readJks(bytes, password).trusted : readPkcs12Certificates(bytes, password);
+    return withPasswords([password], (each) => (isJks(bytes) ? readJks(bytes, each) : readPkcs12(bytes, each)));
   } catch (error) {
+    if (error instanceof WrongPassword) throw new StoreError(`${error.message}: set ${setting}`);
     throw error instanceof RangeError ? new StoreError(OTHER_FORMAT) : error;
   }
 }
 
-function checkPkcs12(pfx: Buffer, passphrase: string): void {
-  try {
-    // Loaded here, because most servers never need it.
-    process.getBuiltinModule('node:tls').createSecureContext({ pfx, passphrase });
-  } catch (error) {
-    const { message } = error as Error;
-    throw new StoreError(PKCS12_ERRORS.find(([pattern]) => pattern.test(message))?.[1] ?? OTHER_FORMAT);
+/** Settings lose the line break at the end of a secret, but the program that wrote the store may have kept it. */
+function withPasswords<Result>(passwords: readonly string[], open: (password: string) => Result): Result {
+  let failure: unknown;
+  for (const password of new Set(passwords.flatMap((each) => [each, `${each}\n`]))) {
+    try {
+      return open(password);
+    } catch (error) {
+      if (!(error instanceof WrongPassword)) throw error;
+      failure ??= error;
+    }
   }
-}
-
-function toPem(der: Buffer): string {
-  return new X509Certificate(der).toString();
+  throw failure;
 }

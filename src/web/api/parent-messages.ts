@@ -23,6 +23,8 @@ export interface NodeFacts {
   readonly dataDir: string | null;
   /** Port of /metrics; null if it is off. */
   readonly metricsPort: number | null;
+  /** Warnings about security settings that let in more clients than they seem to. */
+  readonly alerts?: readonly string[];
   /** The static broker settings, by name. */
   readonly settings: readonly (readonly [string, string])[];
 }

@@ -1,10 +1,11 @@
 import { formatAddress } from '../../../base/index.ts';
-import { describeSettings, type KafkaClient, ResourceType } from '../../../client/index.ts';
+import type { ConnectionSecurity, KafkaClient } from '../../../client/index.ts';
+import { askNode, httpPortOf } from '../../connection/node-http.ts';
 import { CommandError, InterruptedError } from '../../failure.ts';
 import { terminal } from '../../output/terminal.ts';
 
-/** From the Kafka port to that of the console, if that is not set. */
-const SEARCH_PORT_DISTANCE = 2_000;
+/** The first request starts the web process of a node, which takes long on a busy machine. */
+const START_MS_MAX = 30_000;
 
 export interface SqlColumn {
   readonly name: string;
@@ -37,50 +38,66 @@ export interface SqlRequest {
 }
 
 /** Where the brokers have their console, which answers queries. Throws CommandError if none has one. */
-export async function sqlAddress(client: KafkaClient): Promise<string> {
+export async function sqlAddress(client: KafkaClient, { tls }: ConnectionSecurity = {}): Promise<string> {
   const { brokers } = await client.metadata([]);
-  const reasons: string[] = [];
-  for (const { nodeId, host } of brokers) {
-    const resource = { resourceType: ResourceType.Broker, resourceName: String(nodeId) };
-    const [settings] = await describeSettings(client, [resource], ['search.port', 'kafka.port']);
-    const values = new Map(settings!.map(({ name, value }) => [name, value]));
-    const kafkaPort = Number(values.get('kafka.port') ?? 0);
-    const port = Number(values.get('search.port') ?? (kafkaPort > 0 ? kafkaPort + SEARCH_PORT_DISTANCE : -1));
-    if (port <= 0) {
-      reasons.push(`node ${nodeId} has no search.port`);
-      continue;
+  const reasons = new Set<string>();
+  for (const broker of brokers) {
+    const { port, protocols } = await httpPortOf(client, broker, 'search.port');
+    if (port <= 0) reasons.add(`node ${broker.nodeId} has no search.port`);
+    // The console follows one listener, which need not be that of this client.
+    for (const scheme of port <= 0 ? [] : tls === undefined ? ['http'] : ['https', 'http']) {
+      const url = `${scheme}://${formatAddress(broker.host, port)}`;
+      try {
+        await (
+          await askNode(`${url}/health`, tls === undefined ? {} : { tls }, {
+            signal: AbortSignal.timeout(START_MS_MAX),
+          })
+        ).body?.cancel();
+        return url;
+      } catch (error) {
+        reasons.add((error as Error).message);
+      }
     }
-    const url = `http://${formatAddress(host, port)}`;
-    const reason = await fetch(`${url}/health`, { signal: AbortSignal.timeout(10_000) }).then(
-      () => undefined,
-      (error: Error) => `${url} does not answer (${(error.cause as Error | undefined)?.message ?? error.message})`,
-    );
-    if (reason === undefined) return url;
-    reasons.push(reason);
+    if (protocols === undefined)
+      reasons.add('another port than the usual one needs --url, or DescribeConfigs on the cluster');
   }
-  throw new CommandError(`SQL needs the console of a Chronik node: ${reasons.join('; ')}`);
+  throw new CommandError(`SQL needs the console of a Chronik node: ${[...reasons].join('; ')}`);
 }
 
 /** Runs a query and returns the answer in a format of the server. Throws CommandError. */
-export async function postQuery(url: string, request: SqlRequest, format: string): Promise<Response> {
+export async function postQuery(
+  url: string,
+  request: SqlRequest,
+  format: string,
+  security?: ConnectionSecurity,
+): Promise<Response> {
   const { interrupted } = terminal();
-  const response = await fetch(`${url}/_sql`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ ...request, format }),
-    ...(interrupted === undefined ? {} : { signal: interrupted }),
-  }).catch((error: Error) => {
-    if (interrupted?.aborted === true) throw new InterruptedError('interrupted');
-    throw new CommandError(`${url} does not answer (${(error.cause as Error | undefined)?.message ?? error.message})`);
-  });
+  const response = await askNode(`${url}/_sql`, security, { json: { ...request, format }, signal: interrupted }).catch(
+    (error: Error) => {
+      throw interrupted?.aborted === true ? new InterruptedError('interrupted') : error;
+    },
+  );
   if (response.ok) return response;
   const problem = (await response.json().catch(() => undefined)) as SqlProblem | undefined;
+  if (response.status === 401) {
+    const reason =
+      security?.tls !== undefined && url.startsWith('http:')
+        ? 'it does not encrypt, so the password was not sent'
+        : problem?.error;
+    throw new CommandError(
+      `the login at ${url} has failed (${reason}); the console takes a name and password from --command-config`,
+    );
+  }
   throw problemError(request.query, problem ?? { error: `${url} answers ${response.status}` });
 }
 
 /** Runs a query and tells what happens, until its end. Throws CommandError. */
-export async function* queryEvents(url: string, request: SqlRequest): AsyncGenerator<SqlEvent, void> {
-  const response = await postQuery(url, request, 'events');
+export async function* queryEvents(
+  url: string,
+  request: SqlRequest,
+  security?: ConnectionSecurity,
+): AsyncGenerator<SqlEvent, void> {
+  const response = await postQuery(url, request, 'events', security);
   let rest = '';
   const decoder = new TextDecoder();
   for await (const piece of response.body!) {

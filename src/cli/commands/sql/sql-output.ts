@@ -19,11 +19,11 @@ export interface SqlOptions extends Omit<GlobalOptions, 'output'>, WatchOptions 
 /** Runs a query and writes its rows in the format of `--output`. */
 export async function showQuery(url: string, query: string, options: SqlOptions, output: Writable): Promise<void> {
   const request = { query, limit: options.limit, timeout_secs: options.timeout };
-  if (options.output === 'table') return showTable(url, request);
+  if (options.output === 'table') return showTable(url, request, options);
   if (options.output === 'parquet' && (output as { isTTY?: boolean }).isTTY === true)
     throw new UsageError('Parquet is no text: write it to a file with > result.parquet');
   const format = options.output === 'json' ? 'ndjson' : options.output;
-  const response = await postQuery(url, request, format);
+  const response = await postQuery(url, request, format, options.security);
   const printer = new Printer(output);
   try {
     for await (const piece of Readable.fromWeb(response.body as never))
@@ -35,12 +35,16 @@ export async function showQuery(url: string, query: string, options: SqlOptions,
 
 const NUMBER = /^(U?(TINY|SMALL|BIG|HUGE)?INT(EGER)?|DOUBLE|FLOAT|DECIMAL\b.*)$/;
 
-async function showTable(url: string, request: Parameters<typeof queryEvents>[1]): Promise<void> {
+async function showTable(
+  url: string,
+  request: Parameters<typeof queryEvents>[1],
+  { security }: SqlOptions,
+): Promise<void> {
   const progress = new SqlProgress();
   const rows: string[][] = [];
   let columns: readonly SqlColumn[] = [];
   try {
-    for await (const event of queryEvents(url, request)) {
+    for await (const event of queryEvents(url, request, security)) {
       if (event.columns !== undefined) columns = event.columns;
       if (event.progress !== undefined) progress.show(event.progress);
       for (const row of event.rows ?? []) rows.push(row.map((cell) => cell ?? 'NULL'));

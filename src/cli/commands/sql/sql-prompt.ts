@@ -2,6 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { contextsPath } from '../../connection/contexts.ts';
+import { askNode } from '../../connection/node-http.ts';
 import { CommandError } from '../../failure.ts';
 import { displayLines } from '../../output/display-text.ts';
 import { note } from '../../output/output.ts';
@@ -19,7 +20,7 @@ const HELP = `A query ends with a semicolon, or with the line if it is a whole o
 
 /** Asks for queries and shows their results until the user has enough. */
 export async function promptQueries(url: string, options: SqlOptions): Promise<void> {
-  const tables = await tableNames(url);
+  const tables = await tableNames(url, options);
   const words = [...new Set([...WORDS, ...tables])];
   const lines = createInterface({
     input: process.stdin,
@@ -78,8 +79,8 @@ function shortcut(line: string): string {
     : `select column_name, column_type from (describe ${table})`;
 }
 
-async function tableNames(url: string): Promise<string[]> {
-  const response = await fetch(`${url}/_sql/tables?limit=10000`).catch(() => undefined);
+async function tableNames(url: string, { security }: SqlOptions): Promise<string[]> {
+  const response = await askNode(`${url}/_sql/tables?limit=10000`, security).catch(() => undefined);
   if (response?.ok !== true) return [];
   const { tables } = (await response.json()) as { readonly tables: readonly { readonly name: string }[] };
   return tables.map(({ name }) => name);

@@ -50,7 +50,9 @@ export function addSqlCommand(
     .action(async (query: string | undefined, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<SqlOptions>();
       const text = await readQuery(query, options, input);
-      const url = options.url?.replace(/\/$/, '') ?? (await withKafka(options as never, sqlAddress));
+      const url =
+        options.url?.replace(/\/$/, '') ??
+        (await withKafka(options as never, (client) => sqlAddress(client, options.security)));
       if (text === undefined) return (await import('./sql-prompt.ts')).promptQueries(url, options);
       return watch({ ...options, output: options.output === 'table' ? 'table' : 'json' }, () =>
         showQuery(url, text, options, output),

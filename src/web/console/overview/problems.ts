@@ -23,6 +23,7 @@ export function problemsOf(
   cluster: ClusterFacts,
   brokers: readonly BrokerSnapshot[],
   histories: readonly (NodeHistory | MissingHistory)[],
+  alerts: readonly string[] = [],
 ): Problem[] {
   const problems = [
     ...controllerProblems(cluster),
@@ -31,8 +32,13 @@ export function problemsOf(
     ...brokers.flatMap(diskProblems),
     ...underReplicated(cluster.underReplicated),
     ...histories.flatMap(busyNodes),
+    ...alerts.map(securityProblem),
   ];
   return problems.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+function securityProblem(advice: string): Problem {
+  return { tone: 'bad', text: 'This node is less protected than it seems', advice, path: ['nodes'] };
 }
 
 function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] {

@@ -34,7 +34,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
-        problems: problemsOf(cluster, snapshot.brokers, histories),
+        problems: problemsOf(cluster, snapshot.brokers, histories, services.node.facts.alerts),
       };
     },
   );

@@ -1,0 +1,80 @@
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
+import {
+  type ClientLogin,
+  type ConnectionSecurity,
+  describeSettings,
+  type KafkaClient,
+  KafkaError,
+  ResourceType,
+  tlsFailure,
+} from '../../client/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { CommandError } from '../failure.ts';
+
+/** From the Kafka port to the others, if they are not set. */
+const DISTANCES = { 'metrics.port': 1_000, 'search.port': 2_000 } as const;
+const PROTOCOLS = 'listener.security.protocol.map';
+
+/**
+ * Finds an HTTP port of a node; 0 or less if it has none. For a user who may not read the settings of brokers, it is the usual one, and
+ * `protocols` is undefined.
+ */
+export async function httpPortOf(
+  client: KafkaClient,
+  { nodeId, port: brokerPort }: { readonly nodeId: number; readonly port: number },
+  setting: keyof typeof DISTANCES,
+): Promise<{ readonly port: number; readonly protocols?: string }> {
+  try {
+    const resource = { resourceType: ResourceType.Broker, resourceName: String(nodeId) };
+    const [settings] = await describeSettings(client, [resource], [setting, 'kafka.port', PROTOCOLS]);
+    const values = new Map(settings!.map(({ name, value }) => [name, value]));
+    const kafkaPort = Number(values.get('kafka.port') ?? 0);
+    const port = Number(values.get(setting) ?? (kafkaPort > 0 ? kafkaPort + DISTANCES[setting] : -1));
+    return { port, protocols: values.get(PROTOCOLS) ?? '' };
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.is(ErrorCode.CLUSTER_AUTHORIZATION_FAILED))) throw error;
+    return { port: brokerPort + DISTANCES[setting] };
+  }
+}
+
+/** Like `fetch`, with the certificates and the login of the command. With `json` it is a POST. Throws CommandError without an answer. */
+export async function askNode(
+  url: string,
+  { tls, login }: ConnectionSecurity = {},
+  { json, signal }: { readonly json?: object; readonly signal?: AbortSignal | undefined } = {},
+): Promise<Response> {
+  const isEncrypted = url.startsWith('https:');
+  const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
+  // Who asks for encryption has not agreed to send a password without it.
+  const mayLogIn = login !== undefined && (isEncrypted || tls === undefined);
+  const headers = {
+    ...(mayLogIn ? { authorization: await authorizationOf(login) } : {}),
+    ...(json === undefined ? {} : { 'content-type': 'application/json' }),
+  };
+  try {
+    const asked = request(url, {
+      ...(isEncrypted ? tls : {}),
+      method: json === undefined ? 'GET' : 'POST',
+      headers,
+      signal,
+      agent: false,
+    });
+    // Errors after the headers reach the reader of the response.
+    asked.on('error', () => {}).end(JSON.stringify(json));
+    const [response] = (await once(asked, 'response')) as [IncomingMessage];
+    return new Response(Readable.toWeb(response) as ReadableStream, { status: response.statusCode! });
+  } catch (error) {
+    const { origin } = URL.parse(url) ?? { origin: url };
+    const [failure, { message, code }] = [tlsFailure(error), error as NodeJS.ErrnoException];
+    throw new CommandError(
+      failure === undefined ? `${origin} does not answer (${message || code})` : `${origin}: ${failure}`,
+    );
+  }
+}
+
+async function authorizationOf(login: ClientLogin): Promise<string> {
+  if (login.mechanism === 'OAUTHBEARER') return `Bearer ${await login.token()}`;
+  return `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
+}

@@ -1,0 +1,152 @@
+import { readFile, stat } from 'node:fs/promises';
+import type { ConnectionOptions } from 'node:tls';
+import { fileURLToPath } from 'node:url';
+import type { JWTVerifyGetKey } from 'jose';
+import type { Clock, Logger } from '../../base/index.ts';
+import { askIssuer } from './issuer-request.ts';
+
+/** Between two requests, so that tokens with invented keys cannot flood the issuer. */
+const REQUEST_PAUSE_MS = 1_000;
+/** How long a login waits for newer keys if there are older ones. */
+const PATIENCE_MS = 2_000;
+const WARNING_PAUSE_MS = 60_000;
+
+export interface KeySource {
+  /** Where the public keys of the issuer are (JWKS): http:, https: or file:. */
+  readonly keys: URL;
+  /** Keys are fetched again after this time, or when a token names an unknown one. */
+  readonly keysMsMax: number;
+  /** For https:. Called for each request, so that a renewed trust store counts. */
+  readonly tls?: () => ConnectionOptions;
+}
+
+/** The public keys of an issuer of tokens. As in Kafka, the latest ones stay in use while no others can be got. */
+export class IssuerKeys {
+  readonly #source: KeySource;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #closing = new AbortController();
+  #keys: JWTVerifyGetKey | undefined;
+  #loading: Promise<void> | undefined;
+  /** Why the latest attempt has failed. */
+  #failure: string | undefined;
+  #loadedMs = Number.NEGATIVE_INFINITY;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+  #fileVersion = '';
+
+  constructor(source: KeySource, clock: Clock, logger: Logger) {
+    this.#source = source;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Rejects if there have never been any. */
+  async current(): Promise<JWTVerifyGetKey> {
+    const loading = this.refreshIfDue();
+    if (this.#keys === undefined || this.#isFile) await loading;
+    // During an outage, logins do not wait for each attempt.
+    else if (loading !== undefined && this.#failure === undefined) await this.#atMost(PATIENCE_MS, loading);
+    if (this.#keys === undefined) throw new Error(`there are no keys from ${this.#place}: ${this.#failure}`);
+    return this.#keys;
+  }
+
+  /** For a token with an unknown key: the issuer may have a new one. */
+  async refreshed(): Promise<JWTVerifyGetKey> {
+    await this.#load();
+    return this.#keys!;
+  }
+
+  /** To be called at the start and now and then, so that the keys are recent when an outage begins. Never rejects. */
+  refreshIfDue(): Promise<void> | undefined {
+    const isDue = this.#isFile || this.#clock.monotonicMs() - this.#loadedMs >= this.#source.keysMsMax;
+    return isDue ? this.#load() : undefined;
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  get #isFile(): boolean {
+    return this.#source.keys.protocol === 'file:';
+  }
+
+  /** Without a password that the address may have. */
+  get #place(): string {
+    const { protocol, host, pathname } = this.#source.keys;
+    return `${protocol}//${host}${pathname}`;
+  }
+
+  #load(): Promise<void> {
+    this.#loading ??= this.#replaceKeys().finally(() => {
+      this.#loading = undefined;
+    });
+    return this.#loading;
+  }
+
+  async #replaceKeys(): Promise<void> {
+    try {
+      // Loaded here, because most servers never need it.
+      const { createLocalJWKSet } = await import('jose');
+      const text = await (this.#isFile ? this.#changedFile() : this.#fetch());
+      if (text !== undefined) this.#keys = createLocalJWKSet(keySetOf(text));
+      this.#loadedMs = this.#clock.monotonicMs();
+      this.#failure = undefined;
+    } catch (error) {
+      this.#fileVersion = '';
+      this.#noteFailure((error as Error).message);
+    }
+  }
+
+  async #changedFile(): Promise<string | undefined> {
+    const path = fileURLToPath(this.#source.keys);
+    const { ino, size, mtimeMs } = await stat(path);
+    const [known, found] = [this.#fileVersion, [ino, size, mtimeMs].join()];
+    this.#fileVersion = found;
+    return found === known ? undefined : readFile(path, 'utf8');
+  }
+
+  async #fetch(): Promise<string> {
+    const pauseMs = this.#askedMs + REQUEST_PAUSE_MS - this.#clock.monotonicMs();
+    if (pauseMs > 0) await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
+    this.#askedMs = this.#clock.monotonicMs();
+    const { keys, tls } = this.#source;
+    const { status, text } = await askIssuer(keys, { tls: tls?.(), signal: this.#closing.signal });
+    if (status !== 200) throw new Error(`it answers with the status ${status}`);
+    return text;
+  }
+
+  #noteFailure(reason: string): void {
+    const advice = /certificate/.test(reason)
+      ? ' (set ssl.truststore.location among the options of sasl.jaas.config)'
+      : '';
+    this.#failure = reason + advice;
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#closing.signal.aborted || nowMs < this.#warnedMs + WARNING_PAUSE_MS) return;
+    this.#warnedMs = nowMs;
+    const effect = this.#keys === undefined ? 'all tokens are refused' : 'the former keys stay in use';
+    this.#logger.warn(
+      {},
+      `cannot get the keys of the issuer from ${this.#place}: ${this.#failure}; ${effect} until that works`,
+    );
+  }
+
+  #atMost(timeoutMs: number, work: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#clock.setTimer(timeoutMs, resolve);
+      void work.then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+}
+
+/** The parser's own message would quote the text, which may be a secret that was named by mistake. */
+function keySetOf(text: string) {
+  try {
+    return JSON.parse(text.replace(/^\ufeff/, ''));
+  } catch {
+    throw new Error('it is not JSON');
+  }
+}

@@ -1,0 +1,84 @@
+import { readFileSync } from 'node:fs';
+import { ConfigError, decodeText, type LiveConfig } from '../../config/index.ts';
+import type { Warn } from '../tls/server-options.ts';
+import { type LoginModule, parseJaas, parseJaasFile } from './jaas.ts';
+
+const FILE_SETTING = 'java.security.auth.login.config';
+const SECTION = 'KafkaServer';
+const MODULES: Readonly<Record<string, string>> = { PLAIN: 'PlainLoginModule', OAUTHBEARER: 'OAuthBearerLoginModule' };
+
+/** The options of the login module for one mechanism on one listener. Knows which of them nobody has asked for. */
+export class JaasOptions {
+  readonly #options: ReadonlyMap<string, string>;
+  readonly #unread: Set<string>;
+
+  constructor(options: ReadonlyMap<string, string>) {
+    this.#options = options;
+    this.#unread = new Set(options.keys());
+  }
+
+  get names(): readonly string[] {
+    return [...this.#options.keys()];
+  }
+
+  get unread(): readonly string[] {
+    return [...this.#unread];
+  }
+
+  get(name: string): string | undefined {
+    this.#unread.delete(name);
+    return this.#options.get(name);
+  }
+}
+
+/** From sasl.jaas.config, or else from the JAAS file, as in Kafka. Throws ConfigError. */
+export function listenerJaas(config: LiveConfig, listener: string, mechanism: string, warn: Warn): JaasOptions {
+  // One that does not name its mechanism has the users of PLAIN.
+  const text =
+    mechanism === 'PLAIN'
+      ? config.listenerText(listener, 'sasl.jaas.config', mechanism)
+      : (config.ownListenerText(`${listener}.${mechanism}`, 'sasl.jaas.config') ?? '');
+  if (text === '') return new JaasOptions(optionsInFile(config.string(FILE_SETTING), listener, mechanism, warn));
+  const module = parseJaas(text);
+  if (typeof module !== 'string') return new JaasOptions(module.options);
+  const problem = `Cannot use sasl.jaas.config of the listener ${listener} for ${mechanism}: ${module}.`;
+  if (mechanism === 'PLAIN') throw new ConfigError(problem);
+  warn(problem);
+  return new JaasOptions(new Map());
+}
+
+/** A file that cannot be used does not stop the start: KAFKA_OPTS may be set for Kafka's tools on the same machine. */
+function optionsInFile(path: string, listener: string, mechanism: string, warn: Warn): ReadonlyMap<string, string> {
+  const options = new Map<string, string>();
+  if (path === '') return options;
+  const sections = readJaasFile(path);
+  const own = `${listener.toLowerCase()}.${SECTION}`;
+  const modules = typeof sections === 'string' ? undefined : (sections.get(own) ?? sections.get(SECTION));
+  if (modules === undefined) {
+    const reason = typeof sections === 'string' ? sections : `it has no section ${SECTION} or ${own}`;
+    warn(`The JAAS file ${path} has no effect: ${reason}.`);
+    return options;
+  }
+  for (const module of modules) {
+    const kind = module.name.split('.').at(-1)!;
+    if (![...Object.values(MODULES), 'ScramLoginModule'].includes(kind))
+      warn(`${module.name} in the JAAS file ${path} has no effect: Java classes cannot run here.`);
+    if (kind !== (MODULES[mechanism] ?? 'ScramLoginModule')) continue;
+    for (const [name, value] of module.options) {
+      // Java would put a system property there; the text itself must not become a password.
+      if (/\$\{.+\}/.test(value))
+        warn(`${name} in the JAAS file ${path} has no effect: write its value instead of \${…}.`);
+      else if (!options.has(name)) options.set(name, value);
+    }
+  }
+  return options;
+}
+
+/** Returns the sections, or what is wrong in a sentence. */
+export function readJaasFile(path: string): ReadonlyMap<string, readonly LoginModule[]> | string {
+  try {
+    return parseJaasFile(decodeText(readFileSync(path), path, 'latin1'));
+  } catch (error) {
+    return (error as Error).message;
+  }
+}

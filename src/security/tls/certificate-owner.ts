@@ -1,0 +1,22 @@
+import type { X509Certificate } from 'node:crypto';
+import type { Principal } from '../../api/index.ts';
+import { distinguishedName, formerDistinguishedName } from './distinguished-name.ts';
+import { readMappingRules } from './mapping-rules.ts';
+
+/**
+ * Returns a function that says whose a trusted certificate is, after ssl.principal.mapping.rules; or in a sentence why it is nobody's.
+ * Throws ConfigError.
+ */
+export function certificateOwner(rules: string): (certificate: X509Certificate) => Principal | string {
+  const { userOf, formerUserOf } = readMappingRules(rules);
+  return (certificate) => {
+    const [subject, formerSubject] = [distinguishedName(certificate), formerDistinguishedName(certificate)];
+    const formerName = formerUserOf(formerSubject);
+    // Rules that were written for the former spelling of a name still admit it.
+    const name = userOf(subject) ?? (formerSubject === subject ? undefined : formerName);
+    if (name === undefined) return `no rule of ssl.principal.mapping.rules matches its certificate, ${subject}`;
+    return formerName === undefined || formerName === name
+      ? { type: 'User', name }
+      : { type: 'User', name, formerName };
+  };
+}

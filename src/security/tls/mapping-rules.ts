@@ -1,0 +1,90 @@
+import { ConfigError } from '../../config/index.ts';
+import { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
+
+/** Returns the user for a distinguished name, or undefined if it does not fit. */
+type Rule = (name: string) => string | undefined;
+
+/** ssl.principal.mapping.rules: the first rule that fits counts. */
+export interface MappingRules {
+  /** As Kafka's SslPrincipalMapper applies them. */
+  readonly userOf: Rule;
+  /** As release 0.2 did: with JavaScript's patterns and replacements. */
+  readonly formerUserOf: Rule;
+}
+
+/** `RULE:^CN=(.*?),OU=.*$/$1/L,DEFAULT`: a pattern, what replaces it, and optionally L or U for lower or upper case. */
+const RULE = /\s*(?:(DEFAULT)|RULE:((?:[^/\\]|\\.)*)\/((?:[^/\\]|\\.)*)\/([LU]?))?\s*(?:,|$)/y;
+
+/** Throws ConfigError. */
+export function readMappingRules(given: string): MappingRules {
+  const text = given.trim() || 'DEFAULT';
+  const [rules, formerRules]: [Rule[], Rule[]] = [[], []];
+  for (let position = 0; position < text.length; position = RULE.lastIndex) {
+    RULE.lastIndex = position;
+    const match = RULE.exec(text);
+    const refusal = (reason: string): ConfigError =>
+      new ConfigError(`Invalid value for ssl.principal.mapping.rules at "${text.slice(position)}": ${reason}.`);
+    if (match === null)
+      throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, divided by commas');
+    const [, isDefault, pattern, replacement = '', letters = ''] = match;
+    if (isDefault !== undefined) for (const list of [rules, formerRules]) list.push((name) => name);
+    if (pattern === undefined) continue;
+    try {
+      rules.push(withCase(javaRule(translateJavaPattern(pattern), replacement), letters));
+    } catch (error) {
+      if (error instanceof SyntaxError)
+        throw refusal(`its pattern cannot be used: ${error.message.split(': ').at(-1)}`);
+      throw error;
+    }
+    formerRules.push(withCase(formerRule(pattern, replacement), letters));
+  }
+  return { userOf: firstOf(rules), formerUserOf: firstOf(formerRules) };
+}
+
+function firstOf(rules: readonly Rule[]): Rule {
+  return (name) => rules.reduce<string | undefined>((found, rule) => found ?? rule(name), undefined);
+}
+
+function withCase(rule: Rule, letters: string): Rule {
+  if (letters === '') return rule;
+  return (name) => (letters === 'L' ? rule(name)?.toLowerCase() : rule(name)?.toUpperCase());
+}
+
+/** The pattern must match the whole name, and then every match of it is replaced. */
+function javaRule(pattern: JavaPattern, replacement: string): Rule {
+  const [whole, each] = [new RegExp(`^(?:${pattern.source})$`, 'v'), new RegExp(pattern.source, 'gv')];
+  return (name) => {
+    if (!whole.test(name)) return undefined;
+    let [user, end] = ['', 0];
+    for (const match of name.matchAll(each)) {
+      user += name.slice(end, match.index) + expanded(replacement, match, pattern);
+      end = match.index + match[0].length;
+    }
+    return user + name.slice(end);
+  };
+}
+
+/** A reference takes as many digits as name a group; one to a group that does not exist is plain text. */
+function expanded(replacement: string, match: RegExpExecArray, { groupCount, names }: JavaPattern): string {
+  const group = (number: number | undefined): string =>
+    number === 0 ? match[0] : (match.groups?.[`g${number}`] ?? '');
+  return replacement.replaceAll(
+    /\\(.)|\$\{(\w+)\}|\$(\d+)/gs,
+    (text, escaped?: string, name?: string, digits?: string) => {
+      if (digits === undefined) return escaped ?? group(names.get(name!));
+      let length = digits.length;
+      while (length > 0 && Number(digits.slice(0, length)) > groupCount) length--;
+      return length === 0 ? text : group(Number(digits.slice(0, length))) + digits.slice(length);
+    },
+  );
+}
+
+function formerRule(source: string, replacement: string): Rule {
+  try {
+    const pattern = new RegExp(`^(?:${source})$`);
+    return (name) => (pattern.test(name) ? name.replace(pattern, replacement) : undefined);
+  } catch {
+    // Release 0.2 did not start with this rule.
+    return () => undefined;
+  }
+}

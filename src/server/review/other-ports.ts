@@ -1,0 +1,114 @@
+import { X509Certificate } from 'node:crypto';
+import { formatAddress } from '../../base/index.ts';
+import { ConfigError } from '../../config/index.ts';
+import { configuredPasswords, nodeEncryption, protocolOf, tlsOptions } from '../../security/index.ts';
+import { METRICS_LISTENER } from '../http-endpoint.ts';
+import { type WebAccess, webAccess } from '../web-access.ts';
+import { passwordOwners, warnOfClientAuth } from './listener-ports.ts';
+import { encryptionOf, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
+
+/** Reviews the port for other nodes, or for the event loops of a node that is alone. Throws ConfigError. */
+export function reviewNodePort({ options, config, policy, warn }: ReviewContext): PortReview[] {
+  const isAlone = options.mode === 'standalone';
+  if (isAlone && config.number('cores') === 1) return [];
+  const port = isAlone
+    ? { name: 'Event loops', address: '127.0.0.1:0' }
+    : { name: 'Other nodes', address: formatAddress(options.raft!.host, options.raft!.port) };
+  const everything = 'may read and change everything';
+  const encryption = nodeEncryption(config, warn);
+  if (encryption === undefined) {
+    if (!isAlone && (policy !== undefined || options.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT'))) {
+      warn(
+        `Nodes neither encrypt nor log in among each other, whatever the listener between brokers is: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
+      );
+    }
+    return [{ ...port, ...encryptionOf(undefined), logins: [], anonymous: everything }];
+  }
+  const tls = encryption.server();
+  const refusal = encryption.refusal({ getPeerX509Certificate: () => new X509Certificate(String(tls.cert)) });
+  if (refusal !== undefined) warn(`Other nodes with these settings refuse this one: ${refusal}.`);
+  const login =
+    trustedIssuers(tls, 'The port for other nodes', warn) + (policy === undefined ? '' : ' of a super user');
+  const anonymous = encryption.isOptional ? `${everything} (raft.ssl.optional)` : REFUSED;
+  return [{ ...port, ...encryptionOf(tls), logins: [login], anonymous }];
+}
+
+/** Reviews the port of /metrics and /health. Throws ConfigError. */
+export function reviewMetricsPort(context: ReviewContext): PortReview[] {
+  const { options, config, warn } = context;
+  if (options.metricsPort === null) return [];
+  const protocol = protocolOf(config, METRICS_LISTENER);
+  const tls = protocol.endsWith('SSL') ? tlsOptions(config, METRICS_LISTENER, warn) : undefined;
+  const logins = config.string('metrics.token') === '' ? [] : ['the token in metrics.token'];
+  if (protocol.startsWith('SASL')) {
+    const owners = passwordOwners(configuredPasswords(config, METRICS_LISTENER, warn));
+    logins.push(`password, for those who may describe the cluster: ${owners}`);
+  }
+  const anonymous = logins.length === 0 ? 'may read /metrics and /health' : 'may read /health';
+  if (tls?.rejectUnauthorized === true) logins.push(`all need ${trustedIssuers(tls, 'The metrics port', warn)}`);
+  else if (protocol === 'SASL_SSL' && config.ownListenerText(METRICS_LISTENER, 'ssl.client.auth') === undefined)
+    warnOfClientAuth(context, METRICS_LISTENER);
+  const address = formatAddress(options.kafka.host, options.metricsPort);
+  return [
+    {
+      name: 'Metrics',
+      address,
+      ...encryptionOf(tls),
+      logins,
+      anonymous: tls?.rejectUnauthorized === true ? REFUSED : anonymous,
+    },
+  ];
+}
+
+/** Reviews the ports of console, search, SQL and the schema registry. Throws ConfigError. */
+export function reviewWebPorts(context: ReviewContext): PortReview[] {
+  const { options, config } = context;
+  const access = options.searchPort === null ? undefined : accessOf(context);
+  if (access === undefined) return [];
+  const review = access.hasLogin ? webWithLogin(context, access) : openWeb(context);
+  const ports = [options.searchPort!, config.string('schema.registry.port')].filter((port) => port !== '');
+  return ports.map((port) => ({
+    name: 'Console, search, SQL, schema registry',
+    address: formatAddress(options.kafka.host, port),
+    ...review,
+  }));
+}
+
+/** Undefined if the port stays closed, which the log says when it would be opened. */
+function accessOf({ options, config }: ReviewContext): WebAccess | undefined {
+  try {
+    return webAccess(options, config);
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+function webWithLogin(
+  { options, config, warn }: ReviewContext,
+  access: WebAccess,
+): Omit<PortReview, 'name' | 'address'> {
+  const { name, protocol } = options.listeners[access.listener]!;
+  const tls = protocol === 'SASL_SSL' ? tlsOptions(config, name) : undefined;
+  if (tls?.rejectUnauthorized === true)
+    warn(
+      `The console takes the passwords of the listener ${name} without a client certificate: to close it, set search.port=-1.`,
+    );
+  const encryption = encryptionOf(tls === undefined ? undefined : { ...tls, requestCert: false });
+  return { ...encryption, logins: [`name and password, as on the listener ${name}`], anonymous: REFUSED };
+}
+
+function openWeb({ options, config, warn }: ReviewContext): Omit<PortReview, 'name' | 'address'> {
+  const [first] = options.listeners;
+  if (first!.protocol !== 'PLAINTEXT')
+    warn(
+      `The console listens at the address of the listener ${first!.name}, but without encryption or a login: to close it, set search.port=-1.`,
+    );
+  const users = config.boolean('schema.registry.auth.enabled') ? config.list('schema.registry.users') : undefined;
+  return {
+    ...encryptionOf(undefined),
+    logins:
+      users === undefined ? [] : [`for the schema registry only: the ${users.length} users in schema.registry.users`],
+    anonymous: `may read all records, and change what console.changes=${config.string('console.changes')} allows`,
+  };
+}

@@ -1,0 +1,71 @@
+import { protocolMap, type ServerOptions, TrackedConfig } from '../../config/index.ts';
+import { aclPolicy, nodeListener } from '../../security/index.ts';
+import { METRICS_LISTENER } from '../http-endpoint.ts';
+import { reviewListener } from './listener-ports.ts';
+import { reviewMetricsPort, reviewNodePort, reviewWebPorts } from './other-ports.ts';
+import type { PortReview, ReviewContext } from './port.ts';
+
+const PROTOCOLS = 'listener.security.protocol.map';
+
+/** What the security settings of a server amount to. */
+export interface SecurityReview {
+  readonly ports: readonly PortReview[];
+  /** Sentences; `alerts` are among them. */
+  readonly warnings: readonly string[];
+  /** Warnings that the console shows too. */
+  readonly alerts: readonly string[];
+}
+
+/**
+ * Reads the security settings with the functions by which the server does, and starts nothing. A setting that none of them asks for is
+ * named in a warning. Throws ConfigError.
+ */
+export function reviewSecurity(options: ServerOptions): SecurityReview {
+  const config = new TrackedConfig(options.settings);
+  const [warnings, alerts] = [new Set<string>(), new Set<string>()];
+  const context: ReviewContext = {
+    options,
+    config,
+    policy: aclPolicy(config),
+    warn: (sentence) => void warnings.add(sentence),
+    alert: (sentence) => void alerts.add(sentence),
+  };
+  const ports = [
+    ...options.listeners.map((listener) => reviewListener(context, listener)),
+    ...reviewNodePort(context),
+    ...reviewMetricsPort(context),
+    ...reviewWebPorts(context),
+  ];
+  const names = [...options.listeners.map(({ name }) => name), nodeListener(config), METRICS_LISTENER];
+  warnOfProtocols(context, names);
+  if (config.string('secure') !== '') warnOfOpenPorts(context, ports);
+  for (const name of config.unread(options.labels?.keys() ?? []))
+    warnings.add(`${options.labels!.get(name)} has no effect: ${whyUnread(name, context, names)}.`);
+  return { ports, warnings: [...alerts, ...warnings], alerts: [...alerts] };
+}
+
+/** Kafka's default has an entry for each protocol, whether or not a listener has that name. */
+function warnOfProtocols({ options, config, warn }: ReviewContext, listeners: readonly string[]): void {
+  const isSecure = options.settings.get('secure');
+  for (const [name, protocol] of protocolMap(config.string(PROTOCOLS))) {
+    const isUsual =
+      name === protocol || protocol === 'PLAINTEXT' || (isSecure && ['PLAINTEXT', 'CONTROLLER'].includes(name));
+    if (!isUsual && !listeners.includes(name))
+      warn(`${name}:${protocol} in ${PROTOCOLS} has no effect: the listeners are ${listeners.join(', ')}.`);
+  }
+}
+
+function warnOfOpenPorts({ alert }: ReviewContext, ports: readonly PortReview[]): void {
+  for (const { name, address, encryption } of ports) {
+    if (encryption === 'none')
+      alert(`${name} at ${address} is not encrypted in spite of --secure: change its entry in ${PROTOCOLS}.`);
+  }
+}
+
+function whyUnread(name: string, { policy }: ReviewContext, listeners: readonly string[]): string {
+  if (name.startsWith('listener.name.'))
+    return `none of the listeners ${listeners.join(', ')} uses it with this prefix; check the listener's name, protocol and mechanisms`;
+  if (policy === undefined && (name === 'super.users' || name.startsWith('allow.everyone.')))
+    return 'without authorizer.class.name, everyone may do everything';
+  return 'no port has the protocol, mechanism or other setting that it belongs to, or another setting replaces it';
+}

@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { securitySettings } from '../../src/config/schema/security.ts';
+import { checkReport } from '../../src/server/review/report.ts';
+import { reviewSecurity } from '../../src/server/review/review.ts';
+import { options } from '../config/support.ts';
+import { run, withFolder } from './process.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+const AUTHORIZER = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' };
+const stored = (name: string): string => fileURLToPath(new URL(`../data/tls/${name}`, import.meta.url));
+const KEY_STORE = { 'ssl.keystore.location': stored('keystore.p12'), 'ssl.keystore.password': 'secret1' };
+const TRUST_STORE = { 'ssl.truststore.location': stored('truststore.jks') };
+const PASSWORDS = { listeners: 'SASL_PLAINTEXT://:9092', 'sasl.enabled.mechanisms': 'PLAIN' };
+const TOKENS = {
+  ...PASSWORDS,
+  'sasl.enabled.mechanisms': 'OAUTHBEARER',
+  'sasl.oauthbearer.jwks.endpoint.url': 'file:/keys.json',
+};
+const CLUSTER = { 'cluster.enabled': 'true', 'node.id': '1', 'cluster.peers': 'a:9092:9093,b:9092:9093' };
+
+const optionsOf = (settings: Settings, environment = {}, files = {}) =>
+  options(
+    Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]),
+    environment,
+    files,
+  );
+function warningsOf(settings: Settings, environment = {}, files = {}): readonly string[] {
+  const resolved = optionsOf(settings, environment, files);
+  return [...reviewSecurity(resolved).warnings, ...resolved.warnings];
+}
+
+describe('a security setting is used, or named', () => {
+  test('on a server without encryption and logins, every one is named', () => {
+    const used = ['secure', 'authorizer.class.name', 'listener.security.protocol.map'];
+    for (const { name, defaultValue } of securitySettings.filter((each) => !used.includes(each.name)))
+      assert.match(warningsOf({ [name]: defaultValue || 'User:x' }).join(), new RegExp(`^--set ${name} has no effect`));
+  });
+
+  test('none is named that a listener uses', () => {
+    const settings = {
+      ...{ ...KEY_STORE, ...TRUST_STORE, ...AUTHORIZER, ...TOKENS },
+      listeners: 'SASL_SSL://:9092,MY_SERVICES://:9093',
+      'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,MY_SERVICES:SSL',
+      'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512,OAUTHBEARER',
+      'listener.name.my_services.ssl.client.auth': 'required',
+      'listener.name.my_services.max.connections': '5',
+      'listener.name.sasl_ssl.plain.sasl.jaas.config': `${PLAIN} required username="a" password="b" user_a="b";`,
+      'listener.name.sasl_ssl.scram-sha-512.connections.max.reauth.ms': '60000',
+      'listener.name.sasl_ssl.oauthbearer.sasl.oauthbearer.expected.audience': 'kafka',
+      'sasl.oauthbearer.expected.issuer': 'issuer',
+      'ssl.principal.mapping.rules': 'DEFAULT',
+      'delegation.token.secret.key': 'x',
+      'delegation.token.max.lifetime.ms': '1000',
+      'super.users': 'User:a',
+      'metrics.token': 'x',
+    };
+    assert.deepEqual(warningsOf(settings), []);
+  });
+
+  const SSL = { listeners: 'SSL://:9092', ...KEY_STORE };
+  const named: Readonly<Record<string, readonly [Settings, RegExp]>> = {
+    'a listener that does not exist': [
+      { ...SSL, 'listener.name.sll.ssl.client.auth': 'required' },
+      /sll.ssl.client.auth has no effect/,
+    ],
+    'a prefix that the setting does not take': [
+      { ...SSL, 'listener.name.ssl.super.users': 'User:a' },
+      /ssl.super.users has no effect/,
+    ],
+    'a mechanism that is not offered': [
+      { ...PASSWORDS, 'listener.name.sasl_plaintext.scram-sha-256.connections.max.reauth.ms': '1' },
+      /reauth.ms has no effect/,
+    ],
+    'client certificates beside logins': [
+      { ...PASSWORDS, ...SSL, listeners: 'SASL_SSL://:9092', 'ssl.client.auth': 'required' },
+      /no effect on SASL_SSL/,
+    ],
+    'client certificates without a trust store': [{ ...SSL, 'ssl.client.auth': 'required' }, /every public authority/],
+    'a misspelled port in the protocols': [
+      { 'listener.security.protocol.map': 'METRIC:SSL' },
+      /METRIC:SSL .* has no effect/,
+    ],
+    'an option of JAAS': [{ ...PASSWORDS, 'sasl.jaas.config': `${PLAIN} required usr_a="b";` }, /no effect: usr_a\./],
+    'a JAAS file that is missing': [
+      { ...PASSWORDS, 'java.security.auth.login.config': '/nonexistent' },
+      /JAAS file \/nonexistent has no effect/,
+    ],
+    'an unknown cipher suite': [
+      { ...SSL, 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256,TLS_RSA_WITH_RC9' },
+      /RC9 in ssl.cipher.suites/,
+    ],
+    'encryption between brokers but not between nodes': [
+      { ...SSL, ...CLUSTER, 'security.inter.broker.protocol': 'SSL' },
+      /Nodes neither encrypt/,
+    ],
+    'users of a registry that asks for none': [
+      { 'schema.registry.users': 'a:b' },
+      /schema.registry.users has no effect/,
+    ],
+    'tokens for any audience': [TOKENS, /any other application.*every issuer/],
+  };
+  for (const [what, [settings, expected]] of Object.entries(named))
+    test(what, () => assert.match(warningsOf(settings).join(), expected));
+
+  test('an empty secret, and options for Java', () => {
+    assert.match(
+      warningsOf({}, { CHRONIK_METRICS_TOKEN_FILE: 'token' }, { token: '\n' }).join(),
+      /the file token is empty/,
+    );
+    const warnings = warningsOf(
+      {},
+      { KAFKA_OPTS: '-Xmx1G -Djava.security.auth.login.config=/a -Djavax.net.ssl.trustStorePassword=hidden' },
+    );
+    assert.match(
+      warnings.join(),
+      /login.config in KAFKA_OPTS has no effect.*trustStorePassword in KAFKA_OPTS has no effect/,
+    );
+    assert.doesNotMatch(warnings.join(), /hidden/);
+  });
+
+  test('a restriction that cannot be applied stops the start', () => {
+    assert.throws(() => warningsOf({ 'listener.security.protocol.map': 'METRICS:TLS' }), /protocol of METRICS/);
+    assert.throws(
+      () => warningsOf({ ...TOKENS, 'sasl.oauthbearer.allow.unverified.audience': 'false' }),
+      /must verify the audience/,
+    );
+    assert.throws(() => warningsOf({ ...SSL, 'ssl.enabled.protocols': 'TLSv1.1' }), /No connection is possible/);
+  });
+});
+
+describe('chronik-server --check', () => {
+  test('says what anonymous clients may do, and warns of certificates that expire', () => {
+    const anonymous = (settings: Settings): string => reviewSecurity(optionsOf(settings)).ports[0]!.anonymous;
+    assert.equal(anonymous({}), 'may do everything');
+    assert.match(anonymous(AUTHORIZER), /^may do what ACLs allow/);
+    assert.match(anonymous({ ...AUTHORIZER, 'super.users': 'User:ANONYMOUS' }), /^may do everything/);
+    assert.equal(anonymous(PASSWORDS), 'are refused');
+    const encrypted = optionsOf({ listeners: 'SSL://:9092', ...KEY_STORE });
+    const endMs = Date.parse(reviewSecurity(encrypted).ports[0]!.certificates[0]!.expires);
+    assert.match(checkReport(encrypted, 'text', 0), /No warnings$/);
+    assert.match(checkReport(encrypted, 'text', endMs - 1), /- The certificate .* expires on/);
+  });
+
+  test("creates nothing, and shows that --secure closes the ports of Kafka's own file", async () => {
+    await withFolder(async (folder) => {
+      const file = join(folder, 'server.properties');
+      const check = async (protocols: string) => {
+        await writeFile(
+          file,
+          `listeners=PLAINTEXT://:9092\nlog.dirs=${folder}/data\nlistener.security.protocol.map=${protocols}\n`,
+        );
+        const { code, stdout, stderr } = await run('chronik-server', [
+          '--check=json',
+          '--config',
+          file,
+          '--secure',
+          join(folder, 'secure'),
+        ]);
+        assert.equal(code, 0, stderr);
+        const { ports, warnings } = JSON.parse(stdout) as ReturnType<typeof reviewSecurity>;
+        return {
+          open: ports.filter(({ encryption }) => encryption === 'none').map(({ address }) => address),
+          warnings: warnings.join(),
+        };
+      };
+      const stock = await check(
+        'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL',
+      );
+      assert.deepEqual(stock.open, []);
+      const own = await check('METRICS:PLAINTEXT');
+      assert.deepEqual(own.open, ['*:10092']);
+      assert.match(own.warnings, /Metrics .* is not encrypted in spite of --secure/);
+      assert.deepEqual(await readdir(folder), ['server.properties']);
+    });
+  });
+
+  test('fails with the reason if the server would not start', async () => {
+    const { code, stderr } = await run('chronik-server', ['--check', '--listeners', 'SSL://:9092']);
+    assert.deepEqual([code, /has no certificate/.test(stderr)], [1, true]);
+  });
+});
