@@ -3,5 +3,6 @@
 set -euo pipefail
 node compat/run.ts --jobs 2
 node compat/answers.ts
+node compat/access.ts
 node compat/logins.ts
 node compat/object-store.ts

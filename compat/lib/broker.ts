@@ -15,6 +15,8 @@ export interface BrokerOptions {
   readonly port?: number;
   /** Additional broker settings: environment variables for Chronik, properties for Apache Kafka. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** For the Java of Apache Kafka. */
+  readonly javaOptions?: readonly string[];
   readonly startTimeoutMs?: number;
 }
 
@@ -105,8 +107,8 @@ export class Broker {
       const formatted = spawnSync('java', parameters, { encoding: 'utf8' });
       if (formatted.status !== 0) throw new Error(`cannot format Kafka's storage: ${formatted.stderr}`);
     }
-    const heap = ['-Xmx1G', '-Xms1G', '-XX:+UseG1GC'];
-    return { program: 'java', parameters: [...heap, '-cp', classPath, 'kafka.Kafka', configuration], environment: {} };
+    const java = ['-Xmx1G', '-Xms1G', '-XX:+UseG1GC', ...(this.#options.javaOptions ?? [])];
+    return { program: 'java', parameters: [...java, '-cp', classPath, 'kafka.Kafka', configuration], environment: {} };
   }
 }
 
