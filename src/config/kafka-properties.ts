@@ -98,8 +98,6 @@ export const USED_FROM_KAFKA: ReadonlySet<string> = new Set([
   'inter.broker.listener.name',
   'listener.security.protocol.map',
   'process.roles',
-  // The connections between nodes have settings of their own.
-  'sasl.mechanism.inter.broker.protocol',
   'security.inter.broker.protocol',
   'ssl.keystore.type',
   'ssl.truststore.type',

@@ -277,7 +277,9 @@ function warnings(
 ): readonly string[] {
   const lines: string[] = [];
   for (const { setting, label, value } of given.all()) {
-    if (!setting.works && !(isKafkaFile && USED_FROM_KAFKA.has(setting.name)))
+    // The connections between nodes have settings of their own, which is no surprise as long as none are asked for.
+    const asksForSecurity = setting.name === 'security.inter.broker.protocol' && value !== 'PLAINTEXT';
+    if (!setting.works && (asksForSecurity || !(isKafkaFile && USED_FROM_KAFKA.has(setting.name))))
       lines.push(
         `${placed(label, setting.type === 'password' ? '(hidden)' : value)} has no effect. ${setting.documentation}`,
       );

@@ -11,15 +11,19 @@ import { Chronik } from '../../src/server/index.ts';
 import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
 import { options } from '../config/support.ts';
 import { freePort } from '../free-port.ts';
+import { eventually } from '../patience.ts';
 import { newAuthority } from '../security/support/certificates.ts';
 import { withFolder } from './process.ts';
 
-async function subjectAt(port: number): Promise<string | undefined> {
-  const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false });
-  await once(socket, 'secureConnect');
-  const subject = socket.getPeerX509Certificate()?.subject;
-  socket.destroy();
-  return subject;
+/** The console refuses connections while its process starts on a busy machine. */
+function subjectAt(port: number): Promise<string> {
+  return eventually(async () => {
+    const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false });
+    await once(socket, 'secureConnect').catch(() => {});
+    const subject = socket.destroyed ? undefined : socket.getPeerX509Certificate()?.subject;
+    socket.destroy();
+    return subject;
+  }, `port ${port} encrypts`);
 }
 
 test('a key store is renewed by a setting of the listener, as kafka-configs does it', async () => {
@@ -35,7 +39,8 @@ test('a key store is renewed by a setting of the listener, as kafka-configs does
       consolePort,
       settings: {
         listeners: `PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:${port}`,
-        'ssl.keystore.location': first.file,
+        'ssl.keystore.key': first.key,
+        'ssl.keystore.certificate.chain': first.cert,
       },
     });
     const at = ['--bootstrap', chronik.bootstrapServers];

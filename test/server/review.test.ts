@@ -99,6 +99,19 @@ describe('a security setting is used, or named', () => {
       { ...SSL, ...CLUSTER, 'security.inter.broker.protocol': 'SSL' },
       /Nodes neither encrypt/,
     ],
+    'a key without its certificate': [{ ...SSL, 'ssl.keystore.key': 'x' }, /no effect without the other/],
+    'a key store with two keys': [
+      { ...SSL, 'ssl.keystore.location': stored('two-keys.jks') },
+      /of its 2 private keys only that of CN=server is used/,
+    ],
+    "certificates that a listener's own trust store replaces": [
+      {
+        ...SSL,
+        'ssl.truststore.certificates': 'x',
+        'listener.name.ssl.ssl.truststore.location': stored('truststore.jks'),
+      },
+      /ssl.truststore.certificates has no effect/,
+    ],
     'users of a registry that asks for none': [
       { 'schema.registry.users': 'a:b' },
       /schema.registry.users has no effect/,
@@ -122,6 +135,13 @@ describe('a security setting is used, or named', () => {
       /login.config in KAFKA_OPTS has no effect.*trustStorePassword in KAFKA_OPTS has no effect/,
     );
     assert.doesNotMatch(warnings.join(), /hidden/);
+  });
+
+  test("a protocol between brokers in Kafka's file", () => {
+    const warnings = (protocol: string) =>
+      warningsOf({ config: 'a.properties' }, {}, { 'a.properties': `security.inter.broker.protocol=${protocol}` });
+    assert.deepEqual(warnings('PLAINTEXT'), []);
+    assert.match(warnings('SSL').join(), /inter.broker.protocol = SSL .* has no effect/);
   });
 
   test('a restriction that cannot be applied stops the start', () => {

@@ -48,7 +48,7 @@ export function addAclCommands(program: Command): void {
 function withFilters(command: Command): Command {
   return command
     .option('--principal <user>', 'User:NAME, or User:* for everyone')
-    .option('--host <address>', 'IP address of the client; default: all')
+    .option('--host <address>', 'IP address of the client, or a network such as 10.0.0.0/8; default: all')
     .addOption(new Option('--operation <name...>', 'what it is about').choices(Object.keys(AclOperation)))
     .option('--topic <name...>', 'topics; * for all')
     .option('--group <name...>', 'groups of consumers; * for all')

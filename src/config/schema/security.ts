@@ -150,7 +150,7 @@ export const securitySettings: readonly Setting[] = [
     'ssl.endpoint.identification.algorithm',
     'https',
     'Empty: a node does not check that the certificate of another node names its host.',
-    { importance: 'low' },
+    { importance: 'low', update: 'per-broker' },
   ),
   list('ssl.cipher.suites', '', 'Cipher suites in OpenSSL’s or Java’s names. Empty: those that Node recommends.'),
   string(

@@ -36,7 +36,7 @@ export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption 
     );
   }
   const ownerOf = certificateOwner(config.listenerText(listener, 'ssl.principal.mapping.rules'));
-  const hasNameCheck = config.listenerText(listener, 'ssl.endpoint.identification.algorithm') !== '';
+  const hasNameCheck = (): boolean => config.listenerText(listener, 'ssl.endpoint.identification.algorithm') !== '';
   const policy = aclPolicy(config);
   return {
     isOptional: config.boolean('raft.ssl.optional'),
@@ -48,11 +48,11 @@ export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption 
         ...context,
         ca,
         allowPartialTrustChain: true,
-        ...(hasNameCheck ? {} : { checkServerIdentity: () => undefined }),
+        ...(hasNameCheck() ? {} : { checkServerIdentity: () => undefined }),
       };
     },
     server: () => ({ ...tlsContext(config, listener, warn), requestCert: true, rejectUnauthorized: true }),
-    version: () => tlsFilesVersion(config, listener),
+    version: () => `${tlsFilesVersion(config, listener)} ${hasNameCheck()}`,
     refusal(socket) {
       const certificate = socket.getPeerX509Certificate();
       const owner = certificate === undefined ? 'it has no certificate' : ownerOf(certificate);

@@ -1,7 +1,14 @@
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
-import { ConfigError, type LiveConfig, readSecret, STORE_SETTINGS } from '../../config/index.ts';
+import {
+  ConfigError,
+  canonicalName,
+  type LiveConfig,
+  listenerSettingName,
+  readSecret,
+  STORE_SETTINGS,
+} from '../../config/index.ts';
 import { protocolOf } from './port-protocol.ts';
 import { algorithmsOf, keyStoreOf, type SslSettings, trustStoreOf } from './ssl-settings.ts';
 import { readTrustStore } from './stores.ts';
@@ -27,6 +34,7 @@ export function tlsOptions(config: LiveConfig, listener: string, warn: Warn = ()
 export function tlsContext(config: LiveConfig, listener: string, warn: Warn = () => {}) {
   const settings: SslSettings = {
     text(name) {
+      if (isReplacedByFile(config, listener, name)) return undefined;
       const text = config.listenerText(listener, name);
       const file = config.listenerFile(listener, name);
       return file === undefined ? text : readSecret(file, name, readFileSync);
@@ -41,6 +49,17 @@ export function tlsContext(config: LiveConfig, listener: string, warn: Warn = ()
     );
   }
   return { ...own, ca: trustStoreOf(settings), ...algorithmsOf(settings) };
+}
+
+/** A key or certificate in a setting wins over a file, unless the file is set for this listener only, or while the server runs. */
+function isReplacedByFile(config: LiveConfig, listener: string, name: string): boolean {
+  const store = /^(ssl\.\w+store)\.(key|certificate\.chain|certificates)$/.exec(name)?.[1];
+  if (store === undefined) return false;
+  const location = `${store}.location`;
+  const dynamic = [...config.dynamicListenerSettings().keys()].map(canonicalName);
+  if (dynamic.includes(listenerSettingName(listener, name))) return false;
+  if (dynamic.includes(listenerSettingName(listener, location))) return true;
+  return config.ownListenerText(listener, name) === undefined && Boolean(config.ownListenerText(listener, location));
 }
 
 /**

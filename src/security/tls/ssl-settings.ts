@@ -17,15 +17,21 @@ export interface SslSettings {
 }
 
 /** Undefined if no key is set. Throws ConfigError. */
-export function keyStoreOf({ text, readFile }: SslSettings): KeyStore | undefined {
+export function keyStoreOf({ text, readFile, warn }: SslSettings): KeyStore | undefined {
   const [key, chain] = [text('ssl.keystore.key') || undefined, text('ssl.keystore.certificate.chain') || undefined];
   const file = key !== undefined && chain !== undefined ? undefined : text('ssl.keystore.location') || undefined;
   if (file === undefined && key === undefined && chain === undefined) return undefined;
-  if (file === undefined && (key === undefined || chain === undefined))
-    throw new ConfigError('ssl.keystore.key and ssl.keystore.certificate.chain belong together: set both.');
+  if ((key === undefined) !== (chain === undefined)) {
+    const problem =
+      'One of ssl.keystore.key and ssl.keystore.certificate.chain has no effect without the other: set both.';
+    if (file === undefined) throw new ConfigError(problem);
+    warn(problem);
+  }
   const passwords = { password: text('ssl.keystore.password'), keyPassword: text('ssl.key.password') || undefined };
   return reading(file ?? 'ssl.keystore.key', () =>
-    readKeyStore(file === undefined ? inline(`${key}\n${chain}`) : readFile(file), passwords),
+    readKeyStore(file === undefined ? inline(`${key}\n${chain}`) : readFile(file), passwords, (problem) =>
+      warn(`${file}: ${problem}.`),
+    ),
   );
 }
 

@@ -1,4 +1,5 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import { distinguishedName } from './distinguished-name.ts';
 import { isJks, readJks } from './jks.ts';
 import { certificatesOf, readPem, readPemKeyStore } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
@@ -13,16 +14,21 @@ const TRUST_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070
 export function readKeyStore(
   bytes: Buffer,
   { password = '', keyPassword }: { readonly password?: string | undefined; readonly keyPassword?: string | undefined },
+  warn: (problem: string) => void = () => {},
 ): KeyStore {
   const pem = readPem(bytes);
   if (pem.length > 0) return withPasswords([keyPassword ?? password], (each) => readPemKeyStore(pem, each));
-  const [entry, ...others] = readBinary(bytes, password, 'ssl.keystore.password').keys;
+  const { keys } = readBinary(bytes, password, 'ssl.keystore.password');
+  // The key of the authority may be in the same file.
+  const entry = keys.find(({ chain: [own] }) => own !== undefined && !readCertificate(own).ca) ?? keys[0];
   if (entry === undefined) throw new StoreError('it has no private key');
-  // Of a PKCS#12 file, OpenSSL takes the first key too.
-  if (others.length > 0 && isJks(bytes))
-    throw new StoreError(`it has ${others.length + 1} private keys: leave only that of the server`);
   const key = withPasswords([keyPassword ?? password, password], entry.decrypt);
-  return keyWithChain(createPrivateKey({ key, format: 'der', type: 'pkcs8' }), entry.chain.map(readCertificate));
+  const store = keyWithChain(createPrivateKey({ key, format: 'der', type: 'pkcs8' }), entry.chain.map(readCertificate));
+  if (keys.length > 1)
+    warn(
+      `of its ${keys.length} private keys only that of ${distinguishedName(readCertificate(store.cert))} is used; remove the others`,
+    );
+  return store;
 }
 
 /** The certificates that are trusted, as node:tls takes them. Throws StoreError. */

@@ -19,18 +19,19 @@ export function reviewNodePort({ options, config, policy, warn }: ReviewContext)
   if (encryption === undefined) {
     if (!isAlone && (policy !== undefined || options.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT'))) {
       warn(
-        `Nodes neither encrypt nor log in among each other, whatever the listener between brokers is: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
+        `Nodes neither encrypt nor log in among each other, whatever inter.broker.listener.name and security.inter.broker.protocol say: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
       );
     }
     return [{ ...port, ...encryptionOf(undefined), logins: [], anonymous: everything }];
   }
   const tls = encryption.server();
+  const hosts = encryption.client().checkServerIdentity === undefined ? '' : '; the hosts in it are not checked';
   const refusal = encryption.refusal({ getPeerX509Certificate: () => new X509Certificate(String(tls.cert)) });
   if (refusal !== undefined) warn(`Other nodes with these settings refuse this one: ${refusal}.`);
   const login =
     trustedIssuers(tls, 'The port for other nodes', warn) + (policy === undefined ? '' : ' of a super user');
   const anonymous = encryption.isOptional ? `${everything} (raft.ssl.optional)` : REFUSED;
-  return [{ ...port, ...encryptionOf(tls), logins: [login], anonymous }];
+  return [{ ...port, ...encryptionOf(tls), logins: [login + hosts], anonymous }];
 }
 
 /** Reviews the port of /metrics and /health. Throws ConfigError. */

@@ -28,6 +28,7 @@ stringData:
   authority-key.pem: {{ $authority.Key | quote }}
   server.pem: {{ printf "%s%s" $node.Key $node.Cert | quote }}
   admin.properties: |
+    bootstrap.servers={{ $name }}.{{ .Release.Namespace }}.svc:9092
     security.protocol=SASL_SSL
     sasl.mechanism=PLAIN
     sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="{{ $password }}";

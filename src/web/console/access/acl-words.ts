@@ -18,7 +18,7 @@ const text = { type: 'string', minLength: 1, maxLength: 1_000 } as const;
 /** JSON schemas of the fields. */
 export const aclProperties = {
   principal: { ...text, description: 'User:NAME; User:* is everyone' },
-  host: { ...text, default: '*', description: 'IP address of clients; * is all' },
+  host: { ...text, default: '*', description: 'IP address or network of clients; * is all' },
   operation: { enum: Object.keys(AclOperation) },
   permission: { enum: Object.keys(AclPermission), default: 'Allow' },
   resourceType: { enum: Object.keys(AclResource) },
