@@ -54,7 +54,14 @@ export { firstRecord, sendBatch, sendRecords } from './partition-records.ts';
 export { type PartitionSize, partitionSizes } from './partition-sizes.ts';
 export { changeQuotas, listQuotas, type QuotaEntry } from './quotas.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './raw-batches.ts';
-export { batchRecords, type Fetched, type ReadPosition, visibleBatches, visibleRecords } from './reading/fetched.ts';
+export {
+  batchRecords,
+  eachRecord,
+  type Fetched,
+  type ReadPosition,
+  visibleBatches,
+  visibleRecords,
+} from './reading/fetched.ts';
 export { Fetcher } from './reading/fetcher.ts';
 export type { ReadNetwork } from './reading/leaders.ts';
 export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';

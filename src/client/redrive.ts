@@ -6,7 +6,7 @@ import { type CommittedOffset, committedOffsets } from './group-state.ts';
 import type { KafkaClient } from './kafka-client.ts';
 import { existingTopics, findOffsets, LATEST, partitionKey, type TopicPartition } from './partition-offsets.ts';
 import { sendRecords } from './partition-records.ts';
-import { type Fetched, type ReadPosition, visibleRecords } from './reading/fetched.ts';
+import { eachRecord, type Fetched, type ReadPosition, visibleRecords } from './reading/fetched.ts';
 import { Fetcher } from './reading/fetcher.ts';
 
 const FETCH_BYTES = 1024 * 1024;
@@ -61,8 +61,11 @@ export async function redriveDeadLetters(client: KafkaClient, options: RedriveOp
     for (let offset = await resumeOffset(fetcher, place, progress.get(partitionKey(place))); offset < end; ) {
       signal?.throwIfAborted();
       const fetched = await fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
-      const records = [...visibleRecords(fetched)].flat();
-      const letters = records.flatMap((record) => deadLetterOf(record) ?? []).filter(accepts);
+      const letters: DeadLetter[] = [];
+      for (const record of eachRecord(visibleRecords(fetched))) {
+        const letter = deadLetterOf(record);
+        if (letter !== undefined && accepts(letter)) letters.push(letter);
+      }
       for (const mine of Map.groupBy(letters, ({ origin }) => partitionKey(origin)).values()) {
         const { origin } = mine[0]!;
         const { inputs, lost } = await recordsToSend(fetcher, mine);
@@ -158,8 +161,10 @@ async function recordsAt(
         ErrorCode.CONCURRENT_TRANSACTIONS,
         `a transaction is open at or before offset ${offset} of ${origin.topic}-${origin.partition}: try again when it has ended`,
       );
-    const committed = new Set([...visibleRecords(fetched)].flat().map((record) => record.offset));
-    for (const record of [...visibleRecords({ ...fetched, aborted: undefined })].flat())
+    const committed = new Set<number>();
+    for (const record of eachRecord(visibleRecords(fetched)))
+      if (offsets.has(record.offset)) committed.add(record.offset);
+    for (const record of eachRecord(visibleRecords({ ...fetched, aborted: undefined })))
       if (offsets.has(record.offset))
         found.set(record.offset, { topicId: fetched.topicId, record, isAborted: !committed.has(record.offset) });
     next = fetched.nextOffset;

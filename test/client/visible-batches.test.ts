@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { visibleBatches } from '../../src/client/index.ts';
+import { batchRecords, visibleBatches } from '../../src/client/index.ts';
 import { batchHeader, buildBatch, buildTransactionMarker, iterateBatches } from '../../src/protocol/index.ts';
 
 const PRODUCER = 7;
@@ -44,4 +44,12 @@ test('what is visible does not depend on where a read ends', () => {
           const expected = visible.filter((offset) => offset >= from && offset < to);
           assert.deepEqual(offsets, expected, `[${from}, ${to}) of [${first}, ${end})`);
         }
+});
+
+test('a batch with very many records is decoded in parts', () => {
+  const batch = buildBatch(Array.from({ length: 12_000 }, () => ({ value: null })));
+  assert.deepEqual(
+    [...batchRecords(batch, 0, 1, 11_000)].map(({ length }) => length),
+    [4_999, 5_000, 1_000],
+  );
 });

@@ -1,8 +1,9 @@
-import { batchHeader, iterateBatches, type KafkaRecord, readRecords } from '../../protocol/index.ts';
+import { batchHeader, iterateBatches, type KafkaRecord, readRecordChunks } from '../../protocol/index.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
 import { type AbortedTransaction, TransactionBatches } from './transaction-batches.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;
+const CHUNK_RECORDS = 5_000;
 
 /** Where to read a partition. */
 export interface ReadPosition extends TopicPartition {
@@ -42,19 +43,35 @@ export function visibleBatches(
   return new TransactionBatches(bytes.subarray(0, end)).visible(aborted, offset);
 }
 
-/** The records below offset `to` that a consumer gets. Decompresses one batch at a time. */
+/** The records below offset `to` that a consumer gets. Decodes a batch, or a part of a large one, at a time. */
 export function* visibleRecords(
   fetched: Pick<Fetched, 'bytes' | 'aborted' | 'offset'>,
   to = Number.POSITIVE_INFINITY,
 ): Generator<KafkaRecord[], void> {
   for (const batches of visibleBatches(fetched, to))
-    for (const at of iterateBatches(batches)) yield batchRecords(batches, at, fetched.offset, to);
+    for (const at of iterateBatches(batches)) yield* batchRecords(batches, at, fetched.offset, to);
 }
 
-/** The records of one batch with offsets in [from, to). */
-export function batchRecords(batches: Buffer, at: number, from: number, to = Number.POSITIVE_INFINITY): KafkaRecord[] {
-  const records = readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
-  return records.filter(({ offset }) => offset >= from && offset < to);
+/** The records of one batch with offsets in [from, to), in parts of a limited size. */
+export function* batchRecords(
+  batches: Buffer,
+  at: number,
+  from: number,
+  to = Number.POSITIVE_INFINITY,
+): Generator<KafkaRecord[], void> {
+  for (const records of readRecordChunks(
+    batches,
+    at,
+    { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX },
+    CHUNK_RECORDS,
+  )) {
+    if (records.length > 0 && records[0]!.offset >= to) return;
+    yield records.filter(({ offset }) => offset >= from && offset < to);
+  }
+}
+
+export function* eachRecord(parts: Iterable<readonly KafkaRecord[]>): Generator<KafkaRecord, void> {
+  for (const records of parts) yield* records;
 }
 
 /** Drops the partial batch that brokers may append to a response. `nextOffset` is -1 without a whole batch. */

@@ -14,7 +14,7 @@ export * as batchHeader from './header.ts';
 export { Compression } from './header.ts';
 export { type InspectOptions, inspectRecords, type RecordsSummary } from './inspect.ts';
 export { coordinatorPartition, javaHashCode, murmur2, partitionForKey } from './partitioner.ts';
-export { type KafkaRecord, type ReadRecordsOptions, type RecordHeader, readRecords } from './read.ts';
+export { type KafkaRecord, type ReadRecordsOptions, type RecordHeader, readRecordChunks, readRecords } from './read.ts';
 export { RecordsError, type RecordsFault } from './records-error.ts';
 export { type ScannedRecord, type ScanPace, scanRecords } from './scan.ts';
 export { batchSizeBytes, iterateBatches, validateBatch } from './validate.ts';

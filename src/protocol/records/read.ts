@@ -30,6 +30,16 @@ const noHeaders: readonly RecordHeader[] = [];
 
 /** Reads the records of the batch at `at`, which must have passed `validateBatch`. Throws RecordsError. */
 export function readRecords(buffer: Buffer, at: number, options: ReadRecordsOptions): KafkaRecord[] {
+  return [...readRecordChunks(buffer, at, options, Number.POSITIVE_INFINITY)][0]!;
+}
+
+/** As `readRecords`, at most `countMax` at a time: a compressed batch can have more records than fit into the heap. */
+export function* readRecordChunks(
+  buffer: Buffer,
+  at: number,
+  options: ReadRecordsOptions,
+  countMax: number,
+): Generator<KafkaRecord[], void> {
   const end = at + header.sizeBytes(buffer, at);
   const count = header.recordsCount(buffer, at);
   const codec = header.compression(buffer, at);
@@ -39,8 +49,12 @@ export function readRecords(buffer: Buffer, at: number, options: ReadRecordsOpti
   const appendTime = header.isLogAppendTime(buffer, at) && options.ownTimestamps !== true;
   const batchTimestamp = header.maxTimestamp(buffer, at);
   const cursor = new VarintCursor(bytes, 0, bytes.length);
-  const records: KafkaRecord[] = [];
+  let records: KafkaRecord[] = [];
   for (let index = 0; index < count; index++) {
+    if (records.length === countMax) {
+      yield records;
+      records = [];
+    }
     const length = cursor.varint();
     const recordEnd = cursor.position + length;
     if (length < 0 || recordEnd > bytes.length) throw malformed(index);
@@ -54,7 +68,7 @@ export function readRecords(buffer: Buffer, at: number, options: ReadRecordsOpti
     records.push({ offset, timestamp: appendTime ? batchTimestamp : timestamp, key, value, headers });
   }
   if (cursor.position !== bytes.length) throw malformed(count);
-  return records;
+  yield records;
 }
 
 function readBytes(cursor: VarintCursor, index: number): Buffer | null {

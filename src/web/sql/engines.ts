@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { WebServices } from '../api/index.ts';
 import { type EngineEvent, EngineProcess } from './engine-process.ts';
 import { assertInstalled } from './installed.ts';
+import { isBloated } from './memory-watch.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
@@ -90,7 +91,7 @@ export class Engines {
   #free(engine: EngineProcess): void {
     if (!this.#processes.has(engine)) return;
     clearTimeout(this.#processes.get(engine));
-    if (engine.hasEnded) void this.#end(engine);
+    if (engine.hasEnded || isBloated(engine.pid)) void this.#end(engine);
     else this.#processes.set(engine, setTimeout(() => void this.#end(engine), IDLE_MS).unref());
     this.#waiting.shift()?.();
   }

@@ -1,12 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 const CHECK_MS = 20;
+/** Freed memory goes back to the system late, so a query within DuckDB's limit can occupy more. */
+const FRAGMENTATION = 1.5;
 /** For the runtime, and for the records that are on their way to the engine. */
 const OVERHEAD_BYTES = 256 * 1024 * 1024;
 
 /** What an engine process may use in all. DuckDB's own limit leaves out large strings, lists and aggregate states. */
 export function processBytesMax(engineBytes: number): number {
-  return engineBytes + OVERHEAD_BYTES;
+  return FRAGMENTATION * engineBytes + OVERHEAD_BYTES;
 }
 
 /** Calls `onExcess` while a process uses more memory than this. Works on Linux only. Returns the function that ends the watch. */
@@ -15,6 +17,11 @@ export function watchMemory(pid: number | undefined, bytesMax: number, onExcess:
     if (privateBytes(pid) > bytesMax) onExcess();
   }, CHECK_MS);
   return () => clearInterval(timer);
+}
+
+/** Whether an idle process has kept so much memory that its next query would have too little. */
+export function isBloated(pid: number | undefined): boolean {
+  return privateBytes(pid) > OVERHEAD_BYTES;
 }
 
 /** If the machine or container runs out of memory all the same, Linux then kills this process and not the broker. */

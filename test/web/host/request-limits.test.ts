@@ -25,7 +25,7 @@ const greedy: MakeWebModule = () => ({
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([...modules, greedy], { topics: ['t', 'large'] });
+  web = await startWeb([...modules, greedy], { topics: ['t', 'large', 'wide'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -90,6 +90,26 @@ test('very large batches and lists do not overflow the stack', async () => {
   assert.equal((await web.request('/_api/topics/large/records/0/7')).body.offset, 7);
   const query = { ids: { values: Array.from({ length: 150_000 }, (_, offset) => `t-0-${offset}`) } };
   assert.doesNotMatch(await post('/t/_search', JSON.stringify({ query })), /^500/);
+});
+
+test('pages of large records end early and miss none, and a search refuses too much text', async () => {
+  const batch = buildBatch([{ value: Buffer.alloc(900_000, 'x '), timestamp: 1 }], { compression: Compression.Gzip });
+  for (let count = 0; count < 80; count++) await sendBatch(web.services.kafka, { topic: 'wide', partition: 0 }, batch);
+  for (const filter of ['', '&search=x']) {
+    const pages: number[][] = [];
+    for (let cursor: string | null = ''; cursor !== null; ) {
+      const place = cursor === '' ? '' : `&cursor=${encodeURIComponent(cursor)}`;
+      const { body } = await web.request(`/_api/topics/wide/records?limit=1000&maxLength=1${filter}${place}`);
+      pages.push(body.records.map(({ offset }: { offset: number }) => offset));
+      cursor = body.older;
+    }
+    assert.deepEqual(
+      pages.flat(),
+      Array.from({ length: 80 }, (_, index) => 79 - index),
+    );
+    assert.equal(pages[0]!.length, 19);
+  }
+  assert.match(await post('/wide/_search', '{"size":80}'), /^400 .*more than 64 MB/);
 });
 
 test('a client that stops reading is disconnected, and one that waits for its answer is not', async (t) => {

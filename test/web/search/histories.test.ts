@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { changeSettings, createTopics, deleteTopics, ResourceType, sendRecords } from '../../../src/client/index.ts';
 import { SchemaStore } from '../../../src/web/registry/index.ts';
 import { register } from '../../../src/web/registry/registration.ts';
@@ -58,6 +59,8 @@ describe('index and scan agree', () => {
       const [indexed, scanned] = [await search(indexes, topic, query), await search(undefined, topic, query)];
       assert.deepEqual(indexed.hits, scanned.hits);
       assert.equal(indexed.hits.total.value, total);
+      // The indexer has the lowest priority, and gets no processor while searches follow each other.
+      if (!indexed.isIndexed) await sleep(500);
       return indexed.isIndexed;
     }, `the index answers for all of ${topic}`);
   }

@@ -98,7 +98,7 @@ test('table functions that change the engine or hide SQL are refused, and later 
 test('memory that the engine does not count is limited too', { skip: process.platform !== 'linux' }, async () => {
   const { status, body } = await sql.ask("select max(length(repeat('x', 1000000 + range::int))) from range(2000)");
   assert.deepEqual([status, body.error_type], [400, 'ResourcesExhausted']);
-  assert.match(body.error, /more than 384 MB of memory, the limit of its process/);
+  assert.match(body.error, /more than 448 MB of memory, the limit of its process/);
   assert.deepEqual(await sql.rows('select count(*) as n from orders'), [{ n: 10 }]);
 });
 

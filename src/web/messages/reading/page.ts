@@ -1,11 +1,11 @@
 import type { ScanRange, ScanSource } from '../../scan/index.ts';
 import { formatCursor } from './cursor.ts';
-import type { FoundRecord } from './found-record.ts';
+import { type FoundRecord, memoryBytes } from './found-record.ts';
 import { mergeByTime } from './merge.ts';
 import type { Place } from './place.ts';
 
 /** A page ends early when its records have this many bytes. */
-const PAGE_BYTES = 16 * 1024 * 1024;
+export const PAGE_BYTES = 16 * 1024 * 1024;
 
 export interface Page {
   readonly records: readonly FoundRecord[];
@@ -27,7 +27,7 @@ export async function readPage(
   let isEnd = true;
   for await (const found of mergeByTime({ source, topic, ranges, isNewestFirst, expected: limit, signal })) {
     records.push(found);
-    bytes += (found.record.key?.length ?? 0) + (found.record.value?.length ?? 0);
+    bytes += memoryBytes(found.record);
     if (records.length < limit && bytes < PAGE_BYTES) continue;
     isEnd = false;
     break;

@@ -1,7 +1,11 @@
-import { iterateBatches, type KafkaRecord, readRecords } from '../../../protocol/index.ts';
+import { setImmediate } from 'node:timers/promises';
+import { batchRecords } from '../../../client/index.ts';
+import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
+import { memoryBytes } from './found-record.ts';
 
-const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
+/** Of the records that are kept when reading backwards. Older ones are read again. */
+const PIECE_BYTES_MAX = 16 * 1024 * 1024;
 /** Backwards, records are read in pieces of this many offsets at first; compaction may have left few of them. */
 const PIECE_OFFSETS_MAX = 100_000;
 
@@ -63,11 +67,22 @@ export class PartitionRun {
   }
 
   async #readBack(): Promise<readonly KafkaRecord[]> {
-    const from = Math.max(this.#from, this.#to - this.#pieceOffsets);
+    let from = Math.max(this.#from, this.#to - this.#pieceOffsets);
+    let pieceOffsets = 4 * this.#pieceOffsets;
     const found: KafkaRecord[] = [];
-    for await (const records of this.#read(from, this.#to)) for (const record of records) found.push(record);
+    let bytes = 0;
+    for await (const records of this.#read(from, this.#to)) {
+      for (const record of records) {
+        found.push(record);
+        bytes += memoryBytes(record);
+        if (bytes <= PIECE_BYTES_MAX || found.length === 1) continue;
+        for (const dropped of found.splice(0, found.length >> 1)) bytes -= memoryBytes(dropped);
+        from = found[0]!.offset;
+        pieceOffsets = this.#to - from;
+      }
+    }
     this.#to = from;
-    this.#pieceOffsets = Math.min(4 * this.#pieceOffsets, PIECE_OFFSETS_MAX);
+    this.#pieceOffsets = Math.min(pieceOffsets, PIECE_OFFSETS_MAX);
     return found.reverse();
   }
 
@@ -84,8 +99,12 @@ export class PartitionRun {
     const place = { topic: this.#topic, partition: this.partition };
     for await (const batches of readBatches(this.#source, place, from, to, this.#signal)) {
       for (const at of iterateBatches(batches)) {
-        const records = readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
-        yield records.filter(({ offset }) => offset >= from && offset < to);
+        let parts = 0;
+        for (const records of batchRecords(batches, at, from, to)) {
+          // A very large batch must not hold up other requests.
+          if (++parts > 1) await setImmediate();
+          yield records;
+        }
       }
     }
   }

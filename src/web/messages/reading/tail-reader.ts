@@ -1,4 +1,5 @@
 import {
+  eachRecord,
   existingTopics,
   type Fetched,
   Fetcher,
@@ -7,9 +8,11 @@ import {
   visibleRecords,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import type { FoundRecord } from './found-record.ts';
+import { type FoundRecord, memoryBytes } from './found-record.ts';
 
 const FETCH_LIMITS = { maxBytes: 2 * 1024 * 1024, partitionMaxBytes: 512 * 1024 };
+/** Of the decoded records of one read. The rest of a fetch is fetched again. */
+const READ_BYTES_MAX = 4 * 1024 * 1024;
 /** A reader that lags by more offsets for this long continues near the end of the partition. */
 const BEHIND_OFFSETS_MAX = 10_000;
 const BEHIND_MS_MAX = 1_000;
@@ -66,10 +69,19 @@ export class TailReader {
     if (performance.now() - this.#describedMs > METADATA_MS) await this.#describe();
     const records: FoundRecord[] = [];
     let skipped = 0;
+    let bytes = 0;
     for (const fetched of await this.#poll()) {
       const { partition } = fetched.position;
-      for (const batch of visibleRecords(fetched)) for (const record of batch) records.push({ partition, record });
-      skipped += Math.max(0, fetched.logStartOffset - fetched.offset) + this.#advance(fetched);
+      let { nextOffset } = fetched;
+      for (const record of eachRecord(visibleRecords(fetched))) {
+        if (bytes > READ_BYTES_MAX) {
+          nextOffset = record.offset;
+          break;
+        }
+        records.push({ partition, record });
+        bytes += memoryBytes(record);
+      }
+      skipped += Math.max(0, fetched.logStartOffset - fetched.offset) + this.#advance({ ...fetched, nextOffset });
     }
     return { records: records.sort((a, b) => a.record.timestamp - b.record.timestamp), skipped };
   }

@@ -5,9 +5,9 @@ import { disconnectSignal, HttpError } from '../../api/index.ts';
 import type { Format } from '../../decoding/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
-import type { FoundRecord } from '../reading/found-record.ts';
+import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
-import { cursorsAround, type Page, readPage } from '../reading/page.ts';
+import { cursorsAround, PAGE_BYTES, type Page, readPage } from '../reading/page.ts';
 import { type Place, resolvePlace } from '../reading/place.ts';
 import { decodeRecord } from '../reading/preview.ts';
 import { recordJson } from '../reading/record-json.ts';
@@ -118,7 +118,14 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
 
 async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place, limit: number): Promise<Page> {
   const records: FoundRecord[] = [];
-  for await (const { hits } of events) records.push(...hits.map(foundHit));
+  let bytes = 0;
+  for await (const { hits } of events) {
+    for (const found of hits.map(foundHit)) {
+      records.push(found);
+      bytes += memoryBytes(found.record);
+      if (bytes >= PAGE_BYTES) return { records, ...cursorsAround(place, records, false) };
+    }
+  }
   return { records, ...cursorsAround(place, records, records.length < limit) };
 }
 

@@ -4,7 +4,6 @@ import { disconnectSignal, HttpError } from '../../api/index.ts';
 import type { ScanProgress } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import type { FilterFaults } from '../filter/script-matcher.ts';
-import type { FoundRecord } from '../reading/found-record.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround } from '../reading/page.ts';
 import { resolvePlace } from '../reading/place.ts';
@@ -41,12 +40,12 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const lines = async function* (): AsyncGenerator<string, void> {
         try {
-          const found: FoundRecord[] = [];
+          const found: { readonly partition: number; readonly record: { readonly offset: number } }[] = [];
           for await (const event of scanMatches(context, services, filter, place, query.limit, signal)) {
             const records: string[] = [];
             for (const hit of event.hits) {
-              found.push(foundHit(hit));
-              records.push(recordJson(await decodeRecord(context.decoder, found.at(-1)!, query, true), options));
+              found.push({ partition: hit.partition, record: { offset: hit.offset } });
+              records.push(recordJson(await decodeRecord(context.decoder, foundHit(hit), query, true), options));
             }
             const isEnd = event.isComplete && found.length < query.limit;
             const rest = {
@@ -62,7 +61,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
           if (!signal.aborted) yield `${JSON.stringify({ records: [], error: (error as Error).message })}\n`;
         }
       };
-      return reply.type('application/x-ndjson; charset=utf-8').send(Readable.from(lines()));
+      return reply.type('application/x-ndjson; charset=utf-8').send(Readable.from(lines(), { highWaterMark: 1 }));
     },
   );
 }

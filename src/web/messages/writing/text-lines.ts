@@ -7,6 +7,7 @@ export interface TextLine {
   readonly text: string;
 }
 
+const [LF, CR] = Buffer.from('\n\r');
 const MARKS = [
   [Buffer.from([0xef, 0xbb, 0xbf]), 'utf-8'],
   [Buffer.from([0xff, 0xfe]), 'utf-16le'],
@@ -23,12 +24,14 @@ export function* textLines(bytes: Buffer): Generator<TextLine, void> {
   if (encoding === 'utf-8' && !isUtf8(content))
     throw new HttpError(400, `${invalidPlace(content)}: save the file as UTF-8`);
   const text = new TextDecoder(encoding).decode(content);
-  const lineEnd = /\r\n|\n|\r/g;
-  for (let start = 0, number = 1; start < text.length; number++) {
-    const end = lineEnd.exec(text);
-    const line = text.slice(start, end?.index);
-    start = end === null ? text.length : lineEnd.lastIndex;
-    if (line.trim() !== '') yield { number, text: line };
+  const lines = /\S[^\r\n]*/g;
+  for (let at = 0, number = 1, line = lines.exec(text); line !== null; line = lines.exec(text)) {
+    for (; at < line.index; at++) {
+      const code = text.charCodeAt(at);
+      if (code === LF || (code === CR && text.charCodeAt(at + 1) !== LF)) number++;
+    }
+    at = lines.lastIndex;
+    yield { number, text: line[0] };
   }
 }
 

@@ -197,7 +197,7 @@ export class SchemaLog {
   #read(fetched: Fetched): void {
     for (const bytes of visibleBatches(fetched)) {
       for (const at of iterateBatches(bytes)) {
-        const records = batchRecords(bytes, at, this.#nextOffset);
+        const records = [...batchRecords(bytes, at, this.#nextOffset)].flat();
         for (const { key, value } of records) this.#reader.apply(key, value);
         this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
         if (batchHeader.producerId(bytes, at) === PRODUCER_ID) this.#count(bytes, at, records);

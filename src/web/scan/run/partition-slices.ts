@@ -133,7 +133,7 @@ export class PartitionSlices {
     slice.edgeMs = this.#isNewestFirst ? result.firstTimestampMs : result.lastTimestampMs;
     const hits = unpackHits(partition, result.packed).filter(({ offset }) => offset >= this.#logStartOffset);
     slice.hits = this.#isNewestFirst ? hits.reverse() : hits;
-    slice.bytes = result.packed.bytes.length;
+    slice.bytes = result.packed.sizeBytes;
     this.waitingHits += hits.length;
     this.waitingBytes += slice.bytes;
     // What was too much at once comes next.

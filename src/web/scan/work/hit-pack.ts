@@ -8,6 +8,9 @@ const FIELDS = 4;
 const KEY = 2;
 const VALUE = 3;
 
+/** What a hit or a header takes once it is unpacked, besides its bytes; rounded up. */
+const OBJECT_BYTES = 500;
+
 const noHeaders: ScanHit['headers'] = [];
 
 /** What few hits have, by the hit's place. */
@@ -20,6 +23,8 @@ interface HitRest {
 /** Hits in a form that is sent quickly between threads: the keys, values and header values follow each other in one buffer. */
 export interface PackedHits {
   readonly count: number;
+  /** See HitPacker. */
+  readonly sizeBytes: number;
   readonly numbers: Float64Array<ArrayBuffer>;
   readonly rests: ReadonlyMap<number, HitRest>;
   readonly bytes: Uint8Array<ArrayBuffer>;
@@ -32,13 +37,15 @@ export class HitPacker {
   #rests = new Map<number, HitRest>();
   #bytes = new Uint8Array(FIRST_BYTES);
   #sizeBytes = 0;
+  #headers = 0;
 
   get count(): number {
     return this.#count;
   }
 
+  /** The memory that the hits take when they are unpacked. */
   get sizeBytes(): number {
-    return this.#sizeBytes;
+    return this.#sizeBytes + OBJECT_BYTES * (this.#count + this.#headers);
   }
 
   /** Copies the record. */
@@ -58,6 +65,7 @@ export class HitPacker {
       this.#rests.set(this.#count, match === true ? { headers } : { headers, extra: match.extra });
     }
     this.#count++;
+    this.#headers += record.headers.length;
   }
 
   /** Forgets all but the newest hits. Returns the offset of the oldest that is left. */
@@ -70,6 +78,7 @@ export class HitPacker {
     this.#numbers.copyWithin(0, forgotten * FIELDS, this.#count * FIELDS);
     this.#bytes.copyWithin(0, bytes, this.#sizeBytes);
     this.#count -= forgotten;
+    this.#headers = rests.reduce((sum, [, { headers }]) => sum + headers.length, 0);
     this.#sizeBytes -= bytes;
     return this.#numbers[0]!;
   }
@@ -78,6 +87,7 @@ export class HitPacker {
   finish(): PackedHits {
     return {
       count: this.#count,
+      sizeBytes: this.sizeBytes,
       numbers: this.#numbers.slice(0, this.#count * FIELDS),
       rests: this.#rests,
       bytes: this.#bytes.slice(0, this.#sizeBytes),

@@ -1,8 +1,12 @@
 import { toJson } from '../../decoding/index.ts';
 import { type Document, kept as keptDocument, type Place, placeOf } from '../document/document.ts';
 import { NO_MATCH } from '../query/clause.ts';
+import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import { comparePlaces, compareRanked, compareValues, type Ranked } from '../request/sort.ts';
+
+/** Characters of the hits that one thread sends to the main thread. */
+const HITS_LENGTH_MAX = 64 * 1024 * 1024;
 
 /** A hit as a thread sends it: rendered where the record was decoded. */
 export interface FoundHit extends Ranked {
@@ -15,6 +19,8 @@ export interface FoundHit extends Ranked {
 
 /** What one thread has found. Can be sent to others, and merged. */
 export interface Findings {
+  /** The hits are left out, because their text exceeds the limit. `mergeFindings` throws then. */
+  readonly isTooLarge?: boolean;
   readonly total: number;
   readonly scoreMax: number;
   /** The best ones, in order. */
@@ -79,11 +85,19 @@ export class Collector {
 
   /** What was found so far. `read`: gets the content of documents that have only a place. */
   findings(read: (place: Place) => Document | undefined = (place) => place as Document): Findings {
-    const hits = this.#best.sorted().map((candidate) => this.#render(candidate, read));
+    const hits: FoundHit[] = [];
+    let length = 0;
+    for (const candidate of this.#best.sorted()) {
+      const hit = this.#render(candidate, read);
+      if (hit === undefined) continue;
+      length += (hit.source?.length ?? 0) + (hit.fields?.length ?? 0) + (hit.highlight?.length ?? 0);
+      if (length > HITS_LENGTH_MAX) break;
+      hits.push(hit);
+    }
     return {
       total: this.#total,
       scoreMax: this.#scoreMax,
-      hits: hits.filter((hit) => hit !== undefined),
+      ...(length > HITS_LENGTH_MAX ? { hits: [], isTooLarge: true } : { hits }),
       aggregations: this.#aggregations,
     };
   }
@@ -164,6 +178,8 @@ function isAfter({ sort, after }: Pick<SearchRequest, 'sort' | 'after'>, entry: 
 
 /** Joins what several threads have found. */
 export function mergeFindings(request: SearchRequest, all: readonly Findings[]): Findings {
+  if (all.some(({ isTooLarge }) => isTooLarge === true))
+    throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');
   const best = new Best<FoundHit>(request);
   const aggregations = request.aggregations.start();
   let total = 0;

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { batchRecords, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
+import { batchRecords, eachRecord, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
 import { batchHeader, iterateBatches } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
@@ -91,7 +91,7 @@ export class PartitionIndex {
     const { topic, partition } = this.#partition;
     for await (const { batches, next } of this.#read(from, to, signal)) {
       for (const at of iterateBatches(batches)) {
-        for (const record of batchRecords(batches, at, done, to)) {
+        for (const record of eachRecord(batchRecords(batches, at, done, to))) {
           const document = toDocument(record, topic, partition, this.#decoder);
           writer.add(document instanceof Promise ? await document : document);
           count++;

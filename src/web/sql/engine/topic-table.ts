@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { iterateBatches, type KafkaRecord, readRecords } from '../../../protocol/index.ts';
+import { batchRecords, eachRecord } from '../../../client/index.ts';
+import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import type { TextType } from '../duck/types.ts';
@@ -12,7 +13,6 @@ const NESTED_FIELDS_MAX = 2_000;
 const DEPTH_MAX = 4;
 /** Between the names of nested fields. */
 const SEPARATOR = '\0';
-const UNCOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 /** Of one partition in a sample. */
 const SAMPLE_BYTES = 4 * 1024 * 1024;
 
@@ -90,8 +90,8 @@ export class TopicTable {
     let bytes = 0;
     for await (const batches of readBatches(source, { topic: this.topic, partition }, from, to, signal)) {
       for (const at of iterateBatches(batches)) {
-        for (const record of readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX })) {
-          if (record.offset < from || record.offset >= to || bytes > SAMPLE_BYTES) continue;
+        for (const record of eachRecord(batchRecords(batches, at, from, to))) {
+          if (bytes > SAMPLE_BYTES) break;
           bytes += record.value?.length ?? 0;
           found.push(record);
         }
