@@ -1,3 +1,4 @@
+import type { Clock } from '../../src/base/index.ts';
 import {
   type BrokerAddress,
   type BrokerConnection,
@@ -17,6 +18,7 @@ const RETRY_MS = 50;
 
 /** The client of the commands, on a simulated machine. */
 export class SimClient extends KafkaClient {
+  override readonly clock: Clock;
   readonly environment: HostEnvironment;
   private readonly nodeIds: readonly number[];
   private readonly open = new Map<string, Promise<BrokerConnection>>();
@@ -24,6 +26,7 @@ export class SimClient extends KafkaClient {
 
   constructor(environment: HostEnvironment, nodeIds: readonly number[]) {
     super([]);
+    this.clock = environment.clock;
     this.environment = environment;
     this.nodeIds = nodeIds;
   }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backoffMs } from '../base/index.ts';
+import { backoffMs, type Clock, systemClock } from '../base/index.ts';
 import { findCoordinatorApi } from '../protocol/generated/find-coordinator.ts';
 import { type MetadataResponse, metadataApi } from '../protocol/generated/metadata.ts';
 import { type Api, ErrorCode, errorInfo } from '../protocol/index.ts';
@@ -23,6 +23,15 @@ const STAGGER_MS = 500;
 
 const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, NONE } = ErrorCode;
 
+/** Unlike those of `systemClock`, its timers keep a command alive while it waits for a retry. */
+const commandClock: Clock = {
+  ...systemClock,
+  setTimer(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
 /** What `coordinator` looks for. */
 export const KeyType = { Group: 0, Transaction: 1 } as const;
 
@@ -39,6 +48,8 @@ export class NobodyAnswersError extends AggregateError {
 
 /** Asks the brokers of a cluster, each the one that is responsible. */
 export class KafkaClient {
+  /** For the retries of readers. */
+  readonly clock: Clock = commandClock;
   readonly #bootstrap: readonly BrokerAddress[];
   readonly #connections = new Map<string, BrokerConnection>();
   readonly #opening = new Map<string, Promise<BrokerConnection>>();
@@ -183,7 +194,7 @@ function firstToAnswer(
   });
 }
 
-function isConnectionError(error: unknown): boolean {
+export function isConnectionError(error: unknown): boolean {
   // Trying again does not help against a refused certificate or login, and fills the log of the broker.
   if (error instanceof NobodyAnswersError)
     return error.errors.some(

@@ -1,25 +1,18 @@
-import { fetchApi } from '../protocol/generated/fetch.ts';
 import { restoreRecordsApi } from '../protocol/generated/restore-records.ts';
 import { batchHeader, ErrorCode } from '../protocol/index.ts';
 import type { BrokerConnection } from './broker-connection.ts';
 import { ExplainedError, KafkaError } from './errors.ts';
 import type { KafkaClient } from './kafka-client.ts';
 import { groupByLeader, type TopicPartition } from './partition-offsets.ts';
+import { Fetcher } from './reading/fetcher.ts';
+import type { AbortedTransaction } from './reading/transaction-batches.ts';
 
-const READ_UNCOMMITTED = 0;
-const READ_COMMITTED = 1;
-/** From this version on, topics have their ids, so that another topic of the same name is not taken for this one. */
-const FETCH_BY_ID = 13;
-const WAIT_MS = 500;
 const RESTORE_TIMEOUT_MS = 30_000;
 const UNSUPPORTED_VERSION = 35;
 
 const { NONE, OFFSET_OUT_OF_RANGE } = ErrorCode;
 
-export interface AbortedProducer {
-  readonly producerId: number;
-  readonly firstOffset: number;
-}
+export type AbortedProducer = AbortedTransaction;
 
 export interface RawBatches {
   /** Whole batches as the log has them, control batches included. The first one may begin before the offset that was asked for. */
@@ -35,36 +28,33 @@ export class RawPartition {
   readonly #client: KafkaClient;
   readonly #partition: TopicPartition;
   readonly #topicId: string;
+  readonly #committed: Fetcher;
+  readonly #uncommitted: Fetcher;
   #leader: BrokerConnection | undefined;
 
   constructor(client: KafkaClient, partition: TopicPartition, topicId: string) {
     this.#client = client;
     this.#partition = partition;
     this.#topicId = topicId;
+    this.#committed = new Fetcher(client, { returnsEmpty: true });
+    this.#uncommitted = new Fetcher(client, { returnsEmpty: true, readUncommitted: true });
   }
 
   /**
    * Batches from an offset on: about `maxBytes`, or one batch. None at the end. `isStable`: only those whose transactions have ended.
    */
-  fetch(offset: number, maxBytes: number, isStable = true): Promise<RawBatches> {
+  async fetch(offset: number, maxBytes: number, isStable = true): Promise<RawBatches> {
     const { topic, partition } = this.#partition;
-    return this.#ask(async (leader) => {
-      const named = (leader.versionOf(fetchApi) ?? 0) >= FETCH_BY_ID ? { topicId: this.#topicId } : { topic };
-      const answer = await leader.ask(fetchApi, {
-        maxWaitMs: WAIT_MS,
-        minBytes: 1,
-        maxBytes,
-        isolationLevel: isStable ? READ_COMMITTED : READ_UNCOMMITTED,
-        topics: [{ ...named, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }] }],
-      });
-      const found = answer.responses[0]?.partitions[0];
-      this.#check(answer.errorCode || (found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR), null);
-      return {
-        bytes: wholeBatches(found?.records ?? Buffer.alloc(0)),
-        aborted: found?.abortedTransactions ?? [],
-        lastStableOffset: found?.lastStableOffset ?? -1,
-      };
-    });
+    const fetcher = isStable ? this.#committed : this.#uncommitted;
+    const {
+      bytes,
+      aborted = [],
+      lastStableOffset,
+      nextOffset,
+    } = await fetcher.read({ topic, topicId: this.#topicId, partition, offset }, { maxBytes });
+    // A copy must not skip records that were deleted meanwhile.
+    if (bytes.length === 0 && nextOffset > offset) this.#check(OFFSET_OUT_OF_RANGE, null);
+    return { bytes, aborted, lastStableOffset };
   }
 
   /**
@@ -125,17 +115,6 @@ export function requireRestore(broker: BrokerConnection): void {
     UNSUPPORTED_VERSION,
     `${broker.address} cannot restore records with their offsets: only Chronik can, from release 0.2 on`,
   );
-}
-
-/** Without the part of a batch with which brokers may fill an answer. */
-function wholeBatches(bytes: Buffer): Buffer {
-  let end = 0;
-  while (bytes.length - end >= batchHeader.HEADER_BYTES) {
-    const sizeBytes = batchHeader.sizeBytes(bytes, end);
-    if (sizeBytes < batchHeader.HEADER_BYTES || sizeBytes > bytes.length - end) break;
-    end += sizeBytes;
-  }
-  return bytes.subarray(0, end);
 }
 
 /** The position after the batch that ends before this offset; -1 if there is none. */

@@ -30,6 +30,7 @@ class Cluster {
   };
 
   readonly network = {
+    clock: this.clock,
     metadata: async () => ({
       brokers: [1, 2].map((nodeId) => ({ nodeId, host: 'node', port: nodeId })),
       topics: [
@@ -48,7 +49,7 @@ class Cluster {
   } as unknown as ReadNetwork;
 
   fetcher(): Fetcher {
-    return new Fetcher(this.network, { clock: this.clock });
+    return new Fetcher(this.network);
   }
 
   #fetch(node: number, { topics: [asked] }: FetchRequest) {

@@ -1,10 +1,10 @@
-import { backoffMs, type Clock, systemClock, ZERO_UUID } from '../../base/index.ts';
+import { backoffMs, type Clock, ZERO_UUID } from '../../base/index.ts';
 import { type FetchResponsePartitionData, fetchApi } from '../../protocol/generated/fetch.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerConnection } from '../broker-connection.ts';
-import { BrokerUnavailableError, KafkaError } from '../errors.ts';
-import { isRetriable, NobodyAnswersError } from '../kafka-client.ts';
+import { KafkaError } from '../errors.ts';
+import { isConnectionError, isRetriable, NobodyAnswersError } from '../kafka-client.ts';
 import { EARLIEST, EARLIEST_LOCAL, isolationLevel, partitionKey } from '../partition-offsets.ts';
 import { type Fetched, type ReadPosition, wholeBatches } from './fetched.ts';
 import { Leaders, type ReadNetwork, type Route } from './leaders.ts';
@@ -32,18 +32,10 @@ const UNKNOWN_TOPIC: readonly number[] = [
   ErrorCode.INCONSISTENT_TOPIC_ID,
 ];
 
-/** Unlike those of `systemClock`, its timers keep a command alive while it waits for a retry. */
-const commandClock: Clock = {
-  ...systemClock,
-  setTimer(delayMs, callback) {
-    const timer = setTimeout(callback, delayMs);
-    return { cancel: () => clearTimeout(timer) };
-  },
-};
-
 export interface FetcherOptions {
   readonly readUncommitted?: boolean;
-  readonly clock?: Clock;
+  /** Returns an empty response before the end as it is, for a caller that decides itself whether that is a gap. */
+  readonly returnsEmpty?: boolean;
   /** How long a partition may fail with retriable errors. */
   readonly retryTimeoutMs?: number;
   /** Also retries while no broker of the cluster can be reached. */
@@ -95,7 +87,7 @@ export class Fetcher {
   constructor(network: ReadNetwork, options: FetcherOptions = {}) {
     this.#network = network;
     this.#options = options;
-    this.#clock = options.clock ?? commandClock;
+    this.#clock = network.clock;
     this.#leaders = new Leaders(network);
   }
 
@@ -173,8 +165,8 @@ export class Fetcher {
 
   #timeoutFor(error: unknown): number {
     const { retryTimeoutMs = RETRY_TIMEOUT_MS, waitsForCluster = false } = this.#options;
-    if (error instanceof NobodyAnswersError) return waitsForCluster ? retryTimeoutMs : 0;
-    if (error instanceof BrokerUnavailableError) return retryTimeoutMs;
+    if (error instanceof NobodyAnswersError) return waitsForCluster && isConnectionError(error) ? retryTimeoutMs : 0;
+    if (isConnectionError(error)) return retryTimeoutMs;
     if (!(error instanceof KafkaError) || error instanceof LoadTimeoutError) return 0;
     if (error.is(ErrorCode.UNKNOWN_TOPIC_ID)) return DELETED_TOPIC_MS;
     return isRetriable(error.code) ? retryTimeoutMs : 0;
@@ -256,7 +248,7 @@ export class Fetcher {
     const { bytes, nextOffset } = wholeBatches(answer.records ?? NO_BYTES);
     if (bytes.length > 0) return { ...empty, bytes, nextOffset: Math.max(offset, nextOffset) };
     const endOffset = readUncommitted ? highWatermark : lastStableOffset;
-    if (offset >= endOffset) return { ...empty, nextOffset: offset };
+    if (offset >= endOffset || this.#options.returnsEmpty === true) return { ...empty, nextOffset: offset };
     if (!isResponseEmpty) return undefined;
     const stall = stallOf(position);
     if (offset < (await offsetAt(broker, position, EARLIEST_LOCAL))) {

@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/index.ts';
 import type { MetadataResponse } from '../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerAddress, BrokerConnection } from '../broker-connection.ts';
@@ -6,8 +7,9 @@ import type { ReadPosition } from './fetched.ts';
 
 const { NONE, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
-/** How a reader reaches brokers. KafkaClient implements it. */
+/** How a reader reaches brokers and waits. KafkaClient implements it. */
 export interface ReadNetwork {
+  readonly clock: Clock;
   metadata(topics: readonly string[]): Promise<MetadataResponse>;
   broker(address: BrokerAddress): Promise<Pick<BrokerConnection, 'ask'>>;
 }

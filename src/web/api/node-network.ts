@@ -1,3 +1,4 @@
+import { systemClock } from '../../base/index.ts';
 import { type BrokerAddress, KafkaError, type ReadNetwork } from '../../client/index.ts';
 import { metadataApi } from '../../protocol/generated/metadata.ts';
 import { type Api, ErrorCode, Reader } from '../../protocol/index.ts';
@@ -26,6 +27,7 @@ export function nodeNetwork(nodeId: number, relay: Relay): ReadNetwork {
     return api.readResponse(new Reader(Buffer.from(response, 'base64')), version);
   };
   return {
+    clock: systemClock,
     async metadata(names) {
       const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
       const response = await ask(nodeId, metadataApi, request);
