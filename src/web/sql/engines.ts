@@ -55,8 +55,9 @@ export class Engines {
         clearTimeout(this.#processes.get(free));
         return free;
       }
-      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start(services);
+      // Before a further process, so that memory follows the number of queries and not that of users.
       if (idle.length > 0) return this.#start(services, idle[0]);
+      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start(services);
       if (this.#waiting.length >= WAITING_MAX) throw busy();
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#waiting.push(resolve);
