@@ -1,3 +1,4 @@
+import { editDistance } from '../base/index.ts';
 import { brokerSchema, groupSchema, type Setting, topicSchema, topicSynonyms } from './schema/index.ts';
 import { STORE_SETTINGS } from './schema/security.ts';
 
@@ -113,18 +114,4 @@ export function nearestName(name: string, candidates: readonly string[]): string
     }
   }
   return nearest;
-}
-
-/** The Levenshtein distance: insertions, deletions and replacements. */
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= from.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= to.length; column++) {
-      const replaced = previous[column - 1]! + (from[row - 1] === to[column - 1] ? 0 : 1);
-      current.push(Math.min(replaced, previous[column]! + 1, current[column - 1]! + 1));
-    }
-    previous = current;
-  }
-  return previous[to.length]!;
 }

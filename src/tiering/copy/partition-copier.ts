@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/index.ts';
 import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { RemoteHead, TimestampMs } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
@@ -89,7 +90,7 @@ export class PartitionCopier {
   /** To be called when a round failed because of this partition. */
   postpone(): void {
     const { clock, random } = this.#services;
-    const delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
+    const delayMs = backoffMs(this.#failures + 1, RETRY_MS_MIN, RETRY_MS_MAX);
     this.#failures++;
     this.#retryMs = clock.monotonicMs() + delayMs * (0.5 + random.next() / 2);
   }

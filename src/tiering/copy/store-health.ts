@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from '../../base/index.ts';
+import { backoffMs } from '../../base/index.ts';
 import type { ObjectStoreError } from '../../object-store/index.ts';
 
 const PAUSE_MS_MIN = 1_000;
@@ -54,7 +55,7 @@ export class StoreHealth {
           'Until then, segments stay on the disks of the nodes.',
       );
     }
-    const pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(this.#failures, 10));
+    const pauseMs = backoffMs(this.#failures + 1, PAUSE_MS_MIN, PAUSE_MS_MAX);
     this.#failures++;
     this.#retryMs = this.#clock.monotonicMs() + pauseMs * (0.5 + this.#random.next() / 2);
   }
