@@ -106,7 +106,9 @@ async function listen(
     if (from !== undefined) logger.warn({ from }, `refused a connection from ${from}: ${reason}`);
     socket.destroy();
   };
-  tls.on('tlsClientError', (error, socket) => refuse(socket, error.message));
+  tls.on('tlsClientError', (error: Error & { reason?: string }, socket) =>
+    refuse(socket, error.reason ?? error.message),
+  );
   tls.on('secureConnection', (socket: TLSSocket) => {
     const refusal = encryption.refusal(socket);
     if (refusal === undefined) serve(socket);

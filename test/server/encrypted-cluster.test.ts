@@ -47,5 +47,5 @@ test('a running cluster changes over to encrypted connections node by node', asy
     members.map(({ state }) => state),
     ['up', 'up', 'up'],
   );
-  await assert.rejects(status(), /no node of the cluster answers/);
+  await assert.rejects(status(), /encrypts \(TLS\), and takes this command only with a trusted certificate/);
 });

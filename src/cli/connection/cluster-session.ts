@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import { AdminClient, AdminError } from '../../admin/index.ts';
 import { formatAddress } from '../../base/index.ts';
-import { KafkaError } from '../../client/index.ts';
+import { KafkaError, tlsFailure } from '../../client/index.ts';
 import { parseHostPort, parseRaftPeers, splitList } from '../../config/index.ts';
 import { describeConfigsApi } from '../../protocol/generated/describe-configs.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
@@ -38,6 +39,7 @@ function checkedAddresses(addresses: readonly string[], label: string): string[]
   });
 }
 
+const HANDSHAKE_MS_MAX = 2_000;
 const BROKER = 4;
 const RAFT_SETTINGS = ['cluster.peers', 'raft.peers', 'raft.addr', 'raft.port'];
 
@@ -81,8 +83,9 @@ export async function withCluster<Result>(
     client = await connect(addresses, options);
     return await work(client);
   } catch (error) {
-    if (error instanceof AdminError) throw new CommandError(explainAdmin(error, client === undefined, options));
-    throw error;
+    if (!(error instanceof AdminError)) throw error;
+    const refusals = client === undefined ? await Promise.all(addresses.map((each) => tlsRefusal(each, options))) : [];
+    throw new CommandError(refusals.find((each) => each !== undefined) ?? explainAdmin(error, client === undefined));
   } finally {
     client?.close();
   }
@@ -107,12 +110,29 @@ export async function brokerAddresses(options: ClusterOptions): Promise<string> 
   return members.map(({ host, port }) => formatAddress(host, port)).join(',');
 }
 
-function explainAdmin(error: AdminError, unconnected: boolean, { security }: ClusterOptions): string {
-  if (unconnected && security?.tls !== undefined) {
-    const lack =
-      security.tls.cert === undefined ? 'set ssl.keystore.location' : 'check the certificate and the trust store';
-    return `${error.message}. Nodes that encrypt (TLS) take this command only with the certificate of a super user: ${lack} in --command-config. Is --node HOST:PORT the Raft port of a running member?`;
+/** gRPC does not tell a failed handshake from a node that is not there. Undefined unless the node answers in TLS. */
+async function tlsRefusal(address: string, { security }: ClusterOptions): Promise<string | undefined> {
+  const needed = `${address} encrypts (TLS), and takes this command only with a trusted certificate of a super user: check ssl.keystore.location in --command-config`;
+  const { host, port } = parseHostPort(address, 'a node');
+  const socket = process.getBuiltinModule('node:tls').connect({ host, port, ...security?.tls });
+  try {
+    await once(
+      socket.on('error', () => {}),
+      'secureConnect',
+      { signal: AbortSignal.timeout(HANDSHAKE_MS_MAX) },
+    );
+    return needed;
+  } catch (error) {
+    const failure = tlsFailure(error);
+    // Nodes need not encrypt where clients do.
+    if (failure === undefined || failure.includes('does not speak TLS')) return undefined;
+    return security?.tls === undefined ? needed : `${address}: ${failure}`;
+  } finally {
+    socket.destroy();
   }
+}
+
+function explainAdmin(error: AdminError, unconnected: boolean): string {
   if (unconnected) {
     return `${error.message}. Name the Raft port of a running member with --node HOST:PORT; a standalone server has none: see chronik cluster info`;
   }
