@@ -16,13 +16,18 @@ interface PasswordLogin {
 
 interface TokenLogin {
   readonly mechanism: 'OAUTHBEARER';
-  /** Resolves with an access token that is valid for a while. Rejects with KafkaError. */
-  token(): Promise<string>;
+  /** An access token, or what gets one that is valid for a while and rejects with KafkaError. Only the first can go to another thread. */
+  readonly token: string | (() => Promise<string>);
   /** Further fields of the login, which hosted services ask for (KIP-342). */
   readonly extensions?: ReadonlyMap<string, string>;
 }
 
 export type ClientLogin = PasswordLogin | TokenLogin;
+
+/** Rejects with KafkaError. */
+export async function accessTokenOf({ token }: TokenLogin): Promise<string> {
+  return typeof token === 'string' ? token : token();
+}
 
 /** How a client encrypts and logs in. Neither, if it is empty. */
 export interface ConnectionSecurity {

@@ -1,6 +1,7 @@
 export { createAcls, deleteAcls, listAcls } from './acls.ts';
 export { type BrokerAddress, BrokerConnection, type ClusterAddress } from './broker-connection.ts';
 export {
+  accessTokenOf,
   type ClientLogin,
   ClientSettingsError,
   type ConnectionSecurity,

@@ -2,7 +2,7 @@ import { saslAuthenticateApi } from '../protocol/generated/sasl-authenticate.ts'
 import { saslHandshakeApi } from '../protocol/generated/sasl-handshake.ts';
 import { type Api, ErrorCode } from '../protocol/index.ts';
 import { passwordSpellings, ScramClient } from '../security/index.ts';
-import type { ClientLogin } from './connection-security.ts';
+import { accessTokenOf, type ClientLogin } from './connection-security.ts';
 import { KafkaError } from './errors.ts';
 
 interface Connection {
@@ -33,7 +33,7 @@ export async function logIn(connection: Connection, login: ClientLogin): Promise
 /** Sends the messages of the mechanism. `send` resolves with the broker's reply, and rejects if the broker refuses. */
 export async function exchangeLogin(login: ClientLogin, send: (message: Buffer) => Promise<Buffer>): Promise<void> {
   if (login.mechanism === 'OAUTHBEARER') {
-    const fields = [['auth', `Bearer ${await login.token()}`], ...(login.extensions ?? [])];
+    const fields = [['auth', `Bearer ${await accessTokenOf(login)}`], ...(login.extensions ?? [])];
     const reply = await send(Buffer.from(`n,,\x01${fields.map((field) => `${field.join('=')}\x01`).join('')}\x01`));
     if (reply.length === 0) return;
     // The broker ends the login only when the client has confirmed the refusal (RFC 7628).

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
-import { BrokerConnection, connectionSecurity, KafkaError } from '../../src/client/index.ts';
+import { accessTokenOf, BrokerConnection, connectionSecurity, KafkaError } from '../../src/client/index.ts';
 import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { runInProcess } from '../cli/support/run-command.ts';
@@ -37,7 +37,7 @@ async function serve({ issuer }: OpenIdProvider, settings: Readonly<Record<strin
     },
   });
   const admits = async (token: string): Promise<boolean> => {
-    const security = { login: { mechanism: 'OAUTHBEARER', token: async () => token } } as const;
+    const security = { login: { mechanism: 'OAUTHBEARER', token } } as const;
     try {
       (await BrokerConnection.open({ host: '127.0.0.1', port: chronik.port }, { clientId: 'test', security })).close();
       return true;
@@ -138,7 +138,7 @@ test('a connection logs in again before its login ends', async () => {
   const { login } = connectionSecurity(new Map(Object.entries(settings)), () => assert.fail('no file is named'));
   assert.ok(login?.mechanism === 'OAUTHBEARER');
   let logins = 0;
-  const token = (): Promise<string> => login.token().finally(() => logins++);
+  const token = (): Promise<string> => accessTokenOf(login).finally(() => logins++);
   const security = { login: { ...login, token } };
   const connection = await BrokerConnection.open(
     { host: '127.0.0.1', port: server.chronik.port },
@@ -146,6 +146,38 @@ test('a connection logs in again before its login ends', async () => {
   );
   await eventually(async () => (await connection.ask(metadataApi, { topics: [] })) && logins === 2, 'the second login');
   connection.close();
+});
+
+test('SQL takes the tokens of the command, with the rights of their owner', async () => {
+  await withFolder(async (folder) => {
+    await using provider = await OpenIdProvider.start();
+    await using server = await serve(provider, {
+      'search.port': await freePort(),
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      [`${PREFIX}sasl.oauthbearer.sub.claim.name`]: 'team',
+      'super.users': 'User:team-of-billing;User:shop',
+    });
+    const sql = async (id: string) => {
+      const file = join(folder, id);
+      const login = `sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=${MODULE} required clientId=${id} clientSecret=${CLIENT_SECRET};`;
+      await writeFile(
+        file,
+        `security.protocol=SASL_PLAINTEXT\n${login}\nsasl.oauthbearer.token.endpoint.url=${provider.issuer}/token`,
+      );
+      return runInProcess([
+        '--command-config',
+        file,
+        'sql',
+        'select count(*) from orders',
+        '--url',
+        server.chronik.consoleUrl!,
+      ]);
+    };
+    const allowed = await sql('billing');
+    assert.equal(allowed.code, 0, allowed.stderr);
+    assert.match((await sql('shop')).stderr, /orders/);
+    assert.match((await sql('editor')).stderr, /the login at .* has failed \(the access token is refused\)/);
+  });
 });
 
 test('the console warns of a listener that accepts tokens for any audience', async () => {

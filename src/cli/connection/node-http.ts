@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import {
+  accessTokenOf,
   type ClientLogin,
   type ConnectionSecurity,
   describeSettings,
@@ -75,6 +76,6 @@ export async function askNode(
 }
 
 async function authorizationOf(login: ClientLogin): Promise<string> {
-  if (login.mechanism === 'OAUTHBEARER') return `Bearer ${await login.token()}`;
+  if (login.mechanism === 'OAUTHBEARER') return `Bearer ${await accessTokenOf(login)}`;
   return `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
 }

@@ -96,7 +96,7 @@ function webWithLogin(
       `The console takes the passwords of the listener ${name} without a client certificate: to close it, set search.port=-1.`,
     );
   const encryption = encryptionOf(tls === undefined ? undefined : { ...tls, requestCert: false });
-  return { ...encryption, logins: [`name and password, as on the listener ${name}`], anonymous: REFUSED };
+  return { ...encryption, logins: [`password or access token, as on the listener ${name}`], anonymous: REFUSED };
 }
 
 function openWeb({ options, config, warn }: ReviewContext): Omit<PortReview, 'name' | 'address'> {

@@ -85,7 +85,7 @@ export async function postQuery(
         ? 'it does not encrypt, so the password was not sent'
         : problem?.error;
     throw new CommandError(
-      `the login at ${url} has failed (${reason}); the console takes a name and password from --command-config`,
+      `the login at ${url} has failed (${reason}); the console takes the login of --command-config`,
     );
   }
   throw problemError(request.query, problem ?? { error: `${url} answers ${response.status}` });

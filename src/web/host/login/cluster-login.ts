@@ -22,19 +22,36 @@ export class ClusterLogin {
   }
 
   /**
-   * Resolves with the address of the cluster for clients of this user, or with undefined if the name or the password is wrong. Rejects
+   * Resolves with the address of the cluster for clients of this user, or with undefined if the credentials are refused. Rejects
    * if no broker can be asked.
    */
   async check(credentials: Credentials): Promise<ClusterAddress | undefined> {
     const { listener, isEncrypted } = this.#login;
     const enabled = splitList(this.#config.listenerText(listener, 'sasl.enabled.mechanisms'));
     const tls = isEncrypted ? { tls: tlsClientOptions(this.#config, listener) } : {};
+    if ('token' in credentials) {
+      const security: ConnectionSecurity = {
+        ...tls,
+        login: { mechanism: 'OAUTHBEARER', token: credentials.token },
+      };
+      const isValid = enabled.includes('OAUTHBEARER') && (await isAccepted(this.#address, security));
+      return isValid ? { ...this.#address, security } : undefined;
+    }
     for (const mechanism of MECHANISMS.filter((each) => enabled.includes(each))) {
       const security: ConnectionSecurity = { ...tls, login: { mechanism, ...credentials } };
       if (await isAccepted(this.#address, security)) return { ...this.#address, security };
       if (mechanism === 'PLAIN') break;
     }
     return undefined;
+  }
+
+  /** Who has logged in with credentials that `check` has accepted: the broker has verified a token then. */
+  userOf(credentials: Credentials): string {
+    if ('user' in credentials) return credentials.user;
+    const claims = JSON.parse(Buffer.from(credentials.token.split('.')[1]!, 'base64url').toString());
+    return claims[
+      this.#config.listenerText(this.#login.listener, 'sasl.oauthbearer.sub.claim.name', 'OAUTHBEARER')
+    ].trim();
   }
 }
 

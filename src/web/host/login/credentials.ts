@@ -1,10 +1,9 @@
-export interface Credentials {
-  readonly user: string;
-  readonly password: string;
-}
+export type Credentials = { readonly user: string; readonly password: string } | { readonly token: string };
 
-/** What a request logs in with (HTTP Basic, in UTF-8); undefined if it has nothing of the kind. */
+/** What a request logs in with: HTTP Basic, in UTF-8, or an access token. Undefined if it has nothing of the kind. */
 export function credentialsOf(authorization: string | undefined): Credentials | undefined {
+  const token = /^bearer +([\w-]+\.[\w-]+\.[\w-]+)$/i.exec(authorization?.trim() ?? '')?.[1];
+  if (token !== undefined) return { token };
   const encoded = /^basic +([\w+/=-]+)$/i.exec(authorization?.trim() ?? '')?.[1];
   if (encoded === undefined) return undefined;
   const text = Buffer.from(encoded, 'base64').toString();

@@ -45,7 +45,12 @@ export class Sessions {
       this.#host.logger.warn({ err: error }, 'cannot check the login of a console user');
       return refuse(reply, 503, `no broker can check the login: ${(error as Error).message}`);
     }
-    if (session === 'refused') return refuse(reply, 401, 'the name or the password is wrong');
+    if (session === 'refused')
+      return refuse(
+        reply,
+        401,
+        'token' in credentials ? 'the access token is refused' : 'the name or the password is wrong',
+      );
     if (session === 'full')
       return refuse(reply, 503, `${SESSIONS_MAX} users are active or logging in: try again in a moment`);
     session.track(reply);
@@ -78,7 +83,7 @@ export class Sessions {
       if (longest === undefined) return 'full';
       void this.#end(longest[0]);
     }
-    const session = new Session(credentials, userServices(this.#host, credentials.user, address));
+    const session = new Session(credentials, userServices(this.#host, this.#cluster.userOf(credentials), address));
     this.#sessions.set(key, session);
     return session;
   }
@@ -106,10 +111,8 @@ export class Sessions {
   }
 }
 
-function keyOf({ user, password }: Credentials): string {
-  return createHash('sha256')
-    .update(JSON.stringify([user, password]))
-    .digest('base64');
+function keyOf(credentials: Credentials): string {
+  return createHash('sha256').update(JSON.stringify(credentials)).digest('base64');
 }
 
 function refuse(reply: FastifyReply, status: number, error: string): FastifyReply {
