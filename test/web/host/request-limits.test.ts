@@ -25,7 +25,7 @@ const greedy: MakeWebModule = () => ({
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([...modules, greedy], { topics: ['t', 'large', 'wide'] });
+  web = await startWeb([...modules, greedy], { topics: ['t', 'large', 'wide', 'wide-2', 'wide-3'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -110,6 +110,9 @@ test('pages of large records end early and miss none, and a search refuses too m
     assert.equal(pages[0]!.length, 19);
   }
   assert.match(await post('/wide/_search', '{"size":80}'), /^400 .*more than 64 MB/);
+  for (const topic of ['wide-2', 'wide-3'])
+    for (let count = 0; count < 50; count++) await sendBatch(web.services.kafka, { topic, partition: 0 }, batch);
+  assert.match(await post('/wide*/_search', '{"size":50}'), /^400 .*more than 128 MB/);
 });
 
 test('a client that stops reading is disconnected, and one that waits for its answer is not', async (t) => {

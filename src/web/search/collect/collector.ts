@@ -90,7 +90,7 @@ export class Collector {
     for (const candidate of this.#best.sorted()) {
       const hit = this.#render(candidate, read);
       if (hit === undefined) continue;
-      length += (hit.source?.length ?? 0) + (hit.fields?.length ?? 0) + (hit.highlight?.length ?? 0);
+      length += textLength(hit);
       if (length > HITS_LENGTH_MAX) break;
       hits.push(hit);
     }
@@ -123,6 +123,10 @@ export class Collector {
     this.#rendered.set(found, hit);
     return hit;
   }
+}
+
+export function textLength({ source, fields, highlight }: FoundHit): number {
+  return (source?.length ?? 0) + (fields?.length ?? 0) + (highlight?.length ?? 0);
 }
 
 /** The best `from + size` of all, without sorting more than necessary. */

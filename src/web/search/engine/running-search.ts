@@ -2,13 +2,16 @@ import { workerFile } from '../../../base/index.ts';
 import { type ClusterAddress, KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanRange } from '../../scan/index.ts';
-import { type Findings, mergeFindings } from '../collect/collector.ts';
+import { type Findings, mergeFindings, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
+import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
 
 /** Topics that one search looks through at the same time. */
 const TOPICS_AT_ONCE = 3;
+/** Characters of the best hits of all topics, which are kept until the search ends. */
+const KEPT_LENGTH_MAX = 128 * 1024 * 1024;
 /**
  * How late a record may arrive. A search by time stops once timestamps are this far past its range.
  */
@@ -76,6 +79,7 @@ export class RunningSearch {
   readonly #end = new AbortController();
   /** An index has stopped counting. */
   #isCut = false;
+  #keptLength = 0;
 
   constructor(options: {
     readonly services: WebServices;
@@ -139,6 +143,11 @@ export class RunningSearch {
       if (!(error instanceof KafkaError)) throw error;
       this.failures.push({ topic, error });
     }
+    const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
+    for (const { hits } of [...indexed, ...scanned]) for (const hit of hits) this.#keptLength += textLength(hit);
+    if (this.#keptLength <= KEPT_LENGTH_MAX) return;
+    this.#end.abort();
+    throw new SearchError('the hits of all topics have more than 128 MB: lower size, or search fewer topics');
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
