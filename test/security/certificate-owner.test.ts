@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
 import { ConfigError } from '../../src/config/index.ts';
 import { AclAuthorizer, AclPermission, AclSet, certificateOwner, PatternType } from '../../src/security/index.ts';
@@ -8,7 +8,10 @@ import { createAuthority } from '../../src/security/setup/certificates.ts';
 
 // compat/access.ts compares names and rules with Apache Kafka. These tests are about what Kafka has no answer to.
 
-const certificate = new X509Certificate((await createAuthority('Acme, Inc.')).certificate);
+let certificate: X509Certificate;
+before(async () => {
+  certificate = new X509Certificate((await createAuthority('Acme, Inc.')).certificate);
+});
 const [NAME, FORMER_NAME] = [String.raw`CN=Acme\, Inc.`, String.raw`CN=Acme\\\, Inc.`];
 
 test('ACLs and super users hold in the spelling of Kafka and in that of release 0.2', () => {
