@@ -23,6 +23,7 @@ export const GROUP = 'readers';
 const TRANSACTION_KEY = 1;
 /** Until all event loops know of a change of the metadata. */
 const SPREAD_MS = 300;
+const CHURN_ROUNDS = 6;
 
 type Step<Kind> = Extract<Action, { readonly kind: Kind }>;
 
@@ -156,6 +157,14 @@ export class History {
     const after = Math.floor(((await this.bounds(partition)).highWatermark * step.fraction) / 1_000);
     await commitOffsets(this.client, GROUP, step.topic, [{ partition: partition.partition, after }]);
     partition.committed = after;
+  }
+
+  async churn({ topic, partition }: Step<'churn'>): Promise<void> {
+    const bytes = Math.floor(0.6 * this.plan.segmentBytes);
+    for (let round = 0; round < CHURN_ROUNDS; round++) {
+      await this.write({ kind: 'write', topic, partition, producer: -1, keys: [0], bytes });
+      await this.client.sleep(SPREAD_MS);
+    }
   }
 
   async expire(topic: string): Promise<void> {

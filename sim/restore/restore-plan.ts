@@ -29,6 +29,8 @@ export type Action =
   | { readonly kind: 'end'; readonly producer: number; readonly commits: boolean }
   | (Place & { readonly kind: 'delete-records'; readonly fraction: number })
   | (Place & { readonly kind: 'commit'; readonly fraction: number })
+  /** Fills segments with one other key, so that compaction runs until tombstones are gone. */
+  | (Place & { readonly kind: 'churn' })
   /** Sets a short retention for a while. */
   | { readonly kind: 'expire'; readonly topic: string }
   | { readonly kind: 'policy'; readonly topic: string; readonly policy: Policy }
@@ -73,6 +75,7 @@ const POLICIES: readonly Policy[] = ['delete', 'delete', 'compact', 'compact,del
 const KINDS: readonly (readonly [Action['kind'], weight: number])[] = [
   ['delete-records', 2],
   ['commit', 3],
+  ['churn', 3],
   ['expire', 1],
   ['policy', 2],
   ['recreate', 1],
@@ -142,6 +145,8 @@ function actionOf(kind: Action['kind'], random: SeededRandom, producers: readonl
     case 'delete-records':
     case 'commit':
       return { kind, topic, partition, fraction };
+    case 'churn':
+      return { kind, topic, partition };
     case 'policy':
       return { kind, topic, policy: random.pick(POLICIES) };
     case 'quiet':

@@ -153,6 +153,8 @@ class RestoreRun {
         return history.deleteRecords(step);
       case 'commit':
         return history.commit(step);
+      case 'churn':
+        return history.churn(step);
       case 'expire':
         return history.expire(step.topic);
       case 'policy':
