@@ -1,3 +1,4 @@
+import type { RestorePlan } from '../../../sim/restore/index.ts';
 import { PartitionWriter } from '../../../src/backup/partition-writer.ts';
 import { RestoredLog, TransactionTracker } from '../../../src/copies/index.ts';
 import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-copy.ts';
@@ -8,6 +9,8 @@ interface RestoreMutant {
   readonly name: string;
   /** The invariant that it breaks. */
   readonly invariant: string;
+  /** Changes each plan, so that a bug that needs rare events is found soon. */
+  readonly adapt?: (plan: RestorePlan) => RestorePlan;
   /** Breaks the code until the returned function is called. */
   readonly sabotage: () => () => void;
 }
@@ -76,6 +79,13 @@ export const restoreMutants: readonly RestoreMutant[] = [
   {
     name: 'add to the backup of a topic that was compacted meanwhile',
     invariant: 'deleted keys stay deleted',
+    adapt: (plan) => {
+      const writes = plan.faults.filter(({ kind }) => kind === 'write').map((step) => ({ ...step, producer: -1 }));
+      const backup = { atMs: 0, kind: 'backup', topics: ['a'], failsAt: 0 } as const;
+      const churn = { atMs: 0, kind: 'churn', topic: 'a', partition: 0 } as const;
+      const faults = [...writes.slice(0, 8), backup, ...writes.slice(8, 16), churn, churn, backup];
+      return { ...plan, policies: { a: 'compact', b: 'delete' }, segmentBytes: 1_200, faults };
+    },
     sabotage: () => patch(PartitionWriter.prototype, 'isContinuing', () => ({ get: () => false })),
   },
 ];
