@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
 import { ReplicaReconciler } from '../../src/cluster/replica-reconciler.ts';
+import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 import { FakeOpener, TestCluster } from './support.ts';
@@ -62,6 +63,21 @@ test('a partition that could not be opened is tried again after a second', async
   await settled();
   assert.ok(cluster.opener.get('t', 0) !== undefined);
   assert.equal(cluster.metadata.topic('t')?.partitions[0]?.leaderId, 1);
+  cluster.stop();
+});
+
+test('a replica gets the settings that have changed while it was being opened', async () => {
+  const cluster = await TestCluster.start();
+  const id = await cluster.topic('t');
+  const opening = Promise.withResolvers<void>();
+  cluster.opener.gate = opening.promise;
+  await cluster.metadata.propose([{ kind: 'partitions-added', id, replicas: [[1]] }]);
+  await settled();
+  const change = { resourceType: ResourceType.Topic, resourceName: 't', changes: { 'retention.ms': '77' } };
+  await cluster.metadata.propose([{ kind: 'configs-changed', ...change }]);
+  opening.resolve();
+  await settled();
+  assert.equal(cluster.opener.settings.get('t')?.retentionMs, 77);
   cluster.stop();
 });
 
