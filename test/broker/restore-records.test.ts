@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
-import { buildBatch, ErrorCode, type RestoreRecordsResponse } from '../../src/protocol/index.ts';
+import {
+  ApiKey,
+  batchHeader,
+  buildBatch,
+  buildEmptyBatch,
+  ErrorCode,
+  type FetchResponse,
+  iterateBatches,
+  type RestoreRecordsResponse,
+} from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { TestBroker } from './support/test-broker.ts';
 import { WireClient } from './support/wire-client.ts';
@@ -11,7 +20,7 @@ const RESTORE_RECORDS = 250;
 let server: Chronik;
 let wire: WireClient;
 before(async () => {
-  server = await Chronik.start({ topics: ['orders'] });
+  server = await Chronik.start({ topics: ['orders', 'gap'] });
   wire = await WireClient.connect(server.port);
 });
 after(async () => {
@@ -33,6 +42,24 @@ test('batches keep their offsets, and nothing can get between them', async () =>
   const [repeated, end] = await restore(0, batchAt(5));
   assert.deepEqual([repeated, end], [ErrorCode.OFFSET_OUT_OF_RANGE, 11]);
   assert.deepEqual(await restore(11, batchAt(11)), [ErrorCode.NONE, 13, '']);
+});
+
+test('a batch without records is fetched together with the next record, which kafkajs and kafka-go need', async () => {
+  await restore(0, buildEmptyBatch(0, 4), 'gap');
+  const consumer = await WireClient.connect(server.port);
+  const fetch = async (maxWaitMs: number): Promise<number[]> => {
+    const topics = [{ topic: 'gap', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1 }] }];
+    const answer = await consumer.request<FetchResponse>(ApiKey.Fetch, 11, { maxWaitMs, minBytes: 1, topics });
+    const records = answer.responses[0]!.partitions[0]!.records!;
+    return Array.from(iterateBatches(records), (at) => batchHeader.baseOffset(records, at));
+  };
+  assert.deepEqual(await fetch(1), [0]);
+  const waiting = fetch(60_000);
+  await restore(0, Buffer.alloc(0), 'gap');
+  await restore(4, batchAt(4), 'gap');
+  assert.deepEqual(await waiting, [0, 4]);
+  assert.deepEqual(await fetch(1), [0, 4]);
+  consumer.close();
 });
 
 test('what no log could have is refused as a whole, with the place', async () => {

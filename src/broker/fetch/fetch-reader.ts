@@ -69,16 +69,16 @@ export class FetchReader {
   }
 
   #readOne(fetch: PartitionFetch): undefined | Promise<void> {
-    const earlierBytes = fetch.sizeBytes;
+    const earlierBytes = fetch.usefulBytes;
     const bytesMax = this.terms.maxBytes - this.#sizeBytes;
     const reading = fetch.advance(this.services, this.terms, bytesMax, this.#sizeBytes === 0);
     if (fetch.loading !== undefined) this.#hasLoads = true;
     if (reading !== undefined) {
       return reading.then(() => {
-        this.#sizeBytes += fetch.sizeBytes - earlierBytes;
+        this.#sizeBytes += fetch.usefulBytes - earlierBytes;
       });
     }
-    this.#sizeBytes += fetch.sizeBytes - earlierBytes;
+    this.#sizeBytes += fetch.usefulBytes - earlierBytes;
     return undefined;
   }
 }

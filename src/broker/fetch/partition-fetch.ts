@@ -2,7 +2,7 @@ import { AclOperation } from '../../api/index.ts';
 import type { Uuid } from '../../base/index.ts';
 import type { AbortedTransaction, EpochEnd, LogRead } from '../../log/index.ts';
 import { LogError } from '../../log/index.ts';
-import { ErrorCode } from '../../protocol/index.ts';
+import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { epochEnd } from '../leader-epochs.ts';
 import { epochError, findPartition, findPartitionById } from '../partition-lookup.ts';
@@ -10,6 +10,9 @@ import type { HandlerServices } from '../types.ts';
 import type { FetchTerms } from './fetch-terms.ts';
 import { preferredReadReplica } from './read-replica.ts';
 import type { PartitionOutcome, PartitionRequest, SessionPartition } from './session.ts';
+
+/** Batches without records, up to this size, are not worth a response of their own. */
+const EMPTY_BYTES_MAX = 64 * batchHeader.HEADER_BYTES;
 
 type Aborted = ReturnType<Partition['abortedTransactions']>;
 
@@ -41,6 +44,7 @@ export class PartitionFetch implements PartitionOutcome {
   #nextOffset: number;
   #endOffset = 0;
   #caughtUp = false;
+  #hasRecords = false;
   #leaderEpoch = -1;
 
   constructor(topic: string, topicId: Uuid, request: PartitionRequest, session: SessionPartition | undefined) {
@@ -53,6 +57,14 @@ export class PartitionFetch implements PartitionOutcome {
 
   get diverging(): boolean {
     return this.divergingEpoch !== undefined;
+  }
+
+  /**
+   * The bytes that were read; 0 while they are only batches without records. Some clients do not advance over these, and ask
+   * again at once, until a record follows in the same response.
+   */
+  get usefulBytes(): number {
+    return this.#hasRecords ? this.sizeBytes : 0;
   }
 
   /**
@@ -124,9 +136,14 @@ export class PartitionFetch implements PartitionOutcome {
     }
     try {
       const read = partition.read(this.#nextOffset, Math.max(room, 0), atLeastOneBatch, terms.readCommitted);
-      if (!(read instanceof Promise)) return this.#take(partition, read, terms);
+      if (!(read instanceof Promise)) {
+        return this.#take(partition, read, terms)
+          ? this.advance(services, terms, bytesMax, atLeastOneBatch)
+          : undefined;
+      }
       return read.then(
-        (result) => this.#take(partition, result, terms),
+        (result) =>
+          this.#take(partition, result, terms) ? this.advance(services, terms, bytesMax, atLeastOneBatch) : undefined,
         (error: unknown) => this.#failRead(error),
       );
     } catch (error) {
@@ -203,20 +220,24 @@ export class PartitionFetch implements PartitionOutcome {
     this.logStartOffset = status.logStartOffset;
   }
 
-  #take(partition: Partition, read: LogRead, { readCommitted }: FetchTerms): undefined {
+  /** Returns whether to read on: there were only batches without records. */
+  #take(partition: Partition, read: LogRead, { readCommitted }: FetchTerms): boolean {
     if (read.sizeBytes === 0) {
       read.release();
-      return;
+      return false;
     }
     this.reads.push(read);
     this.sizeBytes += read.sizeBytes;
+    this.#hasRecords ||= this.sizeBytes > EMPTY_BYTES_MAX || read.buffers.some(hasRecords);
     const from = this.#nextOffset;
     this.#nextOffset = read.nextOffset;
-    if (!readCommitted) return;
-    // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records that
-    // were deleted while they were read are not returned.
-    if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
-    else this.#noteAborted(partition.abortedTransactions(from, read.nextOffset), from);
+    if (readCommitted) {
+      // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records that
+      // were deleted while they were read are not returned.
+      if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
+      else this.#noteAborted(partition.abortedTransactions(from, read.nextOffset), from);
+    }
+    return !this.#hasRecords && !this.urgent && this.#nextOffset < this.#endOffset;
   }
 
   #noteAborted(found: Aborted, from: number): void {
@@ -245,6 +266,12 @@ export class PartitionFetch implements PartitionOutcome {
       error.reason === 'offset-out-of-range' ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.KAFKA_STORAGE_ERROR,
     );
   }
+}
+
+function hasRecords(batches: Buffer): boolean {
+  if (batches.length % batchHeader.HEADER_BYTES !== 0) return true;
+  for (const at of iterateBatches(batches)) if (batchHeader.recordsCount(batches, at) > 0) return true;
+  return false;
 }
 
 /**
