@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { renameSync } from 'node:fs';
 import { test } from 'node:test';
 import { openObjectStore } from '../../src/object-store/index.ts';
 import { runInProcess } from '../cli/support/run-command.ts';
@@ -52,7 +53,14 @@ test('a topic is restored to an offset or a time under another name, and attache
       async () => (await runThere(['consume', 'mirror', ...RECORDS])).endsWith('3 four\n'),
       'new records',
     );
+    await runThere(['topic', 'attach', 'orphan', '--from', url, '--topic', 'orders']);
     await runThere(['topic', 'delete', 'mirror']);
     assert.match(await run(['consume', 'orders', ...RECORDS]), /^0 one\n/);
+    const orphan = there.servers[0]!.partitions.get('orphan', 0)!;
+    renameSync(`${folder}/here/topics/orders`, `${folder}/away`);
+    await eventually(() => orphan.status.logStartOffset === 4, 'the records of a source that is gone are dropped');
+    assert.equal(await runThere(['consume', 'orphan', ...RECORDS]), '');
+    renameSync(`${folder}/away`, `${folder}/here/topics/orders`);
+    await eventually(() => orphan.status.logStartOffset === 0, 'they come back with their source');
     await Promise.all([here.stop(), there.stop()]);
   }));

@@ -9,7 +9,7 @@ import { IntervalTask } from '../copies/interval-task.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
-import { newestManifest } from './source-topic.ts';
+import { findPartitions, newestManifest } from './source-topic.ts';
 
 /** A partition whose leader can change what its log says of the store. */
 export interface HeadedPartition extends Partition {
@@ -77,8 +77,12 @@ export class AttachedTopics {
     const seen = this.#seen.get(partition);
     const known = seen?.term === leaderEpoch ? seen.key : undefined;
     const id = { topic: source.topic, topicId: source.topicId, partition: partition.partition };
-    const found = await newestManifest(await sources.open(source.url), id, known);
-    if (found === undefined) return;
+    const sourceStore = await sources.open(source.url);
+    const found = await newestManifest(sourceStore, id, known);
+    if (found === undefined) {
+      if ((await findPartitions(sourceStore, id)).length === 0) await this.#dropRecords(partition);
+      return;
+    }
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
     const key = manifestKey(own, { term: leaderEpoch, counter: this.#counter++ });
     const head = headOf(decodeManifest(found.bytes, found.key), key, partition.status.logEndOffset);
@@ -87,6 +91,19 @@ export class AttachedTopics {
     if (!(await partition.proposeRemoteHead(head))) return;
     this.#seen.set(partition, { term: leaderEpoch, key: found.key });
     await this.#removeOlder(manifestsPrefix(own), key);
+  }
+
+  /** The source was deleted with its objects. Its records come back if it was only out of reach. */
+  async #dropRecords(partition: HeadedPartition): Promise<void> {
+    const head = partition.remoteHead;
+    if (head === undefined || head.startOffset === head.endOffset) return;
+    if (!(await partition.proposeRemoteHead({ ...head, startOffset: head.endOffset, sizeBytes: 0 }))) return;
+    this.#seen.delete(partition);
+    const { topic, partition: number, settings } = partition;
+    this.#options.logger.warn(
+      { topic, partition: number, source: settings.remoteSource },
+      'the source of an attached topic was deleted, so the topic has no records any more',
+    );
   }
 
   async #removeOlder(prefix: string, newest: string): Promise<void> {

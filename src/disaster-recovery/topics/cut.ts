@@ -23,6 +23,8 @@ export interface Cut {
   readonly nextMs: TimestampMs | undefined;
   /** Records before the point in that batch. */
   readonly leftOut: number;
+  /** A later batch or segment is completely before the point in time. */
+  readonly isOutOfOrder: boolean;
   /** See RestoredLog. */
   readonly unverified: readonly Transaction[];
 }
@@ -59,7 +61,11 @@ export async function findCut(
         }
         const endOffset = Math.max(startOffset, Math.min(batchHeader.baseOffset(batches, at), offsetOf(point)));
         const nextMs = Math.max(0, batchHeader.maxTimestamp(batches, at));
-        return { endOffset, ledger: tracker.ledger, nextMs, leftOut, unverified: [] };
+        const later = present.slice(present.indexOf(segment) + 1);
+        const isOutOfOrder =
+          later.some((each) => isBefore(each, point)) ||
+          [...iterateBatches(batches)].some((each) => each > at && isOlder(batches, each, point));
+        return { endOffset, ledger: tracker.ledger, nextMs, leftOut, isOutOfOrder, unverified: [] };
       }
     }
   }
@@ -83,6 +89,7 @@ function atEnd(manifest: RemoteManifest, startOffset: Offset, point: RestorePoin
     ledger: { ...stored, knownFrom: 0, open, commits: scanned.isUsed ? scanned.commits : stored.commits },
     nextMs: undefined,
     leftOut: 0,
+    isOutOfOrder: false,
     unverified: wereOpen ? [] : unknown.filter(({ outcome }) => outcome !== 'aborted'),
   };
 }
@@ -96,6 +103,12 @@ export function offsetOf(point: RestorePoint): Offset {
 function isBefore({ nextOffset, maxTimestamp }: RemoteSegment, point: RestorePoint): boolean {
   if (point === 'end') return true;
   return 'offset' in point ? nextOffset <= point.offset : maxTimestamp < point.timestampMs;
+}
+
+function isOlder(batches: Buffer, at: number, point: RestorePoint): boolean {
+  if (point === 'end' || 'offset' in point) return false;
+  const hasRecords = batchHeader.recordsCount(batches, at) > 0 && !batchHeader.isControl(batches, at);
+  return hasRecords && batchHeader.maxTimestamp(batches, at) < point.timestampMs;
 }
 
 /** The number of a batch's records before the point; undefined if that is all of them. */

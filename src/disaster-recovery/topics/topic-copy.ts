@@ -81,7 +81,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       copiedMs: -1,
       partitions: plans.map((each) => each.report),
       transactions: affectedTransactions(plans.map((each) => each.transactions)),
-      notes: [...problems, ...notesOf(options, source)],
+      notes: [...problems, ...notesOf(options, source, partitions.some(hasGaps))],
       ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
@@ -110,7 +110,7 @@ async function planCopy(
   }
   const { manifest } = stored;
   const { startOffset, lostAtStart, problem: loss } = startOf(stored, watermark?.startOffset ?? 0);
-  const { endOffset, ledger, nextMs, leftOut, unverified } = await findCut(
+  const { endOffset, ledger, nextMs, leftOut, isOutOfOrder, unverified } = await findCut(
     store,
     manifest,
     startOffset,
@@ -120,6 +120,11 @@ async function planCopy(
   const topicEnd = watermark?.highWatermark ?? Number.POSITIVE_INFINITY;
   const problems = [loss];
   if (leftOut > 0) problems.push(`The point lies within a batch, which is left out with ${leftOut} earlier records.`);
+  if (isOutOfOrder) {
+    problems.push(
+      `Offset ${endOffset} has a timestamp after the point, so older records behind it are left out too; --to with an offset keeps them.`,
+    );
+  }
   if (nextMs === undefined && endOffset < Math.min(topicEnd, offsetOf(request.to))) {
     const rest = watermark === undefined ? 'Later records, if any,' : `Offsets ${endOffset} to ${topicEnd - 1}`;
     problems.push(`${rest} are not in the store yet.`);
@@ -140,11 +145,15 @@ async function currentWatermarks({ metadata, calls }: TopicCopyOptions): Promise
   return watermarks;
 }
 
-function notesOf({ request, config }: TopicCopyOptions, source: TopicImage): string[] {
+function hasGaps({ manifest }: StoredPartition): boolean {
+  return manifest.segments.some(({ baseOffset, nextOffset, recordsCount }) => recordsCount < nextOffset - baseOffset);
+}
+
+function notesOf({ request, config }: TopicCopyOptions, source: TopicImage, wasCompacted: boolean): string[] {
   const notes = [`${request.as} keeps all its records until retention.ms, retention.bytes or cleanup.policy is set.`];
-  if (request.to !== 'end' && config.topicSettings(source.configs).cleanupCompact) {
+  if (request.to !== 'end' && (wasCompacted || config.topicSettings(source.configs).cleanupCompact)) {
     notes.push(
-      `${source.name} is compacted: keys that were written again after the point may have no record in the copy.`,
+      `${source.name} is or was compacted: keys that were written again after the point may have an older value in the copy, or none.`,
     );
   }
   return notes;
