@@ -1,12 +1,4 @@
-import {
-  BackupError,
-  backUp,
-  listBackup,
-  type Restore,
-  restore,
-  Transfer,
-  verifyBackup,
-} from '../../src/backup/index.ts';
+import { backUp, listBackup, type Restore, restore, Transfer, verifyBackup } from '../../src/backup/index.ts';
 import { commitOffsets, committedOffsets, deleteTopics } from '../../src/client/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { check } from '../violation.ts';
@@ -28,18 +20,16 @@ export interface BackupPlace {
 /** `chronik backup` and `chronik restore`, with what the backup must have. */
 export class Backups {
   private readonly plan: RestorePlan;
-  private readonly newPlace: () => BackupPlace;
-  private place: BackupPlace;
+  private readonly place: BackupPlace;
   /** Oldest first. */
-  private topics = new Set<ModelTopic>();
+  private readonly topics = new Set<ModelTopic>();
   /** Before and after each backup: retention may work meanwhile. */
-  private runs = new Map<ModelPartition, (readonly [before: Bounds, after: Bounds])[]>();
-  private offsets = new Map<ModelPartition, number>();
+  private readonly runs = new Map<ModelPartition, (readonly [before: Bounds, after: Bounds])[]>();
+  private readonly offsets = new Map<ModelPartition, number>();
 
-  constructor(plan: RestorePlan, newPlace: () => BackupPlace) {
+  constructor(plan: RestorePlan, place: BackupPlace) {
     this.plan = plan;
-    this.newPlace = newPlace;
-    this.place = newPlace();
+    this.place = place;
   }
 
   async backUp(connect: () => SimClient, history: History, step: Extract<Action, { kind: 'backup' }>): Promise<void> {
@@ -55,8 +45,7 @@ export class Backups {
         await backUp(connect, this.place.store, options);
         break;
       } catch (error) {
-        if (error instanceof BackupError && error.message.includes('was compacted')) this.beginAnew();
-        else if (!(error instanceof ObjectStoreError)) throw error;
+        if (!(error instanceof ObjectStoreError)) throw error;
       }
     }
     this.place.faults.failingWrite = 0;
@@ -89,13 +78,6 @@ export class Backups {
     }
   }
 
-  private beginAnew(): void {
-    this.place = this.newPlace();
-    this.topics = new Set();
-    this.runs = new Map();
-    this.offsets = new Map();
-  }
-
   private async checkRestore(
     connect: () => SimClient,
     topics: readonly ModelTopic[],
@@ -125,7 +107,8 @@ export class Backups {
       const missing = reported.missing
         .map(([from, to]) => [from, Math.min(to, deletedTo - 1)] as const)
         .filter(([from, to]) => from <= to);
-      restored.push({ ...reported, missing, model, topic: topic.name, seen });
+      const archive = topic.wasCompacted ? { deletedTo } : {};
+      restored.push({ ...reported, ...archive, missing, model, topic: topic.name, seen });
       this.checkRange(restored.at(-1)!);
     }
     compare(restored, result.transactions);
@@ -152,9 +135,12 @@ export class Backups {
     );
     if (this.plan.withoutDeleted)
       check(startOffset >= Math.min(endOffset, before.startOffset), 'deleted records stay deleted', explain);
-    const kept = this.plan.withoutDeleted || model.topic.wasCompacted ? runs.slice(-1) : runs;
-    for (const [{ stableOffset: to }, { startOffset: from }] of kept) {
-      const isThere = startOffset <= from && !missing.some(([first, last]) => first < to && last >= from);
+    const kept = this.plan.withoutDeleted ? runs.slice(-1) : runs;
+    for (const run of kept) {
+      const [{ stableOffset: to }, { startOffset: from }] = run;
+      const mayHaveGaps = model.topic.wasCompacted && run !== runs.at(-1);
+      const isThere =
+        startOffset <= from && (mayHaveGaps || !missing.some(([first, last]) => first < to && last >= from));
       check(from >= to || isThere, 'a backup has what the topic had', explain);
     }
   }

@@ -13,6 +13,8 @@ export interface Restored {
   readonly seen: readonly SeenRecord[];
   /** It ends before the copy does, so compaction may have used records that it does not have. */
   readonly isCut?: boolean;
+  /** The topic had deleted what comes before. Compaction may have removed those records, and their tombstones. */
+  readonly deletedTo?: number;
 }
 
 /** Compares partitions that were restored together with the model. `named`: undefined if the command has no report. */
@@ -95,10 +97,16 @@ function compareRecords(restored: Restored, named: readonly AffectedTransaction[
       ? undefined
       : records.find((each) => shown.has(each) && each.value !== null);
     const isExcused = (other: ModelRecord): boolean =>
-      other.key === key && other.offset > records.at(-1)!.offset && isHidden(other, restored, named);
-    check(stale === undefined || model.records.some(isExcused), 'deleted keys stay deleted', () => {
-      return `${name} has ${key} of offset ${stale!.offset}, which offset ${records.at(-1)!.offset} has replaced`;
-    });
+      other.key === key &&
+      other.offset > records.at(-1)!.offset &&
+      (restored.isCut === true || isHidden(other, restored, named));
+    check(
+      stale === undefined || stale.offset < (restored.deletedTo ?? 0) || model.records.some(isExcused),
+      'deleted keys stay deleted',
+      () => {
+        return `${name} has ${key} of offset ${stale!.offset}, which offset ${records.at(-1)!.offset} has replaced`;
+      },
+    );
   }
 }
 
@@ -138,7 +146,10 @@ function mayBeCompacted(
     other.key === record.key &&
     other.offset > record.offset &&
     isCommitted(other) &&
-    (isCut === true || expected.includes(other) || (other.offset < endOffset && isHidden(other, restored, named)));
+    (isCut === true ||
+      record.offset < (restored.deletedTo ?? 0) ||
+      expected.includes(other) ||
+      (other.offset < endOffset && isHidden(other, restored, named)));
   return record.value === null || model.records.some(replaces);
 }
 

@@ -171,6 +171,8 @@ export class History {
     await this.set(topic, 'retention.ms', '1500');
     await this.client.sleep(700);
     await this.set(topic, 'retention.ms', '-1');
+    // A copy of the metadata with the short retention would make a restored cluster delete records.
+    await this.client.sleep(600);
   }
 
   async setPolicy({ topic, policy }: Step<'policy'>): Promise<void> {

@@ -111,10 +111,8 @@ class RestoreRun {
     this.target = side(TARGET_ID, plan.target, plan.isSameStore ? store : newStore('target'));
     this.history = new History(this.source.client, plan);
     this.attached = new Attached(plan);
-    this.backups = new Backups(plan, () => {
-      const faults = newStore('backup');
-      return { faults, store: faults.connect(world.machine(CLIENT_ID)) };
-    });
+    const faults = newStore('backup');
+    this.backups = new Backups(plan, { faults, store: faults.connect(world.machine(CLIENT_ID)) });
   }
 
   async run(): Promise<void> {

@@ -15,9 +15,19 @@ import {
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
-import { type GroupNote, type SavedRange, type TopicNote, writeGroupNote, writeTopicNote } from './notes.ts';
-import { type CopiedPartition, copyPartition, type PartitionSource } from './partition-copy.ts';
+import { newestManifest, type StoredManifest } from './manifests.ts';
+import {
+  type GroupNote,
+  readTopicNote,
+  type SavedRange,
+  type TopicNote,
+  writeGroupNote,
+  writeTopicNote,
+} from './notes.ts';
+import { type CopiedPartition, copyPartition } from './partition-copy.ts';
+import { checkSameLog } from './same-log.ts';
 import { portable, SOURCE_TOPIC } from './saved-settings.ts';
+import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
@@ -64,6 +74,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const { notes, sources, pending } = await findSources(client, await topicNotes(client, topics, savedMs));
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
+    const saved = await continuedCopies(clients, store, notes, sources, options);
     for (const note of notes) await writeTopicNote(store, note);
     const copied = new Map<PartitionSource, CopiedPartition>();
     // The largest first, so that the last one does not keep the others waiting.
@@ -71,7 +82,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     await inParallel(options.parallel, largestFirst, async (source, worker) => {
       options.signal.throwIfAborted();
       const log = new RawPartition(clients[worker]!, source, source.topicId);
-      copied.set(source, await copyPartition(source, log, { store, ...options }));
+      copied.set(source, await copyPartition(source, saved.get(source), log, { store, ...options }));
     });
     for (const note of groups.flat()) await writeGroupNote(store, note);
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
@@ -90,6 +101,35 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   } finally {
     for (const each of clients) each.close();
   }
+}
+
+/** What the store has of the partitions. Checked before anything is written, so that a refusal leaves the backup as it is. */
+async function continuedCopies(
+  clients: readonly KafkaClient[],
+  store: ObjectStore,
+  notes: readonly TopicNote[],
+  sources: readonly PartitionSource[],
+  options: BackupOptions,
+): Promise<ReadonlyMap<PartitionSource, StoredManifest>> {
+  const { parallel, signal } = options;
+  const fromOtherCluster = new Set<string>();
+  await inParallel(parallel, notes, async (note) => {
+    // A damaged note is replaced.
+    const earlier = await readTopicNote(store, note).catch((error: unknown) => {
+      if (!(error instanceof BackupError)) throw error;
+    });
+    if (earlier !== undefined && earlier.clusterId !== note.clusterId) fromOtherCluster.add(note.topicId);
+  });
+  const saved = new Map<PartitionSource, StoredManifest>();
+  await inParallel(parallel, sources, async (source, worker) => {
+    const found = await newestManifest(store, source, signal);
+    if (found === undefined) return;
+    const reader = new SourceReader(new RawPartition(clients[worker]!, source, source.topicId), source, options);
+    const isOtherCluster = fromOtherCluster.has(source.topicId);
+    await checkSameLog(found.manifest, source, reader, { store, signal, isOtherCluster });
+    saved.set(source, found);
+  });
+  return saved;
 }
 
 async function chosenTopics(

@@ -1,8 +1,10 @@
 import { chooseGeneration, type Generation, generationAt } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
+import type { RemoteManifest } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { BackupError } from './errors.ts';
-import { type GroupNote, readGroupNotes } from './notes.ts';
+import { type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
+import { isCompacted } from './saved-settings.ts';
 
 const NAMED_MAX = 20;
 
@@ -43,8 +45,11 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     try {
       const saved = await readSavedTopic(store, generation, choice.signal);
       if (saved.missing.length > 0 && saved.note.savedMs !== 0) throw interrupted(store, saved);
-      const topic = choice.withoutDeleted === true ? withoutDeleted(saved) : saved;
-      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], notes: notesOf(topic) });
+      // The tombstones for deleted values of a compacted topic may never have been saved.
+      const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
+      const topic = (choice.withoutDeleted ?? isTable) ? withoutDeleted(saved) : saved;
+      const notes = notesOf(saved, choice.withoutDeleted, isTable);
+      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], notes });
     } catch (error) {
       choice.onFailure(name, error);
     }
@@ -113,23 +118,26 @@ function withoutDeleted(saved: SavedTopic): SavedTopic {
   return { ...saved, manifests };
 }
 
-function notesOf({ note: { topic, ranges }, manifests, missing }: SavedTopic): string[] {
+/** The number of offsets at the end of a partition that the last backup should have copied, and has not. */
+export function uncopiedOffsets({ ranges }: TopicNote, { partition, endOffset }: RemoteManifest): number {
+  return Math.max(0, (ranges?.[partition]?.endOffset ?? 0) - endOffset);
+}
+
+function notesOf(saved: SavedTopic, isLeftOut: boolean | undefined, isTable: boolean): string[] {
+  const { manifests, missing } = saved;
+  const { topic, ranges } = saved.note;
   const notes = missing.map(
     (partition) => `${topic}-${partition} is empty: the cluster had not copied any of its records`,
   );
-  const behind = manifests.filter(({ partition, endOffset }) => endOffset < (ranges?.[partition]?.endOffset ?? 0));
-  if (behind.length > 0) {
-    notes.push(`the last backup of ${topic} was interrupted: ${behind.length} partitions lack their newest records`);
-  }
   const deleted = manifests.reduce(
     (sum, { partition, startOffset, endOffset }) =>
       sum + Math.max(0, Math.min(endOffset, ranges?.[partition]?.startOffset ?? 0) - startOffset),
     0,
   );
-  if (deleted > 0) {
-    notes.push(
-      `${topic} had deleted ${deleted} of the saved offsets when it was last saved. Their records are restored too; --without-deleted leaves them out`,
-    );
-  }
-  return notes;
+  if (deleted === 0 || isLeftOut === true) return notes;
+  const fate =
+    isLeftOut === undefined && isTable
+      ? 'Their records are left out, since the topic is compacted and they may have keys that were deleted later; --with-deleted restores them'
+      : 'Their records are restored too; --without-deleted leaves them out';
+  return [...notes, `${topic} had deleted ${deleted} of the saved offsets when it was last saved. ${fate}`];
 }

@@ -2,21 +2,13 @@ import type { Clock, Random } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, RecordsError, validateBatch } from '../protocol/index.ts';
-import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
-import { newestManifest, type PartitionId } from './manifests.ts';
+import { newestManifest, type StoredManifest } from './manifests.ts';
 import { PartitionWriter } from './partition-writer.ts';
-import { batchAt, isSameBatch } from './same-records.ts';
+import { standsForLost } from './same-log.ts';
 import { isCompacted } from './saved-settings.ts';
-import { SourceReader } from './source-reader.ts';
+import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
-
-export interface PartitionSource extends PartitionId {
-  readonly configs: Readonly<Record<string, string>>;
-  readonly startOffset: number;
-  /** Where the copy is to end: the last stable offset. */
-  readonly endOffset: number;
-}
 
 /** What a run has added to the backup of a partition. */
 export interface CopiedPartition {
@@ -28,7 +20,7 @@ export interface CopiedPartition {
   readonly addedBytes: number;
   /** Ranges of offsets that the log did not have, although it is not compacted. */
   readonly missing: readonly (readonly [from: number, to: number])[];
-  /** It was copied from its start again, because compaction had removed records that were not in the backup yet. */
+  /** What the partition has was copied again, because compaction had removed records that were not in the backup yet. */
   readonly isReplaced: boolean;
 }
 
@@ -41,59 +33,26 @@ export interface CopyContext {
 }
 
 /**
- * Continues the backup of a partition where the last one ended. An abort keeps what was done.
+ * Continues the backup of a partition where the last one, `found`, ended. An abort keeps what was done.
  *
- * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. Then the
- * partition is copied anew, and replaces the old copy when it is complete.
+ * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. Then what the
+ * partition has is copied anew, and replaces that part of the old copy when it is complete.
  */
 export async function copyPartition(
   source: PartitionSource,
+  found: StoredManifest | undefined,
   log: RawPartition,
   context: CopyContext,
 ): Promise<CopiedPartition> {
-  const found = await newestManifest(context.store, source, context.signal);
   const reader = new SourceReader(log, source, context);
-  if (found !== undefined) await checkSameLog(found.manifest, source, reader, context);
-  const added = await new PartitionCopy(source, context, new PartitionWriter(source, context, found, false)).run(
-    reader,
-  );
+  const adding = new PartitionWriter(source, context, found, false);
+  const added = await new PartitionCopy(source, context, adding).run(reader);
   if (added !== undefined) return added;
-  checkReplaceable(found!.manifest, source);
   // The attempt may have written manifests.
   const replaced = await newestManifest(context.store, source, context.signal);
-  return (await new PartitionCopy(source, context, new PartitionWriter(source, context, replaced, true)).run(reader))!;
-}
-
-/** The backup of a topic that is not compacted keeps deleted records, and is not given up unasked. */
-function checkReplaceable(saved: RemoteManifest, { topic, partition, startOffset, configs }: PartitionSource): void {
-  if (isCompacted(configs) || isCompacted(saved.configs) || saved.startOffset >= startOffset) return;
-  throw new BackupError(
-    `${topic}-${partition} was compacted for a while, or has lost records, after its last backup. Continuing that could bring deleted keys back, and replacing it would lose offsets ${saved.startOffset} to ${startOffset - 1}, which only the backup has. Keep it, and use another folder from now on`,
-  );
-}
-
-/** A cluster that was restored has the same topic ids, and may have given the offsets of lost records to others. */
-async function checkSameLog(
-  saved: RemoteManifest,
-  { topic, partition, startOffset, endOffset }: PartitionSource,
-  reader: SourceReader,
-  { store, signal }: CopyContext,
-): Promise<void> {
-  const advice = 'the topic has lost records since. Use another folder for the backup of what is left';
-  if (saved.endOffset > endOffset) {
-    throw new BackupError(
-      `${topic}-${partition} ends at offset ${endOffset}, but its backup has records up to ${saved.endOffset}: ${advice}`,
-    );
-  }
-  const offset = (saved.segments.at(-1)?.nextOffset ?? 0) - 1;
-  if (offset < startOffset) return;
-  const present = await reader.batchAt(offset);
-  if (present.length === 0 || batchHeader.baseOffset(present, 0) > offset) return;
-  if (batchHeader.partitionLeaderEpoch(present, 0) === saved.epochs.at(-1)?.[0]) return;
-  // A restore puts markers and an empty batch in the place of lost records.
-  if (batchHeader.isControl(present, 0) || batchHeader.recordsCount(present, 0) === 0) return;
-  if (isSameBatch(await batchAt(store, saved.segments.at(-1)!, offset, signal), present)) return;
-  throw new BackupError(`${topic}-${partition} has other records at offset ${offset} than its backup: ${advice}`);
+  const replacing = new PartitionWriter(source, context, replaced, true);
+  await replacing.keepDeleted(context.signal);
+  return (await new PartitionCopy(source, context, replacing).run(reader))!;
 }
 
 class PartitionCopy {
@@ -116,11 +75,7 @@ class PartitionCopy {
   async run(reader: SourceReader): Promise<CopiedPartition | undefined> {
     const writer = this.#writer;
     const { partition, startOffset } = this.#source;
-    if (startOffset > writer.nextOffset) {
-      if (this.#isCompacted || writer.wasCompacted) return undefined;
-      this.#missing.push([writer.nextOffset, startOffset - 1]);
-      writer.skipDeleted(startOffset);
-    }
+    if (startOffset > writer.nextOffset) this.#skip(startOffset);
     const from = writer.nextOffset;
     this.#transfer.skip(from - startOffset);
     let isComplete: boolean;
@@ -149,17 +104,30 @@ class PartitionCopy {
 
   async #copy(reader: SourceReader): Promise<boolean> {
     const writer = this.#writer;
-    for await (const { bytes, aborted } of reader.batches(writer.nextOffset)) {
+    for await (const fetched of reader.batches(writer.nextOffset)) {
       const from = writer.nextOffset;
+      const bytes = this.#withoutSaved(fetched.bytes);
       const positions = [...iterateBatches(bytes)];
-      if (!this.#check(bytes, positions, from) && writer.isContinuing) return false;
-      await writer.add(bytes, positions, aborted);
+      if (!this.#check(bytes, positions, writer.nextOffset) && writer.needsEveryRecord) return false;
+      if (positions.length > 0) await writer.add(bytes, positions, fetched.aborted);
       this.#transfer.add(writer.nextOffset - from, bytes.length);
     }
     const { endOffset } = this.#source;
-    if (writer.nextOffset < endOffset && writer.isContinuing) return false;
+    if (writer.nextOffset < endOffset && writer.needsEveryRecord) return false;
     writer.skipCompacted(endOffset);
     return true;
+  }
+
+  #skip(to: number): void {
+    this.#missing.push([this.#writer.nextOffset, to - 1]);
+    this.#writer.skipDeleted(to);
+  }
+
+  /** The backup can end within the offsets that a restored cluster has lost. */
+  #withoutSaved(bytes: Buffer): Buffer {
+    if (batchHeader.baseOffset(bytes, 0) >= this.#writer.nextOffset || !standsForLost(bytes, 0)) return bytes;
+    this.#skip(batchHeader.lastOffset(bytes, 0) + 1);
+    return bytes.subarray(batchHeader.sizeBytes(bytes, 0));
   }
 
   /** Checks each batch as the producer sent it. Returns whether every offset has its record. */
@@ -178,9 +146,8 @@ class PartitionCopy {
       }
       if (baseOffset > next && !this.#isCompacted) this.#missing.push([next, baseOffset - 1]);
       const count = batchHeader.recordsCount(bytes, at);
-      // Kafka's compaction leaves empty batches only for their producers.
-      const standsForLost = count === 0 && batchHeader.producerId(bytes, at) === -1;
-      if (baseOffset > next || (count <= batchHeader.lastOffsetDelta(bytes, at) && !standsForLost)) hasAll = false;
+      const isThinned = count <= batchHeader.lastOffsetDelta(bytes, at) && !standsForLost(bytes, at);
+      if (baseOffset > next || isThinned) hasAll = false;
       next = batchHeader.lastOffset(bytes, at) + 1;
       if (!batchHeader.isControl(bytes, at)) this.#addedRecords += count;
     }

@@ -20,6 +20,8 @@ export interface RestoreTarget {
 }
 
 export interface RestoreContext {
+  /** See RestoreOptions. */
+  readonly withoutDeleted?: boolean | undefined;
   readonly store: ObjectStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -37,15 +39,16 @@ export interface RestoredPartition {
 }
 
 export interface PartitionResult {
-  readonly restored: RestoredPartition;
+  readonly added: Pick<RestoredPartition, 'addedRecords' | 'addedBytes'>;
   /** See RestoredLog. */
   readonly unverified: readonly Transaction[];
 }
 
-/** What a partition has of a backup before anything is added. */
-export function nothingAdded(manifest: RemoteManifest): RestoredPartition {
+/** What a partition has of a backup before anything is added. `deletedTo`: the start of the topic at its last backup. */
+export function nothingAdded(manifest: RemoteManifest, deletedTo: number): RestoredPartition {
   const { partition, startOffset, endOffset } = manifest;
-  return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing: missingIn(manifest) };
+  const missing = missingIn(manifest, deletedTo);
+  return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing };
 }
 
 /** Appends the records of a backup to a new log, or to one that has the first of them, and checks each on the way. */
@@ -77,7 +80,10 @@ export async function restorePartition(
       if (!batchHeader.isControl(missing, at)) addedRecords += batchHeader.recordsCount(missing, at);
   }
   check.confirm();
-  return { restored: { ...nothingAdded(manifest), addedRecords, addedBytes }, unverified: copy.unverified };
+  // An earlier restore may have brought them.
+  if (context.withoutDeleted === true && addedBytes === 0 && target.startOffset < Math.min(startOffset, end))
+    await log.restore(Buffer.alloc(0), startOffset, end);
+  return { added: { addedRecords, addedBytes }, unverified: copy.unverified };
 }
 
 /** The batches that a restored partition has: those of the backup, and the markers that it lacks. */
@@ -177,10 +183,12 @@ class TargetCheck {
 }
 
 /** Each run begins a segment, so what was deleted between two runs is missing between segments. */
-function missingIn({ configs, startOffset, endOffset, segments }: RemoteManifest): (readonly [number, number])[] {
-  if (isCompacted(configs)) return [];
+function missingIn(manifest: RemoteManifest, deletedTo: number): (readonly [number, number])[] {
+  const { configs, startOffset, endOffset, segments } = manifest;
+  // Later gaps are those of compaction.
+  const limit = isCompacted(configs) ? deletedTo : endOffset;
   const starts = [...segments.map(({ baseOffset }) => baseOffset), endOffset];
   return starts
-    .map((start, at) => [Math.max(startOffset, segments[at - 1]?.nextOffset ?? 0), start - 1] as const)
+    .map((start, at) => [Math.max(startOffset, segments[at - 1]?.nextOffset ?? 0), Math.min(start, limit) - 1] as const)
     .filter(([from, to]) => from <= to);
 }

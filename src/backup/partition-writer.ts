@@ -2,7 +2,7 @@ import type { Clock, Random } from '../base/index.ts';
 import type { AbortedProducer } from '../client/index.ts';
 import { EMPTY_LEDGER, type Ledger, ledgerOf, TransactionTracker } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { batchHeader } from '../protocol/index.ts';
+import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import {
   encodeManifest,
   manifestKey,
@@ -13,8 +13,8 @@ import {
   segmentKey,
 } from '../tiering/index.ts';
 import { objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
-import { isCompacted } from './saved-settings.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
+import { readIndex, readSegment } from './segment-reader.ts';
 
 /** Size of the objects. With one being written while the next is collected, a partition takes about 40 MiB of memory. */
 const SEGMENT_BYTES = 16 * 1024 * 1024;
@@ -34,9 +34,9 @@ interface WriterContext {
 
 /** Writes the batches of a partition as segments, and manifests that name them. Only what a manifest names counts. */
 export class PartitionWriter {
-  /** The copy to which the batches are added; undefined if it has no records, or is replaced. */
+  /** The copy to which the batches are added; undefined if there is none with records. */
   readonly #continued: RemoteManifest | undefined;
-  /** The earlier copy stays until `finish`. */
+  /** Of the earlier copy, only what the source has deleted is kept. The rest stays until `finish`. */
   readonly isReplacing: boolean;
   readonly #source: Written;
   readonly #context: WriterContext;
@@ -54,7 +54,8 @@ export class PartitionWriter {
 
   constructor(source: Written, context: WriterContext, found: StoredManifest | undefined, isReplacing: boolean) {
     const { clock, random } = context;
-    const continued = isReplacing || found?.manifest.segments.length === 0 ? undefined : found?.manifest;
+    const saved = found?.manifest.segments.length === 0 ? undefined : found?.manifest;
+    const continued = isReplacing && saved !== undefined ? before(saved, source.startOffset) : saved;
     this.#continued = continued;
     this.isReplacing = isReplacing;
     this.#source = source;
@@ -69,13 +70,9 @@ export class PartitionWriter {
     this.#nextOffset = continued?.endOffset ?? source.startOffset;
   }
 
-  /** Whether the batches follow those of an earlier run. */
-  get isContinuing(): boolean {
-    return this.#continued !== undefined;
-  }
-
-  get wasCompacted(): boolean {
-    return isCompacted(this.#continued?.configs ?? {});
+  /** Whether the source still has offsets of an earlier run, for whose values a missed record may have been the tombstone. */
+  get needsEveryRecord(): boolean {
+    return (this.#continued?.endOffset ?? 0) > this.#source.startOffset;
   }
 
   get startOffset(): number {
@@ -85,6 +82,22 @@ export class PartitionWriter {
   /** The backup has, or will have, everything before. */
   get nextOffset(): number {
     return this.#nextOffset;
+  }
+
+  /** When replacing: keeps the deleted part of the segment in which the source now starts. */
+  async keepDeleted(signal: AbortSignal): Promise<void> {
+    const { store } = this.#context;
+    const { startOffset } = this.#source;
+    const segment = this.#manifest?.segments.find(({ nextOffset }) => nextOffset > startOffset);
+    if (this.#continued === undefined || segment === undefined || segment.baseOffset >= startOffset) return;
+    const { abortedTransactions } = await readIndex(store, segment, signal);
+    const aborted = abortedTransactions.map((each) => ({ ...each, producerId: Number(each.producerId) }));
+    for await (const bytes of readSegment(store, segment, signal)) {
+      const all = [...iterateBatches(bytes)];
+      const deleted = all.filter((at) => batchHeader.lastOffset(bytes, at) < startOffset);
+      if (deleted.length > 0) this.#collector.add(bytes.subarray(0, all[deleted.length]), deleted, aborted);
+    }
+    if (this.#collector.recordsBytes > 0) await this.#store();
   }
 
   /** Adds checked batches. `aborted`: as the broker returned them with these. */
@@ -185,6 +198,21 @@ export class PartitionWriter {
     this.#manifestKeys = [key];
     this.#manifestMs = clock.monotonicMs();
   }
+}
+
+/** The whole segments of a copy before an offset; undefined if it starts there or later. */
+function before(saved: RemoteManifest, endOffset: number): RemoteManifest | undefined {
+  if (saved.startOffset >= endOffset) return undefined;
+  const { isUsed, broken } = ledgerOf(saved);
+  // The transactions that are open there are not known, so a restore finds them in the batches.
+  const ledger = {
+    ...EMPTY_LEDGER,
+    isUsed,
+    knownFrom: isUsed ? endOffset : 0,
+    broken: broken.filter(({ gapOffset }) => gapOffset <= endOffset),
+  };
+  const segments = saved.segments.filter(({ nextOffset }) => nextOffset <= endOffset);
+  return { ...saved, endOffset, segments, epochs: saved.epochs.filter(([, offset]) => offset < endOffset), ledger };
 }
 
 async function* inOrder(parts: readonly Buffer[]): AsyncGenerator<Buffer> {

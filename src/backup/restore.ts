@@ -17,8 +17,9 @@ import {
   type RestoredTransactions,
 } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
 import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
-import { type ChosenTopic, chooseTopics } from './chosen-topics.ts';
+import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import {
   nothingAdded,
@@ -33,6 +34,9 @@ import { portable } from './saved-settings.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
+const PERMISSIONS =
+  'A restore needs Create, Describe, DescribeConfigs, AlterConfigs, Read, Write and Alter on the topic';
+
 export interface RestoreOptions {
   /** Names of topics in the backup; null: all. */
   readonly topics: readonly string[] | null;
@@ -45,7 +49,7 @@ export interface RestoreOptions {
   readonly replicationFactor: number;
   /** Whether committed offsets of groups are restored too. */
   readonly groups: boolean;
-  /** Leaves out the records that the topic had deleted at the time of its last backup. */
+  /** Leaves out the records that the topic had deleted at the time of its last backup. Default: if it is compacted. */
   readonly withoutDeleted?: boolean | undefined;
   readonly parallel: number;
   readonly clock: Clock;
@@ -74,6 +78,8 @@ export interface Restore {
 
 interface TopicResult {
   readonly restored: RestoredTopic;
+  /** Those at whose end the last backup had not arrived. */
+  readonly incompletePartitions: number;
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
 }
@@ -95,7 +101,8 @@ export async function restore(
       (each) => error instanceof each,
     );
     if (!isOfTopic || options.signal.aborted) throw error;
-    failed.push({ topic, error: (error as Error).message });
+    const isDenied = error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    failed.push({ topic, error: (error as Error).message + (isDenied ? `. ${PERMISSIONS}` : '') });
   };
   try {
     const chosen = await chooseTopics(store, { ...options, onFailure });
@@ -107,7 +114,13 @@ export async function restore(
     const results: TopicResult[] = [];
     for (const saved of chosen) {
       try {
-        results.push(await restoreTopic(clients, store, saved, newestMs, options));
+        const result = await restoreTopic(clients, store, saved, newestMs, options);
+        results.push(result);
+        if (result.incompletePartitions > 0) {
+          throw new BackupError(
+            `its last backup did not finish, so ${result.incompletePartitions} partitions lack their newest records. Everything that the backup has is restored`,
+          );
+        }
       } catch (error) {
         onFailure(options.as ?? saved.note.topic, error);
       }
@@ -147,7 +160,10 @@ async function restoreTopic(
   const isUnharmed =
     topicId === note.topicId &&
     targets.every(({ partition, endOffset }) => endOffset >= manifests[partition]!.endOffset);
-  const results: PartitionResult[] = manifests.map((each) => ({ restored: nothingAdded(each), unverified: [] }));
+  const results: PartitionResult[] = manifests.map(() => ({
+    added: { addedRecords: 0, addedBytes: 0 },
+    unverified: [],
+  }));
   if (isUnharmed) {
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
@@ -169,8 +185,13 @@ async function restoreTopic(
     unverified: results[partition]!.unverified,
   }));
   const partitions = manifests.map(({ endOffset }, at) => ({ endOffset, wasEmpty: targets[at]!.endOffset === 0 }));
+  const restored = manifests.map((manifest, at) => ({
+    ...nothingAdded(manifest, note.ranges?.[at]?.startOffset ?? 0),
+    ...results[at]!.added,
+  }));
   return {
-    restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: results.map((each) => each.restored) },
+    restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: restored },
+    incompletePartitions: isUnharmed ? 0 : manifests.filter((each) => uncopiedOffsets(note, each) > 0).length,
     groups: { name, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };

@@ -2,11 +2,19 @@ import type { Clock } from '../base/index.ts';
 import type { RawBatches, RawPartition } from '../client/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
+import type { PartitionId } from './manifests.ts';
 
 const FETCH_BYTES = 4 * 1024 * 1024;
 /** How long a broker may answer without the records that it had announced. */
 const SILENCE_MS = 30_000;
 const RETRY_MS = 100;
+
+export interface PartitionSource extends PartitionId {
+  readonly configs: Readonly<Record<string, string>>;
+  readonly startOffset: number;
+  /** Where the copy is to end: the last stable offset. */
+  readonly endOffset: number;
+}
 
 interface Range {
   readonly topic: string;

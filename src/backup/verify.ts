@@ -2,7 +2,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
-import { interrupted } from './chosen-topics.ts';
+import { interrupted, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -28,9 +28,13 @@ export interface VerifiedPartition {
   readonly bytes: number;
   /** Offsets without records in a topic that is not compacted. */
   readonly missingOffsets: number;
+  /** Offsets at the end that the last backup should have copied: it was interrupted, has failed, or is running. */
+  readonly uncopiedOffsets: number;
   /** The first problem, with file and position. */
   readonly error: string | null;
 }
+
+type Checked = Omit<VerifiedPartition, 'uncopiedOffsets'>;
 
 /** One of the topics that had a name; `generation` counts them from 1, oldest first. */
 export interface ListedTopic extends SavedTopic {
@@ -64,19 +68,21 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   if (saved.length === 0) throw new BackupError(`there is no backup in ${store.description}`);
   const manifests = saved.flatMap(({ manifests: each }) => each);
   for (const { startOffset, endOffset } of manifests) transfer.expect(endOffset - startOffset);
-  const results = new Map<RemoteManifest, VerifiedPartition>();
+  const results = new Map<RemoteManifest, Checked>();
   await inParallel(parallel, manifests, async (manifest) => {
     results.set(manifest, await verifyPartition(store, manifest, options));
   });
   for await (const _ of readGroupNotes(store)) signal.throwIfAborted();
-  return manifests.map((manifest) => results.get(manifest)!);
+  return saved.flatMap(({ note, manifests: ofTopic }) =>
+    ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
+  );
 }
 
 async function verifyPartition(
   store: ObjectStore,
   manifest: RemoteManifest,
   { signal, transfer }: VerifyOptions,
-): Promise<VerifiedPartition> {
+): Promise<Checked> {
   const { topic, topicId, partition, startOffset, endOffset, segments, configs } = manifest;
   let [next, records, bytesRead, missingOffsets] = [startOffset, 0, 0, 0];
   let error: string | null = null;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { ApiKey, batchHeader, buildBatch, type FetchResponse, iterateBatches } from '../../../src/protocol/index.ts';
@@ -317,6 +317,47 @@ test('records that were deleted between two backups are restored with a note, or
     const rest = await chronik(['restore', 'archive', ...args, '--output', 'json']);
     assert.equal(added(JSON.parse(rest.stdout)), 1);
     assert.match(rest.stderr, /keeps records for 30.0 seconds/);
+  }));
+
+test('a backup that did not finish fails its check and its restore, which brings what there is', () =>
+  withFolder(async (folder) => {
+    await done('topic', 'create', 'unfinished');
+    await produce('unfinished', 0, batchOf(2));
+    await done('backup', 'unfinished', '--to', folder);
+    const manifests = join(
+      folder,
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('manifests'))!,
+    );
+    cpSync(manifests, join(folder, 'before'), { recursive: true });
+    await produce('unfinished', 0, batchOf(3));
+    await done('backup', 'unfinished', '--to', folder);
+    rmSync(manifests, { recursive: true });
+    renameSync(join(folder, 'before'), manifests);
+    const checked = await chronik(['backup', 'verify', '--from', folder]);
+    assert.deepEqual([checked.code, /incomplete/.test(checked.stdout)], [1, true]);
+    assert.match(checked.stderr, /lacks 3 offsets at the end/);
+    const restored = await chronik(['restore', 'unfinished', '--from', folder, '--as', 'partial']);
+    assert.deepEqual([restored.code, (await contents('partial', 0)).length], [1, 1]);
+    assert.match(restored.stderr, /partial is not restored completely: its last backup did not finish/);
+  }));
+
+test('the deleted records of a compacted topic are kept, and restored on request only', () =>
+  withFolder(async (folder) => {
+    await done('topic', 'create', 'table', '--config', 'cleanup.policy=compact,delete', '--config', 'retention.ms=-1');
+    await produce('table', 0, batchOf(1));
+    await done('backup', 'table', '--to', folder);
+    for (let count = 0; count < 2; count++) await produce('table', 0, batchOf(1));
+    await done('topic', 'delete-records', 'table', '--before-offset', '2', '--yes');
+    await done('backup', 'table', '--to', folder);
+    const restore = (name: string, ...more: string[]) =>
+      done('restore', 'table', '--from', folder, '--as', name, ...more);
+    const offsets = async (name: string) => (await done('consume', name, '--format', '%o ')).stdout;
+    assert.match((await restore('table-now')).stderr, /left out, since the topic is compacted/);
+    assert.equal(await offsets('table-now'), '2 ');
+    assert.match((await restore('table-all', '--with-deleted')).stderr, /no records with offsets 1 to 1/);
+    assert.equal(await offsets('table-all'), '0 2 ');
+    await restore('table-all', '--without-deleted');
+    assert.equal(await offsets('table-all'), '2 ');
   }));
 
 test('a command line that makes no sense is explained', async () => {

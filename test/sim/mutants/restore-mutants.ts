@@ -86,6 +86,6 @@ export const restoreMutants: readonly RestoreMutant[] = [
       const faults = [...writes.slice(0, 8), backup, ...writes.slice(8, 16), churn, churn, backup];
       return { ...plan, policies: { a: 'compact', b: 'delete' }, segmentBytes: 1_200, faults };
     },
-    sabotage: () => patch(PartitionWriter.prototype, 'isContinuing', () => ({ get: () => false })),
+    sabotage: () => patch(PartitionWriter.prototype, 'needsEveryRecord', () => ({ get: () => false })),
   },
 ];

@@ -174,9 +174,16 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
   );
   if (options.output === 'json') printJson(partitions);
   else printVerified(partitions);
-  const damaged = partitions.filter(({ error }) => error !== null);
-  for (const { error } of damaged.slice(0, -1)) note(`chronik: ${error}`);
-  if (damaged.length > 0) throw new CommandError(damaged.at(-1)!.error!);
+  const problems = partitions.flatMap(({ error, uncopiedOffsets, topic, partition }) => {
+    const unfinished = `the last backup of ${topic}-${partition} has not finished, and lacks ${uncopiedOffsets} offsets at the end: repeat it`;
+    return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : [];
+  });
+  for (const text of problems.slice(0, -1)) note(`chronik: ${text}`);
+  if (problems.length > 0) throw new CommandError(problems.at(-1)!);
+}
+
+function stateOf({ error, uncopiedOffsets }: VerifiedPartition): string {
+  return error !== null ? 'damaged' : uncopiedOffsets > 0 ? 'incomplete' : 'ok';
 }
 
 function printVerified(partitions: readonly VerifiedPartition[]): void {
@@ -190,9 +197,9 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
       each.records,
       bytesText(each.bytes),
       each.missingOffsets,
-      each.error === null ? 'ok' : 'damaged',
+      stateOf(each),
     ]),
-    (row, column) => (column === 7 ? (partitions[row]!.error === null ? 'green' : 'red') : undefined),
+    (row, column) => (column === 7 ? (stateOf(partitions[row]!) === 'ok' ? 'green' : 'red') : undefined),
   );
 }
 

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
 import { systemClock } from '../../../base/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
@@ -15,6 +15,7 @@ interface RestoreOptions extends StoreOptions {
   readonly as?: string;
   readonly generation?: string;
   readonly withoutDeleted?: boolean;
+  readonly withDeleted?: boolean;
   readonly config?: readonly (readonly [string, string])[];
   readonly replicationFactor: number;
   readonly groups: boolean;
@@ -30,7 +31,11 @@ export function addRestoreCommand(program: Command): void {
       '--generation <number|id>',
       'of topics that had the same name, as "chronik backup list" shows; default: the newest',
     )
-    .option('--without-deleted', 'leave out the records that the topic had deleted at the time of its last backup')
+    .option(
+      '--without-deleted',
+      'leave out the records that the topic had deleted at the time of its last backup; default for compacted topics',
+    )
+    .addOption(new Option('--with-deleted', 'restore them; default for other topics').conflicts('withoutDeleted'))
     .option('-c, --config <name=value>', 'a setting instead of the saved one; may be repeated', nameValue)
     .option('-r, --replication-factor <count>', 'replicas of each partition; -1: as before', wholeNumber(-1), -1)
     .option('--no-groups', 'without the committed offsets that were saved')
@@ -44,13 +49,14 @@ Examples:
 
 Records go to a new topic, or one that has never had any. A restore that was interrupted or has failed continues with the same command.
 Groups keep the offsets that they have in topics with records. Also reads the bucket of a cluster with tiered topics.
-Needs Chronik: other brokers give records new offsets.`,
+Needs Chronik: other brokers give records new offsets. With ACLs, it needs Create, Describe, DescribeConfigs, AlterConfigs, Read, Write
+and Alter on the topic, and Read on the groups.`,
     )
     .action((topics: string[], _: unknown, command: Command) => restoreTopics(topics, command.optsWithGlobals()));
 }
 
 async function restoreTopics(topics: readonly string[], options: RestoreOptions): Promise<void> {
-  const { as, generation, withoutDeleted, config = [], replicationFactor, groups, parallel } = options;
+  const { as, generation, withoutDeleted, withDeleted, config = [], replicationFactor, groups, parallel } = options;
   if (as !== undefined && topics.length !== 1) throw new UsageError('--as is for one topic: name it');
   if (generation !== undefined && topics.length !== 1) throw new UsageError('--generation is for one topic: name it');
   const transfer = new Transfer();
@@ -60,7 +66,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
         topics: topics.length === 0 ? null : topics,
         as,
         generation,
-        withoutDeleted,
+        withoutDeleted: withDeleted === true ? false : withoutDeleted,
         clock: systemClock,
         settings: Object.fromEntries(config),
         replicationFactor,
@@ -76,7 +82,10 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
   else printRestore(result);
   for (const text of [...notesOf(result), ...transactionNotes(result.transactions)]) note(text);
   const failures = [
-    ...result.failed.map(({ topic, error }) => `${topic} is not restored: ${error}`),
+    ...result.failed.map(({ topic, error }) => {
+      const isPartial = result.topics.some((each) => each.topic === topic);
+      return `${topic} is not restored${isPartial ? ' completely' : ''}: ${error}`;
+    }),
     ...result.groups.flatMap(({ group, error }) =>
       error === null ? [] : [`the offsets of group ${group} are not restored: ${error}; the same command tries again`],
     ),

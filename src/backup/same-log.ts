@@ -1,0 +1,53 @@
+import type { ObjectStore } from '../object-store/index.ts';
+import { batchHeader } from '../protocol/index.ts';
+import type { RemoteManifest } from '../tiering/index.ts';
+import { BackupError } from './errors.ts';
+import { batchAt, isSameBatch } from './same-records.ts';
+import { isCompacted } from './saved-settings.ts';
+import type { PartitionSource, SourceReader } from './source-reader.ts';
+
+const ADVICE = 'the topic has lost records since. Use another folder for the backup of what is left';
+
+export interface SameLogContext {
+  readonly store: ObjectStore;
+  readonly signal: AbortSignal;
+  /** The last backup was made of another cluster, from which this one was restored. */
+  readonly isOtherCluster: boolean;
+}
+
+/**
+ * Throws BackupError unless a partition continues its backup. A cluster that was restored has the same topic ids, and may
+ * lack records of the backup, or have given their offsets to others.
+ */
+export async function checkSameLog(
+  saved: RemoteManifest,
+  { topic, partition, startOffset, endOffset, configs }: PartitionSource,
+  reader: SourceReader,
+  { store, signal, isOtherCluster }: SameLogContext,
+): Promise<void> {
+  const name = `${topic}-${partition}`;
+  if (saved.endOffset > endOffset) {
+    throw new BackupError(
+      `${name} ends at offset ${endOffset}, but its backup has records up to ${saved.endOffset}: ${ADVICE}`,
+    );
+  }
+  const offset = (saved.segments.at(-1)?.nextOffset ?? 0) - 1;
+  if (offset < startOffset) return;
+  const present = await reader.batchAt(offset);
+  const isMissing = present.length === 0 || batchHeader.baseOffset(present, 0) > offset;
+  if (!isMissing && !isOtherCluster && batchHeader.partitionLeaderEpoch(present, 0) === saved.epochs.at(-1)?.[0])
+    return;
+  const last = isMissing ? undefined : await batchAt(store, saved.segments.at(-1)!, offset, signal);
+  if (last !== undefined && isSameBatch(last, present) && standsForLost(last, 0) === standsForLost(present, 0)) return;
+  // A restore puts markers and an empty batch in the place of lost records.
+  if (!isMissing && !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0)
+    throw new BackupError(`${name} has other records at offset ${offset} than its backup: ${ADVICE}`);
+  // Gaps make a backup follow its topic, which would destroy the only copy of the lost records.
+  if (isOtherCluster && (isMissing || isCompacted(configs)))
+    throw new BackupError(`${name} was restored without offset ${offset}, which its backup has: ${ADVICE}`);
+}
+
+/** Whether a restore has put this batch in the place of lost records. Compaction leaves empty ones only for producers. */
+export function standsForLost(bytes: Buffer, at: number): boolean {
+  return batchHeader.recordsCount(bytes, at) === 0 && batchHeader.producerId(bytes, at) === -1;
+}
