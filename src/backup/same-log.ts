@@ -32,6 +32,10 @@ export async function checkSameLog(
     );
   }
   const offset = (saved.segments.at(-1)?.nextOffset ?? 0) - 1;
+  const lost = (): BackupError =>
+    new BackupError(`${name} was restored without offset ${offset}, which its backup has: ${ADVICE}`);
+  // The lost records of a compacted topic would count as deleted, and be left out of a restore.
+  if (offset < startOffset && offset >= 0 && isOtherCluster && isCompacted(configs)) throw lost();
   if (offset < startOffset) return;
   const present = await reader.batchAt(offset);
   const isMissing = present.length === 0 || batchHeader.baseOffset(present, 0) > offset;
@@ -43,8 +47,7 @@ export async function checkSameLog(
   if (!isMissing && !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0)
     throw new BackupError(`${name} has other records at offset ${offset} than its backup: ${ADVICE}`);
   // Gaps make a backup follow its topic, which would destroy the only copy of the lost records.
-  if (isOtherCluster && (isMissing || isCompacted(configs)))
-    throw new BackupError(`${name} was restored without offset ${offset}, which its backup has: ${ADVICE}`);
+  if (isOtherCluster && (isMissing || isCompacted(configs))) throw lost();
 }
 
 /** Whether a restore has put this batch in the place of lost records. Compaction leaves empty ones only for producers. */

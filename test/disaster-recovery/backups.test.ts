@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { type Outcome, runInProcess } from '../cli/support/run-command.ts';
+import { eventually } from '../patience.ts';
+import { withFolder } from '../server/process.ts';
+import { type LostCluster, startCluster } from './lab.ts';
+
+function run({ options }: LostCluster, line: string, input = ''): Promise<Outcome> {
+  const own = line.startsWith('cluster') ? options.slice(2) : options.slice(0, 2);
+  return runInProcess([...line.split(' '), ...own], { input });
+}
+
+async function done(cluster: LostCluster, line: string, input?: string): Promise<string> {
+  const { code, stdout, stderr } = await run(cluster, line, input);
+  assert.equal(code, 0, `${line}: ${stderr}`);
+  return stdout;
+}
+
+test('a backup keeps the records that a restored cluster has lost', (t) =>
+  withFolder(async (folder) => {
+    const store = memoryStore();
+    const lost = await startCluster(t, store);
+    await done(
+      lost,
+      'topic create events --config remote.storage.enable=true --config remote.copy.interval.ms=3600000',
+    );
+    await done(lost, 'topic create table --config cleanup.policy=compact');
+    await done(lost, 'produce events', 'copied\n');
+    await eventually(
+      () => lost.servers[0]!.partitions.get('events', 0)!.status.remoteHead?.endOffset === 1,
+      'the copy',
+    );
+    await done(lost, 'produce events', 'saved\n');
+    await done(lost, 'produce table --key k', 'saved\n');
+    await done(lost, `backup events table --to ${folder}`);
+    await done(lost, 'produce events', 'lost\n');
+    await lost.stop();
+
+    const cluster = await startCluster(t, store);
+    await done(cluster, 'cluster restore');
+    await done(cluster, 'produce events', 'new\n');
+    await done(cluster, `backup events --to ${folder}`);
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const { code, stderr } = await run(cluster, `backup table --to ${folder}`);
+      assert.deepEqual([code, /table-0 was restored without offset 0/.test(stderr)], [1, true], stderr);
+    }
+    const restored = async (topic: string): Promise<string> => {
+      await done(cluster, `restore ${topic} --from ${folder} --as ${topic}-copy`);
+      return done(cluster, `consume ${topic}-copy --format %o=%v,`);
+    };
+    assert.equal(await restored('events'), '0=copied,1=saved,3=new,');
+    assert.equal(await restored('table'), '0=saved,');
+  }));
