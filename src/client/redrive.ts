@@ -29,6 +29,8 @@ interface RedriveOptions {
   /** Also what was sent back before. */
   readonly isAgain?: boolean;
   readonly isDryRun: boolean;
+  /** Called with the number of records that are sent from the copies of a share group, which have no headers. */
+  readonly onCopies?: (count: number) => void;
   readonly signal?: AbortSignal;
 }
 
@@ -68,8 +70,9 @@ export async function redriveDeadLetters(client: KafkaClient, options: RedriveOp
       }
       for (const mine of Map.groupBy(letters, ({ origin }) => partitionKey(origin)).values()) {
         const { origin } = mine[0]!;
-        const { inputs, lost } = await recordsToSend(fetcher, mine);
+        const { inputs, lost, copies } = await recordsToSend(fetcher, mine);
         if (!isDryRun) await sendRecords(client, origin, inputs);
+        if (copies > 0) options.onCopies?.(copies);
         const count = counts.get(origin.topic) ?? { sent: 0, lost: 0 };
         counts.set(origin.topic, { sent: count.sent + inputs.length, lost: count.lost + lost });
       }
@@ -106,23 +109,25 @@ function lastChecksum({ bytes }: Fetched): string {
 async function recordsToSend(
   fetcher: Fetcher,
   letters: readonly DeadLetter[],
-): Promise<{ readonly inputs: RecordInput[]; readonly lost: number }> {
+): Promise<{ readonly inputs: RecordInput[]; readonly lost: number; readonly copies: number }> {
   const timestamp = Date.now();
   // Only share groups write letters without the complete record.
   const offsets = new Set(letters.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
   const originals = await recordsAt(fetcher, letters[0]!.origin, offsets);
   const inputs: RecordInput[] = [];
   let lost = 0;
+  let copies = 0;
   for (const letter of letters) {
     const found = letter.source === 'share-group' ? originals.get(letter.offset) : undefined;
     const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
     // A share group with read_uncommitted also gets records of aborted transactions. They must stay invisible.
     if (original?.isAborted === true) continue;
     const content = original?.record ?? copyIn(letter);
+    if (content !== undefined && original === undefined && letter.source === 'share-group') copies++;
     if (content === undefined) lost++;
     else inputs.push({ key: content.key, value: content.value, headers: content.headers, timestamp });
   }
-  return { inputs, lost };
+  return { inputs, lost, copies };
 }
 
 /** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */

@@ -16,17 +16,24 @@ interface RedriveOptions extends GlobalOptions {
 export async function redrive(name: string, options: RedriveOptions): Promise<void> {
   await withKafka(options, async (client) => {
     const topic = options.from ?? (await deadLetterTopic(client, name));
+    let copies = 0;
     const redriven = await redriveDeadLetters(client, {
       topic,
       memory: `${name}.redrive`,
       accepts: (letter) => letter.source === 'share-group' && letter.name === name,
       isAgain: options.again === true,
       isDryRun: options.dryRun === true,
+      onCopies: (count) => {
+        copies += count;
+      },
     });
     const sent = redriven.reduce((total, each) => total + each.sent, 0);
     const lost = redriven.reduce((total, each) => total + each.lost, 0);
     const records = `${sent} record${sent === 1 ? '' : 's'}`;
-    if (lost > 0) note(`${lost} more cannot be sent: their originals are deleted, and the dead letters have no copy`);
+    if (copies > 0)
+      note(
+        `${copies} of the records lack their headers: the originals are gone, and dead letters copy only key and value`,
+      );
     if (options.dryRun === true)
       report(
         options.output,
@@ -34,6 +41,10 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
         `${records} would be sent (--dry-run)`,
       );
     else report(options.output, { topic, sent, lost }, `sent ${records} back from ${topic}`);
+    if (lost === 0) return;
+    const text = `${lost} more cannot be sent: the dead letters have no copy, and their originals are deleted, or their topic was created again or restored under a new id`;
+    if (options.dryRun !== true) throw new CommandError(text);
+    note(text);
   });
 }
 
