@@ -9,5 +9,5 @@ nice npm run --silent sim -- --layer log --seeds "${SIM_LOG_SEEDS:-1..150}"
 nice npm run --silent sim -- --layer cluster --seeds "${SIM_CLUSTER_SEEDS:-1..200}"
 nice npm run --silent sim -- --layer tiered --seeds "${SIM_TIERED_SEEDS:-1..50}"
 nice npm run --silent sim -- --layer restore --seeds "${SIM_RESTORE_SEEDS:-1..100}"
-REPLICATION_SEEDS=10 CHRONIK_LOG_SEEDS=100 CHRONIK_LOG_KILLS=20 nice npm run --silent test:unit -- \
-  test/replication/faults.test.ts test/log/crash.test.ts test/log/kill.test.ts
+TEST_SEEDS=10 nice npm run --silent test:unit -- test/replication/faults.test.ts
+TEST_SEEDS=100 CHRONIK_LOG_KILLS=20 nice npm run --silent test:unit -- test/log/crash.test.ts test/log/kill.test.ts

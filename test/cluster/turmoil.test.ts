@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { buildBatch, iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
+import { firstSeed } from '../seeds.ts';
 import { TestNodes } from './nodes.ts';
 
 const MEMBERS = [1, 2, 3, 4];
 const PARTITIONS = 6;
-/** CHRONIK_TURMOIL_MS and CHRONIK_TURMOIL_SEED set a longer duration and other seeds. */
+/** CHRONIK_TURMOIL_MS and TEST_SEED set a longer duration and other seeds. */
 const DURATION_MS = Number(process.env['CHRONIK_TURMOIL_MS'] ?? 2_500);
-const SEED = Number(process.env['CHRONIK_TURMOIL_SEED'] ?? 1);
+const SEED = firstSeed();
 
 /** Deterministic random numbers (mulberry32). */
 function chance(seed: number): (below: number) => number {

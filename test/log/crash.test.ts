@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { firstSeed, seedCount } from '../seeds.ts';
 import { CrashRun } from './crash-model.ts';
 
-const SEEDS = Number(process.env['CHRONIK_LOG_SEEDS'] ?? 10);
-const FIRST_SEED = Number(process.env['CHRONIK_LOG_FIRST_SEED'] ?? 1);
+const SEEDS = seedCount(10);
+const FIRST_SEED = firstSeed();
 
 test(`${SEEDS} random histories of crashes at any operation lose nothing that was durable`, async (context) => {
   const total = { lives: 0, entriesFound: 0, checkpoints: 0, truncations: 0, removals: 0, directBytes: 0 };

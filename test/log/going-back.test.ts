@@ -7,13 +7,14 @@ import { unpackRelease } from '../../compat/lib/releases.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import * as current from '../../src/log/index.ts';
+import { seedCount } from '../seeds.ts';
 import { CrashRun } from './crash-model.ts';
 import { SMALL, Writer, withFolder } from './opened.ts';
 import { contentsOf, fillWithEverything, MEMBERS } from './snapshot-parts.ts';
 
 type Release = typeof current;
 
-const SEEDS = Number(process.env['CHRONIK_LOG_SEEDS'] ?? 12);
+const SEEDS = seedCount(12);
 
 const OPTIONS = {
   clock: systemClock,

@@ -5,14 +5,15 @@ import { SeededRandom } from '../../sim/random.ts';
 import { DEFAULT_LOG_SETTINGS, type LogManager, type LogSettings, type PartitionLog } from '../../src/log/index.ts';
 import { batchHeader, iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Entry } from '../../src/raft/index.ts';
+import { firstSeed, seedCount } from '../seeds.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn } from './opened.ts';
 import { receive, send } from './snapshot-parts.ts';
 import { type ModelEntry, TransactionModel } from './transaction-model.ts';
 
-const SEEDS = Number(process.env['TRANSACTION_SEEDS'] ?? 24);
-const FIRST_SEED = Number(process.env['TRANSACTION_SEED'] ?? 1);
+const SEEDS = seedCount(24);
+const FIRST_SEED = firstSeed();
 const STEPS = 140;
 const TRANSACTIONAL = 0x10;
 /** Every other producer uses transaction.version 2, where a marker raises the epoch. */
@@ -315,7 +316,7 @@ test('readers of any replica see exactly the committed transactions, whatever ha
     try {
       await new Run(seed).run();
     } catch (error) {
-      throw new Error(`TRANSACTION_SEED=${seed} TRANSACTION_SEEDS=1 repeats it`, { cause: error });
+      throw new Error(`TEST_SEED=${seed} TEST_SEEDS=1 repeats it`, { cause: error });
     }
   }
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../sim/random.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
+import { firstSeed, seedCount } from '../seeds.ts';
 import { batchOf, NONE, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];
@@ -121,8 +122,8 @@ async function run(seed: number, disturbances: number): Promise<Ledger> {
   return ledger;
 }
 
-const SEEDS = Number(process.env['REPLICATION_SEEDS'] ?? 1);
-const FIRST = Number(process.env['REPLICATION_SEED'] ?? 1);
+const SEEDS = seedCount(1);
+const FIRST = firstSeed();
 
 for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
   test(`whatever fails, what was acknowledged is there once, in the same order everywhere (seed ${seed})`, async () => {

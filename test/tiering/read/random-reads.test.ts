@@ -5,10 +5,11 @@ import { silentLogger } from '../../../src/base/index.ts';
 import { LogError, memoryDisk, type Offset, type RemoteSegments } from '../../../src/log/index.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';
 import { RemoteReads } from '../../../src/tiering/index.ts';
+import { seedCount } from '../../seeds.ts';
 import { ID, randomBatches, StoredPartition } from './stored-partition.ts';
 import { VirtualTime, virtualStore } from './virtual-store.ts';
 
-const SEEDS = Number(process.env['REMOTE_READ_SEEDS'] ?? 5);
+const SEEDS = seedCount(5);
 const CHUNK_BYTES = 128 << 10;
 
 /** Reads from `offset` to the end, as a client does that fetches again after nothing and after errors. */

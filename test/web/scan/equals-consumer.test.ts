@@ -15,13 +15,14 @@ import {
   scanSource,
 } from '../../../src/web/scan/index.ts';
 import { ScanThreads } from '../../../src/web/scan/run/scan-threads.ts';
+import { seedCount } from '../../seeds.ts';
 import { withFolder } from '../../server/process.ts';
 import { type ConsumedRecord, consume } from './support/consumer.ts';
 import { startDiskServer } from './support/disk-server.ts';
 import { RandomTopic } from './support/random-topic.ts';
 
-/** SCAN_SEEDS=100 tries more. */
-const SEEDS = Number(process.env['SCAN_SEEDS'] ?? 1);
+/** TEST_SEEDS=100 tries more. */
+const SEEDS = seedCount(1);
 const PARTITIONS = 3;
 const REQUESTS = 10;
 /** So small that most records are in segments, and in several of them. */

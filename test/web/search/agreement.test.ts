@@ -16,11 +16,12 @@ import { compileRequest } from '../../../src/web/search/request/search-request.t
 import { compareRanked } from '../../../src/web/search/request/sort.ts';
 import { parseBody } from '../../../src/web/search/request/task.ts';
 import { eventually } from '../../patience.ts';
+import { firstSeed } from '../../seeds.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import { Dice, randomRecord } from './support/random-documents.ts';
 import { randomQuery, randomRequest } from './support/random-requests.ts';
 
-const SEED = Number(process.env['CHRONIK_TEST_SEED'] ?? 1);
+const SEED = firstSeed();
 const RECORDS = 250;
 const REQUESTS = Number(process.env['CHRONIK_TEST_REQUESTS'] ?? 60);
 const FIRST_MS = Date.UTC(2026, 2, 1);

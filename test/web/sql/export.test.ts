@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
+import { firstSeed } from '../../seeds.ts';
 import { TestSql } from './support/sql.ts';
 
-const SEED = Number(process.env['SEED'] ?? 20_261_222);
+const SEED = firstSeed(20_261_222);
 const RECORDS = 3_000;
 const QUERIES = 25;
 
