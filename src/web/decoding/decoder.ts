@@ -35,10 +35,13 @@ interface SchemaMark {
 /** Turns the bytes of keys and values into JavaScript values. */
 export class Decoder {
   readonly #codecs: SchemaCodecs;
+  readonly #needsRegistry: boolean;
   /** Called for each key or value that names a schema, with the `schemaFingerprint` of what it was decoded with. */
   onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
-  constructor(schemas: SchemaSource) {
+  /** `needsRegistry`: for queries, which would silently miss the values that cannot be decoded while it does not answer. */
+  constructor(schemas: SchemaSource, { needsRegistry = false } = {}) {
+    this.#needsRegistry = needsRegistry;
     this.#codecs = new SchemaCodecs(schemas);
   }
 
@@ -57,7 +60,8 @@ export class Decoder {
 
   /**
    * Recognizes the format, unless the caller names one. Answers at once, or with a promise while a schema is read for the first time.
-   * Never throws: what cannot be decoded is binary, with a reason. `schemaHeader` is the header that names the schema, if there is one.
+   * What cannot be decoded is binary, with a reason; only `needsRegistry` makes it reject.
+   * `schemaHeader` is the header that names the schema, if there is one.
    */
   decode(bytes: Uint8Array | null, format?: Format, schemaHeader?: Uint8Array | null): Decoded | Promise<Decoded> {
     if (bytes === null) return NULL;
@@ -88,12 +92,17 @@ export class Decoder {
       return format === undefined ? (recognize(buffer) ?? binary(buffer)) : binary(buffer, 'it names no schema');
     const codec = this.#codecs.find(mark.schema);
     const decode = (found: Awaited<typeof codec>): Decoded => {
+      if (this.#needsRegistry && 'isUnavailable' in found) throw new Error(found.reason);
       this.onSchema?.(mark.schema, found.fingerprint);
       return 'reason' in found
         ? { ...(recognize(buffer) ?? binary(buffer, found.reason)) }
         : decodeBySchema(found, mark, buffer);
     };
-    return codec instanceof Promise ? codec.then(decode) : decode(codec);
+    if (!(codec instanceof Promise || 'isUnavailable' in codec)) return decode(codec);
+    const decoding = Promise.resolve(codec).then(decode);
+    // Callers wait for the key before the value, and both can fail.
+    decoding.catch(() => {});
+    return decoding;
   }
 }
 

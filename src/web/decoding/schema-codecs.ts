@@ -10,6 +10,8 @@ const RECHECK_MS = 2_000;
 /** Why there is no codec. */
 export interface NoCodec {
   readonly reason: string;
+  /** The registry did not answer, so the schema may well exist. */
+  readonly isUnavailable?: true;
 }
 
 /** `fingerprint`: see {@link schemaFingerprint}. */
@@ -69,7 +71,8 @@ export class SchemaCodecs {
     try {
       schema = await schemaMethods(this.#source).schema(key);
     } catch (error) {
-      return before ?? { reason: `schema ${key} cannot be read: ${(error as Error).message}`, fingerprint: '' };
+      const reason = `schema ${key} cannot be read from the registry: ${(error as Error).message}`;
+      return before ?? { reason, isUnavailable: true, fingerprint: '' };
     }
     const fingerprint = schemaFingerprint(schema);
     if (schema === undefined) return { reason: `the registry has no schema ${key}`, fingerprint };

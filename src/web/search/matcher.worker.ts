@@ -15,7 +15,7 @@ const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
   const { topic, body, nowMs } = parameter as SearchTask;
   const request = compileRequest(parseBody(body), nowMs);
   const collector = new Collector(request);
-  const decoder = new Decoder(schemas);
+  const decoder = new Decoder(schemas, { needsRegistry: true });
   const mayMatch = rawFilter(request.clause.prefilter);
 
   const isRelevant = ({ key, value, headers }: KafkaRecord): boolean => {

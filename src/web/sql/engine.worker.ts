@@ -59,7 +59,7 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   await mkdir(results, { recursive: true });
   const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
   const kafka = new KafkaClient([address], 'chronik-sql');
-  const decoder = new Decoder(remoteSchemas(channel));
+  const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true });
   await duck.ready;
   // Not before: on a busy machine, loading the engine would take longer than the first query may.
   lowerPriority(limits.niceness);

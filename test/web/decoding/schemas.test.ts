@@ -23,6 +23,13 @@ async function decode(source: SchemaSource, payload: Uint8Array): Promise<Decode
   return new Decoder(source).decode(Buffer.concat([MARK, payload]));
 }
 
+it('fails a query while the registry does not answer, and shows a record as binary with the reason', async () => {
+  const source = { byId: () => Promise.reject(new Error('no leader')) };
+  assert.match((await decode(source, Buffer.from([0xff]))).reason ?? '', /cannot be read from the registry: no leader/);
+  const decoder = new Decoder(source, { needsRegistry: true });
+  for (const _ of ['loading', 'known']) await assert.rejects(async () => decoder.decode(MARK), /no leader/);
+});
+
 const ORDER = {
   type: 'record',
   name: 'Order',
