@@ -11,7 +11,7 @@ export interface Metric {
 
 const produceTargets = { throughput: { atLeast: 1.5 }, cpu: { atMost: 0.25 } };
 
-/** Metrics for producing records of 1 KB to so many partitions. */
+/** Metrics for producing records of 1 KB to this many partitions. */
 function produceMetrics(partitions: number): Metric[] {
   const id = `produce-1k-${partitions}p-all`;
   const title = `produce 1 KB, ${partitions} ${partitions === 1 ? 'partition' : 'partitions'}, acks=all`;

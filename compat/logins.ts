@@ -16,7 +16,7 @@ import { temporaryDirectory } from './lib/temporary.ts';
 const usage = `node compat/logins.ts [options] lets real clients encrypt and log in, with every protocol and mechanism
 
 Each client gets one line for each login: name, address, protocol, mechanism, user, password, file of the authority, file with its own
-certificate and key, divided by tabs. It writes a record and reads it back, and answers with the name and "ok" or its error.
+certificate and key, separated by tabs. It writes a record and reads it back, and answers with the name and "ok" or its error.
 
   --start KIND     chronik (default) or kafka, the reference
   --only NAME...   only these clients`;

@@ -396,7 +396,7 @@ static int varint_size(int64_t value) {
   return (int)(w.at - room);
 }
 
-/* Bytes that a request of so many records may take. */
+/* Bytes that a request of this many records may take. */
 static size_t request_room(const struct options *o, int records) {
   return 200 + strlen(o->topic) + (size_t)records * (size_t)(o->size + 24);
 }

@@ -44,7 +44,7 @@ export class Topics {
     return longestMs;
   }
 
-  /** Resolves when every partition has acknowledged a batch of so many records of 1 KB. */
+  /** Resolves when every partition has acknowledged a batch of this many records of 1 KB. */
   write(port: number, records: number): Promise<void> {
     return write(port, this.#places, records);
   }

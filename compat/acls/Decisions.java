@@ -20,7 +20,7 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Asks Apache Kafka's authorizer. Reads one line for each question, divided by tabs: whether resources without ACLs are open, user, host,
+ * Asks Apache Kafka's authorizer. Reads one line for each question, separated by tabs: whether resources without ACLs are open, user, host,
  * operation, resource type, name (empty: any), then seven fields for each ACL. Prints ALLOWED or DENIED for each.
  */
 public final class Decisions {

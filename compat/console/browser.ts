@@ -9,7 +9,7 @@ interface ViewOptions {
   readonly height?: number;
 }
 
-/** Without requests for so long, a page is taken as loaded. Answers that never end, such as a tail, don't count. */
+/** Without requests for this long, a page is taken as loaded. Answers that never end, such as a tail, don't count. */
 const QUIET_MS = 400;
 const LOADED_MS_MAX = 10_000;
 

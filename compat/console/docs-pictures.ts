@@ -10,7 +10,7 @@ import { startExampleServer } from './example-server.ts';
 
 const TRAFFIC_MS = 120_000;
 const RATES_MS = 8_000;
-/** So often the lag of a group is kept while somebody looks at it. */
+/** Interval at which the lag of a group is sampled while it is shown. */
 const LOOK_MS = 10_000;
 /** Address and what must be there before the picture is taken. */
 const PLACES = {

@@ -8,7 +8,7 @@ import {
   type RemoteManifest,
 } from '../tiering/index.ts';
 
-/** Objects that no manifest names are left to whoever may be writing them for so long. */
+/** Objects that no manifest names are left to whoever may be writing them for this long. */
 const UNNAMED_MS = 60 * 60 * 1_000;
 /** Runs that begin in the same second count from different numbers. */
 const RUNS_MAX = 1_000_000;

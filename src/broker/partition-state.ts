@@ -5,7 +5,7 @@ import type { HandlerServices } from './types.ts';
 /** After this time without a leader, a replica is not in an election: it cannot reach a majority. */
 export const ELECTION_MS_MAX = 1_500;
 
-/** Work over many partitions looks at the clock after so many, to see if its step is over. */
+/** Work over many partitions looks at the clock after this many, to see if its step is over. */
 export const PARTITIONS_PER_LOOK = 128;
 
 /** A partition in the responses of Metadata and DescribeTopicPartitions. */

@@ -3,7 +3,7 @@
  * has either content. All methods throw {@link ObjectStoreError}, or the signal's reason after an abort. What may pass by
  * itself has then been tried several times.
  *
- * Keys consist of names divided by `/`; a name has up to 255 of the characters `A-Z a-z 0-9 . _ = -`, and a key at most
+ * Keys consist of names separated by `/`; a name has up to 255 of the characters `A-Z a-z 0-9 . _ = -`, and a key at most
  * 900. No key may be the folder of another.
  */
 export interface ObjectStore {

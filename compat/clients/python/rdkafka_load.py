@@ -20,7 +20,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 TOPIC, PARTITIONS, HISTORY, RATE, RACK = sys.argv[1], int(sys.argv[2]), sys.argv[3], float(sys.argv[4]), sys.argv[5]
 FLUSH_SECONDS = 120
 STATISTICS_SECONDS = 5
-# librdkafka's own main thread has said nothing for so long: it waits for a lock for ever (librdkafka issue 5476, met when
+# librdkafka's own main thread has said nothing for this long: it waits for a lock for ever (librdkafka issue 5476, met when
 # a broker is gone while an OffsetForLeaderEpoch is on its way). A broker cannot cause that, nor end it.
 LOCKED_SECONDS = 60
 SYSTEM_ERRORS_MAX = 10

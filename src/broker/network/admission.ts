@@ -5,7 +5,7 @@ import type { ClientSocket } from './client-socket.ts';
 import { ConnectionCounts } from './connection-counts.ts';
 import { ConnectionRates } from './connection-rates.ts';
 import type { ConnectionLimits } from './limits.ts';
-import { type Newcomer, Newcomers } from './newcomers.ts';
+import { type PendingLogin, PendingLogins } from './pending-logins.ts';
 
 /** Connections that wait because too many arrive. Clients give up after about as long. */
 const WAITING_MAX = 1_024;
@@ -25,7 +25,7 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #counts: ConnectionCounts;
   readonly #rates: ConnectionRates;
-  readonly #newcomers: Newcomers;
+  readonly #pendingLogins: PendingLogins;
   /** Connections that wait, with what ends it. */
   readonly #waiting = new Map<ClientSocket, Timer>();
 
@@ -34,7 +34,7 @@ export class Admission {
     this.#options = options;
     this.#counts = new ConnectionCounts(limits);
     this.#rates = new ConnectionRates(limits, clock);
-    this.#newcomers = new Newcomers(limits);
+    this.#pendingLogins = new PendingLogins(limits);
   }
 
   get open(): number {
@@ -56,25 +56,25 @@ export class Admission {
   }
 
   /** Watches a connection until `forget`. Its `close` can be replaced. */
-  expectLogin(socket: ClientSocket, address: string): Newcomer {
+  expectLogin(socket: ClientSocket, address: string): PendingLogin {
     const { clock, limits } = this.#options;
-    const newcomer: Newcomer = { address, sinceMs: clock.monotonicMs(), close: () => socket.destroy() };
-    const crowded = this.#newcomers.add(newcomer);
+    const pending: PendingLogin = { address, sinceMs: clock.monotonicMs(), close: () => socket.destroy() };
+    const crowded = this.#pendingLogins.add(pending);
     if (crowded !== undefined)
-      this.#noteLate(crowded, `${limits.newcomersMax} others have not either (connection.login.max)`);
-    return newcomer;
+      this.#noteLate(crowded, `${limits.pendingLoginsMax} others have not either (connection.login.max)`);
+    return pending;
   }
 
   /** To be called when the client has logged in, or the connection has ended. */
-  forget(newcomer: Newcomer): void {
-    this.#newcomers.leave(newcomer);
+  forget(pending: PendingLogin): void {
+    this.#pendingLogins.leave(pending);
   }
 
   /** Closes connections whose clients take too long to log in. */
   closeLate(): void {
     const { clock, limits } = this.#options;
-    for (const newcomer of this.#newcomers.closeLate(clock.monotonicMs()))
-      this.#noteLate(newcomer, `it had ${limits.loginMsMax} ms (connection.login.timeout.ms)`);
+    for (const pending of this.#pendingLogins.closeLate(clock.monotonicMs()))
+      this.#noteLate(pending, `it had ${limits.loginMsMax} ms (connection.login.timeout.ms)`);
   }
 
   /** Closes the connections that wait. */
@@ -121,7 +121,7 @@ export class Admission {
     socket.destroy();
   }
 
-  #noteLate({ address }: Newcomer, reason: string): void {
+  #noteLate({ address }: PendingLogin, reason: string): void {
     const { metrics, warnings } = this.#options;
     metrics.loginsLate++;
     warnings.warn({ address }, `closed a connection from ${address} on which nobody has logged in: ${reason}`);

@@ -15,7 +15,7 @@ export interface ConnectionLimits {
   /** What listeners have settings of their own for, by name. */
   listeners: ReadonlyMap<string, { readonly connectionsMax: number; readonly connectionRateMax: number }>;
   /** Connections on which nobody has logged in yet, where that is necessary (connection.login.max), */
-  newcomersMax: number;
+  pendingLoginsMax: number;
   /** and how long they may take, with the handshake (connection.login.timeout.ms). */
   loginMsMax: number;
   /** Connections of one address (max.connections.per.ip), and its exceptions (max.connections.per.ip.overrides). */
@@ -52,7 +52,7 @@ export function readLimits(config: LiveConfig, logger: Logger, listeners: readon
     connectionsMax: config.number('max.connections'),
     connectionRateMax: rateOf(config.number('max.connection.creation.rate')),
     listeners: new Map(listeners.map((name) => [name, listenerLimits(config, name)])),
-    newcomersMax: config.number('connection.login.max'),
+    pendingLoginsMax: config.number('connection.login.max'),
     loginMsMax: config.number('connection.login.timeout.ms'),
     connectionsPerAddressMax: config.number('max.connections.per.ip'),
     connectionsPerAddressOverrides: readAddressLimits(config.string('max.connections.per.ip.overrides'), onUnknown),

@@ -20,7 +20,7 @@ import type { ClientListener, ClientSocket, MakeClientListener } from './client-
 import { Connection, type ConnectionShared } from './connection.ts';
 import type { ConnectionLimits } from './limits.ts';
 import { Listener } from './listener.ts';
-import type { Newcomer } from './newcomers.ts';
+import type { PendingLogin } from './pending-logins.ts';
 import { RequestMemory } from './request-memory.ts';
 import { ANONYMOUS, type ServedListener } from './served-listener.ts';
 import { Turns } from './turns.ts';
@@ -47,7 +47,7 @@ interface NetworkServerOptions {
 
 const READ_BUFFER_BYTES = 128 * 1024;
 const SWEEP_INTERVAL_MS_MAX = 1_000;
-/** If the request memory is full for so long, the connection whose incomplete request holds most of it is closed. */
+/** If the request memory is full for this long, the connection whose incomplete request holds most of it is closed. */
 const MEMORY_FULL_MS_MAX = 5_000;
 
 /** A connection with the listener that accepted it. */
@@ -61,7 +61,7 @@ export class NetworkServer {
   readonly #memory: RequestMemory;
   readonly #connections = new Set<Connection>();
   /** Connections on which clients have to log in. */
-  readonly #newcomers = new WeakMap<Connection, Newcomer>();
+  readonly #pendingLogins = new WeakMap<Connection, PendingLogin>();
   readonly #warnings: LogThrottle;
   readonly #shared: ConnectionShared;
   /** Connections that arrived before the address was announced; undefined afterwards. */
@@ -184,14 +184,14 @@ export class NetworkServer {
   #serve(socket: ClientSocket, listener: ServedListener, address: string): void {
     const { tls, login, name } = listener;
     const needsTime = tls !== undefined || login !== undefined;
-    const newcomer = needsTime ? this.#admission.expectLogin(socket, address) : undefined;
+    const pending = needsTime ? this.#admission.expectLogin(socket, address) : undefined;
     if (tls === undefined) {
-      this.#open(socket, listener, address, ANONYMOUS, newcomer);
+      this.#open(socket, listener, address, ANONYMOUS, pending);
       return;
     }
     const refuse = (reason: string): void => {
       this.#admission.leave(address, name);
-      if (newcomer !== undefined) this.#admission.forget(newcomer);
+      if (pending !== undefined) this.#admission.forget(pending);
       this.#options.metrics.handshakesFailed++;
       this.#warnings.warn(
         { address, listener: name },
@@ -201,7 +201,7 @@ export class NetworkServer {
     tls.secure(socket as Socket).then(
       (secured) => {
         const principal = listener.principalOf?.(secured) ?? ANONYMOUS;
-        if (typeof principal !== 'string') return this.#open(secured, listener, address, principal, newcomer);
+        if (typeof principal !== 'string') return this.#open(secured, listener, address, principal, pending);
         secured.destroy();
         return refuse(principal);
       },
@@ -214,7 +214,7 @@ export class NetworkServer {
     listener: ServedListener,
     address: string,
     principal: Principal,
-    newcomer: Newcomer | undefined,
+    pending: PendingLogin | undefined,
   ): void {
     const { metrics, authorizer } = this.#options;
     const port = socket.remotePort ?? 0;
@@ -223,14 +223,14 @@ export class NetworkServer {
     const client = new Client(id, address, listener.name, principal, authorizer);
     client.login = listener.login?.(address, (identity) => {
       client.principal = identity;
-      if (newcomer !== undefined) this.#admission.forget(newcomer);
+      if (pending !== undefined) this.#admission.forget(pending);
     });
     const connection = new Connection(socket, this.#shared, client);
     this.#connections.add(connection);
-    if (newcomer !== undefined) {
-      newcomer.close = () => connection.close();
-      if (client.login === undefined) this.#admission.forget(newcomer);
-      else this.#newcomers.set(connection, newcomer);
+    if (pending !== undefined) {
+      pending.close = () => connection.close();
+      if (client.login === undefined) this.#admission.forget(pending);
+      else this.#pendingLogins.set(connection, pending);
     }
     metrics.connectionsOpened++;
     metrics.connectionsOpen = this.#admission.open;
@@ -238,8 +238,8 @@ export class NetworkServer {
 
   #onClosed(connection: Connection): void {
     if (!this.#connections.delete(connection)) return;
-    const newcomer = this.#newcomers.get(connection);
-    if (newcomer !== undefined) this.#admission.forget(newcomer);
+    const pending = this.#pendingLogins.get(connection);
+    if (pending !== undefined) this.#admission.forget(pending);
     this.#admission.leave(connection.client.host, connection.client.listener);
     this.#options.metrics.connectionsOpen = this.#admission.open;
     if (this.#connections.size === 0) this.#onLastClosed?.();

@@ -9,7 +9,7 @@ export interface Quotas {
   pauseMs(context: RequestContext, sizeBytes: number, response: unknown, busyMs: number): number;
   /** Corrects a pause by what the client uses on other event loops of the node at the same time. Undefined: it stands. */
   confirmPause?(context: RequestContext, pauseMs: number): Promise<number> | undefined;
-  /** Whether the client could produce so many bytes now without a pause. Counts nothing. */
+  /** Whether the client could produce this many bytes now without a pause. Counts nothing. */
   mayProduce(context: RequestContext, sizeBytes: number): boolean;
   /** Some quota is about the time of the processor, which is measured only then. */
   readonly measuresTime: boolean;

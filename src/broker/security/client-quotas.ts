@@ -25,7 +25,7 @@ const STRICT_VERSIONS: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreatePartitions, 3],
   [ApiKey.DeleteTopics, 5],
 ]);
-/** As in Kafka, so many seconds' worth of partitions may be created at once, and a client pays for all that are more. */
+/** As in Kafka, this many seconds' worth of partitions may be created at once, and a client pays for all that are more. */
 const MUTATIONS = { burstSeconds: 11, debtSeconds: Number.POSITIVE_INFINITY };
 /** As in Kafka, a client pauses for all its bytes, however large its requests are; here up to ten minutes. */
 const BYTES = { burstSeconds: 1, debtSeconds: 600 };
@@ -34,7 +34,7 @@ const LIMIT_OPTIONS = new Map<QuotaKey, typeof BYTES>([
   [QuotaKey.Produced, BYTES],
   [QuotaKey.Consumed, BYTES],
 ]);
-/** As in Kafka, a fetch returns at most so many seconds' worth of the quota, so that its pause is not longer. */
+/** As in Kafka, a fetch returns at most this many seconds' worth of the quota, so that its pause is not longer. */
 const FETCH_SECONDS = 10;
 
 interface Services extends LoopServices {

@@ -102,7 +102,7 @@ export class DelegationTokens {
     return { token, secret: tokenSecret(token.id, this.#key) };
   }
 
-  /** Lets the token be valid for so long from now on; 0 or less: as long as usual. Resolves with the time of its end. */
+  /** Lets the token be valid for this long from now on; 0 or less: as long as usual. Resolves with the time of its end. */
   async renew(token: DelegationToken, periodMs: number): Promise<number> {
     const expiresMs = this.#endOf(token, periodMs);
     await this.#write(token.id, writeToken({ ...token, expiresMs }), writeToken(token));

@@ -5,7 +5,7 @@ export const recoverySettings: readonly Setting[] = [
   long(
     'recovery.copy.interval.ms',
     60_000,
-    'How often metadata, committed offsets and schemas are copied to the object store if they have changed. So much of them can be missing after a disaster.',
+    'How often metadata, committed offsets and schemas are copied to the object store if they have changed. Changes of this period can be missing after a disaster.',
     { min: 100, max: 86_400_000, update: 'cluster-wide' },
   ),
   long(

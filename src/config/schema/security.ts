@@ -32,11 +32,11 @@ export const securitySettings: readonly Setting[] = [
           : `${AUTHORIZERS[0]}, or empty; other authorizers are Java classes, which cannot run here`,
     },
   ),
-  string('super.users', '', 'Users who may do everything, divided by semicolons: User:admin;User:backup.', {
+  string('super.users', '', 'Users who may do everything, separated by semicolons: User:admin;User:backup.', {
     check: (value) =>
       value.split(';').every((user) => user.trim() === '' || user.includes(':')) && !/,\s*User:/.test(value)
         ? undefined
-        : 'users like User:admin, divided by semicolons',
+        : 'users like User:admin, separated by semicolons',
   }),
   boolean(
     'allow.everyone.if.no.acl.found',

@@ -41,7 +41,7 @@ export const webSettings: readonly Setting[] = [
     false,
     'Whether the schema registry asks for a user and password (HTTP Basic). Without TLS, they can be read on the way.',
   ),
-  password('schema.registry.users', null, 'Users of the schema registry as name:password, divided by commas.'),
+  password('schema.registry.users', null, 'Users of the schema registry as name:password, separated by commas.'),
   int('query.timeout.secs', 30, 'How long a SQL query may take if it does not say so itself.', { min: 1, max: 86_400 }),
   int('sql.queries.max', 2, 'SQL queries that run at the same time, each in a process of its own. Others wait.', {
     min: 1,

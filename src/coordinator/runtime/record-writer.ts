@@ -14,7 +14,7 @@ const ENCODER_SLAB_BYTES = 8192;
  * long.
  */
 const BATCH_RECORDS_MAX = 1_000;
-/** A request with so many records has taken its share of this turn of the event loop, so their batch is built in the next. */
+/** A request with this many records has taken its share of this turn of the event loop, so their batch is built in the next. */
 const LARGE_WRITE_RECORDS = 500;
 /** Limit for the batches of transactions that are appended together. */
 const TRANSACTIONAL_BATCHES_MAX = 100;

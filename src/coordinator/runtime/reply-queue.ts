@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../base/index.ts';
 
-/** Encoding so many responses takes a few milliseconds. */
+/** Encoding this many responses takes a few milliseconds. */
 const REPLIES_AT_ONCE = 100;
 /** After this time, the event loop has had the chance to run other work. */
 const PAUSE_MS = 2;

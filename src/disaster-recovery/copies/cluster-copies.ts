@@ -12,7 +12,7 @@ import { OffsetCopies } from './offset-copies.ts';
 import { SchemaCopies } from './schema-copies.ts';
 import { serveWatermarks } from './watermark-reports.ts';
 
-/** A stopping node writes its last copies for so long at most, milliseconds. */
+/** A stopping node writes its last copies for this long at most, milliseconds. */
 const LAST_WRITE_MS = 2_000;
 
 export interface ClusterCopiesOptions {

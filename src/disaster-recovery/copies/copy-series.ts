@@ -1,7 +1,7 @@
 import type { ObjectStore } from '../../object-store/index.ts';
 import { versionName } from '../format/keys.ts';
 
-/** After so many versions, the store is asked again for old ones: one may have arrived late. */
+/** After this many versions, the store is asked again for old ones: one may have arrived late. */
 const LOOK_AFTER = 100;
 
 /**

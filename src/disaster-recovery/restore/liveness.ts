@@ -5,7 +5,7 @@ import { CLUSTERS } from '../format/keys.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { type ListedCopy, listClusters } from '../source/cluster-listing.ts';
 
-/** A cluster that has not written for so many intervals is not running. */
+/** A cluster that has not written for this many intervals is not running. */
 const INTERVALS = 2;
 /** Added to it, for a slow store. */
 const GRACE_MS = 2_000;

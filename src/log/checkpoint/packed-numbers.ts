@@ -118,7 +118,7 @@ export class NumberReader {
     return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
   }
 
-  /** Reads a count, and so many items with `read`. */
+  /** Reads a count, and this many items with `read`. */
   list<Item>(read: (reader: NumberReader) => Item): readonly Item[] {
     const count = this.uint();
     if (count === 0) return NO_ITEMS;

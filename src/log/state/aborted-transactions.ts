@@ -2,7 +2,7 @@ import { NO_ITEMS } from '../../base/index.ts';
 import { NumberReader, NumberWriter } from '../checkpoint/packed-numbers.ts';
 import type { Offset, ProducerId } from '../types.ts';
 
-/** Ranges that are packed together. Looking one up unpacks so many, which takes some microseconds. */
+/** Ranges that are packed together. Looking one up unpacks this many, which takes some microseconds. */
 const BLOCK_RANGES = 256;
 
 /** An aborted transaction whose marker is committed. `lastOffset` is the marker's. */

@@ -10,7 +10,7 @@ const PART_BYTES = 16 * 1024 * 1024;
 const PARTS_MAX = 10_000;
 /** Parts in memory, of all uploads together. */
 const PARTS_AT_ONCE = 4;
-/** Uploads of processes that ended meanwhile. No upload takes so long. */
+/** Uploads of processes that ended meanwhile. No upload takes this long. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
 /** Where the segments of topics are, the only objects that are uploaded in parts. */
 const SEGMENTS_FOLDER = 'topics/';

@@ -23,7 +23,7 @@ export class RateLimit {
     this.#countedMs = nowMs;
   }
 
-  /** Whether so much could be used now without a pause. */
+  /** Whether this much could be used now without a pause. */
   has(amount: number, nowMs: number): boolean {
     this.use(0, nowMs);
     return this.#credit >= amount;

@@ -25,7 +25,7 @@ export function readMappingRules(given: string): MappingRules {
     const refusal = (reason: string): ConfigError =>
       new ConfigError(`Invalid value for ssl.principal.mapping.rules at "${text.slice(position)}": ${reason}.`);
     if (match === null)
-      throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, divided by commas');
+      throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, separated by commas');
     const [, isDefault, pattern, replacement = '', letters = ''] = match;
     if (isDefault !== undefined) for (const list of [rules, formerRules]) list.push((name) => name);
     if (pattern === undefined) continue;

@@ -69,7 +69,7 @@ export function objectLength(segments: readonly ClosedSegment[], limits: ObjectL
   return count;
 }
 
-/** So many objects of a size are merged into one. */
+/** This many objects of a size are merged into one. */
 const MERGED_MIN = 8;
 /** Smaller objects count as having this size. */
 const SMALL_BYTES = 16 << 10;

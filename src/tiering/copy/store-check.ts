@@ -1,7 +1,7 @@
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import type { CopiedPartition } from './types.ts';
 
-/** So many are looked for, since somebody may have deleted the objects of one. */
+/** This many are looked for, since somebody may have deleted the objects of one. */
 const PARTITIONS_MAX = 3;
 
 /**

@@ -7,7 +7,7 @@ const PLACE_BYTES_MIN = 3;
 const ABORTED_BYTES_MIN = 3;
 /** Offsets and the first place, whose fields are absolute. */
 const HEAD_BYTES_MAX = 64;
-/** A place is noted for the first batch after so many bytes. */
+/** A place is noted for the first batch after this many bytes. */
 const PLACE_INTERVAL_BYTES = 64 * 1024;
 /** Larger timestamps, which are no times, count as this one, so that differences are exact. */
 const TIMESTAMP_MAX = 2 ** 51;

@@ -14,11 +14,11 @@ import type { RemoteReadSettings } from './settings.ts';
  * memory for would take it from each other for ever.
  */
 const KEPT_MS = 3_000;
-/** Clients that do not take their response for so long keep its memory, but not the place in the cache. */
+/** Clients that do not take their response for this long keep its memory, but not the place in the cache. */
 const STALLED_MS = 30_000;
 /** Share of the memory for what is read ahead. */
 const AHEAD_SHARE = 0.5;
-/** Chunks that nobody has used for so long are dropped. */
+/** Chunks that nobody has used for this long are dropped. */
 const IDLE_MS = 60_000;
 const CHECK_MS = 1_000;
 /** Smaller buffers may share their memory with others. */

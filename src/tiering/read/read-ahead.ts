@@ -4,7 +4,7 @@ import type { ChunkCache } from './chunk-cache.ts';
 import type { Chunk } from './segment-chunks.ts';
 import { type SequentialReader, SequentialReaders } from './sequential-readers.ts';
 
-/** So many requests at the same time hide the latency of a distant store. */
+/** This many requests at the same time hide the latency of a distant store. */
 const DEPTH_MAX = 12;
 
 /**

@@ -23,7 +23,7 @@ import { segmentsIn } from './segment-search.ts';
 import type { RemoteReadSettings } from './settings.ts';
 import { findMaxTimestamp, findTimestamp, type SearchedObjects } from './timestamp-search.ts';
 
-/** After a failure, reads at the same offset fail at once for so long: clients try again immediately. */
+/** After a failure, reads at the same offset fail at once for this long: clients try again immediately. */
 const FAILURE_MS = 1_000;
 const FAILURES_MAX = 16;
 

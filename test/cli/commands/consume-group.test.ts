@@ -34,7 +34,7 @@ async function committed(group: string): Promise<bigint[]> {
     .filter((offset) => offset >= 0n);
 }
 
-/** Takes so many records, and is gone then. */
+/** Takes this many records, and is gone then. */
 function reader(count: number, seen: string[]): Writable {
   return new Writable({
     write(chunk: Buffer, _encoding, done) {

@@ -5,7 +5,7 @@ import { freePort } from '../../free-port.ts';
 
 interface RunningCluster {
   readonly servers: readonly Server[];
-  /** Kafka addresses of all members, divided by commas. */
+  /** Kafka addresses of all members, separated by commas. */
   readonly bootstrap: string;
   stop(): Promise<void>;
 }

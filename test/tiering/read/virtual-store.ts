@@ -21,7 +21,7 @@ export class VirtualTime {
     return new Promise((resolve) => void this.clock.setTimer(ms, resolve));
   }
 
-  /** Lets so much time pass. */
+  /** Lets this much time pass. */
   pass(ms: number): Promise<void> {
     return this.run(this.sleep(ms));
   }

@@ -47,7 +47,7 @@ export function addBackupCommands(program: Command): void {
     .description('copy topics to a folder or bucket: records, offsets, transactions, settings')
     .option('--to <folder>', 'where the backup is, or is to be')
     .option('--all', 'all topics but internal ones')
-    .option('-g, --groups <list>', 'the committed offsets of these groups too, divided by commas', names)
+    .option('-g, --groups <list>', 'the committed offsets of these groups too, separated by commas', names)
     .option('--parallel <count>', 'partitions at a time; each takes about 40 MB of memory', parallel, PARALLEL)
     .option(...INSTANCE_ROLE)
     .addHelpText(
@@ -98,7 +98,7 @@ function parallel(text: string): number {
 
 function names(text: string): string[] {
   const found = text.split(',').filter((name) => name !== '');
-  if (found.length === 0) throw new InvalidArgumentError('must be names, divided by commas.');
+  if (found.length === 0) throw new InvalidArgumentError('must be names, separated by commas.');
   return [...new Set(found)];
 }
 

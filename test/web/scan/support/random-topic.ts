@@ -21,7 +21,7 @@ export class RandomTopic {
     this.#partitions = partitions;
   }
 
-  /** About so many bytes, and `transactions` that are committed or aborted, with other batches between their records. */
+  /** About this many bytes, and `transactions` that are committed or aborted, with other batches between their records. */
   async fill(port: number, bytes: number, transactions: number): Promise<void> {
     const producers = await Promise.all([1, 2].map((id) => TransactionalClient.start(port, `${this.#topic}-${id}`, 2)));
     const step = bytes / Math.max(1, transactions);
