@@ -4,6 +4,8 @@
  * command on.
  */
 
+import { ProtobufError, ProtobufReader } from '../base/index.ts';
+
 type Kind = 'int' | 'flag' | 'text' | 'message';
 
 export interface Field {
@@ -48,15 +50,8 @@ export function messages<Type extends MessageType>(number: number, of: Type): Ty
   return { number, kind: 'message', many: true, of: () => of };
 }
 
-/** The bytes are not a message of the expected type. */
-export class ProtobufError extends Error {
-  override readonly name = 'ProtobufError';
-}
-
 const VARINT = 0;
-const FIXED_64 = 1;
 const BYTES = 2;
-const FIXED_32 = 5;
 
 export function encode<Type extends MessageType>(type: Type, message: Decoded<Type>): Buffer {
   const pieces: Buffer[] = [];
@@ -107,26 +102,26 @@ function varint(value: number): Buffer {
 
 /** Decodes a message and skips unknown fields. Throws ProtobufError. */
 export function decode<Type extends MessageType>(type: Type, bytes: Buffer): Decoded<Type> {
+  return decodeMessage(type, new ProtobufReader(bytes)) as Decoded<Type>;
+}
+
+function decodeMessage(type: MessageType, reader: ProtobufReader): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   const byNumber = new Map<number, [string, Field]>();
   for (const [name, field] of Object.entries(type)) {
     values[name] = emptyValue(field);
     byNumber.set(field.number, [name, field]);
   }
-  const reader = new Reader(bytes);
-  while (!reader.done) {
-    const tag = reader.varint();
-    const wireType = tag % 8;
-    const known = byNumber.get(Math.floor(tag / 8));
-    if (known === undefined || !fits(known[1], wireType)) {
-      reader.skip(wireType);
-      continue;
-    }
+  while (reader.next()) {
+    const known = byNumber.get(reader.field);
+    if (known === undefined || !fits(known[1], reader)) continue;
     const [name, field] = known;
+    const list = values[name] as unknown[];
     if (!field.many) values[name] = decodeOne(field, reader);
-    else decodeInto(values[name] as unknown[], field, wireType, reader);
+    else if (field.kind !== 'int') list.push(decodeOne(field, reader));
+    else for (const value of reader.ints(Number.POSITIVE_INFINITY)) list.push(exact(value));
   }
-  return values as Decoded<Type>;
+  return values;
 }
 
 function emptyValue(field: Field): unknown {
@@ -134,76 +129,25 @@ function emptyValue(field: Field): unknown {
   return { int: 0, flag: false, text: '', message: undefined }[field.kind];
 }
 
-function fits(field: Field, wireType: number): boolean {
+function fits(field: Field, reader: ProtobufReader): boolean {
   const scalar = field.kind === 'int' || field.kind === 'flag';
-  return scalar ? wireType === VARINT || (field.many && wireType === BYTES) : wireType === BYTES;
+  return scalar ? reader.isVarint || (field.many && reader.hasLength) : reader.hasLength;
 }
 
-function decodeInto(list: unknown[], field: Field, wireType: number, reader: Reader): void {
-  if (field.kind !== 'int' || wireType === VARINT) {
-    list.push(decodeOne(field, reader));
-    return;
-  }
-  const packed = new Reader(reader.bytes());
-  while (!packed.done) list.push(packed.varint());
-}
-
-function decodeOne(field: Field, reader: Reader): unknown {
+function decodeOne(field: Field, reader: ProtobufReader): unknown {
   switch (field.kind) {
     case 'int':
-      return reader.varint();
+      return exact(reader.int());
     case 'flag':
-      return reader.varint() !== 0;
+      return reader.int() !== 0;
     case 'text':
-      return reader.bytes().toString('utf8');
+      return reader.text(Number.POSITIVE_INFINITY);
     case 'message':
-      return decode(field.of!(), reader.bytes());
+      return decodeMessage(field.of!(), reader.message());
   }
 }
 
-class Reader {
-  readonly #bytes: Buffer;
-  #position = 0;
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  get done(): boolean {
-    return this.#position >= this.#bytes.length;
-  }
-
-  /** Reads a signed 64-bit integer. Throws if a double cannot represent it exactly. */
-  varint(): number {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#bytes[this.#position++];
-      if (byte === undefined) throw new ProtobufError('the message ends within a number');
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) {
-        const number = Number(BigInt.asIntN(64, value));
-        if (!Number.isSafeInteger(number)) throw new ProtobufError('a number is larger than 2^53');
-        return number;
-      }
-    }
-    throw new ProtobufError('a number is longer than ten bytes');
-  }
-
-  bytes(): Buffer {
-    const length = this.varint();
-    const end = this.#position + length;
-    if (length < 0 || end > this.#bytes.length) throw new ProtobufError('the message is shorter than it says');
-    const bytes = this.#bytes.subarray(this.#position, end);
-    this.#position = end;
-    return bytes;
-  }
-
-  skip(wireType: number): void {
-    if (wireType === VARINT) this.varint();
-    else if (wireType === BYTES) this.bytes();
-    else if (wireType === FIXED_32) this.#position += 4;
-    else if (wireType === FIXED_64) this.#position += 8;
-    else throw new ProtobufError(`a field has the wire type ${wireType}`);
-    if (this.#position > this.#bytes.length) throw new ProtobufError('the message ends within a field');
-  }
+function exact(value: number): number {
+  if (!Number.isSafeInteger(value)) throw new ProtobufError('a number is larger than 2^53');
+  return value;
 }

@@ -1,12 +1,11 @@
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { Logger } from '../base/index.ts';
+import { type Logger, ProtobufError } from '../base/index.ts';
 import type { ClusterAdmin, ClusterRecovery, RestoreStep } from '../cluster/index.ts';
 import { ApiError, type Controller } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { createGrpcServer, GrpcCode, type GrpcHandler, type GrpcServer, type GrpcStatus } from './grpc-server.ts';
 import { type Method, methods } from './methods.ts';
-import { ProtobufError } from './protobuf.ts';
 import { planToReply, statusToReply, stepToReply } from './replies.ts';
 
 /** Limit of simultaneous connections of commands and tools; further ones are closed. */

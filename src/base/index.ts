@@ -22,7 +22,9 @@ export {
   plainFamily,
 } from './metrics.ts';
 export type { Connection, ConnectionEvents, Network, NetworkAddress, NetworkListener } from './network.ts';
+export { EXACT_MAX, NumberWriter } from './number-writer.ts';
 export { joinedWorkerFile, packageFolder, workerFile } from './program-files.ts';
+export { ProtobufError, ProtobufReader } from './protobuf-reader.ts';
 export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { type GrpcObject, loadPackageDefinition, type ServiceClientConstructor } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { methods } from '../../src/admin/methods.ts';
-import { decode, encode, flag, int, ints, messages, ProtobufError, text } from '../../src/admin/protobuf.ts';
+import { decode, encode, flag, int, ints, messages, text } from '../../src/admin/protobuf.ts';
+import { ProtobufError } from '../../src/base/index.ts';
 import { fc } from '../fast-check.ts';
 
 const PROTO = fileURLToPath(new URL('../../docs/chronik-admin.proto', import.meta.url));

@@ -1,12 +1,11 @@
 import type { RequestContext } from '../../api/index.ts';
-import { type Clock, Limiter, newUuid, type Random, runInSteps, type Uuid } from '../../base/index.ts';
+import { type Clock, Limiter, newUuid, ProtobufError, type Random, runInSteps, type Uuid } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import { Compression, decompress, ErrorCode, RecordsError } from '../../protocol/index.ts';
 import { factsOf } from './client-facts.ts';
 import { MetricValues, ValueBudget } from './metric-values.ts';
 import { decodeTelemetry } from './otlp.ts';
-import { ProtobufError } from './protobuf-reader.ts';
 import { type ClientSubscription, Subscriptions } from './subscriptions.ts';
 import { TelemetryClient } from './telemetry-client.ts';
 

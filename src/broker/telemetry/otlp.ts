@@ -1,5 +1,5 @@
+import { ProtobufReader } from '../../base/index.ts';
 import { type Buckets, exponentialBuckets, plainBuckets } from './buckets.ts';
-import { ProtobufReader } from './protobuf-reader.ts';
 
 /** Longer names and values are cut off. */
 const TEXT_BYTES_MAX = 256;

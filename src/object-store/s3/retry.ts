@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/index.ts';
 import type { ObjectStoreError } from '../types.ts';
 import type { Outcome, S3Limits } from './messages.ts';
 
@@ -47,9 +48,8 @@ export async function withRetries<Result>(
   }
 }
 
-function delayMs({ backoffMs, backoffMsMax }: S3Limits, attempt: number, again: 'soon' | 'later'): number {
-  const most = Math.min(backoffMs * 2 ** (attempt - 1) * (again === 'later' ? 5 : 1), backoffMsMax);
-  return most * Math.random();
+function delayMs(limits: S3Limits, attempt: number, again: 'soon' | 'later'): number {
+  return backoffMs(attempt, limits.backoffMs * (again === 'later' ? 5 : 1), limits.backoffMsMax) * Math.random();
 }
 
 function pause(ms: number, signal: AbortSignal): Promise<void> {

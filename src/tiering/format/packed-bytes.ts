@@ -1,12 +1,8 @@
 import { crc32c } from '@node-rs/crc32';
-import { assert } from '../../base/index.ts';
+import { assert, EXACT_MAX, NumberWriter } from '../../base/index.ts';
 import { RemoteFormatError } from './format-error.ts';
 
 const FIRST_BYTES = 1024;
-/** Largest encoded size of a number. */
-const NUMBER_BYTES_MAX = 8;
-/** Up to this, twice a number plus one is still exact. */
-const SIGNED_MAX = 2 ** 52 - 1;
 
 // A packed object ends with a foot, so that the index of a segment can be found from the end of its object. Little
 // endian:
@@ -20,78 +16,38 @@ const FOOT_BYTES = 16;
 export const PackedKind = { Manifest: 1, SegmentIndex: 2 } as const;
 export type PackedKind = (typeof PackedKind)[keyof typeof PackedKind];
 
-/** Appends numbers, 7 bits a byte with the lowest first, and texts to a buffer that grows. */
-export class PackedWriter {
-  #bytes = Buffer.allocUnsafeSlow(FIRST_BYTES);
-  #position = 0;
-
-  /** An integer from 0 to 2^53. */
-  uint(value: number): void {
-    assert(Number.isSafeInteger(value) && value >= 0, 'a packed number is a positive integer');
-    this.#reserve(NUMBER_BYTES_MAX);
-    let rest = value;
-    while (rest >= 0x8000_0000) {
-      this.#bytes[this.#position++] = (rest % 128) | 128;
-      rest = Math.floor(rest / 128);
-    }
-    while (rest >= 128) {
-      this.#bytes[this.#position++] = (rest & 127) | 128;
-      rest >>>= 7;
-    }
-    this.#bytes[this.#position++] = rest;
+/** Writes the payload of a packed object, and then its foot. */
+export class PackedWriter extends NumberWriter {
+  constructor() {
+    super(FIRST_BYTES);
   }
 
-  /** Any number: small integers of either sign are short, and what is no exact integer takes nine bytes. */
-  int(value: number): void {
-    if (Number.isInteger(value) && Math.abs(value) <= SIGNED_MAX) {
-      this.uint(value >= 0 ? value * 2 + 1 : -value * 2);
-      return;
-    }
-    this.uint(0);
-    this.#reserve(8);
-    this.#position = this.#bytes.writeDoubleLE(value, this.#position);
+  override uint(value: number): void {
+    assert(Number.isSafeInteger(value), 'a packed number is an integer');
+    super.uint(value);
   }
 
   /** An integer of 64 bits; small ones are short. */
   int64(value: number | bigint): void {
-    if (typeof value === 'number' && value >= 0 && value < SIGNED_MAX) {
-      this.uint(value + 1);
-      return;
-    }
-    this.uint(0);
-    this.#reserve(8);
-    this.#position = this.#bytes.writeBigInt64LE(BigInt(value), this.#position);
-  }
-
-  text(value: string): void {
-    const length = Buffer.byteLength(value);
-    this.uint(length);
-    this.#reserve(length);
-    this.#position += this.#bytes.write(value, this.#position);
+    if (typeof value === 'number' && value >= 0 && value < EXACT_MAX) this.uint(value + 1);
+    else this.fullInt64(value);
   }
 
   /** Size of the result. */
   get sizeBytes(): number {
-    return this.#position + FOOT_BYTES;
+    return this.position + FOOT_BYTES;
   }
 
   /** Adds the foot and returns everything. */
   seal(kind: PackedKind, version: number): Buffer {
-    this.#reserve(FOOT_BYTES);
-    const at = this.#position;
-    const bytes = this.#bytes.subarray(0, at + FOOT_BYTES);
+    this.reserve(FOOT_BYTES);
+    const at = this.position;
+    const bytes = this.bytes.subarray(0, at + FOOT_BYTES);
     bytes.writeUInt32LE(at, at);
     bytes.writeUInt32LE(kind | (version << 8), at + 4);
     bytes.writeUInt32LE(crc32c(bytes.subarray(0, at + 8)), at + 8);
     bytes.writeUInt32LE(MAGIC, at + 12);
     return bytes;
-  }
-
-  #reserve(count: number): void {
-    if (this.#position + count <= this.#bytes.length) return;
-    const grown = Buffer.allocUnsafeSlow(Math.max(this.#bytes.length * 2, this.#position + count));
-    this.#bytes.copy(grown, 0, 0, this.#position);
-    this.#bytes = grown;
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ProtobufError, ProtobufReader } from '../../../src/base/index.ts';
 import { decodeTelemetry } from '../../../src/broker/telemetry/otlp.ts';
-import { ProtobufError, ProtobufReader } from '../../../src/broker/telemetry/protobuf-reader.ts';
 import { bytesField, exponentialHistogram, histogram, payload, payloadOf } from './otlp-payload.ts';
 
 const LATENCY = histogram({ name: 'latency', sum: 12.5, bounds: [0.5, 10], counts: [3, 4, 2] });

@@ -1,4 +1,4 @@
-import { batchHeader } from '../../../protocol/index.ts';
+import { batchHeader, RecordsError, VarintCursor } from '../../../protocol/index.ts';
 
 /** Headers in which serializers name the schema of a key or value, which then has no mark of its own. */
 const SCHEMA_HEADER = '_schema_id';
@@ -9,14 +9,19 @@ const SCHEMA_HEADER = '_schema_id';
  */
 export function arePlain(batches: Buffer): boolean {
   if (batches.includes(SCHEMA_HEADER)) return false;
-  const reader = new FrameReader(batches);
-  while (reader.at < batches.length) {
-    if (batches.length - reader.at < batchHeader.HEADER_BYTES) return false;
-    const count = batchHeader.recordsCount(batches, reader.at);
-    reader.at += batchHeader.HEADER_BYTES;
-    for (let index = 0; index < count; index++) if (!reader.isNextPlain()) return false;
+  const cursor = new VarintCursor(batches, 0, batches.length);
+  try {
+    while (cursor.position < batches.length) {
+      if (batches.length - cursor.position < batchHeader.HEADER_BYTES) return false;
+      const count = batchHeader.recordsCount(batches, cursor.position);
+      cursor.position += batchHeader.HEADER_BYTES;
+      for (let index = 0; index < count; index++) if (!isNextRecordPlain(cursor)) return false;
+    }
+  } catch (error) {
+    if (error instanceof RecordsError) return false;
+    throw error;
   }
-  return reader.at === batches.length;
+  return cursor.position === batches.length;
 }
 
 /** Text and JSON begin with a character that is printed, or with space. A lone zero is the mark before the id of a schema. */
@@ -26,48 +31,23 @@ export function isPlain(bytes: Buffer | null, from = 0, to = bytes?.length ?? 0)
   return (first >= 0x20 && first < 0x7f) || first === 0x0a || first === 0x0d || first === 0x09;
 }
 
-class FrameReader {
-  at = 0;
-  readonly #bytes: Buffer;
+function isNextRecordPlain(cursor: VarintCursor): boolean {
+  const length = cursor.varint();
+  const end = cursor.position + length;
+  if (length < 0 || end > cursor.end) return false;
+  // Attributes, timestamp and offset.
+  cursor.position++;
+  cursor.varlong();
+  cursor.varint();
+  const isPlainRecord = isNextFieldPlain(cursor) && isNextFieldPlain(cursor);
+  cursor.position = end;
+  return isPlainRecord;
+}
 
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  isNextPlain(): boolean {
-    const length = this.#varint();
-    const end = this.at + length;
-    if (length < 0 || end > this.#bytes.length) return false;
-    this.at++;
-    this.#skipVarint();
-    this.#skipVarint();
-    const isPlainRecord = this.#isNextFieldPlain() && this.#isNextFieldPlain();
-    this.at = end;
-    return isPlainRecord;
-  }
-
-  #isNextFieldPlain(): boolean {
-    const length = this.#varint();
-    if (length < 0) return true;
-    const from = this.at;
-    this.at += length;
-    return this.at <= this.#bytes.length && isPlain(this.#bytes, from, this.at);
-  }
-
-  #skipVarint(): void {
-    while (this.#bytes[this.at++]! >= 0x80);
-  }
-
-  /** Lengths have at most 32 bits. */
-  #varint(): number {
-    let value = 0;
-    let shift = 0;
-    let byte: number;
-    do {
-      byte = this.#bytes[this.at++]!;
-      value |= (byte & 0x7f) << shift;
-      shift += 7;
-    } while (byte >= 0x80 && shift < 35);
-    return (value >>> 1) ^ -(value & 1);
-  }
+function isNextFieldPlain(cursor: VarintCursor): boolean {
+  const length = cursor.varint();
+  if (length < 0) return true;
+  const from = cursor.position;
+  cursor.position += length;
+  return cursor.position <= cursor.end && isPlain(cursor.bytes, from, cursor.position);
 }

@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
-import { VarintReader } from './varint-reader.ts';
+import { VarintCursor } from '../../../protocol/index.ts';
 
 /**
  * The headers of a record, which are the bytes [from, to) of it, as a JSON object of texts. Bytes that are no text are in Base64. A name that
  * occurs several times has a JSON array of its values.
  */
 export function headersJson(bytes: Uint8Array, from: number, to: number): string {
-  const reader = new VarintReader(bytes, from, to);
+  const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();
   if (count <= 0) return '{}';
   const read = (): string | null => {
@@ -36,7 +36,7 @@ const SCHEMA_HEADER = Buffer.from('__value_schema_id');
 
 /** The header in which newer serializers name the schema of the value. */
 export function schemaHeader(bytes: Uint8Array, from: number, to: number): Uint8Array | undefined {
-  const reader = new VarintReader(bytes, from, to);
+  const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();
   for (let index = 0; index < count && reader.position < to; index++) {
     const [name, value] = [readView(reader, to), readView(reader, to)];
@@ -45,7 +45,7 @@ export function schemaHeader(bytes: Uint8Array, from: number, to: number): Uint8
   return undefined;
 }
 
-function readView(reader: VarintReader, to: number): Uint8Array | undefined {
+function readView(reader: VarintCursor<Uint8Array>, to: number): Uint8Array | undefined {
   const length = reader.varint();
   if (length < 0) return undefined;
   const start = reader.position;

@@ -1,10 +1,9 @@
 import { isUtf8 } from 'node:buffer';
-import { batchHeader, decompress } from '../../../protocol/index.ts';
+import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
 import { type Decoder, toJson } from '../../decoding/index.ts';
 import type { Page, ScanColumn, TextType } from '../duck/types.ts';
 import { headersJson, schemaHeader } from './headers-json.ts';
 import { TextArena } from './text-arena.ts';
-import { skipTo, VarintReader } from './varint-reader.ts';
 
 /** A page is given away when it has this many rows or bytes; a single batch may have more. */
 const PAGE_ROWS = 16_384;
@@ -106,7 +105,7 @@ export class PageBuilder {
       page.valueBytes.set(stored, position);
     }
     const end = position + stored.length;
-    const reader = new VarintReader(bytes, position, end);
+    const reader = new VarintCursor(bytes, position, end);
     for (let index = batchHeader.recordsCount(batches, at); index > 0; index--) {
       const start = reader.position;
       const length = reader.varint();
@@ -199,4 +198,11 @@ class Draft {
   hasRoom(rows: number, bytes: number): boolean {
     return this.rowCount + rows <= this.rowsMax && this.value + bytes <= this.valueBytes.length;
   }
+}
+
+/** The position after `length` bytes. Throws if that is behind the end. */
+function skipTo(position: number, length: number, end: number): number {
+  const next = position + length;
+  if (length >= 0 && next <= end) return next;
+  throw new Error('a record batch is damaged: a record does not have the length that it states');
 }

@@ -38,6 +38,16 @@ export class ProtobufReader {
     return true;
   }
 
+  /** Whether the present field is encoded as a varint. */
+  get isVarint(): boolean {
+    return this.#wire === Wire.varint;
+  }
+
+  /** Whether the present field has a length: a text, a message, or packed numbers. */
+  get hasLength(): boolean {
+    return this.#wire === Wire.bytes;
+  }
+
   message(): ProtobufReader {
     const length = this.#length();
     const start = this.#at;
@@ -78,9 +88,9 @@ export class ProtobufReader {
     return this.#packed(Wire.fixed64, (reader) => reader.fixedInt());
   }
 
-  /** The values of a repeated uint64. */
-  ints(): number[] {
-    return this.#packed(Wire.varint, (reader) => reader.int());
+  /** The values of a repeated int64 or uint64. */
+  ints(countMax = PACKED_MAX): number[] {
+    return this.#packed(Wire.varint, (reader) => reader.int(), countMax);
   }
 
   /** A sint32. */
@@ -90,12 +100,12 @@ export class ProtobufReader {
   }
 
   /** Encoders may write the values one after the other into one field, or each into a field of its own. */
-  #packed(wire: number, read: (reader: ProtobufReader) => number): number[] {
+  #packed(wire: number, read: (reader: ProtobufReader) => number, countMax = PACKED_MAX): number[] {
     if (this.#wire !== Wire.bytes) return [read(this)];
     const values: number[] = [];
     const packed = this.message();
     while (packed.#at < packed.#end) {
-      if (values.length === PACKED_MAX) throw new ProtobufError(`field ${this.field} has over ${PACKED_MAX} numbers`);
+      if (values.length === countMax) throw new ProtobufError(`field ${this.field} has over ${countMax} numbers`);
       packed.#wire = wire;
       values.push(read(packed));
     }
