@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { sendRecords } from '../../../src/client/index.ts';
+import { createTopics, deleteTopics, sendRecords } from '../../../src/client/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
 import { TailReader } from '../../../src/web/messages/reading/tail-reader.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'fast', 'slow'] });
+  web = await startWeb([messagesModule], { topics: ['orders', 'fast', 'slow', 'again'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -64,6 +64,22 @@ test('a tail shows what arrives, and goes on where it was', async () => {
   for await (const { data } of follow('/_api/topics/orders/tail', { 'last-event-id': last })) {
     if (data === undefined) continue;
     assert.equal(data.value.n, 6);
+    break;
+  }
+});
+
+test('a cursor of a deleted topic continues at the start of the new one', async () => {
+  await send('again', 0, 3);
+  const { newer } = (await web.request('/_api/topics/again/records')).body;
+  await deleteTopics(web.services.kafka, ['again']);
+  await createTopics(web.services.kafka, [{ name: 'again', partitions: 1, replicationFactor: 1, settings: [] }]);
+  await send('again', 10, 4);
+  const countAfter = async (cursor: string): Promise<number> =>
+    (await web.request(`/_api/topics/again/records?cursor=${cursor}`)).body.records.length;
+  assert.deepEqual([await countAfter(newer), await countAfter('n.3')], [4, 1]);
+  for await (const { data } of follow('/_api/topics/again/tail', { 'last-event-id': newer })) {
+    if (data === undefined) continue;
+    assert.equal(data.value.n, 10);
     break;
   }
 });

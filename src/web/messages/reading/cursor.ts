@@ -9,10 +9,13 @@ export interface Cursor {
   readonly offsets: ReadonlyMap<number, number>;
 }
 
+/** Characters of the topic id in a cursor, which tell a topic from one that had its name. */
+const ID_LENGTH = 8;
+
 const DIRECTIONS: Readonly<Record<string, Order>> = { o: 'newest', n: 'oldest' };
 
 /** As text for an address: short, because a topic may have a thousand partitions. */
-export function formatCursor(order: Order, offsets: ReadonlyMap<number, number>): string {
+export function formatCursor(order: Order, topicId: string, offsets: ReadonlyMap<number, number>): string {
   let last = -1;
   const parts = [...offsets]
     .sort(([a], [b]) => a - b)
@@ -21,12 +24,14 @@ export function formatCursor(order: Order, offsets: ReadonlyMap<number, number>)
       last = partition;
       return text;
     });
-  return `${order === 'newest' ? 'o' : 'n'}.${parts.join('.')}`;
+  return `${order === 'newest' ? 'o' : 'n'}${topicId.slice(0, ID_LENGTH)}.${parts.join('.')}`;
 }
 
-/** Throws HttpError. */
-export function parseCursor(text: string): Cursor {
-  const [direction = '', ...parts] = text.split('.');
+/** A cursor of a deleted topic stands before all records of the present one. Throws HttpError. */
+export function parseCursor(text: string, topicId: string): Cursor {
+  const [head = '', ...parts] = text.split('.');
+  // Release 0.2 wrote no id.
+  const [, direction = '', id = ''] = /^([on])([\w-]{8})?$/.exec(head) ?? [];
   const order = DIRECTIONS[direction];
   const offsets = new Map<number, number>();
   let last = -1;
@@ -38,7 +43,7 @@ export function parseCursor(text: string): Cursor {
   const isValid = order !== undefined && [...offsets].every((each) => each.every(Number.isSafeInteger));
   if (!isValid)
     throw new HttpError(400, `${text.slice(0, 60)} is no cursor: take it from an earlier answer, unchanged`);
-  return { order, offsets };
+  return { order, offsets: topicId.startsWith(id) ? offsets : new Map() };
 }
 
 /** The part of each partition that lies in the direction of the cursor. */

@@ -17,7 +17,7 @@ export interface Page {
 export async function readPage(
   source: ScanSource,
   topic: string,
-  { order, ranges }: Place,
+  { order, topicId, ranges }: Place,
   limit: number,
   signal: AbortSignal,
 ): Promise<Page> {
@@ -32,12 +32,12 @@ export async function readPage(
     isEnd = false;
     break;
   }
-  return { records, ...cursorsAround({ order, ranges }, records, isEnd) };
+  return { records, ...cursorsAround({ order, topicId, ranges }, records, isEnd) };
 }
 
 /** The cursors for what comes before and after the records that were taken from a place; `isEnd`: there are no others in it. */
 export function cursorsAround(
-  { order, ranges }: Place,
+  { order, topicId, ranges }: Place,
   records: readonly { readonly partition: number; readonly record: { readonly offset: number } }[],
   isEnd: boolean,
 ): Pick<Page, 'older' | 'newer'> {
@@ -47,9 +47,12 @@ export function cursorsAround(
   const start = new Map(reached);
   for (const { partition, record } of records) reached.set(partition, record.offset + (order === 'newest' ? 0 : 1));
   if (order === 'newest') {
-    return { older: isEnd ? null : formatCursor('newest', reached), newer: formatCursor('oldest', start) };
+    return {
+      older: isEnd ? null : formatCursor('newest', topicId, reached),
+      newer: formatCursor('oldest', topicId, start),
+    };
   }
-  return { older: formatCursor('newest', start), newer: formatCursor('oldest', reached) };
+  return { older: formatCursor('newest', topicId, start), newer: formatCursor('oldest', topicId, reached) };
 }
 
 function edges(ranges: readonly ScanRange[], end: 'from' | 'to'): Map<number, number> {

@@ -1,4 +1,4 @@
-import type { KafkaClient } from '../../../client/index.ts';
+import { existingTopics, type KafkaClient } from '../../../client/index.ts';
 import { HttpError } from '../../api/index.ts';
 import { type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
 import { beyond, type Order, parseCursor } from './cursor.ts';
@@ -41,6 +41,7 @@ export const placeQuery = {
 
 export interface Place {
   readonly order: Order;
+  readonly topicId: string;
   readonly ranges: readonly ScanRange[];
 }
 
@@ -49,10 +50,11 @@ const PARTITIONS_MAX = 100_000;
 /** Finds the offsets in each partition. Throws HttpError and KafkaError. */
 export async function resolvePlace(kafka: KafkaClient, topic: string, query: PlaceQuery): Promise<Place> {
   const partitions = query.partitions === undefined ? undefined : parsePartitions(query.partitions);
+  const { topicId } = (await existingTopics(kafka, [topic]))[0]!;
   if (query.cursor !== undefined) {
-    const cursor = parseCursor(query.cursor);
+    const cursor = parseCursor(query.cursor, topicId);
     const bounds = await resolveRange(kafka, topic, { partitions });
-    return { order: cursor.order, ranges: beyond(cursor, bounds) };
+    return { order: cursor.order, topicId, ranges: beyond(cursor, bounds) };
   }
   const start = startOf(query);
   const order = query.order ?? (start === undefined || query.from === 'latest' ? 'newest' : 'oldest');
@@ -60,6 +62,7 @@ export async function resolvePlace(kafka: KafkaClient, topic: string, query: Pla
   const isEnd = order === 'newest' && query.from !== 'earliest';
   return {
     order,
+    topicId,
     ranges: await resolveRange(kafka, topic, { partitions, ...(isEnd ? { to: start } : { from: start }) }),
   };
 }

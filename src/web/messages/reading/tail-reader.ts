@@ -60,6 +60,11 @@ export class TailReader {
     this.#partitions = partitions;
   }
 
+  /** That of the positions; undefined before the first read. */
+  get topicId(): string | undefined {
+    return this.#topicId;
+  }
+
   get positions(): ReadonlyMap<number, number> {
     return this.#positions;
   }

@@ -50,7 +50,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         typeof last === 'string' && last !== ''
           ? { cursor: last }
           : { from: 'latest' as const, order: 'oldest' as const };
-      const { ranges } = await resolvePlace(kafka, topic, { ...query, ...start });
+      const { ranges, topicId } = await resolvePlace(kafka, topic, { ...query, ...start });
       const positions = new Map(ranges.map(({ partition, from }) => [partition, from]));
       // Nothing is opened before the first event is asked for: of a client that has left, nobody would close it.
       const events = async function* (): AsyncGenerator<string, void> {
@@ -59,7 +59,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         const reader = new TailReader(client, topic, positions, chosen);
         const matcher = filter && (await makeFilter(filter, context.decoder));
         try {
-          const mark = (): string => formatCursor('oldest', reader.positions);
+          const mark = (): string => formatCursor('oldest', reader.topicId ?? topicId, reader.positions);
           yield* tailEvents({ reader, topic, decoder: context.decoder, matcher, query, signal, mark });
         } finally {
           client.close();
