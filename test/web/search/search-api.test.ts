@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { sendRecords } from '../../../src/client/index.ts';
+import { createTopics, sendRecords } from '../../../src/client/index.ts';
 import { toJson } from '../../../src/web/decoding/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
@@ -351,4 +351,29 @@ test('aggregations within each other have a common limit', async () => {
   const answer = await web.request('/orders/_search', { method: 'POST', body: { size: 0, aggs } });
   assert.equal(answer.status, 400);
   assert.equal(answer.body.error.type, 'too_many_buckets_exception');
+});
+
+test('words count against the limit once for each field', async () => {
+  const words = (count: number): string => Array.from({ length: count }, (_, at) => `w${at}`).join(' ');
+  const fields = (count: number): string[] => words(count).split(' ');
+  assert.deepEqual((await search('/orders/_search', { query: { match: { note: words(2_000) } } })).ids, []);
+  for (const query of [
+    { match: { note: words(70_000) } },
+    { multi_match: { query: words(100), fields: fields(1_000) } },
+    { multi_match: { query: 'a', fields: fields(2_000) } },
+    { simple_query_string: { query: words(100), fields: fields(1_000) } },
+    { wildcard: { note: '*'.repeat(4_000_001) } },
+  ]) {
+    const answer = await web.request('/orders/_search', { method: 'POST', body: { query } });
+    assert.deepEqual([answer.status, answer.body.error.type], [400, 'too_many_clauses']);
+  }
+});
+
+test('a time range finds old records that were written after newer ones', async () => {
+  const { kafka } = web.services;
+  await createTopics(kafka, [{ name: 'backfill', partitions: 1, replicationFactor: 1, settings: [] }]);
+  for (const timestamp of [FIRST_MS, FIRST_MS - 72 * 3_600_000])
+    await sendRecords(kafka, { topic: 'backfill', partition: 0 }, [{ value: Buffer.from('x'), timestamp }]);
+  const query = { range: { timestamp: { lt: FIRST_MS - 50 * 3_600_000 } } };
+  assert.deepEqual((await search('/backfill/_search', { query })).ids, ['backfill-0-1']);
 });

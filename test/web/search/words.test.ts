@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { namePattern } from '../../../src/web/search/document/name-pattern.ts';
 import { parseDateMath } from '../../../src/web/search/query/dates.ts';
 import { wildcardTest } from '../../../src/web/search/query/exact.ts';
 import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
+import { fc } from '../../fast-check.ts';
 
 const texts = [
   ['The card was REFUSED, try again', ['the', 'card', 'was', 'refused', 'try', 'again']],
@@ -37,6 +39,20 @@ test('calculates with dates', () => {
   assert.equal(calculated('2026-01-31T12:00:00+02:00'), '2026-01-31T10:00:00.000Z');
   assert.throws(() => calculated('now-1x'), /no date/);
   assert.equal(parseDateMath('yesterday', { nowMs }), undefined);
+});
+
+test('patterns of field names match what a regular expression would', () => {
+  const text = (letters: string) => fc.string({ unit: fc.constantFrom(...letters), maxLength: 7 });
+  fc.assert(
+    fc.property(text('ab.*'), text('ab.'), fc.boolean(), (pattern, name, withBelow) => {
+      const expected = new RegExp(
+        `^${pattern.replaceAll('.', '\\.').replaceAll('*', '.*')}${withBelow ? '(\\.|$)' : '$'}`,
+      );
+      assert.equal(namePattern(pattern, withBelow)(name), expected.test(name));
+    }),
+    { numRuns: 5_000 },
+  );
+  assert.equal(namePattern(`${'*a'.repeat(30)}*b`, true)('a'.repeat(200)), false);
 });
 
 test('patterns with * take time in proportion to the text', () => {

@@ -12,6 +12,7 @@ import {
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
 import { batchHeader, buildBatch, ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
+import { RegistryError } from '../errors.ts';
 import { type Change, encodeChange, type KeyAndValue } from './records.ts';
 
 /**
@@ -159,6 +160,11 @@ export class SchemaLog {
       if (errorCode === ErrorCode.NONE) return baseOffset;
       const error = new KafkaError(errorCode, errorMessage, this.#topic);
       if (error.is(INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER)) return undefined;
+      if (error.is(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE))
+        throw new RegistryError(
+          42209,
+          `The schema is too large: it needs ${batch.length} bytes, more than max.message.bytes of ${this.#topic}`,
+        );
       // The leader has not heard of the new topic yet, or it was deleted: the next attempt finds out.
       throw error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) ? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE) : error;
     }, TIMEOUT_MS);

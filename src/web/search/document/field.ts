@@ -1,4 +1,5 @@
 import type { Document, Place } from './document.ts';
+import { type NameTest, namePattern } from './name-pattern.ts';
 import { eachLeaf, isLeaf, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
@@ -42,7 +43,7 @@ export function findField(asked: string): Field {
   const plain = isKeyword ? asked.slice(0, -KEYWORD.length) : asked;
   if (EVERYTHING.has(plain)) return { asked, name: '*', isKeyword, leaves: allLeaves };
   const name = ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`;
-  if (name.includes('*')) return { asked, name, isKeyword, leaves: matchingLeaves(namePattern(name)) };
+  if (name.includes('*')) return { asked, name, isKeyword, leaves: matchingLeaves(namePattern(name, true)) };
   const parts = name.split('.');
   const read = (document: Document): readonly Leaf[] => {
     const found: Leaf[] = [];
@@ -55,13 +56,8 @@ export function findField(asked: string): Field {
 /** Whether the field named `name` is at or below `field`. */
 export function covers(field: Pick<Field, 'name'>, name: string): boolean {
   if (field.name === '*') return true;
-  if (field.name.includes('*')) return namePattern(field.name).test(name);
+  if (field.name.includes('*')) return namePattern(field.name, true)(name);
   return name === field.name || name.startsWith(`${field.name}.`);
-}
-
-function namePattern(name: string): RegExp {
-  const pattern = name.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replace(/\*+/g, '.*');
-  return new RegExp(`^${pattern}(?:\\.|$)`, 's');
 }
 
 /** A name may itself contain points: `{"a.b": 1}` and `{"a": {"b": 1}}` both have a.b. */
@@ -92,11 +88,11 @@ function allLeaves({ key, value, headers }: Document): readonly Leaf[] {
   return found;
 }
 
-function matchingLeaves(pattern: RegExp): Field['leaves'] {
+function matchingLeaves(matches: NameTest): Field['leaves'] {
   return (document) => {
     const found: Leaf[] = [];
     eachNamedLeaf(document, (name, leaf) => {
-      if (pattern.test(name)) found.push(leaf);
+      if (matches(name)) found.push(leaf);
     });
     return found;
   };

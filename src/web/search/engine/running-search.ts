@@ -12,10 +12,6 @@ import type { SearchTask } from '../request/task.ts';
 const TOPICS_AT_ONCE = 3;
 /** Characters of the best hits of all topics, which are kept until the search ends. */
 const KEPT_LENGTH_MAX = 128 * 1024 * 1024;
-/**
- * How late a record may arrive. A search by time stops once timestamps are this far past its range.
- */
-const LATE_MS = 3_600_000;
 
 /** What an index contributes: findings in the ranges that it knows completely. */
 export interface IndexAnswer {
@@ -201,9 +197,9 @@ export class RunningSearch {
     const offset = boundsOf(prefilter, 'offset');
     const partition = boundsOf(prefilter, 'partition');
     if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
+    // The end of a time range is no end of offsets: a record of any age can follow a newer one.
     const ranges = await resolveRange(this.#services.kafka, topic, {
       from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
-      to: Number.isFinite(time.max) ? { timestampMs: time.max + 1 + LATE_MS } : 'latest',
     });
     return ranges
       .filter((range) => range.partition >= partition.min && range.partition <= partition.max)

@@ -22,6 +22,9 @@ const DEPTH_MAX = 32;
 /** Clauses in one request, each of which is checked for every document. */
 const CLAUSES_MAX = 1_024;
 const TERMS_MAX = 65_536;
+/** Of the texts in one request, each counted once for every field in which it is looked for. */
+const WORDS_MAX = 65_536;
+const CHARACTERS_MAX = 4_000_000;
 
 type Compile = (value: unknown, compiler: QueryCompiler) => Clause;
 
@@ -34,6 +37,8 @@ class QueryCompiler {
   readonly context: QueryContext;
   #depth = 0;
   #clauses = 0;
+  #words = 0;
+  #characters = 0;
 
   constructor(context: QueryContext) {
     this.context = context;
@@ -51,6 +56,16 @@ class QueryCompiler {
     const clause = compile(value, this);
     this.#depth--;
     return clause;
+  }
+
+  /** Returns the text, after counting it: each of its words becomes a clause for each field. */
+  counted(text: string, fields = 1): string {
+    this.#characters += text.length * fields;
+    if (this.#characters > CHARACTERS_MAX)
+      throw tooLarge(`the texts of a request may have ${CHARACTERS_MAX} characters, counted for each field`);
+    this.#words += askedWords(text).length * fields;
+    if (this.#words > WORDS_MAX) throw tooLarge(`a request may have ${WORDS_MAX} words, counted for each field`);
+    return text;
   }
 
   /** One query or a list of them. */
@@ -86,9 +101,9 @@ function finish(options: Options, make: () => Clause): Clause {
 const QUERIES: Readonly<Record<string, Compile>> = {
   match_all: (value) => finish(new Options(value ?? {}, 'match_all'), () => everything()),
   match_none: (value) => finish(new Options(value ?? {}, 'match_none'), () => NOTHING),
-  match: (value) => {
+  match: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'match', 'query');
-    const text = textIn(options, 'query');
+    const text = compiler.counted(textIn(options, 'query'));
     const operator = options.choice('operator', ['or', 'and']) ?? 'or';
     const minimum = options.string('minimum_should_match');
     const zeroTerms = options.choice('zero_terms_query', ['none', 'all']) ?? 'none';
@@ -102,11 +117,11 @@ const QUERIES: Readonly<Record<string, Compile>> = {
       return atLeast(clauses, Math.max(1, minimum === undefined ? 1 : minimumOf(minimum, clauses.length)));
     });
   },
-  match_phrase: (value) => phrase(value, 'match_phrase', false),
-  match_phrase_prefix: (value) => phrase(value, 'match_phrase_prefix', true),
-  match_bool_prefix: (value) => {
+  match_phrase: (value, compiler) => phrase(value, 'match_phrase', false, compiler),
+  match_phrase_prefix: (value, compiler) => phrase(value, 'match_phrase_prefix', true, compiler),
+  match_bool_prefix: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'match_bool_prefix', 'query');
-    const text = textIn(options, 'query');
+    const text = compiler.counted(textIn(options, 'query'));
     const operator = options.choice('operator', ['or', 'and']) ?? 'or';
     const minimum = options.string('minimum_should_match');
     return finish(options, () => {
@@ -115,24 +130,26 @@ const QUERIES: Readonly<Record<string, Compile>> = {
       return atLeast(clauses, Math.max(1, minimum === undefined ? 1 : minimumOf(minimum, clauses.length)));
     });
   },
-  multi_match: (value) => {
+  multi_match: (value, compiler) => {
     const options = new Options(value, 'multi_match');
-    const clause = multiMatch(options);
+    const clause = multiMatch(options, (text, fields) => compiler.counted(text, fields));
     return finish(options, () => clause);
   },
-  query_string: (value, { context }) => {
+  query_string: (value, compiler) => {
+    const { context } = compiler;
     const options = new Options(isObject(value) ? value : { query: value }, 'query_string');
-    const text = textIn(options, 'query');
     const fields = defaultFields(options);
+    const text = compiler.counted(textIn(options, 'query'), Math.max(1, fields.length));
     const isAnd = options.choice('default_operator', ['or', 'and']) === 'and';
     const minimum = options.string('minimum_should_match');
     options.accept('lenient', 'analyze_wildcard', 'allow_leading_wildcard', 'escape');
     return finish(options, () => queryString(text, { fields, isAnd, minimum, context }));
   },
-  simple_query_string: (value, { context }) => {
+  simple_query_string: (value, compiler) => {
+    const { context } = compiler;
     const options = new Options(value, 'simple_query_string');
-    const text = textIn(options, 'query');
     const fields = defaultFields(options);
+    const text = compiler.counted(textIn(options, 'query'), Math.max(1, fields.length));
     const isAnd = options.choice('default_operator', ['or', 'and']) === 'and';
     const minimum = options.string('minimum_should_match');
     options.accept('lenient', 'analyze_wildcard');
@@ -176,16 +193,16 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     options.accept('rewrite');
     return finish(options, () => prefixClause(findField(name), prefix, ignoresCase));
   },
-  fuzzy: (value) => {
+  fuzzy: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'fuzzy', 'value');
-    const text = textIn(options, 'value');
+    const text = compiler.counted(textIn(options, 'value'));
     const fuzziness = fuzzinessIn(options) ?? AUTO;
     options.accept('rewrite', 'transpositions');
     return finish(options, () => allOf(similarClauses(findField(name), text, fuzziness)));
   },
-  wildcard: (value) => {
+  wildcard: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'wildcard', 'value');
-    const pattern = options.string('value') ?? textIn(options, 'wildcard');
+    const pattern = compiler.counted(options.string('value') ?? textIn(options, 'wildcard'));
     const ignoresCase = options.boolean('case_insensitive') === true;
     options.accept('rewrite', 'wildcard');
     return finish(options, () => wildcardClause(findField(name), pattern, ignoresCase));
@@ -238,9 +255,9 @@ const QUERIES: Readonly<Record<string, Compile>> = {
   },
 };
 
-function phrase(value: unknown, query: string, isPrefix: boolean): Clause {
+function phrase(value: unknown, query: string, isPrefix: boolean, compiler: QueryCompiler): Clause {
   const [name, options] = fieldOptions(value, query, 'query');
-  const text = textIn(options, 'query');
+  const text = compiler.counted(textIn(options, 'query'));
   const zeroTerms = options.choice('zero_terms_query', ['none', 'all']) ?? 'none';
   if ((options.number('slop') ?? 0) !== 0) throw new SearchError(`[${query}] supports no [slop] but 0`);
   options.accept('max_expansions');

@@ -12,8 +12,12 @@ export interface BoostedField {
   readonly boost: number;
 }
 
+const FIELDS_MAX = 1_024;
+
 /** Names with an optional boost, as in `title^3`. */
 export function parseFields(names: unknown): readonly BoostedField[] {
+  if (listOf(names).length > FIELDS_MAX)
+    throw new SearchError(`a query may have ${FIELDS_MAX} fields`, 'too_many_clauses');
   return listOf(names).map((name) => {
     const [, plain = '', boost = '1'] = /^(.*?)(?:\^(\d+(?:\.\d+)?))?$/s.exec(String(name)) ?? [];
     return { field: findField(plain), boost: Number(boost) };
@@ -22,8 +26,8 @@ export function parseFields(names: unknown): readonly BoostedField[] {
 
 const TYPES = ['best_fields', 'most_fields', 'cross_fields', 'phrase', 'phrase_prefix', 'bool_prefix'] as const;
 
-/** Looks for the same text in several fields. */
-export function multiMatch(options: Options): Clause {
+/** Looks for the same text in several fields. `count`: throws if that is too much. */
+export function multiMatch(options: Options, count: (text: string, fields: number) => void): Clause {
   const text = options.string('query');
   if (text === undefined) throw options.wrong('query', 'text');
   const type = options.choice('type', TYPES) ?? 'best_fields';
@@ -37,6 +41,7 @@ export function multiMatch(options: Options): Clause {
     throw new SearchError(`[multi_match] of the type [${type}] supports no [fuzziness]`);
   options.accept('lenient', 'auto_generate_synonyms_phrase_query');
   const fields = parseFields(options.any('fields') ?? ['*']);
+  count(text, fields.length);
   const words = askedWords(text);
   if (words.length === 0) return zeroTerms === 'all' ? everything() : NOTHING;
   const combine = (clauses: readonly Clause[]): Clause => {

@@ -1,5 +1,6 @@
 import type { Document } from '../document/document.ts';
 import { eachNamedLeaf, findField } from '../document/field.ts';
+import { shortNamePattern } from '../document/name-pattern.ts';
 import type { Leaf } from '../document/values.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 
@@ -22,7 +23,7 @@ export function parseFieldList(...lists: readonly unknown[]): FieldReader | unde
   if (names.length === 0) return undefined;
   if (names.length > FIELDS_MAX) throw new Options({}, 'search').wrong('fields', `at most ${FIELDS_MAX} names`);
   const single = names.filter((name) => !name.includes('*')).map((name) => ({ name, field: findField(name) }));
-  const patterns = names.filter((name) => name.includes('*')).map(patternOf);
+  const patterns = names.filter((name) => name.includes('*')).map((name) => shortNamePattern(name, false));
   return (document) => {
     const found: Record<string, Leaf[]> = {};
     for (const { name, field } of single) {
@@ -31,15 +32,10 @@ export function parseFieldList(...lists: readonly unknown[]): FieldReader | unde
     }
     if (patterns.length > 0)
       eachNamedLeaf(document, (name, leaf) => {
-        if (!patterns.some((pattern) => pattern.test(name))) return;
+        if (!patterns.some((matches) => matches(name))) return;
         found[name] ??= [];
         found[name].push(leaf);
       });
     return found;
   };
-}
-
-function patternOf(name: string): RegExp {
-  const escaped = name.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replace(/\*+/g, '.*');
-  return new RegExp(`^(?:value\\.)?${escaped}$`, 's');
 }

@@ -1,7 +1,10 @@
 import type { Document } from '../document/document.ts';
+import { type NameTest, shortNamePattern } from '../document/name-pattern.ts';
 import { isLeaf } from '../document/values.ts';
 import { isObject, listOf } from './json-object.ts';
 import { SearchError } from './search-error.ts';
+
+const NAMES_MAX = 1_024;
 
 /** Returns the `_source` of a hit; undefined if none is wanted. */
 export type SourceFilter = (document: Document) => Readonly<Record<string, unknown>> | undefined;
@@ -13,11 +16,10 @@ export function parseSource(setting: unknown): SourceFilter {
   const { includes, include, excludes, exclude, ...rest } = isObject(setting) ? setting : { includes: setting };
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined) throw new SearchError(`[_source] does not support [${unknown}]`);
-  const wanted = listOf(includes ?? include).flatMap(patterns);
-  const unwanted = listOf(excludes ?? exclude).flatMap(patterns);
+  const wanted = patterns(includes ?? include);
+  const unwanted = patterns(excludes ?? exclude);
   const keeps = (path: string): boolean =>
-    (wanted.length === 0 || wanted.some((pattern) => pattern.test(path))) &&
-    !unwanted.some((pattern) => pattern.test(path));
+    (wanted.length === 0 || wanted.some((matches) => matches(path))) && !unwanted.some((matches) => matches(path));
   return (document) => (filtered(sourceOf(document), '', keeps) ?? {}) as Readonly<Record<string, unknown>>;
 }
 
@@ -33,14 +35,12 @@ export function sourceOf({
   return { topic, partition, offset, timestamp, key, value, headers };
 }
 
-function patterns(given: unknown): readonly RegExp[] {
-  return String(given)
-    .split(',')
-    .map((name) => {
-      const plain = name.trim().replace(/^_(?=topic|partition|offset|timestamp|key|value|headers)/, '');
-      const escaped = plain.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replace(/\*+/g, '.*');
-      return new RegExp(`^(?:value\\.)?${escaped}(?:\\.|$)`, 's');
-    });
+function patterns(setting: unknown): readonly NameTest[] {
+  const names = listOf(setting).flatMap((each) => String(each).split(',', NAMES_MAX + 1));
+  if (names.length > NAMES_MAX) throw new SearchError(`[_source] may have ${NAMES_MAX} names`);
+  return names.map((name) =>
+    shortNamePattern(name.trim().replace(/^_(?=topic|partition|offset|timestamp|key|value|headers)/, ''), true),
+  );
 }
 
 /** Keeps a value if it or anything below it is wanted. */
