@@ -54,6 +54,9 @@ export function affectedTransactions(partitions: readonly RestoredTransactions[]
       ...ledger.open.filter(
         ({ outcome, nextOffset }) => outcome === 'whole' && maySplit(nextOffset, Number.POSITIVE_INFINITY),
       ),
+      ...ledger.broken.filter(
+        ({ outcome, gapOffset }) => outcome === 'whole' && maySplit(gapOffset, Number.POSITIVE_INFINITY),
+      ),
     ];
     const hidden = [...ledger.broken, ...ledger.open].filter(({ outcome }) => outcome === 'partial');
     return [...hidden.map(named('hidden')), ...unverified.map(named('unverified')), ...split.map(named('split'))];

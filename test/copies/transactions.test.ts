@@ -83,6 +83,19 @@ test('transactions are named that were committed after another partition began t
   assert.deepEqual([named(undefined), named(0), named(20_000), named(40_000)], [[], [0, 2], [2], []]);
 });
 
+test('a transaction whose marker was deleted before it could be copied may be split too', async () => {
+  const tracker = new TransactionTracker(await ledgerAfter(['0:1'], ['1:1 commit']));
+  tracker.skip(1, 5);
+  const named = affectedTransactions([
+    { topic: 't', partition: 0, ledger: tracker.ledger, missingSinceMs: undefined },
+    { topic: 't', partition: 1, ledger: EMPTY_LEDGER, missingSinceMs: 0 },
+  ]);
+  assert.deepEqual(
+    named.map(({ state }) => state),
+    ['split'],
+  );
+});
+
 test('a manifest keeps its ledger, and one without a ledger stays without', async () => {
   const tracker = new TransactionTracker(await ledgerAfter(['0:1', '1:1 commit', '2:1', '3:2'], ['4:1', '5:2 abort']));
   tracker.skip(4, 5);
