@@ -2,7 +2,7 @@ import { pbkdf2Sync, randomBytes } from 'node:crypto';
 import { alterUserScramCredentialsApi } from '../protocol/generated/alter-user-scram-credentials.ts';
 import { describeUserScramCredentialsApi } from '../protocol/generated/describe-user-scram-credentials.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import { SCRAM_ITERATIONS_DEFAULT, ScramMechanism, type ScramName } from '../security/index.ts';
+import { jaasPasswordNoticeIn, SCRAM_ITERATIONS_DEFAULT, ScramMechanism, type ScramName } from '../security/index.ts';
 import { KafkaError } from './errors.ts';
 import type { KafkaClient } from './kafka-client.ts';
 
@@ -26,11 +26,19 @@ export async function listUsers(client: KafkaClient): Promise<User[]> {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Sets a user's password for all mechanisms, or deletes it with null. The password itself does not leave this process. */
-export async function changePasswords(client: KafkaClient, name: string, password: string | null): Promise<void> {
+/**
+ * Sets a user's password for all mechanisms, or deletes it with null. The password itself does not leave this process.
+ * Resolves to the broker's notice if PLAIN goes on using another password, from a JAAS entry.
+ */
+export async function changePasswords(
+  client: KafkaClient,
+  name: string,
+  password: string | null,
+): Promise<string | undefined> {
   const known = password === null ? (await listUsers(client)).find((user) => user.name === name)?.mechanisms : NAMES;
-  // The same user can be named once in a request.
-  for (const scram of NAMES.filter((each) => known?.includes(each))) {
+  let notice: string | undefined;
+  // An unknown user is deleted too, because only the answer tells of a JAAS entry. The same user can be named once in a request.
+  for (const scram of NAMES.filter((each) => known?.includes(each) ?? true)) {
     const mechanism = ScramMechanism[scram];
     const change =
       password === null
@@ -38,8 +46,11 @@ export async function changePasswords(client: KafkaClient, name: string, passwor
         : { deletions: [], upsertions: [{ name, mechanism, ...salted(scram, password) }] };
     const { results } = await client.ask(alterUserScramCredentialsApi, change);
     const { errorCode, errorMessage } = results[0]!;
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorMessage);
+    const isAbsent = known === undefined && errorCode === ErrorCode.RESOURCE_NOT_FOUND;
+    if (errorCode !== ErrorCode.NONE && !isAbsent) throw new KafkaError(errorCode, errorMessage);
+    notice ??= jaasPasswordNoticeIn(errorMessage);
   }
+  return notice;
 }
 
 function salted(name: ScramName, password: string) {

@@ -31,7 +31,7 @@ export interface EnvironmentSettings {
  * Kubernetes. Throws ConfigError.
  */
 export function readEnvironment(environment: Environment, readFile: ReadFile): EnvironmentSettings {
-  const java = readJavaOptions(environment['KAFKA_OPTS'] ?? '');
+  const java = readJavaOptions(environment);
   // First, because the last one of several counts.
   const assignments: Assignment[] = [...readOriginalVariables(environment), ...java.assignments];
   const warnings = [...java.warnings];

@@ -6,22 +6,35 @@ const JAAS_FILE = 'java.security.auth.login.config';
 const SECURITY_PROPERTY =
   /^(java\.security\.|javax\.net\.ssl\.|jdk\.tls\.|com\.sun\.(net\.ssl|security)\.|org\.apache\.kafka\.)/;
 
-/** Reads KAFKA_OPTS, by which Kafka's scripts pass system properties to Java. Only the JAAS file has a meaning here. */
-export function readJavaOptions(options: string): {
+/** The variables by which Java gets system properties. A later one overrides an earlier one. */
+const VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', 'KAFKA_OPTS', '_JAVA_OPTIONS'];
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Reads the system properties that Kafka would get from the environment. Only the JAAS file has a meaning here. */
+export function readJavaOptions(environment: Environment): {
   readonly assignments: readonly Assignment[];
   readonly warnings: readonly string[];
 } {
-  const found = unquoted(options).matchAll(/(?:^|\s)-D([\w.]+)=+("[^"]*"|'[^']*'|\S*)/g);
-  const properties = new Map(Array.from(found, ([, name, value]) => [name!, unquoted(value!)]));
-  const file = properties.get(JAAS_FILE)?.replace(/^file:(\/\/)?/, '');
-  const others = [...properties.keys()].filter((name) => name !== JAAS_FILE && SECURITY_PROPERTY.test(name));
-  return {
-    assignments: file ? [assign(JAAS_FILE, file, `${JAAS_FILE} in KAFKA_OPTS`, (name) => name)] : [],
-    warnings: others.map((name) => `${name} in KAFKA_OPTS has no effect: this server does not run on Java.`),
-  };
+  const warnings: string[] = [];
+  let jaas: Assignment | undefined;
+  for (const variable of VARIABLES) {
+    const found = unquoted(environment[variable] ?? '').matchAll(/(?:^|\s)-D([\w.]+)=+("[^"]*"|'[^']*'|\S*)/g);
+    const properties = new Map(Array.from(found, ([, name, value]) => [name!, unquoted(value!)]));
+    for (const name of properties.keys()) {
+      if (name !== JAAS_FILE && SECURITY_PROPERTY.test(name))
+        warnings.push(`${name} in ${variable} has no effect: this server does not run on Java.`);
+    }
+    const file = properties.get(JAAS_FILE)?.replace(/^file:(\/\/)?/, '');
+    if (!file) continue;
+    if (jaas !== undefined && jaas.value !== file)
+      warnings.push(`${jaas.label} has no effect: ${variable} names another file.`);
+    jaas = assign(JAAS_FILE, file, `${JAAS_FILE} in ${variable}`, (name) => name);
+  }
+  return { assignments: jaas === undefined ? [] : [jaas], warnings };
 }
 
-/** The JAAS file that KAFKA_OPTS names. */
-export function jaasFileOf(options: string): string | undefined {
-  return readJavaOptions(options).assignments[0]?.value;
+/** The JAAS file that the environment names. */
+export function jaasFileOf(environment: Environment): string | undefined {
+  return readJavaOptions(environment).assignments[0]?.value;
 }

@@ -29,7 +29,8 @@ export { AccessTokens } from './sasl/access-tokens.ts';
 export { IssuerKeys, type KeySource } from './sasl/issuer-keys.ts';
 export { askIssuer } from './sasl/issuer-request.ts';
 export { type LoginModule, parseJaas } from './sasl/jaas.ts';
-export { readJaasFile } from './sasl/listener-jaas.ts';
+export { jaasPasswordNotice, jaasPasswordNoticeIn } from './sasl/jaas-password.ts';
+export { readJaasFile, warnOfUnusedSections } from './sasl/listener-jaas.ts';
 export { configuredPasswords, type LoginSettings, loginSettings } from './sasl/login-settings.ts';
 export {
   SaslError,

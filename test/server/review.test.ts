@@ -137,6 +137,41 @@ describe('a security setting is used, or named', () => {
     assert.doesNotMatch(warnings.join(), /hidden/);
   });
 
+  test("a JAAS file in Java's own variables counts, in Java's order", () => {
+    const named = (path: string): string => `-Djava.security.auth.login.config=${path}`;
+    for (const variable of ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS']) {
+      assert.equal(optionsOf({}, { [variable]: named('/a') }).settings.get('java.security.auth.login.config'), '/a');
+      assert.match(warningsOf({}, { [variable]: named('/a') }).join(), new RegExp(`in ${variable} has no effect`));
+    }
+    assert.match(
+      warningsOf(PASSWORDS, { JAVA_TOOL_OPTIONS: named('/a'), KAFKA_OPTS: named('/b') }).join(),
+      /JAAS file \/b has no effect.*in JAVA_TOOL_OPTIONS has no effect: KAFKA_OPTS names another file/,
+    );
+  });
+
+  test('sections of a JAAS file that no listener reads', async () => {
+    await withFolder(async (folder) => {
+      const file = join(folder, 'jaas.conf');
+      const unused = async (sections: readonly string[], settings: Settings = {}) => {
+        await writeFile(file, sections.map((name) => `${name} { ${PLAIN} required user_a="b"; };`).join('\n'));
+        const warnings = warningsOf({ ...PASSWORDS, 'java.security.auth.login.config': file, ...settings });
+        return warnings.map((warning) => /^The section (\S+) .* has no effect/.exec(warning)?.[1] ?? warning);
+      };
+      const misspelled = ['SASL_PLAINTEXT.KafkaServer', 'other.KafkaServer', 'kafkaserver', 'metrics.KafkaServer'];
+      assert.deepEqual(await unused(['KafkaServer', 'KafkaClient', ...misspelled]), misspelled);
+      assert.deepEqual(await unused(['KafkaServer', 'sasl_plaintext.KafkaServer']), ['KafkaServer']);
+      const metrics = { 'listener.security.protocol.map': 'METRICS:SASL_PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT' };
+      assert.deepEqual(await unused(['KafkaServer', 'metrics.KafkaServer'], metrics), []);
+      const replaced = {
+        ...metrics,
+        'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${PLAIN} required user_c="d";`,
+      };
+      assert.deepEqual(await unused(['KafkaServer', 'sasl_plaintext.KafkaServer'], replaced), [
+        'sasl_plaintext.KafkaServer',
+      ]);
+    });
+  });
+
   test("a protocol between brokers in Kafka's file", () => {
     const warnings = (protocol: string) =>
       warningsOf({ config: 'a.properties' }, {}, { 'a.properties': `security.inter.broker.protocol=${protocol}` });

@@ -6,6 +6,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import {
+  jaasPasswordNotice,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
   type ScramCredential,
@@ -30,6 +31,7 @@ interface Change {
 /** AlterUserScramCredentials, version 0: sets and deletes passwords, each user's by itself. */
 export function alterUserScramCredentialsHandler({
   users,
+  config,
 }: HandlerServices): ApiHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponseInput> {
   const resultsOf = (request: AlterUserScramCredentialsRequest, refusal: Refusal) => ({
     results: [...new Set([...request.deletions, ...request.upsertions].map(({ name }) => name))].map((user) => {
@@ -57,7 +59,7 @@ export function alterUserScramCredentialsHandler({
       const twice = duplicatesOf(changes.map(({ name }) => name));
       const single = changes.filter(({ name }) => !twice.has(name));
       const results = await Promise.all(
-        single.map(async (change) => ({ user: change.name, ...(await apply(users, change)) })),
+        single.map(async (change) => ({ user: change.name, ...(await apply(users, change, config.string('secure'))) })),
       );
       const errorMessage = 'A user credential cannot be altered twice in the same request';
       const refused = [...twice].map((user) => ({ user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage }));
@@ -66,17 +68,25 @@ export function alterUserScramCredentialsHandler({
   };
 }
 
-async function apply(users: ClusterUsers, { name, mechanism, credential, iterations }: Change): Promise<Refusal> {
+async function apply(
+  users: ClusterUsers,
+  { name, mechanism, credential, iterations }: Change,
+  secureFolder: string,
+): Promise<Refusal> {
   if (name === '') return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Username must not be empty');
   const scram = (Object.keys(ScramMechanism) as ScramName[]).find((each) => ScramMechanism[each] === mechanism);
   if (scram === undefined) return refusal(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
   if (iterations < SCRAM_ITERATIONS_MIN) return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations');
   if (iterations > SCRAM_ITERATIONS_MAX) return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations');
-  if (credential === null && users.credential(name, scram) === undefined) {
-    return refusal(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist');
+  const next = credential?.(scram) ?? null;
+  const listeners = await users.listenersWithOtherPassword(name, scram, next);
+  const notice = listeners.length === 0 ? null : jaasPasswordNotice(name, listeners, secureFolder);
+  if (next === null && users.credential(name, scram) === undefined) {
+    const message = 'Attempt to delete a user credential that does not exist';
+    return refusal(ErrorCode.RESOURCE_NOT_FOUND, notice === null ? message : `${message}. ${notice}`);
   }
-  const failure = await refusalOf(() => users.change(name, scram, credential?.(scram) ?? null));
-  return failure ?? refusal(ErrorCode.NONE, null);
+  const failure = await refusalOf(() => users.change(name, scram, next));
+  return failure ?? refusal(ErrorCode.NONE, notice);
 }
 
 function refusal(errorCode: number, errorMessage: string | null): Refusal {

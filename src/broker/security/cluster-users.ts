@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Controller, MetadataView } from '../../metadata/index.ts';
 import {
+  isScramPassword,
   readCredential,
   type ScramCredential,
   type ScramName,
@@ -17,6 +18,7 @@ export class ClusterUsers {
   readonly #metadata: MetadataView;
   readonly #controller: Controller;
   readonly #ownSecret = randomBytes(32);
+  readonly #configured = new Map<string, ReadonlyMap<string, string>>();
 
   constructor({ metadata, controller }: { readonly metadata: MetadataView; readonly controller: Controller }) {
     this.#metadata = metadata;
@@ -49,6 +51,28 @@ export class ClusterUsers {
     }
     const changes = new Map([[mechanism, credential === null ? null : writeCredential(credential)]]);
     await this.#controller.alterConfigs(SecurityResource.User, user, changes, { validateOnly: false });
+  }
+
+  /** Notes the users of a listener's JAAS entry. For PLAIN, their passwords there come before those of the cluster. */
+  noteConfigured(listener: string, passwords: ReadonlyMap<string, string>): void {
+    this.#configured.set(listener, passwords);
+  }
+
+  /** The listeners of this node whose JAAS entry has a password for `user` other than that of `credential`. */
+  async listenersWithOtherPassword(
+    user: string,
+    mechanism: ScramName,
+    credential: ScramCredential | null,
+  ): Promise<string[]> {
+    const listeners: string[] = [];
+    for (const [listener, passwords] of this.#configured) {
+      const password = passwords.get(user);
+      if (password === undefined) continue;
+      // An empty password lets nobody in.
+      const isSame = credential === null ? password === '' : await isScramPassword(mechanism, password, credential);
+      if (!isSame) listeners.push(listener);
+    }
+    return listeners;
   }
 
   catchUp(): Promise<void> {

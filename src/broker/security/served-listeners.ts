@@ -64,7 +64,9 @@ export class ServedListeners {
   /** With the settings of a listener that serves no clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck {
     const { config, users } = this.#services;
-    const isPasswordOf = passwordCheck(configuredPasswords(config, listener), users);
+    const configured = configuredPasswords(config, listener);
+    users.noteConfigured(listener, configured);
+    const isPasswordOf = passwordCheck(configured, users);
     const { onLogin, failureDelayMs, clock } = this.#reports(listener);
     return async (user, password, host) => {
       const isRight = await isPasswordOf(user, password);
@@ -125,6 +127,7 @@ export class ServedListeners {
       return keys;
     };
     const logins = loginSettings(config, listener);
+    for (const each of logins) if (each.mechanism === 'PLAIN') users.noteConfigured(listener, each.passwords);
     const options: SaslLoginOptions = {
       mechanisms: new Map(logins.map((each) => [each.mechanism, saslMechanism(each, { users, tokens, keysOf })])),
       lifetimeMsMax: (mechanism) => logins.find((each) => each.mechanism === mechanism)!.lifetimeMsMax,

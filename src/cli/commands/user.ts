@@ -10,11 +10,16 @@ import { terminal } from '../output/terminal.ts';
 
 const HELP = `
 Users log in on listeners with SASL, with SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN. What they may do is up to chronik acl.
+These commands do not change a password in a JAAS entry, such as that of admin with --secure, and fail if one stays in use.
 
 Examples:
   chronik user set alice < password.txt
   CHRONIK_PASSWORD=… chronik user set alice
   chronik acl add --principal User:alice --operation Read --topic orders`;
+
+const KEEP_JAAS = 'succeed even if PLAIN goes on using a password in a JAAS entry';
+
+type ChangeOptions = GlobalOptions & { readonly keepJaas?: boolean };
 
 /** `chronik user …` */
 export function addUserCommands(program: Command, input: Readable = process.stdin): void {
@@ -28,11 +33,13 @@ export function addUserCommands(program: Command, input: Readable = process.stdi
   user
     .command('set <name>')
     .description('create a user, or give one a new password: from CHRONIK_PASSWORD or the first line of standard input')
+    .option('--keep-jaas', KEEP_JAAS)
     .action((name: string, _: unknown, command: Command) => setPassword(name, input, command.optsWithGlobals()));
 
   user
     .command('delete <name>')
     .description('delete a user; connections that are open go on until they log in again')
+    .option('--keep-jaas', KEEP_JAAS)
     .action((name: string, _: unknown, command: Command) => deleteUser(name, command.optsWithGlobals()));
 }
 
@@ -43,9 +50,11 @@ async function showUsers(options: GlobalOptions): Promise<void> {
   if (users.length === 0 && options.output === 'table') note('there are none; create one with: chronik user set NAME');
 }
 
-async function setPassword(name: string, input: Readable, options: GlobalOptions): Promise<void> {
+async function setPassword(name: string, input: Readable, options: ChangeOptions): Promise<void> {
   const password = await readPassword(input);
-  await withKafka(options, (client) => changePasswords(client, name, password));
+  const notice = await withKafka(options, (client) => changePasswords(client, name, password));
+  if (notice !== undefined)
+    return reportPartial(options, { user: name }, `${name} has the new password for SCRAM only`, notice);
   report(options.output, { user: name }, `${name} can log in with the new password`);
 }
 
@@ -58,11 +67,20 @@ async function readPassword(input: Readable): Promise<string> {
   return line;
 }
 
-async function deleteUser(name: string, options: GlobalOptions): Promise<void> {
-  await withKafka(options, async (client) => {
-    const users = await listUsers(client);
-    if (!users.some((each) => each.name === name)) throw new CommandError(`there is no user ${name}`);
-    await changePasswords(client, name, null);
+async function deleteUser(name: string, options: ChangeOptions): Promise<void> {
+  const notice = await withKafka(options, async (client) => {
+    const isKnown = (await listUsers(client)).some((each) => each.name === name);
+    const remaining = await changePasswords(client, name, null);
+    if (isKnown) return remaining;
+    throw new CommandError(remaining === undefined ? `there is no user ${name}` : `nothing was deleted. ${remaining}`);
   });
+  if (notice !== undefined)
+    return reportPartial(options, { deleted: name }, `deleted only the SCRAM passwords of ${name}`, notice);
   report(options.output, { deleted: name }, `deleted ${name}`);
+}
+
+function reportPartial(options: ChangeOptions, result: Record<string, string>, done: string, notice: string): void {
+  if (options.keepJaas !== true) throw new CommandError(`${done}. ${notice}. If that is intended, add --keep-jaas`);
+  report(options.output, result, done);
+  note(notice);
 }

@@ -29,11 +29,7 @@ export async function securityOf(
 ): Promise<ConnectionSecurity> {
   const settings = file === undefined ? ofContext : await readSecuritySettings(file);
   try {
-    return connectionSecurity(
-      new Map(Object.entries(settings ?? {})),
-      readFile,
-      jaasFileOf(terminal().environment['KAFKA_OPTS'] ?? ''),
-    );
+    return connectionSecurity(new Map(Object.entries(settings ?? {})), readFile, jaasFileOf(terminal().environment));
   } catch (error) {
     if (error instanceof ClientSettingsError) throw new UsageError(`${file ?? 'the context'}: ${error.message}`);
     throw error;

@@ -33,11 +33,7 @@ export class JaasOptions {
 
 /** From sasl.jaas.config, or else from the JAAS file, as in Kafka. Throws ConfigError. */
 export function listenerJaas(config: LiveConfig, listener: string, mechanism: string, warn: Warn): JaasOptions {
-  // One that does not name its mechanism has the users of PLAIN.
-  const text =
-    mechanism === 'PLAIN'
-      ? config.listenerText(listener, 'sasl.jaas.config', mechanism)
-      : (config.ownListenerText(`${listener}.${mechanism}`, 'sasl.jaas.config') ?? '');
+  const text = jaasSetting(config, listener, mechanism);
   if (text === '') return new JaasOptions(optionsInFile(config.string(FILE_SETTING), listener, mechanism, warn));
   const module = parseJaas(text);
   if (typeof module !== 'string') return new JaasOptions(module.options);
@@ -47,12 +43,46 @@ export function listenerJaas(config: LiveConfig, listener: string, mechanism: st
   return new JaasOptions(new Map());
 }
 
+function jaasSetting(config: LiveConfig, listener: string, mechanism: string): string {
+  // One that does not name its mechanism has the users of PLAIN.
+  return mechanism === 'PLAIN'
+    ? config.listenerText(listener, 'sasl.jaas.config', mechanism)
+    : (config.ownListenerText(`${listener}.${mechanism}`, 'sasl.jaas.config') ?? '');
+}
+
+function ownSection(listener: string): string {
+  return `${listener.toLowerCase()}.${SECTION}`;
+}
+
+/** Names the server sections of the JAAS file that no listener reads. `mechanisms`: those of each listener with logins. */
+export function warnOfUnusedSections(
+  config: LiveConfig,
+  mechanisms: ReadonlyMap<string, readonly string[]>,
+  warn: Warn,
+): void {
+  const readers = [...mechanisms]
+    .filter(([listener, offered]) => offered.some((each) => jaasSetting(config, listener, each) === ''))
+    .map(([listener]) => ownSection(listener));
+  // A file that nobody reads, or that cannot be read, is named as a whole.
+  const path = readers.length === 0 ? '' : config.string(FILE_SETTING);
+  if (path === '') return;
+  const sections = readJaasFile(path);
+  if (typeof sections === 'string') return;
+  const used = readers.map((own) => (sections.has(own) ? own : SECTION));
+  for (const name of sections.keys()) {
+    if (!name.toLowerCase().endsWith(SECTION.toLowerCase()) || used.includes(name)) continue;
+    warn(
+      `The section ${name} in the JAAS file ${path} has no effect: the listeners without sasl.jaas.config read ${readers.join(', ')}, spelled exactly so, and ${SECTION} only if theirs is missing.`,
+    );
+  }
+}
+
 /** A file that cannot be used does not stop the start: KAFKA_OPTS may be set for Kafka's tools on the same machine. */
 function optionsInFile(path: string, listener: string, mechanism: string, warn: Warn): ReadonlyMap<string, string> {
   const options = new Map<string, string>();
   if (path === '') return options;
   const sections = readJaasFile(path);
-  const own = `${listener.toLowerCase()}.${SECTION}`;
+  const own = ownSection(listener);
   const modules = typeof sections === 'string' ? undefined : (sections.get(own) ?? sections.get(SECTION));
   if (modules === undefined) {
     const reason = typeof sections === 'string' ? sections : `it has no section ${SECTION} or ${own}`;

@@ -6,7 +6,7 @@ import { ConfigError, decodeText, readProperties } from '../../config/index.ts';
 import { parseJaas } from '../sasl/jaas.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from './certificates.ts';
 
-const ADMIN = 'admin';
+export const ADMIN = 'admin';
 /** All nodes have this name in their certificates, beside their hosts. */
 const NODE = 'chronik-node';
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -16,7 +16,7 @@ const PASSWORD_BYTES = 18;
 const SERVER = 'server.pem';
 const AUTHORITY = 'authority.pem';
 const AUTHORITY_KEY = 'authority-key.pem';
-const CLIENT = 'admin.properties';
+export const CLIENT = 'admin.properties';
 const KCAT = 'admin.kcat';
 /** Stands above an address that follows the server's. */
 const FOLLOWED = '# The server updates the next line while this comment is here.';

@@ -1,5 +1,5 @@
-import { protocolMap, type ServerOptions, TrackedConfig } from '../../config/index.ts';
-import { aclPolicy, nodeListener } from '../../security/index.ts';
+import { protocolMap, type ServerOptions, splitList, TrackedConfig } from '../../config/index.ts';
+import { aclPolicy, nodeListener, protocolOf, warnOfUnusedSections } from '../../security/index.ts';
 import { METRICS_LISTENER } from '../http-endpoint.ts';
 import { reviewListener } from './listener-ports.ts';
 import { reviewMetricsPort, reviewNodePort, reviewWebPorts } from './other-ports.ts';
@@ -38,10 +38,20 @@ export function reviewSecurity(options: ServerOptions): SecurityReview {
   ];
   const names = [...options.listeners.map(({ name }) => name), nodeListener(config), METRICS_LISTENER];
   warnOfProtocols(context, names);
+  warnOfUnusedSections(config, offeredMechanisms(context), context.warn);
   if (config.string('secure') !== '') warnOfOpenPorts(context, ports);
   for (const name of config.unread(options.labels?.keys() ?? []))
     warnings.add(`${options.labels!.get(name)} has no effect: ${whyUnread(name, context, names)}.`);
   return { ports, warnings: [...alerts, ...warnings], alerts: [...alerts] };
+}
+
+function offeredMechanisms({ options, config }: ReviewContext): ReadonlyMap<string, readonly string[]> {
+  const offered = new Map<string, readonly string[]>();
+  for (const { name, protocol } of options.listeners)
+    if (protocol.startsWith('SASL')) offered.set(name, splitList(config.listenerText(name, 'sasl.enabled.mechanisms')));
+  if (options.metricsPort !== null && protocolOf(config, METRICS_LISTENER).startsWith('SASL'))
+    offered.set(METRICS_LISTENER, ['PLAIN']);
+  return offered;
 }
 
 /** Kafka's default has an entry for each protocol, whether or not a listener has that name. */

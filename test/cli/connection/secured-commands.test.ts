@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { pbkdf2Sync } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { KafkaClient } from '../../../src/client/index.ts';
@@ -68,6 +68,69 @@ test('commands work on a server with --secure, for the administrator and for a u
     assert.deepEqual([refused.code, /secret/.test(refused.stderr)], [1, true]);
     await succeeding(admin, 'acl add --principal User:alice --operation Describe --cluster');
     for (const file of [alice, admin]) await succeeding(file, 'client list');
+  });
+});
+
+test("the administrator's password is changed in its file, and the commands say so", async () => {
+  await withFolder(async (folder) => {
+    const [admin, old] = [join(folder, 'admin.properties'), join(folder, 'old.properties')];
+    const run = (line: string, input = 'next\n') =>
+      runInProcess(['--command-config', admin, ...line.split(' ')], { input });
+    {
+      await using _ = await secureServer(folder);
+      for (const [line, done] of [
+        ['user delete admin', /nothing was deleted/],
+        ['user set admin', /for SCRAM only/],
+        ['user delete admin', /deleted only the SCRAM passwords/],
+      ] as const) {
+        const { code, stdout, stderr } = await run(line);
+        assert.deepEqual([code, stdout], [1, '']);
+        assert.match(stderr, done);
+        assert.match(stderr, /replace the password in admin.properties/);
+      }
+      for (const line of ['user set admin --keep-jaas', 'user delete admin --keep-jaas']) await succeeding(admin, line);
+      assert.match((await run('user delete nobody')).stderr, /there is no user nobody/);
+    }
+    const before = await readFile(admin, 'utf8');
+    await writeFile(old, before);
+    await writeFile(admin, before.replace(/password="[^"]*"/, 'password="next"'));
+    await using chronik = await secureServer(folder);
+    await succeeding(admin, 'user set admin', 'next\n');
+    const refused = await runInProcess(['--command-config', old, '-b', chronik.bootstrapServers, 'topic', 'list']);
+    assert.match(refused.stderr, /Authentication failed/);
+  });
+});
+
+test('a user in a JAAS entry keeps that password, which command and console report as a failure', async () => {
+  await withFolder(async (folder) => {
+    const [port, consolePort] = [await freePort(), await freePort()];
+    await using _ = await Chronik.start({
+      port,
+      consolePort,
+      settings: {
+        'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
+        'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+        'sasl.jaas.config': 'Module required user_max="old";',
+      },
+    });
+    const [plain, scram] = [join(folder, 'plain.properties'), join(folder, 'scram.properties')];
+    const common = `bootstrap.servers=127.0.0.1:${port}\nsecurity.protocol=SASL_PLAINTEXT\n`;
+    await writeFile(plain, common + login('PLAIN', 'max', 'old'));
+    await writeFile(scram, common + login('SCRAM-SHA-256', 'max', 'new'));
+    const advice = /Change or remove user_max in sasl.jaas.config/;
+    const { code, stderr } = await runInProcess(['--command-config', plain, 'user', 'set', 'max'], { input: 'new\n' });
+    assert.equal(code, 1);
+    assert.match(stderr, advice);
+    for (const file of [plain, scram]) await succeeding(file, 'topic list');
+    for (const method of ['PUT', 'DELETE', 'DELETE']) {
+      const response = await fetch(`http://127.0.0.1:${consolePort}/_api/access/users/max`, {
+        method,
+        headers: { authorization: `Basic ${btoa('max:old')}`, 'content-type': 'application/json' },
+        body: JSON.stringify({ password: 'new' }),
+      });
+      assert.match(await response.text(), advice);
+      assert.equal(response.status, 409);
+    }
   });
 });
 

@@ -33,7 +33,7 @@ spec:
             - |
               for file in /users/*; do
                 chronik --command-config /secure/admin.properties --bootstrap {{ include "chronik.name" . }}:9092 \
-                  user set "$(basename "$file")" < "$file"
+                  user set "$(basename "$file")" --keep-jaas < "$file"
               done
           securityContext: {{- include "chronik.containerSecurity" . | nindent 12 }}
           volumeMounts:

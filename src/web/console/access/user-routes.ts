@@ -46,7 +46,8 @@ export function userRoutes(app: FastifyInstance): void {
       const isKnown = (await listUsers(services.kafka)).some(({ name }) => name === user);
       if (!query.dryRun) {
         if (!body.password) throw new HttpError(400, 'a user needs a password');
-        await changePasswords(services.kafka, user, body.password);
+        const notice = await changePasswords(services.kafka, user, body.password);
+        if (notice !== undefined) throw new HttpError(409, `${user} has the new password for SCRAM only. ${notice}`);
       }
       const effects = isKnown
         ? [`The password of ${user} is replaced. Clients with the old one can no longer connect.`]
@@ -62,9 +63,13 @@ export function userRoutes(app: FastifyInstance): void {
     { config: { access: 'change' }, schema: { tags, summary: 'Deletes the passwords of a user', params, querystring } },
     async ({ params: { user }, query, services }): Promise<Preview> => {
       const known = (await listUsers(services.kafka)).find(({ name }) => name === user);
-      if (known === undefined) throw new HttpError(404, `there is no user ${user}`);
       const acls = (await aclCounts(services))?.get(`User:${user}`) ?? 0;
-      if (!query.dryRun) await changePasswords(services.kafka, user, null);
+      const notice = query.dryRun ? undefined : await changePasswords(services.kafka, user, null);
+      if (notice !== undefined) {
+        const done = known === undefined ? 'nothing was deleted' : `deleted only the SCRAM passwords of ${user}`;
+        throw new HttpError(409, `${done}. ${notice}`);
+      }
+      if (known === undefined) throw new HttpError(404, `there is no user ${user}`);
       return {
         effects: [`${user} can no longer log in with ${listed(known.mechanisms)}.`],
         warnings: [
