@@ -81,11 +81,12 @@ its name ends in \`.properties\`, or if it has no other extension and looks like
 
 | in the file | what it means here |
 | --- | --- |
-| \`listeners\`, \`advertised.listeners\` | There must be one listener for clients, \`PLAINTEXT\`. A cluster member uses the listener for controllers as its Raft address; a standalone server does not open it. |
+| \`listeners\`, \`advertised.listeners\` | Clients can have several listeners, with \`PLAINTEXT\`, \`SSL\`, \`SASL_PLAINTEXT\` or \`SASL_SSL\` ([security](security.md)). A cluster member uses the listener for controllers as its Raft address; a standalone server does not open it. |
 | \`port\`, \`host.name\`, \`advertised.host.name\` | Older names of \`kafka.port\`, \`bind.addr\` and \`advertised.addr\`. Listeners override them. |
 | \`controller.quorum.voters\` with several nodes | The members of the cluster, as \`raft.peers\`. All must run Chronik. |
-| \`process.roles\` | Must contain \`broker\` and \`controller\`: every node is both. |
-| \`authorizer.class.name\`, \`config.providers\` | Rejected, because the node would not do what the file says. |
+| \`process.roles\` | Must contain \`broker\`: every node serves clients and votes. Without \`controller\`, \`cluster.peers\` must name the members. |
+| \`authorizer.class.name\` | Kafka's \`StandardAuthorizer\` switches ACLs on. |
+| \`config.providers\` | Rejected, as are references to a provider in values. Write the value itself, or use a \`CHRONIK_\` variable. |
 | names that Chronik does not know | Ignored with a warning, as by Kafka. |
 | \`log.dirs\` | The data folder. Chronik cannot read the data of Apache Kafka and rejects its folder: use an empty one. |`;
 }

@@ -5,7 +5,7 @@ import { type Assignment, assign, plainValue } from './sources.ts';
 
 /**
  * Reads Kafka's server.properties. Unknown settings cause a warning, since Kafka ignores them too. Throws ConfigError
- * for invalid values, and for settings that cannot be ignored without misleading the user, such as an authorizer.
+ * for invalid values, and for settings that cannot be ignored without misleading the user, such as a config provider.
  */
 export function readKafkaProperties(
   text: string,

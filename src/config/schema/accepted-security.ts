@@ -3,7 +3,7 @@ import { accepted, type Setting } from './setting.ts';
 /** Kafka's security settings: accepted, but without effect. */
 export const acceptedSecuritySettings: readonly Setting[] = [
   ...accepted(
-    'Kafka’s setting for Kerberos, OAuth, the connections between Java processes or Java’s libraries, which this server does not use.',
+    'Kafka’s setting for Kerberos, the logins of brokers among each other, or Java’s classes and libraries for TLS and OAuth, which this server does not use.',
     `
 principal.builder.class class org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder M B -
 sasl.client.callback.handler.class class ~ M - -

@@ -63,7 +63,7 @@ unclean.leader.election.enable boolean false H C -
 `,
   ),
   ...accepted(
-    'Tiered storage is not offered: all segments stay on local disk.',
+    'Tiered storage is built in and has no plug-ins, thread pools or quota windows; see docs/object-store.md.',
     `
 follower.fetch.last.tiered.offset.enable boolean false M C -
 remote.log.manager.copy.quota.window.num int 11 M - 1..
@@ -84,7 +84,7 @@ remote.log.storage.manager.impl.prefix string rsm.config. M - -
 `,
   ),
   ...accepted(
-    'There are no thread counts: one event loop does the work, and a thread pool accesses the disk.',
+    'There are no thread counts: event loops do the work (see cores), and a thread pool accesses the disk.',
     `
 background.threads int 10 H C 1..
 group.coordinator.background.threads int 2 H - 1..
@@ -123,9 +123,8 @@ producer.purgatory.purge.interval.requests int 1000 M - -
 `,
   ),
   ...accepted(
-    'Metrics are served in the format of Prometheus on metrics.port. There are no metrics reporters and no quotas.',
+    'Metrics are served in the format of Prometheus on metrics.port. There are no metrics reporters or sample windows, and quotas need neither.',
     `
-client.quota.callback.class class ~ L - -
 kafka.metrics.polling.interval.secs int 10 L - 1..
 kafka.metrics.reporters list '' L - -
 metric.reporters list org.apache.kafka.common.metrics.JmxReporter L C -
@@ -137,9 +136,10 @@ quota.window.size.seconds int 1 L - 1..
 `,
   ),
   ...accepted(
-    'Java classes cannot be loaded: there are no plug-in policies.',
+    'Java classes cannot be loaded: there are no plug-in policies or quota callbacks.',
     `
 alter.config.policy.class.name class ~ L - -
+client.quota.callback.class class ~ L - -
 create.topic.policy.class.name class ~ L - -
 `,
   ),

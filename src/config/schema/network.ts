@@ -17,7 +17,7 @@ export const networkSettings: readonly Setting[] = [
   list(
     'listeners',
     'PLAINTEXT://:9092',
-    'Address to listen on for clients, as PLAINTEXT://address:port. Alternative to bind.addr and kafka.port.',
+    'Addresses to listen on for clients, each as NAME://address:port; listener.security.protocol.map has the protocol of each name. Alternative to bind.addr and kafka.port.',
     {
       importance: 'high',
     },
@@ -25,7 +25,7 @@ export const networkSettings: readonly Setting[] = [
   list(
     'advertised.listeners',
     null,
-    'Address that clients connect to, as PLAINTEXT://host:port. Alternative to advertised.addr.',
+    'Addresses that clients connect to, as NAME://host:port for each listener. Alternative to advertised.addr.',
     {
       importance: 'high',
     },

@@ -106,7 +106,7 @@ export const securitySettings: readonly Setting[] = [
   string(
     'java.security.auth.login.config',
     null,
-    'JAAS file with a section KafkaServer, for listeners without sasl.jaas.config. Also taken from KAFKA_OPTS.',
+    'JAAS file with a section KafkaServer, for listeners without sasl.jaas.config. Also taken from KAFKA_OPTS and JAVA_TOOL_OPTIONS.',
     { importance: 'low', placeholder: 'FILE' },
   ),
   password(
