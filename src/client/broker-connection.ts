@@ -31,11 +31,17 @@ export interface ConnectionOptions {
   readonly signal?: AbortSignal;
 }
 
-function connectTo(host: string, port: number, { tls }: ConnectionSecurity): Socket {
-  if (tls === undefined) return connect({ host, port, noDelay: true });
+function connectTo(host: string, port: number, { tls, detours }: ConnectionSecurity): Socket {
+  const target = detours?.[formatAddress(host, port)] ?? { host, port };
+  if (tls === undefined) return connect({ ...target, noDelay: true });
   // Names of servers are for names only, not for addresses.
-  const { connect: connectEncrypted } = process.getBuiltinModule('node:tls');
-  const socket = connectEncrypted({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...tls });
+  const { connect: connectEncrypted, checkServerIdentity } = process.getBuiltinModule('node:tls');
+  const socket = connectEncrypted({
+    ...target,
+    checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+    ...(isIP(host) === 0 ? { servername: host } : {}),
+    ...tls,
+  });
   return socket.setNoDelay(true);
 }
 

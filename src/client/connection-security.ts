@@ -33,6 +33,8 @@ export async function accessTokenOf({ token }: TokenLogin): Promise<string> {
 export interface ConnectionSecurity {
   readonly tls?: ConnectionOptions;
   readonly login?: ClientLogin;
+  /** Where to connect instead of an advertised `host:port`. The certificate must still name the advertised host. */
+  readonly detours?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
 }
 
 /** Settings for clients that cannot be used. The message is a sentence that names the setting. */

@@ -61,6 +61,7 @@ export { readCredential, writeCredential } from './sasl/stored-credential.ts';
 export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './setup/secure-folder.ts';
 export { SecurityResource } from './stored-resources.ts';
 export { certificateOwner } from './tls/certificate-owner.ts';
+export { type CertificateCheck, clientCertificateCheck, ownCertificateRefusal } from './tls/client-certificates.ts';
 export { certificateEndMs, EXPIRY_WARNING_MS } from './tls/expiry.ts';
 export { type NodeEncryption, nodeEncryption, nodeListener } from './tls/node-encryption.ts';
 export { protocolOf } from './tls/port-protocol.ts';

@@ -1,6 +1,8 @@
 import type { AddressInfo } from 'node:net';
+import { formatAddress } from '../base/index.ts';
 import { ConfigError, type LiveConfig, type ServerConfig, type ServerOptions } from '../config/index.ts';
 import type { NodeFacts } from '../web/api/index.ts';
+import { portOf } from './loops/loop-options.ts';
 
 /** How the web process reaches the broker. */
 export interface WebAccess {
@@ -30,11 +32,18 @@ export function webAddress(
   advertised: readonly { readonly host: string; readonly port: number }[],
 ): Pick<NodeFacts, 'kafka' | 'login'> {
   const { listener, hasLogin } = webAccess(options, config);
-  if (!hasLogin) {
-    const { address, port } = bound[listener]!;
-    return { kafka: { host: address === '::' || address === '0.0.0.0' ? 'localhost' : address, port } };
-  }
+  const { address, port: boundPort } = bound[listener]!;
+  const boundHost = address === '::' || address === '0.0.0.0' ? 'localhost' : address;
+  if (!hasLogin) return { kafka: { host: boundHost, port: boundPort } };
   const { host, port } = advertised[listener]!;
-  const { name, protocol } = options.listeners[listener]!;
-  return { kafka: { host, port }, login: { listener: name, isEncrypted: protocol === 'SASL_SSL' } };
+  const { name, protocol, address: configured } = options.listeners[listener]!;
+  // Ports that the system chooses for further event loops are not known here.
+  const loops = configured.port === 0 ? 1 : config.number('cores');
+  const detours = Object.fromEntries(
+    Array.from({ length: loops }, (_, index) => [
+      formatAddress(host, portOf(port, index + 1)),
+      { host: boundHost, port: portOf(boundPort, index + 1) },
+    ]),
+  );
+  return { kafka: { host, port }, login: { listener: name, isEncrypted: protocol === 'SASL_SSL', detours } };
 }

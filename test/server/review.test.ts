@@ -189,6 +189,51 @@ describe('a security setting is used, or named', () => {
   });
 });
 
+describe('a way around the restrictions of listeners is named', () => {
+  const outer = (listeners: string, inner: string): string =>
+    warningsOf({
+      ...{ ...KEY_STORE, ...TRUST_STORE, ...PASSWORDS, listeners },
+      'listener.security.protocol.map': `EXT:SSL,INT:${inner}`,
+      'listener.name.ext.ssl.client.auth': 'required',
+    }).join();
+
+  test('a console with the logins of an inner listener at an outer address', () => {
+    const apart = 'EXT://0.0.0.0:9092,INT://127.0.0.1:9093';
+    assert.match(
+      outer(apart, 'SASL_PLAINTEXT'),
+      /logins of INT .* without encryption or a client certificate: name INT first/,
+    );
+    assert.match(outer(apart, 'SASL_SSL'), /logins of INT .* without a client certificate/);
+    assert.match(outer('EXT://:9092,INT://:9093', 'SASL_PLAINTEXT'), /without encryption/);
+    assert.equal(outer('EXT://:9092,INT://:9093', 'SASL_SSL'), '');
+    assert.equal(outer('INT://127.0.0.1:9093,EXT://0.0.0.0:9092', 'SASL_PLAINTEXT'), '');
+  });
+
+  test('event loops that do not know each other by certificates', () => {
+    for (const settings of [AUTHORIZER, PASSWORDS])
+      assert.match(
+        warningsOf({ ...settings, cores: '2' }).join(),
+        /every program on this machine .* Set CONTROLLER:SSL/,
+      );
+    assert.deepEqual(warningsOf({ cores: '2' }), []);
+    assert.deepEqual(warningsOf(AUTHORIZER), []);
+    assert.match(reviewSecurity(optionsOf({ cores: '2' })).ports[1]!.anonymous, /^on this machine may/);
+  });
+
+  test('a console without client certificates, unless its listener refuses it', () => {
+    const settings = {
+      ...KEY_STORE,
+      ...PASSWORDS,
+      listeners: 'SASL_SSL://:9092',
+      'listener.name.sasl_ssl.ssl.client.auth': 'required',
+    };
+    const trusting = { 'ssl.truststore.location': stored('keystore.p12'), 'ssl.truststore.password': 'secret1' };
+    assert.match(warningsOf({ ...settings, ...trusting }).join(), /^The console takes the passwords/);
+    assert.match(warningsOf(settings).join(), /Nobody can log in to the console: .* add that certificate/);
+    assert.doesNotMatch(warningsOf(settings).join(), /takes the passwords/);
+  });
+});
+
 describe('chronik-server --check', () => {
   test('says what anonymous clients may do, and warns of certificates that expire', () => {
     const anonymous = (settings: Settings): string => reviewSecurity(optionsOf(settings)).ports[0]!.anonymous;

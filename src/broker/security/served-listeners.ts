@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timer } from '../../base/index.ts';
 import type { ListenerOptions, LiveConfig } from '../../config/index.ts';
 import {
+  clientCertificateCheck,
   configuredPasswords,
   IssuerKeys,
   type KeySource,
@@ -55,9 +56,8 @@ export class ServedListeners {
     return {
       name,
       address: { host: address.host === '*' ? undefined : address.host, port: address.port },
-      tls: isEncrypted ? this.#encryption(name) : undefined,
+      ...(isEncrypted ? this.#encryption(name, rules) : { tls: undefined, principalOf: undefined }),
       login: hasLogin ? this.#login(name) : undefined,
-      principalOf: isEncrypted ? certificateIdentity(rules) : undefined,
     };
   }
 
@@ -94,11 +94,12 @@ export class ServedListeners {
     });
   }
 
-  #encryption(listener: string): TlsEndpoint {
+  #encryption(listener: string, rules: string | undefined): Pick<ServedListener, 'tls' | 'principalOf'> {
     const { config, logger } = this.#services;
     let version = tlsFilesVersion(config, listener);
     const options = tlsOptions(config, listener);
     const endpoint = new TlsEndpoint(options);
+    let check = clientCertificateCheck(options);
     const expiry = new CertificateExpiry(listener, this.#services);
     expiry.renewed(options);
     this.#renewals.push(() => {
@@ -108,6 +109,7 @@ export class ServedListeners {
       try {
         const renewed = tlsOptions(config, listener);
         endpoint.renew(renewed);
+        check = clientCertificateCheck(renewed);
         expiry.renewed(renewed);
         version = found;
         logger.info({ listener }, `the listener ${listener} uses its new certificate`);
@@ -115,7 +117,10 @@ export class ServedListeners {
         logger.warn({ listener }, `${(error as Error).message} The listener ${listener} keeps its certificate.`);
       }
     });
-    return endpoint;
+    return {
+      tls: endpoint,
+      principalOf: certificateIdentity(rules, (certificate) => check(certificate)),
+    };
   }
 
   #login(listener: string): ServedListener['login'] {

@@ -18,16 +18,19 @@ export type Warn = (sentence: string) => void;
 
 /** The settings of a listener for encryption, as node:tls takes them. Throws ConfigError. */
 export function tlsOptions(config: LiveConfig, listener: string, warn: Warn = () => {}): TlsOptions {
-  // As in Kafka, the setting for all listeners is not for those whose users log in (KIP-684).
-  const clientAuth =
-    protocolOf(config, listener) === 'SASL_SSL'
-      ? config.ownListenerText(listener, 'ssl.client.auth')
-      : config.listenerText(listener, 'ssl.client.auth');
+  const clientAuth = clientAuthOf(config, listener);
   return {
     ...tlsContext(config, listener, warn),
     requestCert: clientAuth === 'required' || clientAuth === 'requested',
     rejectUnauthorized: clientAuth === 'required',
   };
+}
+
+function clientAuthOf(config: LiveConfig, listener: string): string | undefined {
+  // As in Kafka, the setting for all listeners is not for those whose users log in (KIP-684).
+  return protocolOf(config, listener) === 'SASL_SSL'
+    ? config.ownListenerText(listener, 'ssl.client.auth')
+    : config.listenerText(listener, 'ssl.client.auth');
 }
 
 /** The certificates and algorithms of a listener, for both ends of connections. Throws ConfigError. */
@@ -68,8 +71,10 @@ function isReplacedByFile(config: LiveConfig, listener: string, name: string): b
  */
 export function tlsClientOptions(config: LiveConfig, listener: string): ConnectionOptions {
   const { key, cert, ca } = tlsContext(config, listener);
+  // An optional certificate is refused if it is shown and not trusted.
+  const own = clientAuthOf(config, listener) === 'required' ? { key, cert } : {};
   const others = ca ?? process.getBuiltinModule('node:tls').getCACertificates();
-  return { key, cert, allowPartialTrustChain: true, ca: [...others, ...readTrustStore(Buffer.from(cert))] };
+  return { ...own, allowPartialTrustChain: true, ca: [...others, ...readTrustStore(Buffer.from(cert))] };
 }
 
 /** Changes when one of the listener's files is replaced, or a setting names another key or trust store. */

@@ -1,25 +1,37 @@
 import { X509Certificate } from 'node:crypto';
 import { formatAddress } from '../../base/index.ts';
-import { ConfigError } from '../../config/index.ts';
-import { configuredPasswords, nodeEncryption, protocolOf, tlsOptions } from '../../security/index.ts';
+import { ConfigError, type ListenerOptions } from '../../config/index.ts';
+import {
+  configuredPasswords,
+  nodeEncryption,
+  ownCertificateRefusal,
+  protocolOf,
+  tlsOptions,
+} from '../../security/index.ts';
 import { METRICS_LISTENER } from '../http-endpoint.ts';
 import { type WebAccess, webAccess } from '../web-access.ts';
 import { passwordOwners, warnOfClientAuth } from './listener-ports.ts';
 import { encryptionOf, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
 
+const EVERY_ADDRESS = ['*', '0.0.0.0', '::'];
+const OWN_MACHINE = ['127.0.0.1', '::1', 'localhost'];
+
 /** Reviews the port for other nodes, or for the event loops of a node that is alone. Throws ConfigError. */
 export function reviewNodePort({ options, config, policy, warn }: ReviewContext): PortReview[] {
   const isAlone = options.mode === 'standalone';
-  if (isAlone && config.number('cores') === 1) return [];
+  // A node keeps further event loops that still have partitions, and then has this port whatever `cores` says.
+  if (options.raft === null && config.number('cores') === 1) return [];
   const port = isAlone
     ? { name: 'Event loops', address: '127.0.0.1:0' }
     : { name: 'Other nodes', address: formatAddress(options.raft!.host, options.raft!.port) };
-  const everything = 'may read and change everything';
+  const everything = `${isAlone ? 'on this machine ' : ''}may read and change everything`;
   const encryption = nodeEncryption(config, warn);
   if (encryption === undefined) {
-    if (!isAlone && (policy !== undefined || options.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT'))) {
+    if (policy !== undefined || options.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')) {
       warn(
-        `Nodes neither encrypt nor log in among each other, whatever inter.broker.listener.name and security.inter.broker.protocol say: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
+        isAlone
+          ? 'Event loops neither encrypt nor log in among each other: through their ports on 127.0.0.1, every program on this machine may read and change everything, whatever logins and ACLs say. Set CONTROLLER:SSL in listener.security.protocol.map, with a certificate for 127.0.0.1, or use --secure or cores=1.'
+          : `Nodes neither encrypt nor log in among each other, whatever inter.broker.listener.name and security.inter.broker.protocol say: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
       );
     }
     return [{ ...port, ...encryptionOf(undefined), logins: [], anonymous: everything }];
@@ -85,18 +97,37 @@ function accessOf({ options, config }: ReviewContext): WebAccess | undefined {
   }
 }
 
-function webWithLogin(
-  { options, config, warn }: ReviewContext,
-  access: WebAccess,
-): Omit<PortReview, 'name' | 'address'> {
-  const { name, protocol } = options.listeners[access.listener]!;
+function webWithLogin(context: ReviewContext, access: WebAccess): Omit<PortReview, 'name' | 'address'> {
+  const { options, config, warn } = context;
+  const listener = options.listeners[access.listener]!;
+  const { name, protocol } = listener;
   const tls = protocol === 'SASL_SSL' ? tlsOptions(config, name) : undefined;
-  if (tls?.rejectUnauthorized === true)
+  const refusal = tls === undefined ? undefined : ownCertificateRefusal(name, tls);
+  if (refusal !== undefined) warn(`Nobody can log in to the console: ${refusal}.`);
+  else if (tls?.rejectUnauthorized === true)
     warn(
       `The console takes the passwords of the listener ${name} without a client certificate: to close it, set search.port=-1.`,
     );
+  warnOfWiderConsole(context, listener);
   const encryption = encryptionOf(tls === undefined ? undefined : { ...tls, requestCert: false });
   return { ...encryption, logins: [`password or access token, as on the listener ${name}`], anonymous: REFUSED };
+}
+
+/** The console has the host of the first listener, but the logins and encryption of `login`, which may be meant for an inner network. */
+function warnOfWiderConsole({ options, warn }: ReviewContext, login: ListenerOptions): void {
+  const first = options.listeners[0]!;
+  const { host } = options.kafka;
+  if (login === first || OWN_MACHINE.includes(host)) return;
+  const isWider = login.address.host !== host && !EVERY_ADDRESS.includes(login.address.host);
+  const isEncrypted = login.protocol === 'SASL_SSL';
+  if (!isWider && (isEncrypted || first.protocol !== 'SSL')) return;
+  const [own, theirs] = [
+    formatAddress(host, options.searchPort!),
+    formatAddress(login.address.host, login.address.port),
+  ];
+  warn(
+    `The console at ${own} has the host of the listener ${first.name}, but takes the logins of ${login.name} (${theirs}), without ${isEncrypted ? '' : 'encryption or '}a client certificate: name ${login.name} first in listeners to move the console to its host, or close it with search.port=-1.`,
+  );
 }
 
 function openWeb({ options, config, warn }: ReviewContext): Omit<PortReview, 'name' | 'address'> {

@@ -1,5 +1,5 @@
 import type { ChannelMessage, LogFields } from '../../base/index.ts';
-import type { ClusterAddress } from '../../client/index.ts';
+import type { ClusterAddress, ConnectionSecurity } from '../../client/index.ts';
 
 /** Users log in with the names and passwords of Kafka's clients. */
 export interface WebLogin {
@@ -7,6 +7,8 @@ export interface WebLogin {
   readonly listener: string;
   /** The listener uses TLS, and so does the console. */
   readonly isEncrypted: boolean;
+  /** Where the event loops of this node listen, for when their advertised addresses cannot be reached from here. */
+  readonly detours?: ConnectionSecurity['detours'];
 }
 
 /** What the web process knows about the server that started it. */

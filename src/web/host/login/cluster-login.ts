@@ -1,7 +1,13 @@
-import { BrokerConnection, type ClusterAddress, type ConnectionSecurity, KafkaError } from '../../../client/index.ts';
+import {
+  BrokerConnection,
+  BrokerUnavailableError,
+  type ClusterAddress,
+  type ConnectionSecurity,
+  KafkaError,
+} from '../../../client/index.ts';
 import { type LiveConfig, splitList } from '../../../config/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { tlsClientOptions } from '../../../security/index.ts';
+import { ownCertificateRefusal, tlsClientOptions, tlsOptions } from '../../../security/index.ts';
 import type { NodeFacts, WebLogin } from '../../api/index.ts';
 import type { Credentials } from './credentials.ts';
 
@@ -26,19 +32,46 @@ export class ClusterLogin {
    * if no broker can be asked.
    */
   async check(credentials: Credentials): Promise<ClusterAddress | undefined> {
+    const { detours } = this.#login;
+    try {
+      // The advertised address comes first, because the way decides which host ACLs see.
+      return await this.#check(credentials, {}).catch((error: unknown) => {
+        const isUnreachable = error instanceof BrokerUnavailableError && error.failure === 'refused';
+        if (!isUnreachable || detours === undefined) throw error;
+        return this.#check(credentials, { detours });
+      });
+    } catch (error) {
+      throw error instanceof BrokerUnavailableError ? new Error(this.#explain(error), { cause: error }) : error;
+    }
+  }
+
+  #explain({ message, failure }: BrokerUnavailableError): string {
+    const { listener, isEncrypted } = this.#login;
+    const refusal =
+      isEncrypted && failure !== 'refused'
+        ? ownCertificateRefusal(listener, tlsOptions(this.#config, listener))
+        : undefined;
+    const needs =
+      failure === 'tls'
+        ? ', whose certificate must be valid and name the host in advertised.listeners'
+        : ': see the log of the server';
+    return refusal ?? `${message}. The console logs in as a client of the listener ${listener}${needs}`;
+  }
+
+  async #check(credentials: Credentials, way: ConnectionSecurity): Promise<ClusterAddress | undefined> {
     const { listener, isEncrypted } = this.#login;
     const enabled = splitList(this.#config.listenerText(listener, 'sasl.enabled.mechanisms'));
-    const tls = isEncrypted ? { tls: tlsClientOptions(this.#config, listener) } : {};
+    const connection = isEncrypted ? { ...way, tls: tlsClientOptions(this.#config, listener) } : way;
     if ('token' in credentials) {
       const security: ConnectionSecurity = {
-        ...tls,
+        ...connection,
         login: { mechanism: 'OAUTHBEARER', token: credentials.token },
       };
       const isValid = enabled.includes('OAUTHBEARER') && (await isAccepted(this.#address, security));
       return isValid ? { ...this.#address, security } : undefined;
     }
     for (const mechanism of MECHANISMS.filter((each) => enabled.includes(each))) {
-      const security: ConnectionSecurity = { ...tls, login: { mechanism, ...credentials } };
+      const security: ConnectionSecurity = { ...connection, login: { mechanism, ...credentials } };
       if (await isAccepted(this.#address, security)) return { ...this.#address, security };
       if (mechanism === 'PLAIN') break;
     }
