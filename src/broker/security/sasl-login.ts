@@ -122,7 +122,9 @@ export class SaslLogin implements Login {
       expiresMs === undefined ? 0 : Math.max(1, expiresMs - clock.wallMs()),
     ];
     const lifetimeMs = Math.min(...limits.filter((limit) => limit > 0));
-    this.#endsMs = clock.monotonicMs() + lifetimeMs;
+    // As in Kafka, a token that only the allowed clock skew lets in gives no time for requests.
+    const hasExpired = expiresMs !== undefined && expiresMs <= clock.wallMs();
+    this.#endsMs = hasExpired ? Number.NEGATIVE_INFINITY : clock.monotonicMs() + lifetimeMs;
     return Number.isFinite(lifetimeMs) ? lifetimeMs : 0;
   }
 
