@@ -4,12 +4,12 @@ import { RecordsError } from './records-error.ts';
  * Reads the zigzag varints of records (unlike the unsigned ones of flexible messages) from a range of bytes. Every read
  * is checked against `end`. Throws RecordsError('invalid').
  */
-export class VarintCursor<Bytes extends Uint8Array = Buffer> {
-  readonly bytes: Bytes;
+export class VarintCursor {
+  readonly bytes: Buffer;
   readonly end: number;
   position: number;
 
-  constructor(bytes: Bytes, position: number, end: number) {
+  constructor(bytes: Buffer, position: number, end: number) {
     this.bytes = bytes;
     this.position = position;
     this.end = end;

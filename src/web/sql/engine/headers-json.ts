@@ -5,7 +5,7 @@ import { VarintCursor } from '../../../protocol/index.ts';
  * The headers of a record, which are the bytes [from, to) of it, as a JSON object of texts. Bytes that are no text are in Base64. A name that
  * occurs several times has a JSON array of its values.
  */
-export function headersJson(bytes: Uint8Array, from: number, to: number): string {
+export function headersJson(bytes: Buffer, from: number, to: number): string {
   const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();
   if (count <= 0) return '{}';
@@ -34,18 +34,18 @@ export function headersJson(bytes: Uint8Array, from: number, to: number): string
 
 const SCHEMA_HEADER = Buffer.from('__value_schema_id');
 
-/** The header in which newer serializers name the schema of the value. */
-export function schemaHeader(bytes: Uint8Array, from: number, to: number): Uint8Array | undefined {
+/** The header in which newer serializers name the schema of the value; a copy, since the caller overwrites the headers. */
+export function schemaHeader(bytes: Buffer, from: number, to: number): Uint8Array | undefined {
   const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();
   for (let index = 0; index < count && reader.position < to; index++) {
     const [name, value] = [readView(reader, to), readView(reader, to)];
-    if (name !== undefined && SCHEMA_HEADER.equals(name)) return value;
+    if (name !== undefined && SCHEMA_HEADER.equals(name)) return value && Uint8Array.from(value);
   }
   return undefined;
 }
 
-function readView(reader: VarintCursor<Uint8Array>, to: number): Uint8Array | undefined {
+function readView(reader: VarintCursor, to: number): Uint8Array | undefined {
   const length = reader.varint();
   if (length < 0) return undefined;
   const start = reader.position;

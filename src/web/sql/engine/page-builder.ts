@@ -97,10 +97,10 @@ export class PageBuilder {
     const isAppendTime = batchHeader.isLogAppendTime(batches, at);
     const batchTimestamp = batchHeader.maxTimestamp(batches, at);
     // Values stay where they are among the other bytes of their batch, which become zeros: the engine only takes valid UTF-8.
-    let bytes: Uint8Array = stored;
+    let bytes = stored;
     let position = 0;
     if (hasValue) {
-      bytes = page.valueBytes;
+      bytes = Buffer.from(page.valueBytes.buffer, page.valueBytes.byteOffset, page.valueBytes.length);
       position = page.value;
       page.valueBytes.set(stored, position);
     }
@@ -130,8 +130,7 @@ export class PageBuilder {
           else page.key.add(row, bytes, keyStart, keyStart + keyLength);
         }
         if (hasHeaders) page.headers.addText(row, headersJson(bytes, valueEnd, recordEnd));
-        // A copy, as its bytes are needed for other records.
-        if (hasJson) page.schemaHeaders[row] = schemaHeader(bytes, valueEnd, recordEnd)?.slice();
+        if (hasJson) page.schemaHeaders[row] = schemaHeader(bytes, valueEnd, recordEnd);
         page.valueStarts[row] = valueStart;
         page.valueLengths[row] = valueLength;
       }
