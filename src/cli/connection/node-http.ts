@@ -48,7 +48,7 @@ export async function askNode(
 ): Promise<Response> {
   const isEncrypted = url.startsWith('https:');
   const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
-  // Who asks for encryption has not agreed to send a password without it.
+  // A user who asks for encryption has not agreed to send a password without it.
   const mayLogIn = login !== undefined && (isEncrypted || tls === undefined);
   const headers = {
     ...(mayLogIn ? { authorization: await authorizationOf(login) } : {}),

@@ -60,7 +60,7 @@ export class Decoder {
 
   /**
    * Recognizes the format, unless the caller names one. Answers at once, or with a promise while a schema is read for the first time.
-   * What cannot be decoded is binary, with a reason; only `needsRegistry` makes it reject.
+   * Undecodable values are binary, with a reason; only `needsRegistry` makes it reject.
    * `schemaHeader` is the header that names the schema, if there is one.
    */
   decode(bytes: Uint8Array | null, format?: Format, schemaHeader?: Uint8Array | null): Decoded | Promise<Decoded> {

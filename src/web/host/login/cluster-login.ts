@@ -78,7 +78,7 @@ export class ClusterLogin {
     return undefined;
   }
 
-  /** Who has logged in with credentials that `check` has accepted: the broker has verified a token then. */
+  /** The user of credentials that `check` has accepted: the broker has verified a token then. */
   userOf(credentials: Credentials): string {
     if ('user' in credentials) return credentials.user;
     const claims = JSON.parse(Buffer.from(credentials.token.split('.')[1]!, 'base64url').toString());

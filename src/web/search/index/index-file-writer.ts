@@ -16,7 +16,7 @@ import { TimeWriter } from './time-blocks.ts';
 /** Pages that one step of merging writes: some milliseconds of work. */
 const MERGE_PAGES = 200;
 
-/** Adds documents to an index file. What was added is there after `commit`, all of it or nothing. */
+/** Adds documents to an index file. `commit` stores them atomically. */
 export class IndexFileWriter {
   readonly path: string;
   readonly first: number;
