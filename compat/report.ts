@@ -1,51 +1,51 @@
 import { readFileSync } from 'node:fs';
-import { allClients, catalogue } from './checks.ts';
+import { allClients } from './checks.ts';
 import type { Result } from './result.ts';
+
+/** The columns of the matrix. A check belongs to the last one whose pattern matches its name. */
+const AREAS: readonly (readonly [title: string, pattern: RegExp])[] = [
+  ['Records', /./],
+  ['Groups', /^(group-|rebalance-|session-|regex|streams-)/],
+  ['KIP-848', /consumer-(protocol|range|static)|protocol-upgrade/],
+  ['Transactions', /transaction|exactly-once|mirror-maker/],
+  ['Share groups', /^share-/],
+  ['Admin', /^admin-|-tool$|recreate-topic|auto-create|metadata/],
+  ['HTTP', /^(schema-|search|metrics)/],
+];
+
+function areaOf(check: string): number {
+  return AREAS.findLastIndex(([, pattern]) => pattern.test(check));
+}
+
+function row(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`;
+}
 
 /** Renders docs/compatibility.md from the results of one run. */
 export function compatibilityPage(results: readonly Result[], versions: ReadonlyMap<string, string>): string {
-  const outcomes = new Map(results.map((result) => [`${result.client}/${result.check}`, result]));
-  const passed = results.filter((result) => result.outcome === 'passed').length;
+  const passed = results.filter((result) => result.outcome === 'passed');
+  const titles = ['Client', 'Language', 'Version', ...AREAS.map(([title]) => title)];
   const lines = [
     '# Compatibility',
     '',
-    'Written by `node compat/run.ts --write-docs` from a run against a server started for it. Every check is a',
-    'program that uses one client as its users do and compares contents, not only exit codes; each was first proven',
-    'against Apache Kafka 4.3.0, so a check that fails is a difference of the server.',
+    '<!-- `node compat/run.ts --write-docs` writes this page from a run and from compat/compatibility-notes.md. -->',
     '',
-    `Last run: ${passed} of ${results.length} checks passed.`,
+    'Chronik serves the protocol versions of Apache Kafka 4.4. Each cell shows how many checks a client passed against',
+    'one Chronik server. A dash means that there is no such check, not that the feature fails.',
     '',
-    '| Client | Language | Version | Passed |',
-    '| --- | --- | --- | --- |',
+    `In the last run, ${passed.length} of ${results.length} checks passed.`,
+    '',
+    row(titles),
+    row(titles.map(() => '---')),
   ];
   for (const client of allClients) {
-    const ran = client.checks.map((check) => outcomes.get(`${client.name}/${check}`)).filter((r) => r !== undefined);
-    const good = ran.filter((result) => result.outcome === 'passed').length;
-    lines.push(
-      `| ${client.name} | ${client.language} | ${versions.get(client.name)} | ${good} of ${client.checks.length} |`,
-    );
+    const good = passed.filter((result) => result.client === client.name).map((result) => result.check);
+    const cells = AREAS.map((_, area) => {
+      const count = (checks: readonly string[]): number => checks.filter((check) => areaOf(check) === area).length;
+      return count(client.checks) === 0 ? '–' : `${count(good)}/${count(client.checks)}`;
+    });
+    lines.push(row([client.name, client.language, versions.get(client.name) ?? '', ...cells]));
   }
-  const knownDefects = readFileSync(new URL('known-defects.md', import.meta.url), 'utf8').trimEnd();
-  lines.push('', knownDefects, '', '## What was done', '');
-  for (const client of allClients) {
-    lines.push(`### ${client.name}`, '', '| Check | Work | Result |', '| --- | --- | --- |');
-    for (const check of client.checks) {
-      const result = outcomes.get(`${client.name}/${check}`);
-      lines.push(`| ${check} | ${catalogue[check]} | ${result?.outcome ?? 'not run'} |`);
-    }
-    lines.push('');
-  }
-  lines.push(
-    '## Run it',
-    '',
-    '```sh',
-    'export PATH="$PWD/node_modules/.bin:$PATH"   # the Node.js that npm ci brought',
-    'compat/setup.sh                    # installs the clients, once',
-    'node compat/run.ts                 # starts a server on a free port and runs all checks',
-    'node compat/run.ts --only kafkajs  # one client, or one check',
-    'node compat/run.ts --start kafka   # the same checks against Apache Kafka',
-    '```',
-    '',
-  );
+  lines.push('', readFileSync(new URL('compatibility-notes.md', import.meta.url), 'utf8'));
   return lines.join('\n');
 }

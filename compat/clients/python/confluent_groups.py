@@ -182,7 +182,7 @@ def session_timeout():
     messages = read(other, 100, 40)
     expect_equal(len(messages), 100, "records of the member that took over")
     other.close()
-    # The silent member has been expelled and is not closed: librdkafka may then hang, see known-defects.md.
+    # The silent member has been expelled and is not closed: librdkafka may then hang, see docs/compatibility.md.
 
 
 def regex(protocol):
