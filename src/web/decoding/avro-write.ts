@@ -1,7 +1,17 @@
 import type { AvroType, Logical } from '../schemas/index.ts';
 import { avroName } from '../schemas/index.ts';
 import { signedBytes, unscaled } from './big-numbers.ts';
-import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject } from './byte-writer.ts';
+import {
+  ByteWriter,
+  bytesOf,
+  doubleOf,
+  EncodeError,
+  fieldPlace,
+  integerOf,
+  isObject,
+  mismatch,
+  utf8Of,
+} from './byte-writer.ts';
 import { parseJson } from './json.ts';
 import { parseDate, parseMoment, parseTime, parseUuid } from './moments.ts';
 
@@ -76,14 +86,14 @@ class Encoding {
       }
       case 'float':
       case 'double': {
-        const double = doubleOf(value);
+        const double = doubleOf(value, type.kind === 'float' ? 32 : 64);
         if (double === undefined) throw mismatch(place, 'a number', value);
         if (type.kind === 'float') writer.float(double);
         else writer.double(double);
         return;
       }
       default: {
-        const bytes = type.kind === 'string' ? textOf(value) : opaque(value, type.logical);
+        const bytes = type.kind === 'string' ? utf8Of(value, place) : opaque(value, type.logical);
         if (bytes === undefined)
           throw mismatch(
             place,
@@ -103,7 +113,7 @@ class Encoding {
     if (unknown !== undefined)
       throw new EncodeError(`${place} has a field ${JSON.stringify(unknown)}, which ${type.fullName} does not have`);
     for (const { name, type: fieldType, defaultValue } of type.fields) {
-      const field = `${place === 'the value' ? '' : `${place}.`}${name}`;
+      const field = fieldPlace(place, name);
       const given = Object.hasOwn(value, name)
         ? value[name]
         : defaultValue === undefined
@@ -159,14 +169,6 @@ class Encoding {
       return error;
     }
   }
-}
-
-function mismatch(place: string, expected: string, value: unknown): EncodeError {
-  return new EncodeError(`${place} must be ${expected}, not ${describe(value)}`);
-}
-
-function textOf(value: unknown): Buffer | undefined {
-  return typeof value === 'string' ? Buffer.from(value) : undefined;
 }
 
 function moment(text: string, logical: Logical | undefined): bigint | undefined {

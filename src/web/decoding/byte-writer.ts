@@ -1,3 +1,6 @@
+import { unscaled } from './big-numbers.ts';
+import { Decimal, type ExactNumber } from './decimal.ts';
+
 /** The value does not fit the schema. The message says where and why. */
 export class EncodeError extends Error {
   override readonly name = 'EncodeError';
@@ -58,30 +61,61 @@ export class ByteWriter {
   }
 }
 
+/** Longer texts are no numbers of 64 bits, however they are written. */
+const NUMBER_LENGTH_MAX = 1_100;
+const NUMBER = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+
+export function isNumber(value: unknown): value is ExactNumber {
+  return typeof value === 'number' || typeof value === 'bigint' || value instanceof Decimal;
+}
+
+/** The digits of a JSON number, or of a text that is one. */
+export function numberText(value: unknown): string | undefined {
+  if (typeof value !== 'string' && !isNumber(value)) return undefined;
+  const text = String(value);
+  return text.length <= NUMBER_LENGTH_MAX && NUMBER.test(text) ? text : undefined;
+}
+
 /** An integer of a JSON value, also as text, within `bits`; undefined if it is none. */
-export function integerOf(value: unknown, bits: 32 | 64, isUnsigned = false): bigint | undefined {
-  const isWhole =
-    typeof value === 'bigint' || Number.isInteger(value) || (typeof value === 'string' && /^-?\d{1,20}$/.test(value));
-  if (!isWhole) return undefined;
-  const integer = BigInt(value as number);
+export function integerOf(value: unknown, bits: number, isUnsigned = false): bigint | undefined {
+  const integer = Number.isSafeInteger(value) ? BigInt(value as number) : unscaled(numberText(value) ?? '', 0);
+  if (integer === undefined) return undefined;
   return (isUnsigned ? BigInt.asUintN(bits, integer) : BigInt.asIntN(bits, integer)) === integer ? integer : undefined;
 }
 
-/** A JSON number, or one of the texts that stand for what JSON has no number for. */
-export function doubleOf(value: unknown): number | undefined {
+/** A JSON number within the range of `bits`, also as text, or one of the texts that stand for what JSON has no number for. */
+export function doubleOf(value: unknown, bits: number): number | undefined {
   if (value === 'NaN' || value === 'Infinity' || value === '-Infinity') return Number(value);
-  return typeof value === 'number' ||
-    typeof value === 'bigint' ||
-    (typeof value === 'object' && value !== null && typeof value.valueOf() === 'number')
-    ? Number(value)
-    : undefined;
+  if (typeof value === 'number' && !Number.isFinite(value)) return value;
+  if (!isNumber(value) && numberText(value) === undefined) return undefined;
+  const double = Number(value);
+  return Number.isFinite(bits === 32 ? Math.fround(double) : double) ? double : undefined;
 }
 
-/** Bytes are Base64 in JSON. */
+/** Bytes are Base64 in JSON, in either alphabet, with or without padding. */
 export function bytesOf(value: unknown): Buffer | undefined {
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   if (typeof value !== 'string' || !/^[\w+/-]*={0,2}$/.test(value)) return undefined;
-  return Buffer.from(value, 'base64');
+  const isComplete = value.endsWith('=') ? value.length % 4 === 0 : value.length % 4 !== 1;
+  return isComplete ? Buffer.from(value, 'base64') : undefined;
+}
+
+/** Throws EncodeError for what is no text, or has no UTF-8. */
+export function utf8Of(value: unknown, place: string): Buffer {
+  if (typeof value !== 'string') throw mismatch(place, 'a text', value);
+  if (!value.isWellFormed()) throw new EncodeError(`${place} has half of a surrogate pair, which no UTF-8 stands for`);
+  return Buffer.from(value);
+}
+
+/** How messages call the whole of what is encoded. */
+export const ROOT = 'the value';
+
+export function fieldPlace(place: string, name: string): string {
+  return place === ROOT ? name : `${place}.${name}`;
+}
+
+export function mismatch(place: string, expected: string, value: unknown): EncodeError {
+  return new EncodeError(`${place} must be ${expected}, not ${describe(value)}`);
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {
@@ -96,5 +130,5 @@ export function describe(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'an array';
   if (typeof value === 'string') return `the text ${JSON.stringify(value.slice(0, 40))}`;
-  return isObject(value) ? 'an object' : String(value);
+  return isObject(value) ? 'an object' : String(value).slice(0, 60);
 }

@@ -1,6 +1,7 @@
 import type { SchemaSource } from '../api/index.ts';
 import { ByteReader } from './byte-reader.ts';
 import { parseJson } from './json.ts';
+import { isNumberFormat, readNumber, recognizeInteger } from './kafka-numbers.ts';
 import { uuidText } from './moments.ts';
 import { decodeAll, recognize } from './plain.ts';
 import { readIndexes, type SchemaCodec } from './schema-codec.ts';
@@ -50,8 +51,17 @@ export class Decoder {
     this.#codecs.expire();
   }
 
+  /** Unlike a value, a key of 4 or 8 bytes that is nothing else is taken for an integer. */
   key(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
-    return this.decode(record.key, format, headerOf(record, KEY_HEADER));
+    const { key } = record;
+    const decoded = this.decode(key, format, headerOf(record, KEY_HEADER));
+    if (format !== undefined || (key?.length !== 4 && key?.length !== 8)) return decoded;
+    const orInteger = (found: Decoded): Decoded =>
+      found.format === 'binary' ? (recognizeInteger(asBuffer(key)) ?? found) : found;
+    if (!(decoded instanceof Promise)) return orInteger(decoded);
+    const decoding = decoded.then(orInteger);
+    decoding.catch(() => {});
+    return decoding;
   }
 
   value(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
@@ -85,7 +95,7 @@ export class Decoder {
           : { format, schemaId: null, value };
       }
       default:
-        return binary(buffer);
+        return isNumberFormat(format) ? readNumber(format, buffer) : binary(buffer);
     }
     const mark = (schemaHeader && markInHeader(asBuffer(schemaHeader), buffer)) || markBefore(buffer);
     if (mark === undefined)

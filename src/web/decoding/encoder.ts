@@ -2,6 +2,7 @@ import type { SchemaSource } from '../api/index.ts';
 import { EncodeError } from './byte-writer.ts';
 import { Decimal } from './decimal.ts';
 import { toJson } from './json.ts';
+import { isNumberFormat, writeNumber } from './kafka-numbers.ts';
 import { SchemaCodecs } from './schema-codecs.ts';
 import type { Format } from './types.ts';
 
@@ -47,7 +48,7 @@ export class Encoder {
       case 'msgpack':
         return Buffer.from((await import('@msgpack/msgpack')).encode(withoutDecimals(value), { useBigInt64: true }));
       default:
-        return this.#bySchema(value, options);
+        return isNumberFormat(format) ? writeNumber(format, value) : this.#bySchema(value, options);
     }
   }
 

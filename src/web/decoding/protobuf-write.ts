@@ -1,5 +1,5 @@
 import type { MessageField, MessageType } from '../schemas/index.ts';
-import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject } from './byte-writer.ts';
+import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject, mismatch } from './byte-writer.ts';
 import { Wire, wireType } from './protobuf-read.ts';
 import { wellKnown } from './protobuf-well-known.ts';
 
@@ -91,7 +91,7 @@ function writeScalar(writer: ByteWriter, type: string, value: unknown, place: st
       return;
     case 'float':
     case 'double': {
-      const double = doubleOf(value);
+      const double = doubleOf(value, type === 'float' ? 32 : 64);
       if (double === undefined) throw mismatch(place, 'a number', value);
       if (type === 'float') writer.float(double);
       else writer.double(double);
@@ -110,8 +110,4 @@ function writeScalar(writer: ByteWriter, type: string, value: unknown, place: st
       return;
     }
   }
-}
-
-function mismatch(place: string, expected: string, value: unknown): EncodeError {
-  return new EncodeError(`${place} must be ${expected}, not ${describe(value)}`);
 }

@@ -1,3 +1,8 @@
+const NUMBER_FORMATS = ['int16', 'int32', 'int64', 'float32', 'float64'] as const;
+
+/** Those of Kafka's serializers for numbers. */
+export type NumberFormat = (typeof NUMBER_FORMATS)[number];
+
 export const FORMATS = [
   'json',
   'avro',
@@ -9,6 +14,7 @@ export const FORMATS = [
   'binary',
   'null',
   'empty',
+  ...NUMBER_FORMATS,
 ] as const;
 
 /** How a key or value is encoded. The three with a schema are those of Confluent's serializers. */
