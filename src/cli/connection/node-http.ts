@@ -65,7 +65,11 @@ export async function askNode(
     // Errors after the headers reach the reader of the response.
     asked.on('error', () => {}).end(JSON.stringify(json));
     const [response] = (await once(asked, 'response')) as [IncomingMessage];
-    return new Response(Readable.toWeb(response) as ReadableStream, { status: response.statusCode! });
+    const answered = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
+    return new Response(Readable.toWeb(response) as ReadableStream, {
+      status: response.statusCode!,
+      headers: answered,
+    });
   } catch (error) {
     const { origin } = URL.parse(url) ?? { origin: url };
     const [failure, { message, code }] = [tlsFailure(error), error as NodeJS.ErrnoException];

@@ -4,32 +4,50 @@ import type { SqlError } from './sql-error.ts';
 
 type Events = AsyncIterable<EngineEvent>;
 
+/** Proxies refuse answers with long headers. */
+const HEADER_LENGTH_MAX = 2_000;
+const HEADER_WARNINGS_MAX = 10;
+
 /** The answer of the original: names of the columns, and an object for each row. Complete before it is sent, so that its status is right. */
 export async function jsonAnswer(events: Events): Promise<string> {
   const startMs = performance.now();
   const pieces: Uint8Array[] = [];
   let columns: readonly SqlColumn[] = [];
+  let warnings = '';
   for await (const event of events) {
     if (event.kind === 'columns') columns = event.columns;
+    else if (event.kind === 'warnings') warnings = `,"warnings":${JSON.stringify(event.warnings)}`;
     else if (event.kind === 'rows') pieces.push(event.bytes);
     else if (event.kind === 'end') {
       const { rowCount, isTruncated } = event.end;
       const names = JSON.stringify(columns.map(({ name }) => name));
       const types = JSON.stringify(columns.map(({ type }) => type));
       const rows = Buffer.concat(pieces).toString();
-      return `{"columns":${names},"column_types":${types},"rows":[${rows}],"row_count":${rowCount},"execution_time_ms":${elapsed(startMs)},"truncated":${isTruncated}}`;
+      return `{"columns":${names},"column_types":${types},"rows":[${rows}],"row_count":${rowCount},"execution_time_ms":${elapsed(startMs)},"truncated":${isTruncated}${warnings}}`;
     }
   }
   throw new Error('the SQL engine has sent no end');
 }
 
-/** The rows as they come. */
-export async function* plainAnswer(events: Events): AsyncGenerator<Uint8Array, void> {
-  for await (const event of events) if (event.kind === 'rows' && event.bytes.length > 0) yield event.bytes;
+/** The rows as they come. `warn` is called before the first, with the value for a header: a JSON array in ASCII. */
+export async function* plainAnswer(events: Events, warn: (header: string) => void): AsyncGenerator<Uint8Array, void> {
+  for await (const event of events) {
+    if (event.kind === 'rows' && event.bytes.length > 0) yield event.bytes;
+    else if (event.kind === 'warnings') warn(headerOf(event.warnings));
+  }
+}
+
+function headerOf(warnings: readonly string[]): string {
+  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  for (let count = Math.min(warnings.length, HEADER_WARNINGS_MAX); ; count--) {
+    const more = count < warnings.length ? [`${warnings.length - count} more warnings; the format json has all`] : [];
+    const text = JSON.stringify([...warnings.slice(0, count), ...more]).replaceAll(/[^ -~]/g, escaped);
+    if (text.length <= HEADER_LENGTH_MAX) return text;
+  }
 }
 
 /**
- * Lines for people who watch: {"columns"}, {"progress"}, {"rows"} as lists of texts, and {"end"} or {"error"}. Failures are lines too, as
+ * Lines for people who watch: {"progress"}, {"warnings"}, {"columns"}, {"rows"} as lists of texts, and {"end"} or {"error"}. Failures are lines too, as
  * the status has been sent before.
  */
 export async function* eventAnswer(events: Events, explain: (error: unknown) => object): AsyncGenerator<string, void> {
@@ -37,6 +55,7 @@ export async function* eventAnswer(events: Events, explain: (error: unknown) => 
   try {
     for await (const event of events) {
       if (event.kind === 'columns') yield line({ columns: event.columns });
+      else if (event.kind === 'warnings') yield line({ warnings: event.warnings });
       else if (event.kind === 'progress') {
         const { scannedRecords, scannedBytes, totalRecords } = event.progress;
         const progress = { scanned_records: scannedRecords, scanned_bytes: scannedBytes, total_records: totalRecords };

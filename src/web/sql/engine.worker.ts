@@ -12,20 +12,18 @@ import { Catalog } from './engine/catalog.ts';
 import { DuckThread } from './engine/duck-thread.ts';
 import type { EngineParts } from './engine/parts.ts';
 import { QueryRun } from './engine/query-run.ts';
+import { type Piece, RowOutbox } from './engine/row-outbox.ts';
 import type { EngineQuery, EngineQuestions, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
 const THREADS = '/proc/self/task';
 const FILE_PIECE_BYTES = 256 * 1024;
-/** Pieces of a file that may be on their way. */
-const PIECES_MAX = 4;
 
 const channel = new Channel<EngineQuestions>(send);
 let parts: Promise<EngineParts> | undefined;
 let running: AbortController | undefined;
 let folder = '';
-let underWay = 0;
-let onTaken = (): void => {};
+let outbox: RowOutbox | undefined;
 
 process.on('message', (message: ToEngine) => {
   if (channel.receive(message)) return;
@@ -35,11 +33,7 @@ process.on('message', (message: ToEngine) => {
     parts.catch(() => {});
   } else if (message.kind === 'query') void run(message.query);
   else if (message.kind === 'cancel') running?.abort();
-  else {
-    underWay--;
-    onTaken();
-    void parts?.then(({ duck }) => duck.taken());
-  }
+  else outbox?.taken();
 });
 process.on('disconnect', () => {
   // The parent removes the folder itself, unless it has ended suddenly.
@@ -59,12 +53,13 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   await mkdir(results, { recursive: true });
   const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
   const kafka = new KafkaClient([address], 'chronik-sql');
-  const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true });
+  const schemas = remoteSchemas(channel);
+  const decoder = new Decoder(schemas, { needsRegistry: true });
   await duck.ready;
   // Not before: on a busy machine, loading the engine would take longer than the first query may.
   lowerPriority(limits.niceness);
   const findSource = (topic: string): Promise<ScanSource> => channel.call('source', topic);
-  return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder) };
+  return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder, schemas) };
 }
 
 /** Linux has a priority for each thread; those that are started later take it over. */
@@ -82,12 +77,13 @@ function lowerPriority(niceness: number): void {
 async function run(query: EngineQuery): Promise<void> {
   const controller = new AbortController();
   running = controller;
+  outbox = new RowOutbox(send, controller.signal);
   const file = join(folder, 'results', 'result.parquet');
   const watch = query.format === 'parquet' ? watchSize(file, query.bytesMax, controller) : undefined;
   try {
     (await parts!).decoder.expireSchemas();
-    const end = await new QueryRun(await parts!, query, file, controller.signal).run();
-    if (query.format === 'parquet') await sendFile(file, controller.signal);
+    const end = await new QueryRun(await parts!, query, outbox, file, controller.signal).run();
+    if (query.format === 'parquet') await outbox.sendAll(piecesOf(file));
     send({ kind: 'end', end });
   } catch (error) {
     send({ kind: 'failed', failure: failureOf(controller.signal.aborted ? controller.signal.reason : error) });
@@ -114,16 +110,6 @@ function watchSize(file: string, bytesMax: number, controller: AbortController):
   }, 500);
 }
 
-async function sendFile(file: string, signal: AbortSignal): Promise<void> {
-  underWay = 0;
-  signal.addEventListener('abort', () => onTaken(), { once: true });
-  for await (const piece of createReadStream(file, { highWaterMark: FILE_PIECE_BYTES, signal })) {
-    send({ kind: 'rows', bytes: piece as Buffer, rowCount: 0 });
-    underWay++;
-    while (underWay >= PIECES_MAX && !signal.aborted) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      onTaken = resolve;
-      await promise;
-    }
-  }
+async function* piecesOf(file: string): AsyncGenerator<Piece, void> {
+  for await (const bytes of createReadStream(file, { highWaterMark: FILE_PIECE_BYTES })) yield { bytes, rowCount: 0 };
 }

@@ -9,8 +9,11 @@ import type { ScanSource } from '../scan/index.ts';
  */
 export type RowFormat = 'json' | 'ndjson' | 'csv' | 'parquet' | 'cells';
 
+/** `digits` are those of a number that no double equals. */
+export type Parameter = null | boolean | number | bigint | string | { readonly digits: string };
+
 /** Values of `?` and `$1`, or of `$name`. */
-export type Parameters = readonly unknown[] | Readonly<Record<string, unknown>>;
+export type Parameters = readonly Parameter[] | Readonly<Record<string, Parameter>>;
 
 export interface EngineQuery {
   readonly sql: string;
@@ -87,6 +90,8 @@ export type ToEngine =
 /** From the engine process to the web process. */
 export type FromEngine =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
+  /** Before the columns and rows. */
+  | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array; readonly rowCount: number }
   | { readonly kind: 'progress'; readonly progress: SqlProgress }
   | { readonly kind: 'end'; readonly end: SqlEnd }

@@ -6,8 +6,10 @@ import type { EngineEvent } from './engine-process.ts';
 import { Engines } from './engines.ts';
 import type { EngineQuery, RowFormat } from './messages.ts';
 import { METADATA_TABLES } from './metadata-names.ts';
+import { readParametersExactly } from './parameters.ts';
 import { type AnswerFormat, describe, explain, type QueryInput, queryByGet, queryByPost, tables } from './routes.ts';
 import { SqlError } from './sql-error.ts';
+import { bareStatement } from './statement-text.ts';
 import { quoted, tableEntries } from './table-names.ts';
 
 const MIB = 1024 * 1024;
@@ -38,6 +40,7 @@ export const sqlModule: MakeWebModule = (host) => {
         if (!(error instanceof SqlError)) throw error;
         void reply.code(error.statusCode).send(errorBody(error));
       });
+      readParametersExactly(app);
       const queries = new QueryRoutes(host, engines);
       app.post('/_sql', { schema: queryByPost, config: { access: 'read' } }, (request, reply) =>
         queries.answer(request.body as QueryInput, request, reply),
@@ -72,7 +75,7 @@ class QueryRoutes {
     }
     if (format === 'events')
       return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error))));
-    const pieces = plainAnswer(events);
+    const pieces = plainAnswer(events, (warnings) => reply.header('chronik-warnings', warnings));
     // A query that fails before its first row has an error status; one that fails later ends in the middle.
     const first = await pieces.next();
     if (request.method === 'GET') reply.header('content-disposition', `attachment; filename="query.${format}"`);
@@ -84,9 +87,9 @@ class QueryRoutes {
   }
 
   /** The rows of a short query of ours, as texts. */
-  async rows(query: string, reply: FastifyReply): Promise<(string | null)[][]> {
+  async rows(input: QueryInput, reply: FastifyReply): Promise<(string | null)[][]> {
     let text = '';
-    for await (const event of this.#run({ query }, 'cells', reply))
+    for await (const event of this.#run(input, 'cells', reply))
       if (event.kind === 'rows') text += Buffer.from(event.bytes).toString();
     return JSON.parse(`[${text.trimEnd().replaceAll('\n', ',')}]`) as (string | null)[][];
   }
@@ -110,8 +113,9 @@ class QueryRoutes {
 
 function addTableRoutes(app: FastifyInstance, queries: QueryRoutes): void {
   app.post('/_sql/explain', { schema: explain, config: { access: 'read' } }, async (request, reply) => {
-    const { query, physical = false } = request.body as { readonly query: string; readonly physical?: boolean };
-    const plans = new Map((await queries.rows(`explain ${query}`, reply)).map(([name, plan]) => [name, plan]));
+    const { query, parameters = [], physical = false } = request.body as QueryInput & { readonly physical?: boolean };
+    const rows = await queries.rows({ query: `explain ${bareStatement(query)}`, parameters }, reply);
+    const plans = new Map(rows.map(([name, plan]) => [name, plan]));
     return {
       logical_plan: plans.get('logical_opt'),
       ...(physical ? { physical_plan: plans.get('physical_plan') } : {}),
@@ -133,7 +137,7 @@ function addTableRoutes(app: FastifyInstance, queries: QueryRoutes): void {
     const { table } = request.params as { readonly table: string };
     const metadata = /^chronik\.(\w+)$/.exec(table);
     const name = metadata === null ? quoted(table.replace(/^"(.*)"$/, '$1')) : `chronik.${metadata[1]}`;
-    const columns = await queries.rows(`describe select * from ${name}`, reply);
+    const columns = await queries.rows({ query: `describe select * from ${name}` }, reply);
     return { table, columns: columns.map(([name, type]) => ({ name, data_type: type, nullable: true })) };
   });
 }

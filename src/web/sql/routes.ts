@@ -1,4 +1,5 @@
-/** The parameters of the routes, from which /openapi.json is made. */
+// The parameters and answers of the routes, from which /openapi.json is made.
+import type { Parameters } from './messages.ts';
 
 export const FORMATS = ['json', 'ndjson', 'csv', 'parquet', 'events'] as const;
 export type AnswerFormat = (typeof FORMATS)[number];
@@ -14,26 +15,58 @@ const common = {
   format: { type: 'string', enum: FORMATS, description: 'Default: as the header Accept says, else json' },
 };
 
+const parameters = {
+  description: 'Values for ? and $1 as a list, for $name as an object',
+  anyOf: [{ type: 'array' }, { type: 'object', additionalProperties: true }],
+};
+
+const text = { type: 'string' };
+const listOf = (items: object, description?: string): object => ({ type: 'array', items, description });
+
+const result = {
+  description: 'The rows in the format json; docs/sql.md describes the others.',
+  type: 'object',
+  required: ['columns', 'column_types', 'rows', 'row_count', 'execution_time_ms', 'truncated'],
+  properties: {
+    columns: listOf(text),
+    column_types: listOf(text, 'As SQL names them'),
+    rows: listOf({ type: 'object', additionalProperties: true }),
+    row_count: { type: 'integer' },
+    execution_time_ms: { type: 'integer' },
+    truncated: { type: 'boolean', description: 'There are more rows than the limit' },
+    warnings: listOf(text, 'What the result leaves out or approximates; absent if there is nothing'),
+  },
+};
+
+const failure = {
+  description: 'The query has failed.',
+  type: 'object',
+  additionalProperties: true,
+  properties: {
+    error: text,
+    error_type: text,
+    status: { type: 'integer' },
+    position: { type: 'integer', description: 'The character of the query, from 0' },
+    hint: text,
+  },
+};
+
 export const queryByPost = {
   tags: ['SQL'],
   summary: 'Run a query over topics',
   body: {
     type: 'object',
     required: ['query'],
-    properties: {
-      ...common,
-      parameters: {
-        description: 'Values for ? and $1 as a list, for $name as an object',
-        anyOf: [{ type: 'array' }, { type: 'object', additionalProperties: true }],
-      },
-    },
+    properties: { ...common, parameters },
   },
+  response: { 200: result, 400: failure },
 };
 
 export const queryByGet = {
   tags: ['SQL'],
   summary: 'Run a query over topics, for links and downloads',
   querystring: { type: 'object', required: ['query'], properties: common },
+  response: { 200: result, 400: failure },
 };
 
 export const explain = {
@@ -42,8 +75,13 @@ export const explain = {
   body: {
     type: 'object',
     required: ['query'],
-    properties: { query: common.query, physical: { type: 'boolean', description: 'Also the physical plan' } },
+    properties: {
+      query: common.query,
+      parameters,
+      physical: { type: 'boolean', description: 'Also the physical plan' },
+    },
   },
+  response: { 200: { type: 'object', properties: { logical_plan: text, physical_plan: text } }, 400: failure },
 };
 
 export const tables = {
@@ -56,12 +94,37 @@ export const tables = {
       limit: { type: 'integer', minimum: 1 },
     },
   },
+  response: {
+    200: {
+      type: 'object',
+      properties: {
+        total: { type: 'integer' },
+        tables: listOf({
+          type: 'object',
+          properties: {
+            name: { type: 'string', description: 'As a query needs it' },
+            topic: { type: ['string', 'null'] },
+            table_type: { type: 'string', enum: ['TOPIC', 'METADATA'] },
+          },
+        }),
+      },
+    },
+  },
 };
 
 export const describe = {
   tags: ['SQL'],
   summary: 'Show the columns of a table',
   params: { type: 'object', properties: { table: { type: 'string' } } },
+  response: {
+    200: {
+      type: 'object',
+      properties: {
+        table: text,
+        columns: listOf({ type: 'object', properties: { name: text, data_type: text, nullable: { type: 'boolean' } } }),
+      },
+    },
+  },
 };
 
 export interface QueryInput {
@@ -69,5 +132,5 @@ export interface QueryInput {
   readonly limit?: number;
   readonly timeout_secs?: number;
   readonly format?: AnswerFormat;
-  readonly parameters?: readonly unknown[] | Readonly<Record<string, unknown>>;
+  readonly parameters?: Parameters;
 }

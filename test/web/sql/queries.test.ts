@@ -56,7 +56,7 @@ test('topics are tables with typed columns', async () => {
   const types = new Map(body.columns.map((each: { name: string; data_type: string }) => [each.name, each.data_type]));
   assert.deepEqual(
     ['id', 'total', 'status', 'customer', 'created'].map((name) => types.get(name)),
-    ['BIGINT', 'DOUBLE', 'VARCHAR', 'JSON', 'TIMESTAMP'],
+    ['BIGINT', 'DOUBLE', 'VARCHAR', 'STRUCT("name" VARCHAR)', 'TIMESTAMP'],
   );
 });
 
@@ -148,7 +148,7 @@ test('answers come as JSON, lines, CSV, Parquet or events', async () => {
   assert.equal(await text('csv'), 'id,status,big\r\n1,paid,9007199254740993\r\n2,sent,9007199254740993\r\n');
   assert.match(await text('events'), /\{"rows":\[\["1","paid","9007199254740993"\],\["2"/);
   assert.match(await text('parquet'), /^PAR1.*PAR1$/s);
-  assert.equal(await sql.text(`select '=1+1' as a, '-5' as b`, 'csv'), "a,b\r\n'=1+1,-5\r\n");
+  assert.equal(await sql.text(`select '=1+1' as a, '-5' as b`, 'csv'), "a,b\r\n'=1+1,'-5\r\n");
 });
 
 test('a failure is JSON, whatever format was asked for', async () => {

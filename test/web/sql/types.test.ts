@@ -59,7 +59,7 @@ test('a value that does not fit its column makes the column wider, and nothing i
   );
 });
 
-test('rows that were sent before a column became wider are not sent again', async () => {
+test('all rows of an export have the type that its last value needs', async () => {
   await sql.send(
     'mixed',
     many(30_000, (index) => ({ id: index === 29_000 ? 'x' : index, text: 'x'.repeat(100) })),
@@ -68,7 +68,7 @@ test('rows that were sent before a column became wider are not sent again', asyn
   assert.equal(lines.length, 30_000);
   assert.deepEqual(
     [0, 29_000, 29_999].map((index) => JSON.parse(lines[index]!).id),
-    [0, 'x', '29999'],
+    ['0', 'x', '29999'],
   );
 });
 

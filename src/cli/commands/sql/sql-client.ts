@@ -21,6 +21,7 @@ interface SqlEvent {
     readonly scanned_bytes: number;
     readonly total_records: number;
   };
+  readonly warnings?: readonly string[];
   readonly end?: { readonly row_count: number; readonly truncated: boolean; readonly execution_time_ms: number };
   readonly error?: SqlProblem;
 }

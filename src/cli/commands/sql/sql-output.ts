@@ -1,6 +1,7 @@
 import { Readable, type Writable } from 'node:stream';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { CommandError, UsageError } from '../../failure.ts';
+import { displayLines } from '../../output/display-text.ts';
 import { note, printTexts } from '../../output/output.ts';
 import { Printer } from '../../output/printer.ts';
 import { terminal } from '../../output/terminal.ts';
@@ -24,6 +25,7 @@ export async function showQuery(url: string, query: string, options: SqlOptions,
     throw new UsageError('Parquet is no text: write it to a file with > result.parquet');
   const format = options.output === 'json' ? 'ndjson' : options.output;
   const response = await postQuery(url, request, format, options.security);
+  warn(JSON.parse(response.headers.get('chronik-warnings') ?? '[]'));
   const printer = new Printer(output);
   try {
     for await (const piece of Readable.fromWeb(response.body as never))
@@ -31,6 +33,10 @@ export async function showQuery(url: string, query: string, options: SqlOptions,
   } catch {
     throw new CommandError('the query has failed after its first rows; --output table says why');
   }
+}
+
+function warn(warnings: readonly string[]): void {
+  for (const each of warnings) note(`warning: ${displayLines(each)}`);
 }
 
 const NUMBER = /^(U?(TINY|SMALL|BIG|HUGE)?INT(EGER)?|DOUBLE|FLOAT|DECIMAL\b.*)$/;
@@ -43,14 +49,17 @@ async function showTable(
   const progress = new SqlProgress();
   const rows: string[][] = [];
   let columns: readonly SqlColumn[] = [];
+  let warnings: readonly string[] = [];
   try {
     for await (const event of queryEvents(url, request, security)) {
       if (event.columns !== undefined) columns = event.columns;
+      if (event.warnings !== undefined) warnings = event.warnings;
       if (event.progress !== undefined) progress.show(event.progress);
       for (const row of event.rows ?? []) rows.push(row.map((cell) => cell ?? 'NULL'));
       if (event.end === undefined) continue;
       progress.end();
       showRows(columns, rows);
+      warn(warnings);
       const { truncated, execution_time_ms: ms } = event.end;
       if (truncated) note(`only the first ${rows.length} rows; --limit shows more`);
       else if (terminal().stdout.isTTY === true) note(`${rows.length} row${rows.length === 1 ? '' : 's'} in ${ms} ms`);

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../../arguments.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
@@ -68,15 +69,27 @@ async function readQuery(
 ): Promise<string | undefined> {
   if (query !== undefined && file !== undefined) throw new UsageError('give the query or --file, not both');
   if (query !== undefined) return query;
-  if (file !== undefined && file !== '-')
-    return readFile(file, 'utf8').catch((error: Error) => {
-      throw new CommandError(`cannot read ${file}: ${error.message}`);
-    });
   if (file === undefined && terminal().ask !== undefined) return undefined;
-  const pieces: Buffer[] = [];
-  for await (const piece of input) pieces.push(Buffer.from(piece));
-  const text = Buffer.concat(pieces).toString();
+  const isFile = file !== undefined && file !== '-';
+  const bytes = isFile
+    ? await readFile(file).catch((error: Error) => {
+        throw new CommandError(`cannot read ${file}: ${error.message}`);
+      })
+    : await buffer(input);
+  const text = queryText(bytes, isFile ? file : 'standard input');
   if (text.trim() === '')
     throw new UsageError('there is no query: give it in quotes, with --file or on standard input');
   return text;
+}
+
+/** Editors on Windows save UTF-16, in which one of the first two bytes of a query is zero unless it has a byte-order mark. */
+function queryText(bytes: Buffer, source: string): string {
+  const [first, second] = bytes;
+  const isLittle = (first === 0xff && second === 0xfe) || second === 0;
+  const isBig = (first === 0xfe && second === 0xff) || first === 0;
+  try {
+    return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    throw new CommandError(`the query in ${source} is neither in UTF-8 nor in UTF-16: save it with the encoding UTF-8`);
+  }
 }

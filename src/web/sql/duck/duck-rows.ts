@@ -1,15 +1,6 @@
-import {
-  BIGINT,
-  BOOLEAN,
-  DOUBLE,
-  type DuckDBConnection,
-  type DuckDBDataChunk,
-  type DuckDBResult,
-  type DuckDBType,
-  type DuckDBValue,
-  SQLNULL,
-  VARCHAR,
-} from '@duckdb/node-api';
+import type { DuckDBConnection, DuckDBDataChunk, DuckDBResult, DuckDBType } from '@duckdb/node-api';
+import type { RowFormat } from '../messages.ts';
+import { boundValues } from './bound-values.ts';
 import { rowWriter } from './rows.ts';
 import type { DuckRun, FromDuck } from './types.ts';
 
@@ -49,33 +40,30 @@ export class DuckRows {
     this.#underWay = 0;
     try {
       if (run.format === 'parquet') await this.#writeFile(run);
-      else await this.#sendRows(run);
+      else if (run.format === 'none') await this.#compute(run);
+      else await this.#sendRows(run, run.format);
     } catch (error) {
       this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: this.#prefix.length });
     }
   }
 
   async #writeFile({ sql, parameters, file, rowsMax }: DuckRun): Promise<void> {
-    const limit = Number.isFinite(rowsMax) ? ` limit ${rowsMax}` : '';
     this.#prefix = 'copy (from (';
-    const copy = `${this.#prefix}${withoutEnd(sql)}\n)${limit}) to '${file.replaceAll("'", "''")}' (format parquet)`;
+    const copy = `${this.#prefix}${sql})${limitClause(rowsMax)}) to '${file.replaceAll("'", "''")}' (format parquet)`;
     const reader = await this.#connection.runAndReadAll(copy, ...boundValues(parameters));
     this.#tell({ kind: 'end', rowCount: Number(reader.getRows()[0]![0]), isTruncated: false });
   }
 
-  async #sendRows(run: DuckRun): Promise<void> {
-    const { rowsMax, skipRows } = run;
+  async #sendRows(run: DuckRun, format: RowFormat): Promise<void> {
+    const { rowsMax } = run;
     const isPlan = /^\s*explain\b/i.test(run.sql);
-    const result = isPlan ? await this.#connection.run(run.sql) : await this.#stream(run);
+    const result = isPlan ? await this.#plan(run) : await this.#stream(run);
     // The last column only tells the end.
     const names = result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
-    const writer = rowWriter(run.format, names, types);
-    if (skipRows === 0) {
-      const columns = names.map((name, index) => ({ name, type: types[index]!.alias ?? types[index]!.toString() }));
-      this.#tell({ kind: 'columns', columns });
-    }
-    let text = skipRows === 0 ? writer.head : '';
+    const writer = rowWriter(format, names, types);
+    this.#tell({ kind: 'columns', columns: names.map((name, index) => ({ name, type: typeName(types[index]!) })) });
+    let text = writer.head;
     let position = 0;
     let unsent = 0;
     let hasEnded = false;
@@ -86,11 +74,10 @@ export class DuckRows {
       if (isLast) break;
       const rowCount = isPlan ? chunk.rowCount : rowsBeforeEnd(chunk, names.length);
       hasEnded = rowCount < chunk.rowCount;
-      const from = Math.min(rowCount, Math.max(0, skipRows - position));
       const to = Math.min(rowCount, rowsMax - position);
-      if (to > from) {
-        text += writer.write(chunk, names.length, from, to, position + from === 0);
-        unsent += to - from;
+      if (to > 0) {
+        text += writer.write(chunk, names.length, 0, to, position === 0);
+        unsent += to;
       }
       position += rowCount;
       if (text.length < PIECE_LENGTH) continue;
@@ -105,19 +92,36 @@ export class DuckRows {
     this.#tell({ kind: 'end', rowCount: Math.min(position, rowsMax), isTruncated });
   }
 
+  #plan({ sql, parameters }: DuckRun): Promise<DuckDBResult> {
+    this.#prefix = '';
+    return this.#connection.run(sql, ...boundValues(parameters));
+  }
+
   /** A stream that fails looks like one that ends, so a row behind all others tells that they are complete. */
-  #stream({ sql, parameters }: DuckRun): Promise<DuckDBResult> {
-    this.#prefix = 'select *, false as chronik_end from (';
-    const complete = `${this.#prefix}${withoutEnd(sql)}\n) union all by name select true as chronik_end`;
-    return this.#connection.stream(complete, ...boundValues(parameters));
+  #stream({ sql, parameters, rowsMax }: DuckRun): Promise<DuckDBResult> {
+    this.#prefix = 'select *, false as chronik_end from (from (';
+    const rows = `${this.#prefix}${sql})${limitClause(rowsMax + 1)})`;
+    return this.#connection.stream(`${rows} union all by name select true as chronik_end`, ...boundValues(parameters));
+  }
+
+  async #compute(run: DuckRun): Promise<void> {
+    await this.#hashRows(run);
+    this.#tell({ kind: 'end', rowCount: 0, isTruncated: false });
   }
 
   /** Runs a query whose stream has failed in a way that tells why. */
-  async #failAgain({ sql, parameters }: DuckRun, rowCount: number): Promise<never> {
+  async #failAgain(run: DuckRun, rowCount: number): Promise<never> {
     if (this.#isInterrupted) throw new Error('interrupted');
-    this.#prefix = 'select bit_xor(hash(chronik_row)) from (';
-    await this.#connection.run(`${this.#prefix}${withoutEnd(sql)}\n) chronik_row`, ...boundValues(parameters));
+    await this.#hashRows(run);
     throw new Error(`the engine has stopped after ${rowCount} rows, probably for lack of memory`);
+  }
+
+  async #hashRows({ sql, parameters, rowsMax }: DuckRun): Promise<void> {
+    this.#prefix = 'select bit_xor(hash(chronik_row)) from (from (';
+    await this.#connection.run(
+      `${this.#prefix}${sql})${limitClause(rowsMax + 1)}) chronik_row`,
+      ...boundValues(parameters),
+    );
   }
 
   async #send(text: string, rowCount: number): Promise<void> {
@@ -139,30 +143,10 @@ function rowsBeforeEnd(chunk: DuckDBDataChunk, column: number): number {
   return chunk.getColumnVector(column).getItem(last) === true ? last : chunk.rowCount;
 }
 
-type Bound = Parameters<DuckDBConnection['run']>;
-
-/** Values for the parameters of a statement, with their types: JavaScript's numbers could be integers or not. */
-function boundValues(parameters: DuckRun['parameters']): [Bound[1]?, Bound[2]?] {
-  if (Object.keys(parameters).length === 0) return [];
-  if (Array.isArray(parameters)) {
-    const bound = parameters.map(boundValue);
-    return [bound.map(([value]) => value), bound.map(([, type]) => type)];
-  }
-  const bound = Object.entries(parameters).map(([name, value]) => [name, ...boundValue(value)] as const);
-  return [
-    Object.fromEntries(bound.map(([name, value]) => [name, value])),
-    Object.fromEntries(bound.map(([name, , type]) => [name, type])),
-  ];
+function limitClause(rowCount: number): string {
+  return Number.isSafeInteger(rowCount) ? ` limit ${rowCount}` : '';
 }
 
-function boundValue(value: unknown): readonly [DuckDBValue, DuckDBType] {
-  if (value === null || value === undefined) return [null, SQLNULL];
-  if (typeof value === 'boolean') return [value, BOOLEAN];
-  if (typeof value === 'number') return Number.isSafeInteger(value) ? [BigInt(value), BIGINT] : [value, DOUBLE];
-  return [typeof value === 'string' ? value : JSON.stringify(value), VARCHAR];
-}
-
-/** A statement to put into another one. */
-function withoutEnd(sql: string): string {
-  return sql.replace(/;\s*$/, '');
+function typeName(type: DuckDBType): string {
+  return type.alias ?? type.toString();
 }

@@ -1,4 +1,4 @@
-import type { DuckDBDataChunk, DuckDBType, DuckDBValue } from '@duckdb/node-api';
+import { type DuckDBDataChunk, DuckDBDecimalValue, type DuckDBType, type DuckDBValue } from '@duckdb/node-api';
 import type { RowFormat } from '../messages.ts';
 import { jsonOf, textOf } from './values.ts';
 
@@ -12,12 +12,11 @@ export interface RowWriter {
 
 export function rowWriter(format: RowFormat, names: readonly string[], types: readonly DuckDBType[]): RowWriter {
   if (format === 'csv') {
-    const isText = types.map((type) => type.toString() === 'VARCHAR');
     return {
-      head: `${names.map((name) => csvCell(name, true)).join(',')}\r\n`,
+      head: `${names.map((name) => csvCell(name, false)).join(',')}\r\n`,
       write: (chunk, columns, from, to) =>
         lines(chunk, columns, from, to, '\r\n', (row) =>
-          row.map((value, index) => csvCell(textOf(value, types[index]!), isText[index]!)).join(','),
+          row.map((value, index) => csvCell(textOf(value, types[index]!), isNumber(value, types[index]!))).join(','),
         ),
     };
   }
@@ -57,11 +56,17 @@ function lines(
   return text;
 }
 
-/** Spreadsheets take a text for a formula if it begins so, unless it is a number. An apostrophe before it says that it is text. */
-const FORMULA = /^[=+\-@\t\r](?!\d*\.?\d+$)/;
+/** Spreadsheets take a text for a formula if it begins so. An apostrophe before it says that it is text. */
+const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
-function csvCell(text: string | null, isText: boolean): string {
+function isNumber(value: DuckDBValue, type: DuckDBType): boolean {
+  if (typeof value === 'string') return type.alias === 'JSON' && Number.isFinite(Number(value));
+  return Number.isFinite(value) || typeof value === 'bigint' || value instanceof DuckDBDecimalValue;
+}
+
+function csvCell(text: string | null, isNumber: boolean): string {
   if (text === null) return '';
-  const safe = isText && FORMULA.test(text) ? `'${text}` : text;
-  return safe === '' || /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  const safe = !isNumber && FORMULA.test(text) ? `'${text}` : text;
+  // Some spreadsheets also divide cells at semicolons and tabs.
+  return safe === '' || /[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

@@ -4,7 +4,7 @@ import type { Parameters, RowFormat, SqlColumn } from '../messages.ts';
 /** Text if all keys or values of the topic are UTF-8, else bytes. */
 export type TextType = 'VARCHAR' | 'BLOB';
 
-/** The columns of the table function, in order. `json` is the decoded value as JSON text, for those that are no text. */
+/** The columns of the table function, in order. `json` and `keyJson` are the decoded value and key as JSON text. */
 export const SCAN_COLUMNS = [
   'partition',
   'offset',
@@ -14,6 +14,7 @@ export const SCAN_COLUMNS = [
   'value',
   'headers',
   'json',
+  'keyJson',
 ] as const;
 export type ScanColumn = (typeof SCAN_COLUMNS)[number];
 
@@ -47,6 +48,7 @@ export interface Page {
   readonly value?: TextColumn;
   readonly headers?: TextColumn;
   readonly json?: TextColumn;
+  readonly keyJson?: TextColumn;
 }
 
 /** What the reading side sends to a scan: pages, and at last the end or a failure. */
@@ -69,10 +71,9 @@ export interface DuckStart {
 export interface DuckRun {
   readonly sql: string;
   readonly parameters: Parameters;
-  readonly format: RowFormat;
+  /** `none`: the rows are only computed. */
+  readonly format: RowFormat | 'none';
   readonly rowsMax: number;
-  /** Rows that were sent before the query had to start again. */
-  readonly skipRows: number;
   readonly file: string;
 }
 

@@ -5,6 +5,7 @@ import {
   DuckDBDecimalValue,
   DuckDBListValue,
   DuckDBMapValue,
+  type DuckDBStructType,
   DuckDBStructValue,
   DuckDBTimestampTZValue,
   type DuckDBType,
@@ -34,7 +35,7 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
     case 'number':
       return Number.isFinite(value) ? String(value) : `"${value}"`;
     case 'string':
-      return type.alias === 'JSON' ? value : JSON.stringify(value);
+      return type.alias === 'JSON' ? oneLineOfJson(value) : JSON.stringify(value);
   }
   if (value instanceof DuckDBDecimalValue) return value.toString();
   if (value instanceof DuckDBListValue || value instanceof DuckDBArrayValue) {
@@ -42,9 +43,10 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
     return `[${value.items.map((item) => jsonOf(item, valueType)).join(',')}]`;
   }
   if (value instanceof DuckDBStructValue) {
-    const { valueTypes } = type as DuckDBType & { readonly valueTypes: readonly DuckDBType[] };
-    const entries = Object.entries(value.entries);
-    return `{${entries.map(([name, each], index) => `${JSON.stringify(name)}:${jsonOf(each, valueTypes[index]!)}`).join(',')}}`;
+    const { entryNames, entryTypes } = type as DuckDBStructType;
+    const entry = (name: string, index: number): string =>
+      `${JSON.stringify(name)}:${jsonOf(Object.hasOwn(value.entries, name) ? value.entries[name]! : null, entryTypes[index]!)}`;
+    return `{${entryNames.map(entry).join(',')}}`;
   }
   if (value instanceof DuckDBMapValue) {
     const { keyType, valueType } = type as DuckDBType & {
@@ -61,6 +63,16 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
     return jsonOf(value.value, memberTypes[memberTags.indexOf(value.tag)]!);
   }
   return JSON.stringify(textOf(value, type));
+}
+
+/** The engine's JSON may have line breaks, and what only it takes for JSON, such as NaN: that becomes a string. */
+function oneLineOfJson(text: string): string {
+  try {
+    if (/NaN|Inf|,\s*[\]}]/i.test(text)) JSON.parse(text);
+    return text.replaceAll(/[\r\n]/g, ' ');
+  } catch {
+    return JSON.stringify(text);
+  }
 }
 
 /** A value as text for people and for CSV; what is nested as JSON. */

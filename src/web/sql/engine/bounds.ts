@@ -1,5 +1,5 @@
 import type { DuckThread } from './duck-thread.ts';
-import { constantOf, type SyntaxNode, serialized, type TableReference, visit } from './syntax.ts';
+import { constantOf, isFilled, type SyntaxNode, serialized, type TableReference, visit } from './syntax.ts';
 
 /** What a query needs of a topic at most. */
 export interface Bounds {
@@ -50,7 +50,8 @@ export async function boundsOf(statement: SyntaxNode, table: TableReference, duc
     if (node.type !== 'SELECT_NODE') return;
     const leaves = fromLeaves(node['from_table'] as SyntaxNode);
     // A sample is taken before the conditions are checked.
-    if (!leaves.includes(table.node) || table.node['sample'] != null) return;
+    if (!leaves.includes(table.node) || table.node['sample'] != null || node['sample'] != null) return;
+    if (isFilled(table.node['column_name_alias']) || pairsByOrder(node['from_table'] as SyntaxNode)) return;
     const isMine = (expression: SyntaxNode): string | undefined => columnOf(expression, table, leaves.length === 1);
     for (const each of conjunction(node['where_clause'] as SyntaxNode | null)) {
       conditions = [...conditions, ...comparisonsOf(each, isMine)];
@@ -83,6 +84,13 @@ export async function boundsOf(statement: SyntaxNode, table: TableReference, duc
 export function fromLeaves(from: SyntaxNode): SyntaxNode[] {
   if (from.type !== 'JOIN') return [from];
   return [...fromLeaves(from['left'] as SyntaxNode), ...fromLeaves(from['right'] as SyntaxNode)];
+}
+
+/** In these joins, the partner of a row depends on the other rows. */
+function pairsByOrder(from: SyntaxNode): boolean {
+  if (from.type !== 'JOIN') return false;
+  const isOrdered = from['ref_type'] === 'ASOF' || from['ref_type'] === 'POSITIONAL';
+  return isOrdered || pairsByOrder(from['left'] as SyntaxNode) || pairsByOrder(from['right'] as SyntaxNode);
 }
 
 function conjunction(condition: SyntaxNode | null): SyntaxNode[] {

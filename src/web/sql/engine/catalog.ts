@@ -1,6 +1,8 @@
-import type { KafkaClient } from '../../../client/index.ts';
+import { batchRecords, eachRecord, type KafkaClient } from '../../../client/index.ts';
+import { iterateBatches } from '../../../protocol/index.ts';
+import type { SchemaSource } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
-import { resolveRange, type ScanRange, type ScanSource } from '../../scan/index.ts';
+import { readBatches, resolveRange, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
 import { TopicTable } from './topic-table.ts';
@@ -12,7 +14,9 @@ const SAMPLE_MS = 5_000;
 /** Of each partition. */
 const NEWEST_RECORDS = 200;
 const OLDEST_RECORDS = 50;
-const SEARCHED_RECORDS = 10_000;
+/** A topic with no more records is its own sample. */
+const SMALL_RECORDS = 2_000;
+const SAMPLE_BYTES = 4 * 1024 * 1024;
 const SAMPLED_PARTITIONS_MAX = 8;
 /** Tables that are remembered. */
 const TABLES_MAX = 1_000;
@@ -27,11 +31,18 @@ export class Catalog {
   readonly #kafka: KafkaClient;
   readonly #findSource: (topic: string) => Promise<ScanSource>;
   readonly #decoder: Decoder;
+  readonly #schemas: SchemaSource;
   readonly #tables = new Map<string, TopicTable>();
   #topics: readonly Topic[] = [];
   #askedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(kafka: KafkaClient, findSource: (topic: string) => Promise<ScanSource>, decoder: Decoder) {
+  constructor(
+    kafka: KafkaClient,
+    findSource: (topic: string) => Promise<ScanSource>,
+    decoder: Decoder,
+    schemas: SchemaSource,
+  ) {
+    this.#schemas = schemas;
     this.#kafka = kafka;
     this.#findSource = findSource;
     this.#decoder = decoder;
@@ -44,6 +55,13 @@ export class Catalog {
       this.#askedMs = performance.now();
     }
     return this.#topics.map(({ name }) => name);
+  }
+
+  /** Asks for the topics again unless it knows all of these, which may be new. */
+  async expect(names: readonly string[]): Promise<void> {
+    const known = new Set(this.#topics.map(({ name }) => name));
+    if (!names.every((name) => known.has(name))) this.#askedMs = Number.NEGATIVE_INFINITY;
+    if (names.length > 0) await this.topicNames();
   }
 
   /**
@@ -66,39 +84,60 @@ export class Catalog {
     return capitals[0] ?? (tier === null ? undefined : this.find(tier[1]!));
   }
 
-  /** The table of a topic, after a look at some of its records. */
-  async table({ name, id }: Topic, signal: AbortSignal): Promise<TopicTable> {
+  /** The table of a topic, after a look at some of its records; `isFresh`: also if there was one a moment ago. */
+  async table({ name, id }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
     let table = this.#tables.get(name);
     if (table === undefined || table.topicId !== id) {
-      table = new TopicTable(name, id);
+      table = new TopicTable(name, id, this.#decoder, this.#schemas);
       if (this.#tables.size >= TABLES_MAX) this.#tables.delete(this.#tables.keys().next().value!);
       this.#tables.set(name, table);
     }
-    if (performance.now() - table.sampledMs < SAMPLE_MS) return table;
+    if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;
+    const all = (await resolveRange(this.#kafka, name, {})).filter(({ from, to }) => from < to);
+    const first = all.slice(0, SAMPLED_PARTITIONS_MAX);
     const isNew = table.sampledMs < 0;
+    const oldest = first.map((range) => ({ ...range, to: Math.min(range.to, range.from + OLDEST_RECORDS) }));
+    const newest = first.map((range) => ({ ...range, from: Math.max(range.from, range.to - NEWEST_RECORDS) }));
+    const isSmall = (isNew || isFresh) && offsetsIn(all) <= SMALL_RECORDS;
+    const ranges = isSmall ? all : [...(isNew ? oldest : []), ...newest];
+    await this.learn(table, ranges, signal, { bytesMax: SAMPLE_BYTES });
     table.sampledMs = performance.now();
-    const source = await this.#findSource(name);
-    const [newest, all] = await Promise.all([
-      resolveRange(this.#kafka, name, { from: { newest: NEWEST_RECORDS } }),
-      isNew ? resolveRange(this.#kafka, name, {}) : [],
-    ]);
-    const isFull = ({ from, to }: ScanRange): boolean => from < to;
-    const oldest = all.map((range) => ({ ...range, to: Math.min(range.to, range.from + OLDEST_RECORDS) }));
-    const ranges = [oldest, newest].flatMap((each) => each.filter(isFull).slice(0, SAMPLED_PARTITIONS_MAX));
-    await table.sample(source, ranges, this.#decoder, signal);
     return table;
   }
 
-  /** Looks at the records around one that did not fit its column. */
-  async learnAround(table: TopicTable, partition: number, offset: number, signal: AbortSignal): Promise<void> {
-    const range = { partition, from: offset, to: offset + NEWEST_RECORDS };
-    await table.sample(await this.#findSource(table.topic), [range], this.#decoder, signal);
+  /** Looks at records. `bytesMax` is that of each range. */
+  async learn(
+    table: TopicTable,
+    ranges: readonly ScanRange[],
+    signal: AbortSignal,
+    { bytesMax = Number.POSITIVE_INFINITY, wanted }: { bytesMax?: number; wanted?: ReadonlySet<string> } = {},
+  ): Promise<void> {
+    const { topic } = table;
+    const source = await this.#findSource(topic);
+    for (const { partition, from, to } of ranges.filter((range) => range.from < range.to)) {
+      let bytes = 0;
+      for await (const batches of readBatches(source, { topic, partition }, from, to, signal)) {
+        for (const at of iterateBatches(batches)) {
+          const records = [...eachRecord(batchRecords(batches, at, from, to))].filter((record) => {
+            const isWithin = bytes <= bytesMax;
+            bytes += record.value?.length ?? 0;
+            return isWithin;
+          });
+          await table.learn(records, wanted);
+        }
+        if (bytes > bytesMax) break;
+      }
+    }
   }
 
-  /** Looks at many more records, for a field that the newest ones do not have. */
-  async searchFields(table: TopicTable, signal: AbortSignal): Promise<void> {
-    const ranges = await resolveRange(this.#kafka, table.topic, { from: { newest: SEARCHED_RECORDS } });
-    await table.sample(await this.#findSource(table.topic), ranges, this.#decoder, signal);
+  /** Looks at the newest `count` records, for fields that the sample does not have. True if these are all. */
+  async search(table: TopicTable, count: number, wanted: ReadonlySet<string>, signal: AbortSignal): Promise<boolean> {
+    const all = await resolveRange(this.#kafka, table.topic, {});
+    const isAll = offsetsIn(all) <= count;
+    const share = isAll ? count : Math.ceil(count / all.filter(({ from, to }) => from < to).length);
+    const ranges = all.map((range) => ({ ...range, from: Math.max(range.from, range.to - share) }));
+    await this.learn(table, ranges, signal, { wanted });
+    return isAll;
   }
 
   /** What there is to read in a topic now, within the bounds. */
@@ -109,6 +148,10 @@ export class Catalog {
       .map(({ partition, from, to }) => ({ partition, from: Math.max(from, fromOffset), to: Math.min(to, toOffset) }))
       .filter(({ from, to }) => from < to);
   }
+}
+
+function offsetsIn(ranges: readonly ScanRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 /** The name of a topic's table that needs no quotes. */

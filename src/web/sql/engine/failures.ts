@@ -33,7 +33,8 @@ export function readFailure(text: string, prefixBytes = 0): EngineFailure {
 /** A value that its column can't hold. */
 export interface Mismatch {
   readonly view: number;
-  readonly column: number;
+  /** The number of the check that has failed. */
+  readonly check: number;
   readonly partition: number;
   readonly offset: number;
 }
@@ -42,7 +43,12 @@ export function readMismatch({ message }: EngineFailure): Mismatch | undefined {
   const match = new RegExp(`${WIDEN} (\\d+) (\\d+) (\\d+)`).exec(message);
   if (match === null) return undefined;
   const [column, partition, offset] = match.slice(1).map(Number) as [number, number, number];
-  return { view: Math.floor(column / COLUMNS_MAX), column: column % COLUMNS_MAX, partition, offset };
+  return { view: Math.floor(column / COLUMNS_MAX), check: column % COLUMNS_MAX, partition, offset };
+}
+
+/** For a value that was found not to fit before it reached the engine. */
+export function mismatchFailure(view: number, partition: number, offset: number): EngineFailure {
+  return { type: 'Invalid Input', message: `${WIDEN} ${(view + 1) * COLUMNS_MAX - 1} ${partition} ${offset}` };
 }
 
 /** The character of a text at a position in bytes. */
@@ -93,7 +99,7 @@ export function explainFailure(
 /** For messages of the engine whose own explanation is long or technical. */
 function adviceFor(message: string, rest: readonly string[]): string | undefined {
   if (message.startsWith('Malformed JSON'))
-    return "a JSON value is compared with text here: ->> gives its text, as in item->>'name' = 'cup'";
+    return "a text is taken for JSON here: ->> gives the text of a JSON value, as in item->>'name' = 'cup'";
   if (message.startsWith('No function matches')) return 'a cast may help, as in total::double or note::varchar';
   const text = rest.join('\n').trim();
   return text === '' ? undefined : text;
@@ -110,7 +116,7 @@ function columnHint(name: string, columns: readonly string[], candidates: string
 }
 
 /** The name that takes the fewest changes to become `name`; undefined if none is near. */
-function nearest(name: string, names: readonly string[]): string | undefined {
+export function nearest(name: string, names: readonly string[]): string | undefined {
   let best: string | undefined;
   let least = Math.max(1, Math.floor(name.length / 3)) + 1;
   for (const each of names.slice(0, 10_000)) {

@@ -5,7 +5,7 @@ import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.t
 import type { FeedMessage, Page, ScanColumn, TextType } from '../duck/types.ts';
 import type { SqlProgress } from '../messages.ts';
 import type { DuckThread } from './duck-thread.ts';
-import { PageBuilder } from './page-builder.ts';
+import { PageBuilder, type PageNeeds } from './page-builder.ts';
 import { readAhead } from './read-ahead.ts';
 
 /** Pages of one scan that wait for the engine. */
@@ -18,6 +18,7 @@ export interface FeedSource {
   ranges: readonly ScanRange[];
   readonly keyType: TextType;
   readonly valueType: TextType;
+  readonly exact: NonNullable<PageNeeds['exact']>;
 }
 
 /** Reads topics for the scans of one query. */
@@ -28,6 +29,7 @@ export class Feeds {
   #scannedRecords = 0;
   #scannedBytes = 0;
   #totalRecords = 0;
+  readonly #warnings = new Map<string, string>();
   /** The first failure, as the engine only passes its text on. */
   failure: Error | undefined;
   failedTopic: string | undefined;
@@ -44,6 +46,11 @@ export class Feeds {
       scannedBytes: this.#scannedBytes,
       totalRecords: this.#totalRecords,
     };
+  }
+
+  /** About the first key and value of each topic that could not be decoded. */
+  get warnings(): Iterable<string> {
+    return this.#warnings.values();
   }
 
   /** Sends all records of the source to a scan, until the query is over. */
@@ -85,8 +92,12 @@ export class Feeds {
   }
 
   async *#pages(from: FeedSource, columns: readonly ScanColumn[]): AsyncGenerator<Page, void> {
-    const { topic, source, ranges, keyType, valueType } = from;
-    const needs = { columns: new Set(columns), keyType, valueType, decoder: this.#decoder };
+    const { topic, source, ranges, keyType, valueType, exact } = from;
+    const onUndecoded: PageNeeds['onUndecoded'] = (part, place, reason) => {
+      const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
+      if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
+    };
+    const needs = { columns: new Set(columns), keyType, valueType, exact, onUndecoded, decoder: this.#decoder };
     this.#totalRecords += ranges.reduce((sum, range) => sum + range.to - range.from, 0);
     const sources = ranges.map(
       ({ partition, from, to }) =>
@@ -119,7 +130,7 @@ export class Feeds {
 /** The memory of a page, which is handed over instead of copied. */
 function buffersOf(page: Page): ArrayBuffer[] {
   const arrays = [page.offsets, page.timestamps, page.appendTimes];
-  for (const text of [page.key, page.value, page.headers, page.json])
+  for (const text of [page.key, page.value, page.headers, page.json, page.keyJson])
     arrays.push(
       ...(text === undefined ? [] : ([text.bytes, text.starts, text.lengths] as unknown as Uint8Array<ArrayBuffer>[])),
     );

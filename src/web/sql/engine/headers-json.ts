@@ -32,17 +32,25 @@ export function headersJson(bytes: Buffer, from: number, to: number): string {
   return `{${entries.join(',')}}`;
 }
 
-const SCHEMA_HEADER = Buffer.from('__value_schema_id');
+const SCHEMA_HEADERS = ['__key_schema_id', '__value_schema_id'];
+const NO_HEADERS: readonly SchemaHeader[] = [];
 
-/** The header in which newer serializers name the schema of the value; a copy, since the caller overwrites the headers. */
-export function schemaHeader(bytes: Buffer, from: number, to: number): Uint8Array | undefined {
+export interface SchemaHeader {
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
+/** The headers in which newer serializers name schemas; copies, since the caller overwrites the headers. */
+export function schemaHeaders(bytes: Buffer, from: number, to: number): readonly SchemaHeader[] {
   const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();
+  let found = NO_HEADERS;
   for (let index = 0; index < count && reader.position < to; index++) {
     const [name, value] = [readView(reader, to), readView(reader, to)];
-    if (name !== undefined && SCHEMA_HEADER.equals(name)) return value && Uint8Array.from(value);
+    const key = name?.[0] === 0x5f ? Buffer.from(name).toString() : '';
+    if (value !== undefined && SCHEMA_HEADERS.includes(key)) found = [...found, { key, value: Uint8Array.from(value) }];
   }
-  return undefined;
+  return found;
 }
 
 function readView(reader: VarintCursor, to: number): Uint8Array | undefined {

@@ -2,7 +2,7 @@ import type { FromDuck } from '../duck/types.ts';
 import { type Bounds, fromLeaves } from './bounds.ts';
 import type { Feeds } from './feeds.ts';
 import type { EngineParts } from './parts.ts';
-import { constantOf, type Syntax, type SyntaxNode, serialized, visit } from './syntax.ts';
+import { constantOf, isFilled, type Syntax, type SyntaxNode, serialized, visit } from './syntax.ts';
 import type { TopicView } from './views.ts';
 
 /** Below this many offsets a whole topic is read as fast as its end is found. */
@@ -69,6 +69,7 @@ function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
     return undefined;
   const isPlain = (statement['group_expressions'] as readonly unknown[]).length === 0 && statement['having'] == null;
   const [order, limit, ...rest] = statement['modifiers'] as readonly SyntaxNode[];
+  if (statement['aggregate_handling'] !== 'STANDARD_HANDLING' || isFilled(leaf['column_name_alias'])) return undefined;
   if (!isPlain || statement['qualify'] != null || order?.type !== 'ORDER_MODIFIER' || rest.length > 0) return undefined;
   if (limit?.type !== 'LIMIT_MODIFIER') return undefined;
   const [first] = order['orders'] as readonly SyntaxNode[];
@@ -81,9 +82,10 @@ function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
   if (count === undefined || offset === undefined || count + offset < 1 || count + offset > ROWS_MAX) return undefined;
   let isSimple = true;
   visit(statement['select_list'], (node) => {
-    const renames = ['replace_list', 'rename_list'].some(
-      (list) => ((node[list] as unknown[] | undefined)?.length ?? 0) > 0,
-    );
+    const renames = isFilled(node['replace_list']) || isFilled(node['rename_list']);
+    // A record with an empty list has no row.
+    if (/^(unnest|unlist|generate_subscripts|regexp_split_to_table)$/i.test(String(node['function_name'])))
+      isSimple = false;
     const isRenamed = String(node['alias'] ?? '').toLowerCase() === column;
     if (node.class === 'WINDOW' || node.class === 'SUBQUERY' || renames || isRenamed) isSimple = false;
   });

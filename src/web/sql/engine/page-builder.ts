@@ -1,8 +1,10 @@
 import { isUtf8 } from 'node:buffer';
 import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
-import { type Decoder, toJson } from '../../decoding/index.ts';
-import type { Page, ScanColumn, TextType } from '../duck/types.ts';
-import { headersJson, schemaHeader } from './headers-json.ts';
+import { type Decoded, type Decoder, toJson } from '../../decoding/index.ts';
+import type { Page, ScanColumn, TextColumn, TextType } from '../duck/types.ts';
+import { exactJson, MisfitError } from '../types/exact-json.ts';
+import type { FieldType } from '../types/field-type.ts';
+import { headersJson, type SchemaHeader, schemaHeaders } from './headers-json.ts';
 import { TextArena } from './text-arena.ts';
 
 /** A page is given away when it has this many rows or bytes; a single batch may have more. */
@@ -19,12 +21,26 @@ export class NoTextError extends Error {
   }
 }
 
+/** A record does not fit a decimal field. */
+export class NoDecimalError extends Error {
+  readonly partition: number;
+  readonly offset: number;
+  constructor(partition: number, offset: number) {
+    super('a value does not fit its decimal');
+    this.partition = partition;
+    this.offset = offset;
+  }
+}
+
 export interface PageNeeds {
   readonly columns: ReadonlySet<ScanColumn>;
   readonly keyType: TextType;
   readonly valueType: TextType;
-  /** For the column `json`. */
+  /** For the columns `json` and `keyJson`. */
   readonly decoder: Decoder;
+  /** The types of keys and values that have decimals. */
+  readonly exact?: Readonly<Record<'key' | 'value', FieldType | undefined>>;
+  readonly onUndecoded?: (part: 'key' | 'value', place: string, reason: string) => void;
 }
 
 /** Turns the record batches of a partition into columns, without an object for each record. */
@@ -80,7 +96,8 @@ export class PageBuilder {
       ...(columns.has('timestampType') ? { appendTimes } : {}),
       ...(columns.has('key') ? { key: key.column() } : {}),
       ...(columns.has('headers') ? { headers: headers.column() } : {}),
-      ...(columns.has('json') ? { json: (await this.#decoded(draft)).column() } : {}),
+      ...(columns.has('json') ? { json: await this.#decoded(draft, 'value') } : {}),
+      ...(columns.has('keyJson') ? { keyJson: await this.#decoded(draft, 'key') } : {}),
       ...(columns.has('value') ? { value: { bytes: valueBytes, starts: valueStarts, lengths: valueLengths } } : {}),
     };
     return page;
@@ -90,7 +107,8 @@ export class PageBuilder {
     const { columns } = this.#needs;
     const hasJson = columns.has('json');
     const hasValue = columns.has('value') || hasJson;
-    const hasKey = columns.has('key');
+    const hasKeyJson = columns.has('keyJson');
+    const hasKey = columns.has('key') || hasKeyJson;
     const hasHeaders = columns.has('headers');
     const baseOffset = batchHeader.baseOffset(batches, at);
     const baseTimestamp = batchHeader.baseTimestamp(batches, at);
@@ -130,7 +148,7 @@ export class PageBuilder {
           else page.key.add(row, bytes, keyStart, keyStart + keyLength);
         }
         if (hasHeaders) page.headers.addText(row, headersJson(bytes, valueEnd, recordEnd));
-        if (hasJson) page.schemaHeaders[row] = schemaHeader(bytes, valueEnd, recordEnd);
+        if (hasJson || hasKeyJson) page.schemaHeaders[row] = schemaHeaders(bytes, valueEnd, recordEnd);
         page.valueStarts[row] = valueStart;
         page.valueLengths[row] = valueLength;
       }
@@ -143,27 +161,36 @@ export class PageBuilder {
     if (hasValue) page.value = end;
   }
 
-  async #decoded(draft: Draft): Promise<TextArena> {
-    const { rowCount, rowsMax, valueBytes, valueStarts, valueLengths, schemaHeaders } = draft;
-    const json = new TextArena(rowsMax);
-    for (let row = 0; row < rowCount; row++) {
-      const start = valueStarts[row]!;
-      const length = valueLengths[row]!;
-      if (length < 0) {
-        json.addNull(row);
-        continue;
+  async #decoded(draft: Draft, part: 'key' | 'value'): Promise<TextColumn> {
+    const { decoder, exact, onUndecoded } = this.#needs;
+    const { bytes, starts, lengths } =
+      part === 'key'
+        ? draft.key.column()
+        : { bytes: draft.valueBytes, starts: draft.valueStarts, lengths: draft.valueLengths };
+    const type = exact?.[part];
+    const json = new TextArena(draft.rowsMax);
+    for (let row = 0; row < draft.rowCount; row++) {
+      const own = lengths[row]! < 0 ? null : bytes.subarray(starts[row]!, starts[row]! + lengths[row]!);
+      const decoding = decoder[part]({ key: own, value: own, headers: draft.schemaHeaders[row]! });
+      const decoded = decoding instanceof Promise ? await decoding : decoding;
+      const reason = whyUndecoded(decoded);
+      if (reason !== undefined)
+        onUndecoded?.(part, `partition ${this.#partition}, offset ${draft.offsets[row]}`, reason);
+      const { format, value, source } = decoded;
+      try {
+        if (format === 'binary' || format === 'null' || (format === 'empty' && part === 'value')) json.addNull(row);
+        else json.addText(row, type === undefined ? (source ?? toJson(value)) : exactJson(value, type));
+      } catch (error) {
+        throw error instanceof MisfitError ? new NoDecimalError(this.#partition, draft.offsets[row]!) : error;
       }
-      const decoding = this.#needs.decoder.decode(
-        valueBytes.subarray(start, start + length),
-        undefined,
-        schemaHeaders[row],
-      );
-      const { format, value, source } = decoding instanceof Promise ? await decoding : decoding;
-      if (typeof value !== 'object' || format === 'binary') json.addNull(row);
-      else json.addText(row, source ?? toJson(value));
     }
-    return json;
+    return json.column();
   }
+}
+
+function whyUndecoded({ format, value, reason }: Decoded): string | undefined {
+  if (format === 'binary') return reason ?? 'it is binary, or text that is not in UTF-8';
+  return format === 'text' && /^\s*\{\s*"/.test(value as string) ? 'it is no valid JSON' : undefined;
 }
 
 /** A page that grows. */
@@ -178,7 +205,7 @@ class Draft {
   readonly valueBytes: Uint8Array<ArrayBuffer>;
   readonly valueStarts: Int32Array<ArrayBuffer>;
   readonly valueLengths: Int32Array<ArrayBuffer>;
-  readonly schemaHeaders: (Uint8Array | undefined)[] = [];
+  readonly schemaHeaders: (readonly SchemaHeader[])[] = [];
   /** Bytes of `valueBytes` in use. */
   value = 0;
 

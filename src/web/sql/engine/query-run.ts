@@ -1,90 +1,154 @@
 import type { ScanRange } from '../../scan/index.ts';
-import type { FromDuck } from '../duck/types.ts';
-import type { EngineQuery } from '../messages.ts';
-import { queryError, SqlError } from '../sql-error.ts';
-import { type EngineFailure, explainFailure, readFailure, readMismatch } from './failures.ts';
-import { Feeds } from './feeds.ts';
+import type { DuckRun } from '../duck/types.ts';
+import type { EngineQuery, SqlEnd } from '../messages.ts';
+import { SqlError } from '../sql-error.ts';
+import { bareStatement } from '../statement-text.ts';
+import { Adaptation } from './adaptation.ts';
+import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
+import { type EngineFailure, explainFailure, readMismatch } from './failures.ts';
 import { fillTable } from './metadata-tables.ts';
-import type { TypedQuery } from './nested-fields.ts';
-import { readOnlyNewest } from './newest.ts';
-import { NoTextError } from './page-builder.ts';
 import type { EngineParts } from './parts.ts';
+import type { RowOutbox } from './row-outbox.ts';
+import { type Lengthened, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
-import { Views } from './views.ts';
+import { Uses } from './uses.ts';
+import { timestampNames } from './view-columns.ts';
+import { findTopics, type NamedTopic, Views } from './views.ts';
+import { withTimesInUtc } from './zoned-times.ts';
 
 /** Rows if neither the request nor the query has a limit, and for JSON at most. As in the original. */
 const ROWS_DEFAULT = 1_000;
 const JSON_ROWS_MAX = 100_000;
 /** How often a query may start again because a value did not fit its column. */
 const ATTEMPTS_MAX = 100;
-const PROGRESS_MS = 250;
+/** A larger export is computed twice: first without its rows, to find the types. */
+const HELD_BYTES_MAX = 8 * 1024 * 1024;
 const EXPLAIN = /^\s*explain\s+(?:analyze\s+)?/i;
-const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables\s*;?\s*$/i;
+const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
 
-/** One query, from its text to its last row. */
+/**
+ * One query, from its text to its last row. A value that does not fit its column makes it start again with wider types, so no row is sent
+ * before these are certain.
+ */
 export class QueryRun {
   readonly #parts: EngineParts;
-  readonly #query: EngineQuery;
+  #query: EngineQuery;
+  readonly #outbox: RowOutbox;
   readonly #signal: AbortSignal;
   readonly #file: string;
-  readonly #rowsMax: number;
+  readonly #adaptation: Adaptation;
   #syntax!: Syntax;
+  #topics!: ReadonlyMap<string, NamedTopic>;
   /** Of each table, from the first attempt on: the query sees what was there when it began. */
   readonly #ranges = new Map<string, readonly ScanRange[]>();
-  #sentRows = 0;
-  #sentBytes = 0;
-  #hasAllColumns = false;
-  #hasSearchedFields = false;
+  /** Into the text of the query, the last first. */
+  readonly #insertions: Lengthened[] = [];
 
   /** `file` is where a Parquet file is written. */
-  constructor(parts: EngineParts, query: EngineQuery, file: string, signal: AbortSignal) {
+  constructor(parts: EngineParts, query: EngineQuery, outbox: RowOutbox, file: string, signal: AbortSignal) {
+    const sql = bareStatement(query.sql);
     this.#parts = parts;
-    this.#query = SHOW_TABLES.test(query.sql)
-      ? { ...query, sql: 'select topic as name from chronik.topics order by topic' }
-      : query;
+    this.#query = {
+      ...query,
+      sql: SHOW_TABLES.test(sql) ? 'select topic as name from chronik.topics order by topic' : sql,
+    };
+    this.#outbox = outbox;
     this.#file = file;
     this.#signal = signal;
-    this.#rowsMax = query.rowsMax ?? Number.POSITIVE_INFINITY;
+    this.#adaptation = new Adaptation(parts, signal);
   }
 
-  /** Sends columns and rows. Returns how many, and whether there were more. Throws SqlError, KafkaError and others. */
-  async run(): Promise<{ readonly rowCount: number; readonly isTruncated: boolean }> {
+  /** Sends warnings, columns and rows. Returns how many, and whether there were more. Throws SqlError, KafkaError and others. */
+  async run(): Promise<SqlEnd> {
     const { send } = this.#parts;
-    const { sql } = this.#query;
+    const { format, bytesMax } = this.#query;
     // Tells that the engine has started, which takes longer than most queries.
     send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
-    this.#syntax = await this.#parse(sql);
+    this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
-    for (let attempt = 1; ; attempt++) {
+    this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
+    const isExport = format === 'csv' || format === 'ndjson';
+    if (isExport && this.#topics.size === 0) return this.#stream();
+    const held = await this.#settle(format, { heldBytesMax: isExport ? HELD_BYTES_MAX : bytesMax });
+    if (held === 'too large' && !isExport) throw tooLarge(bytesMax);
+    const result = held === 'too large' ? ((await this.#settle('none', { heldBytesMax: 0 })) as Result) : held;
+    if (result.warnings.length > 0) send({ kind: 'warnings', warnings: result.warnings });
+    if (held === 'too large') return this.#stream();
+    if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
+    await this.#outbox.sendAll(held.pieces);
+    return { rowCount: held.rowCount, isTruncated: held.isTruncated };
+  }
+
+  async #stream(): Promise<SqlEnd> {
+    const { rowCount, isTruncated } = (await this.#settle(this.#query.format, { outbox: this.#outbox })) as Result;
+    return { rowCount, isTruncated };
+  }
+
+  /** Makes attempts until one has types that all its values fit. */
+  async #settle(format: DuckRun['format'], target: RowTarget): Promise<Result | 'too large'> {
+    for (let count = 1; ; count++) {
       this.#signal.throwIfAborted();
+      await this.#convertTimes();
+      const syntax = this.#syntax;
       const views = new Views(this.#parts, this.#ranges);
       try {
-        const typed = await views.create(sql, this.#syntax, this.#hasAllColumns, this.#signal);
-        const outcome = await this.#execute(views, typed.sql);
-        if (!('type' in outcome)) return outcome;
-        const canGoOn = attempt < ATTEMPTS_MAX && (await this.#adapt(views, outcome));
-        if (!canGoOn) throw await this.#explain(views, typed, outcome);
+        const uses = new Uses(syntax.statement, syntax.hasHiddenUses, format === 'parquet');
+        await views.create(this.#topics, syntax, uses, this.#adaptation.concessions);
+        const { sql, parameters } = this.#query;
+        const run = { sql, parameters, format, rowsMax: this.#rowsMax(), file: this.#file };
+        const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);
+        if (outcome === 'too large' || !('type' in outcome)) return outcome;
+        const lengthened = 'outbox' in target ? undefined : withFullName(sql, syntax.statement, outcome);
+        if (lengthened !== undefined && count < ATTEMPTS_MAX) {
+          this.#insertions.unshift(lengthened);
+          await this.#rewrite(lengthened.sql);
+          continue;
+        }
+        const canGoOn = count < ATTEMPTS_MAX && (await this.#adaptation.adapt(outcome, views, syntax));
+        if (!canGoOn || 'outbox' in target) throw await this.#explain(outcome);
       } finally {
         await views.drop();
       }
     }
   }
 
-  #parse(sql: string): Promise<Syntax> {
+  #parse(): Promise<Syntax> {
     return parseQuery(
       this.#parts.duck,
-      sql.replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length)),
+      this.#query.sql.replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length)),
     );
   }
 
-  async #explain(views: Views, typed: TypedQuery, failure: EngineFailure): Promise<SqlError> {
-    const fields = [...views.byId.values()].flatMap(({ table }) => table.fieldColumns().map(({ name }) => name));
-    const columns = views.byId.size === 0 ? [] : [...new Set([...fields, ...RECORD_COLUMNS])];
-    const tables = await this.#parts.catalog.topicNames();
-    const { position, ...explained } = explainFailure(failure, typed.sql, tables, columns);
-    const place = position === undefined ? {} : { position: typed.originalPosition(position) };
-    return new SqlError({ ...explained, ...place });
+  async #convertTimes(): Promise<void> {
+    const names = new Set(['_timestamp', ...[...this.#topics.values()].flatMap(({ table }) => timestampNames(table))]);
+    const { sql, parameters } = withTimesInUtc(this.#query, this.#syntax.statement, names);
+    this.#query = { ...this.#query, parameters };
+    if (sql !== this.#query.sql) await this.#rewrite(sql);
+  }
+
+  async #rewrite(sql: string): Promise<void> {
+    this.#query = { ...this.#query, sql };
+    this.#syntax = await this.#parse();
+    this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
+  }
+
+  async #explain(failure: EngineFailure): Promise<SqlError> {
+    if (readMismatch(failure) !== undefined) {
+      const message = 'the types of the columns have changed while the query was running';
+      return new SqlError({ status: 409, type: 'QueryError', message, hint: 'run it again' });
+    }
+    const fields = [...this.#topics.values()].flatMap(({ table }) => [...table.columnNames().values()]);
+    const columns = this.#topics.size === 0 ? [] : [...new Set([...fields, ...RECORD_COLUMNS])];
+    const found = explainFailure(failure, this.#query.sql, await this.#parts.catalog.topicNames(), columns);
+    let { position } = found;
+    for (const each of this.#insertions)
+      if (position !== undefined && position > each.position) position = Math.max(each.position, position - each.added);
+    const explained = { ...found, position };
+    const searched = this.#adaptation.searchedRecords?.toLocaleString('en-US');
+    if (searched === undefined) return new SqlError(explained);
+    const limit = `only the newest ${searched} records were searched for fields; _decoded_value->>'name' reads any of them`;
+    return new SqlError({ ...explained, hint: [explained.hint, limit].filter(Boolean).join('\n') });
   }
 
   async #fillMetadataTables(): Promise<void> {
@@ -93,101 +157,11 @@ export class QueryRun {
     for (const name of new Set(names.map((each) => each.name.toLowerCase()))) await fillTable(name, kafka, duck);
   }
 
-  /** Runs the query once. */
-  async #execute(views: Views, sql: string): Promise<{ rowCount: number; isTruncated: boolean } | EngineFailure> {
-    const { duck, decoder, send } = this.#parts;
-    const over = new AbortController();
-    const feeds = new Feeds(decoder, duck, AbortSignal.any([over.signal, this.#signal]));
-    const interrupt = (): void => duck.interrupt();
-    this.#signal.addEventListener('abort', interrupt, { once: true });
-    const [view, ...others] = views.byId.values();
-    if (view !== undefined && others.length === 0) {
-      const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
-      await readOnlyNewest(syntax, view, this.#parts, feeds);
-    }
-    const outcome = Promise.withResolvers<{ rowCount: number; isTruncated: boolean } | EngineFailure>();
-    duck.onMessage = (message: FromDuck) => {
-      if (message.kind === 'scan') void feeds.feed(views.byId.get(message.table)!, message.columns, message.port);
-      else if (message.kind === 'columns') send(message);
-      else if (message.kind === 'rows') {
-        this.#sentRows += message.rowCount;
-        this.#sentBytes += message.bytes.length;
-        send(message);
-        if (this.#sentBytes > this.#query.bytesMax) outcome.reject(tooLarge(this.#query.bytesMax));
-      } else if (message.kind === 'end') outcome.resolve(message);
-      else if (message.kind === 'failed') outcome.resolve(readFailure(message.error, message.prefixBytes));
-    };
-    const timer = setInterval(() => send({ kind: 'progress', progress: feeds.progress }), PROGRESS_MS);
-    try {
-      const { parameters, format } = this.#query;
-      const run = {
-        sql,
-        parameters,
-        format,
-        rowsMax: this.#effectiveRowsMax(),
-        skipRows: this.#sentRows,
-        file: this.#file,
-      };
-      duck.run({ kind: 'run', run });
-      const result = await outcome.promise;
-      this.#signal.throwIfAborted();
-      if ('type' in result && feeds.failure !== undefined) {
-        if (!(feeds.failure instanceof NoTextError)) throw feeds.failure;
-        const table = [...views.byId.values()].find(({ topic }) => topic === feeds.failedTopic)!.table;
-        if (feeds.failure.column === 'key') table.keyType = 'BLOB';
-        else table.valueType = 'BLOB';
-        return { type: 'NoText', message: feeds.failure.message };
-      }
-      return result;
-    } catch (error) {
-      duck.interrupt();
-      throw error;
-    } finally {
-      clearInterval(timer);
-      this.#signal.removeEventListener('abort', interrupt);
-      over.abort();
-      send({ kind: 'progress', progress: feeds.progress });
-    }
-  }
-
-  #effectiveRowsMax(): number {
-    const { format, rowsMax } = this.#query;
-    if (format !== 'json' && format !== 'cells') return this.#rowsMax;
+  #rowsMax(): number {
+    const { format, rowsMax, sql } = this.#query;
+    // The limit of a query does not count the rows of its plan.
+    if (EXPLAIN.test(sql)) return Number.POSITIVE_INFINITY;
+    if (format !== 'json' && format !== 'cells') return rowsMax ?? Number.POSITIVE_INFINITY;
     return Math.min(rowsMax ?? this.#syntax.limit ?? ROWS_DEFAULT, JSON_ROWS_MAX);
   }
-
-  /** Learns from a failure. False if the query can't do better with that. */
-  async #adapt(views: Views, failure: EngineFailure): Promise<boolean> {
-    const topics = [...views.byId.values()];
-    if (failure.type === 'NoText') return true;
-    const mismatch = readMismatch(failure);
-    if (mismatch !== undefined) {
-      const { table, columns } = views.byId.get(mismatch.view)!;
-      const { path, type } = columns[mismatch.column]!;
-      await this.#parts.catalog.learnAround(table, mismatch.partition, mismatch.offset, this.#signal);
-      if (table.typeOf(path) === type) table.widen(path);
-      return true;
-    }
-    if (failure.message.startsWith('Malformed JSON') && topics.some(({ table }) => !table.isMixed)) {
-      for (const { table } of topics) table.isMixed = true;
-      return true;
-    }
-    if (failure.subtype !== 'COLUMN_NOT_FOUND') return false;
-    if (!this.#hasAllColumns) {
-      this.#hasAllColumns = true;
-      return true;
-    }
-    if (this.#hasSearchedFields) return false;
-    this.#hasSearchedFields = true;
-    for (const { table } of topics) await this.#parts.catalog.searchFields(table, this.#signal);
-    return true;
-  }
-}
-
-function tooLarge(bytesMax: number): SqlError {
-  const message = `the result is larger than ${Math.round(bytesMax / 1024 / 1024)} MB`;
-  return queryError(message, {
-    type: 'ResultTooLarge',
-    hint: 'select fewer columns or rows, or ask for NDJSON, CSV or Parquet',
-  });
 }

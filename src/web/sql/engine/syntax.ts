@@ -1,3 +1,4 @@
+import { Decimal } from '../../decoding/index.ts';
 import { queryError } from '../sql-error.ts';
 import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';
@@ -26,6 +27,12 @@ export interface Syntax {
   readonly words: ReadonlySet<string>;
   /** It may use columns that it does not name. */
   readonly hasStar: boolean;
+  /** It uses columns without a name or a star: whole rows, by position, or in a natural join. */
+  readonly hasHiddenUses: boolean;
+  /** A star leaves columns out or changes them. */
+  readonly choosesColumns: boolean;
+  /** DESCRIBE or SUMMARIZE. */
+  readonly isDescription: boolean;
   /** Names that stand for a part of the query (WITH), in small letters. */
   readonly parts: ReadonlySet<string>;
   /** The LIMIT of the whole query, if it is a number. */
@@ -60,7 +67,7 @@ const TABLE_FUNCTIONS = [
 /** Parses a query. Throws SqlError for mistakes, and for all that is no query. */
 export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax> {
   const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
-  const parsed = JSON.parse(text!) as Serialized;
+  const parsed = JSON.parse(text!, keepDigits as never) as Serialized;
   if (parsed.error) {
     // DuckDB's word for statements that are no queries.
     if (parsed.error_type === 'not implemented') {
@@ -78,6 +85,12 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
   if (first === undefined) throw queryError('there is no query');
   if (others.length > 0) throw queryError('only one query at a time: there is something after the semicolon');
   return readSyntax(first.node);
+}
+
+/** A part of the tree may become a statement again, whose constants must be the same. */
+function keepDigits(key: string, value: unknown, { source }: { readonly source: string }): unknown {
+  const isChanged = typeof value === 'number' && key !== 'query_location' && String(value) !== source;
+  return isChanged ? new Decimal(source) : value;
 }
 
 function hintFor(sql: string, position: number | undefined): string | undefined {
@@ -98,6 +111,9 @@ function readSyntax(statement: SyntaxNode): Syntax {
   const parts = new Set<string>();
   const wholeRows: string[] = [];
   let hasStar = false;
+  let hasHiddenUses = false;
+  let choosesColumns = false;
+  let isDescription = false;
   visit(statement, (node) => {
     for (const value of Object.values(node)) if (typeof value === 'string') words.add(value.toLowerCase());
     if (node.type === 'BASE_TABLE') {
@@ -105,7 +121,12 @@ function readSyntax(statement: SyntaxNode): Syntax {
       tables.push({ schema: String(node['schema_name']), name, alias: String(node['alias']) || name, node });
     }
     if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
-    if (node.class === 'STAR' || node['ref_type'] === 'NATURAL' || node.type === 'PIVOT') hasStar = true;
+    if (node.type === 'SHOW_REF') isDescription = true;
+    if (node.class === 'STAR') hasStar = true;
+    if (node['columns'] === true || (node.class === 'STAR' && node['expr'] != null)) choosesColumns = true;
+    const isByPosition =
+      node.class === 'POSITIONAL_REFERENCE' || (node.type === 'BASE_TABLE' && isFilled(node['column_name_alias']));
+    if (isByPosition || node['ref_type'] === 'NATURAL' || node.type === 'PIVOT') hasHiddenUses = true;
     const columns = node['column_names'];
     if (Array.isArray(columns) && columns.length === 1) wholeRows.push(String(columns[0]).toLowerCase());
     for (const list of Object.values(node))
@@ -117,8 +138,24 @@ function readSyntax(statement: SyntaxNode): Syntax {
   if (
     tables.some(({ alias, name }) => wholeRows.includes(alias.toLowerCase()) || wholeRows.includes(name.toLowerCase()))
   )
-    hasStar = true;
-  return { statement, tables, words, hasStar, parts, limit: limitOf(statement) };
+    hasHiddenUses = true;
+  hasStar ||= hasHiddenUses;
+  choosesColumns ||= words.has('_topic');
+  return {
+    statement,
+    tables,
+    words,
+    hasStar,
+    hasHiddenUses,
+    choosesColumns,
+    isDescription,
+    parts,
+    limit: limitOf(statement),
+  };
+}
+
+export function isFilled(list: unknown): boolean {
+  return Array.isArray(list) && list.length > 0;
 }
 
 function checkTableFunction(node: SyntaxNode): void {
@@ -143,8 +180,9 @@ function limitOf(statement: SyntaxNode): number | undefined {
 /** The number that an expression is; undefined if it is something else. */
 export function constantOf(expression: SyntaxNode | null | undefined): number | undefined {
   if (expression?.type !== 'VALUE_CONSTANT') return undefined;
-  const { value } = expression['value'] as { readonly value?: unknown };
-  return typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
+  const { value, type } = expression['value'] as { readonly value?: unknown; readonly type: { readonly id: string } };
+  // The value of a decimal is its digits without the point.
+  return type.id !== 'DECIMAL' && typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
 }
 
 /** A syntax tree as the engine reads it. Without the places in the text, some of which JavaScript's numbers can't hold. */

@@ -1,20 +1,29 @@
 import { isUtf8 } from 'node:buffer';
-import { batchRecords, eachRecord } from '../../../client/index.ts';
-import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
-import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
+import type { KafkaRecord } from '../../../protocol/index.ts';
+import type { SchemaSource } from '../../api/index.ts';
+import type { Decoded, Decoder } from '../../decoding/index.ts';
 import type { TextType } from '../duck/types.ts';
-import { commonType, type FieldType, typeOfValue } from './field-types.ts';
+import { declaredType } from '../types/declared.ts';
+import {
+  commonType,
+  DOUBLE,
+  FIELDS_MAX,
+  type FieldType,
+  isPossibleName,
+  JSON_TEXT,
+  MIXED,
+  NULL,
+  partsOf,
+  withPart,
+} from '../types/field-type.ts';
+import { fitValue, isObject } from '../types/fit-value.ts';
+import { type Check, sqlNames } from './typed-values.ts';
 
-/** Fields beyond these have no column of their own. */
-const FIELDS_MAX = 500;
-const NESTED_FIELDS_MAX = 2_000;
-/** Of nested fields that have a type. */
-const DEPTH_MAX = 4;
-/** Between the names of nested fields. */
-const SEPARATOR = '\0';
-/** Of one partition in a sample. */
-const SAMPLE_BYTES = 4 * 1024 * 1024;
+/** Of all types of a topic. The engine needs longer and longer to plan a query with more. */
+const PARTS_MAX = 3_000;
+
+export const DECODED_KEY = '_decoded_key';
+export const DECODED_VALUE = '_decoded_value';
 
 /** The columns that every topic has. */
 export const RECORD_COLUMNS = [
@@ -28,99 +37,145 @@ export const RECORD_COLUMNS = [
   '_topic',
 ] as const;
 
-export interface FieldColumn {
-  /** Names of the fields that lead to it: one for those of the value itself. */
-  readonly path: readonly string[];
-  /** The field's name, with a number if another column has it already; the engine does not tell capitals from small letters. */
-  readonly name: string;
-  readonly type: FieldType;
-}
-
-/** What is known about the values of a topic. It only ever becomes wider. */
+/** What is known about the records of a topic. It only ever becomes wider. */
 export class TopicTable {
   readonly topic: string;
   readonly topicId: string;
   keyType: TextType = 'VARCHAR';
   valueType: TextType = 'VARCHAR';
-  /** Values have another format than JSON or text. */
+  /** The engine can't read the values by itself: some are no JSON, or have decimals. */
   isDecoded = false;
-  /** Some values are no JSON. */
-  isMixed = false;
+  /** Some fields have no column. */
+  hasMoreFields = false;
+  /** Some keys can only be read when they are decoded. */
+  hasEncodedKeys = false;
+  /** The same for values without fields, such as an Avro string. */
+  hasEncodedScalars = false;
+  key: FieldType = NULL;
+  /** Of the whole value; null while all are objects. */
+  value: FieldType = NULL;
+  readonly fields = new Map<string, FieldType>();
+  /** Counts the changes. */
+  version = 0;
   sampledMs = Number.NEGATIVE_INFINITY;
-  readonly #fields = new Map<string, FieldType | undefined>();
+  readonly #decoder: Decoder;
+  readonly #schemas: SchemaSource;
+  readonly #declared = new Set<string>();
 
-  constructor(topic: string, topicId: string) {
+  constructor(topic: string, topicId: string, decoder: Decoder, schemas: SchemaSource) {
     this.topic = topic;
     this.topicId = topicId;
+    this.#decoder = decoder;
+    this.#schemas = schemas;
   }
 
-  /** Columns for the fields of the values. A field that was always null is text. */
-  fieldColumns(): FieldColumn[] {
-    const names = new Set<string>(RECORD_COLUMNS);
-    const fields = [...this.#fields].filter(([key]) => !key.includes(SEPARATOR));
-    return fields.map(([field, type = 'VARCHAR']) => {
-      let name = field;
-      for (let number = 2; names.has(name.toLowerCase()); number++) name = `${field}_${number}`;
-      names.add(name.toLowerCase());
-      return { path: [field], name, type };
-    });
+  /** The names of the columns, by those of the fields. */
+  columnNames(): Map<string, string> {
+    return sqlNames(this.fields.keys(), [...RECORD_COLUMNS, DECODED_KEY, DECODED_VALUE]);
   }
 
-  typeOf(path: readonly string[]): FieldType | undefined {
-    return this.#fields.get(path.join(SEPARATOR));
-  }
-
-  /** For a value that no sample explains: 1.0 is an integer for JavaScript, but not for the engine. */
-  widen(path: readonly string[]): void {
-    this.#fields.set(path.join(SEPARATOR), this.typeOf(path) === 'BIGINT' ? 'DOUBLE' : 'VARCHAR');
-  }
-
-  /** Looks at the first records of some ranges. */
-  async sample(source: ScanSource, ranges: readonly ScanRange[], decoder: Decoder, signal: AbortSignal): Promise<void> {
-    const read = ranges.map((range) => this.#firstRecords(source, range, signal));
-    for (const records of await Promise.all(read)) for (const record of records) await this.#learn(record, decoder);
-  }
-
-  async #firstRecords(
-    source: ScanSource,
-    { partition, from, to }: ScanRange,
-    signal: AbortSignal,
-  ): Promise<KafkaRecord[]> {
-    const found: KafkaRecord[] = [];
-    let bytes = 0;
-    for await (const batches of readBatches(source, { topic: this.topic, partition }, from, to, signal)) {
-      for (const at of iterateBatches(batches)) {
-        for (const record of eachRecord(batchRecords(batches, at, from, to))) {
-          if (bytes > SAMPLE_BYTES) break;
-          bytes += record.value?.length ?? 0;
-          found.push(record);
-        }
-      }
-      if (bytes > SAMPLE_BYTES) break;
+  /** Makes the types so wide that the records fit. `wanted` are names in small letters that get a column also beyond the limit. */
+  async learn(records: readonly KafkaRecord[], wanted?: ReadonlySet<string>): Promise<void> {
+    const { version } = this;
+    for (const record of records) {
+      if (record.key !== null) await this.#learnKey(record);
+      if (record.value !== null && record.value.length > 0) await this.#learnValue(record, wanted);
     }
-    return found;
+    if (this.version === version) return;
+    const sizes = [...this.fields].map(([name, type]) => ({ name, size: [...partsOf(type)].length }));
+    let total = sizes.reduce((sum, { size }) => sum + size, 0);
+    for (const { name, size } of sizes.sort((a, b) => b.size - a.size)) {
+      if (total <= PARTS_MAX || size === 1) break;
+      this.fields.set(name, JSON_TEXT);
+      total -= size - 1;
+    }
+    for (const root of ['key', 'value'] as const)
+      if ([...partsOf(this[root])].length > PARTS_MAX) this[root] = JSON_TEXT;
   }
 
-  async #learn(record: KafkaRecord, decoder: Decoder): Promise<void> {
-    const { key, value } = record;
-    if (key !== null && !isUtf8(key)) this.keyType = 'BLOB';
-    if (value === null || value.length === 0) return;
-    if (!isUtf8(value)) this.valueType = 'BLOB';
-    const { format, value: decoded } = await decoder.value(record);
-    if (format === 'text' || format === 'binary') this.isMixed = true;
-    else if (format !== 'json') this.isDecoded = true;
-    this.#learnFields(decoded, '', 1);
+  /** For a value that fits its type in JavaScript, but not in the engine, such as the integer 1.0. */
+  widen({ root, path }: Check): void {
+    const wider = (type: FieldType): FieldType => {
+      if (type.kind === 'integer') return commonType(type, DOUBLE);
+      // The engine takes more for JSON than the decoder does, and the first of two fields with one name.
+      return root === 'key' || this.isDecoded ? MIXED : type;
+    };
+    const [field, ...rest] = path;
+    const old = this.fields.get(field ?? '') ?? NULL;
+    if (root === 'key') this.key = withPart(this.key, path, wider);
+    else if (typeof field === 'string' && this.fields.has(field)) {
+      let isChanged = false;
+      const type = withPart(old, rest, (part) => {
+        isChanged = wider(part) !== part;
+        return wider(part);
+      });
+      this.fields.set(field, type);
+      if (!isChanged) this.isDecoded = true;
+    } else if (!this.isDecoded) this.isDecoded = true;
+    else if (this.value.kind !== 'null' && this.value !== MIXED) this.value = withPart(this.value, path, wider);
+    else this.hasMoreFields = true;
   }
 
-  #learnFields(value: unknown, prefix: string, depth: number): void {
-    if (typeof value !== 'object' || value === null || Array.isArray(value) || value instanceof Uint8Array) return;
-    for (const [field, each] of Object.entries(value)) {
-      const key = prefix + field;
-      if (field === '' || field.includes(SEPARATOR)) continue;
-      if (!this.#fields.has(key) && this.#fields.size >= (depth === 1 ? FIELDS_MAX : NESTED_FIELDS_MAX)) continue;
-      const type = typeOfValue(each);
-      this.#fields.set(key, commonType(this.#fields.get(key), type));
-      if (type === 'JSON' && depth < DEPTH_MAX) this.#learnFields(each, key + SEPARATOR, depth + 1);
+  async #learnKey(record: KafkaRecord): Promise<void> {
+    if (!isUtf8(record.key!)) this.#set('keyType', 'BLOB');
+    const decoded = await this.#decoder.key(record);
+    if (!hasValue(decoded)) return;
+    if (isEncoded(decoded)) this.#set('hasEncodedKeys', true);
+    const declared = await this.#newDeclaration('key', decoded);
+    this.#set('key', fitValue(commonType(this.key, declared), decoded.value));
+  }
+
+  async #learnValue(record: KafkaRecord, wanted: ReadonlySet<string> | undefined): Promise<void> {
+    if (!isUtf8(record.value!)) this.#set('valueType', 'BLOB');
+    const decoded = await this.#decoder.value(record);
+    if (decoded.format !== 'json') this.#set('isDecoded', true);
+    if (!hasValue(decoded)) return;
+    const { value } = decoded;
+    const declared = await this.#newDeclaration('value', decoded);
+    if (declared.kind === 'struct')
+      for (const [name, type] of declared.fields) this.#change(name, (old) => commonType(old, type), wanted);
+    if (isObject(value)) {
+      for (const [name, each] of Object.entries(value)) this.#change(name, (old) => fitValue(old, each), wanted);
+      if (this.value.kind !== 'null') this.#set('value', MIXED);
+    } else {
+      if (isEncoded(decoded) && value !== null) this.#set('hasEncodedScalars', true);
+      this.#set('value', this.fields.size > 0 ? MIXED : fitValue(commonType(this.value, declared), value));
     }
   }
+
+  /** What the schema of a key or value says, when it is first met. */
+  async #newDeclaration(root: string, { schemaId, type }: Decoded): Promise<FieldType> {
+    const name = `${root} ${schemaId} ${type}`;
+    if (schemaId === null || this.#declared.has(name)) return NULL;
+    const schema = await this.#schemas.byId(schemaId);
+    this.#declared.add(name);
+    return schema === undefined ? NULL : declaredType(schema, type);
+  }
+
+  #change(name: string, change: (old: FieldType) => FieldType, wanted: ReadonlySet<string> | undefined): void {
+    const old = this.fields.get(name);
+    const hasRoom = (): boolean => this.fields.size < FIELDS_MAX || wanted?.has(name.toLowerCase()) === true;
+    if (old === undefined && !(hasRoom() && isPossibleName(name))) {
+      this.#set('hasMoreFields', true);
+      return;
+    }
+    const type = change(old ?? NULL);
+    if (type === old) return;
+    this.fields.set(name, type);
+    this.version++;
+  }
+
+  #set<Name extends keyof TopicTable>(name: Name, value: this[Name]): void {
+    if (this[name] === value) return;
+    this[name] = value;
+    this.version++;
+  }
+}
+
+export function hasValue({ format }: Decoded): boolean {
+  return format !== 'binary' && format !== 'null';
+}
+
+function isEncoded({ format }: Decoded): boolean {
+  return format !== 'json' && format !== 'text' && format !== 'empty';
 }

@@ -1,93 +1,123 @@
 import type { ScanRange } from '../../scan/index.ts';
 import type { ScanTable } from '../duck/types.ts';
 import { queryError } from '../sql-error.ts';
+import { type FieldType, hasDecimals } from '../types/field-type.ts';
 import { type Bounds, boundsOf, NO_BOUNDS } from './bounds.ts';
-import type { Catalog } from './catalog.ts';
-import type { DuckThread } from './duck-thread.ts';
 import type { FeedSource } from './feeds.ts';
-import { type NamedTopic, type TypedQuery, typeNestedFields } from './nested-fields.ts';
 import type { EngineParts } from './parts.ts';
-import type { Syntax } from './syntax.ts';
-import type { FieldColumn, TopicTable } from './topic-table.ts';
-import { identifier, topicView } from './topic-view.ts';
+import type { Syntax, TableReference } from './syntax.ts';
+import type { TopicTable } from './topic-table.ts';
+import { topicView } from './topic-view.ts';
+import { type Check, identifier, TypedValues } from './typed-values.ts';
+import type { Uses } from './uses.ts';
+import { ColumnChoice, type Concessions } from './view-columns.ts';
 
 /** Schemas of the engine itself. */
 const OWN_SCHEMAS = new Set(['chronik', 'main', 'temp', 'system', 'memory', 'information_schema', 'pg_catalog']);
 
-/** A topic under the name that a query has for it. */
+/** A topic under one of the names that a query has for it. */
+export interface NamedTopic {
+  readonly table: TopicTable;
+  readonly references: readonly TableReference[];
+}
+
+/** A topic in one attempt of a query. */
 export interface TopicView extends FeedSource {
   readonly table: TopicTable;
   readonly bounds: Bounds;
-  /** Those that the query may use. */
-  readonly columns: readonly FieldColumn[];
+  readonly columns: ColumnChoice;
+  readonly checks: readonly Check[];
+}
+
+/** The topics that a query reads, by the names of their views. */
+export async function findTopics(
+  { tables, isDescription }: Syntax,
+  { catalog }: EngineParts,
+  signal: AbortSignal,
+): Promise<Map<string, NamedTopic>> {
+  const byName = Map.groupBy(
+    tables.filter(({ schema }) => !OWN_SCHEMAS.has(schema.toLowerCase())),
+    ({ schema, name }) => viewName(schema, name).toLowerCase(),
+  );
+  const found = new Map<string, NamedTopic>();
+  const nameOf = ([{ schema, name } = tables[0]!]: readonly TableReference[]): string =>
+    schema === '' ? name : `${schema}.${name}`;
+  await catalog.expect([...byName.values()].map(nameOf));
+  for (const [key, references] of byName) {
+    const topic = await catalog.find(nameOf(references));
+    if (topic === undefined) continue;
+    const { name } = references[0]!;
+    if (references.some((each) => each.name !== name && each.name === topic.name))
+      throw queryError(`${name} and ${topic.name} can't be used in one query, as they differ only in capitals`);
+    found.set(key, { table: await catalog.table(topic, isDescription, signal), references });
+  }
+  return found;
 }
 
 /** The topics that a query reads, as views of the engine. */
 export class Views {
   readonly byId = new Map<number, TopicView>();
-  readonly #duck: DuckThread;
-  readonly #catalog: Catalog;
-  readonly #findSource: EngineParts['findSource'];
+  readonly #parts: EngineParts;
   readonly #ranges: Map<string, readonly ScanRange[]>;
   readonly #names: string[] = [];
 
   /** `ranges` keeps what is read of each table, for the next attempt. */
-  constructor(
-    { duck, catalog, findSource }: Pick<EngineParts, 'duck' | 'catalog' | 'findSource'>,
-    ranges: Map<string, readonly ScanRange[]>,
-  ) {
+  constructor(parts: EngineParts, ranges: Map<string, readonly ScanRange[]>) {
+    this.#parts = parts;
     this.#ranges = ranges;
-    this.#findSource = findSource;
-    this.#duck = duck;
-    this.#catalog = catalog;
   }
 
-  /**
-   * Makes the views of a query, and returns the query as it has to run with them. `hasAllColumns`: also those that it does not seem to
-   * name.
-   */
-  async create(sql: string, syntax: Syntax, hasAllColumns: boolean, signal: AbortSignal): Promise<TypedQuery> {
-    const { statement, tables, words, hasStar } = syntax;
-    const byName = Map.groupBy(
-      tables.filter(({ schema }) => !OWN_SCHEMAS.has(schema.toLowerCase())),
-      ({ schema, name }) => viewName(schema, name).toLowerCase(),
-    );
+  async create(
+    topics: ReadonlyMap<string, NamedTopic>,
+    syntax: Syntax,
+    uses: Uses,
+    concessions: Concessions,
+  ): Promise<void> {
+    const { duck, catalog, findSource } = this.#parts;
     const scanTables: ScanTable[] = [];
     const statements: string[] = [];
-    const topics: NamedTopic[] = [];
-    for (const [key, references] of byName) {
-      const { schema, name } = references[0]!;
-      const topic = await this.#catalog.find(schema === '' ? name : `${schema}.${name}`);
-      if (topic === undefined) continue;
-      if (references.some((each) => each.name !== name && each.name === topic.name))
-        throw queryError(`${name} and ${topic.name} can't be used in one query, as they differ only in capitals`);
-      const table = await this.#catalog.table(topic, signal);
-      const bounds = references.length === 1 ? await boundsOf(statement, references[0]!, this.#duck) : NO_BOUNDS;
-      const ranges = this.#ranges.get(key) ?? (await this.#catalog.ranges(topic.name, bounds));
+    for (const [key, { table, references }] of topics) {
+      const { topic, keyType, valueType } = table;
+      const bounds = references.length === 1 ? await boundsOf(syntax.statement, references[0]!, duck) : NO_BOUNDS;
+      const ranges = this.#ranges.get(key) ?? (await catalog.ranges(topic, bounds));
       this.#ranges.set(key, ranges);
-      const all = table.fieldColumns();
-      const columns = hasStar || hasAllColumns ? [...all] : all.filter((each) => words.has(each.name.toLowerCase()));
       const id = this.byId.size + 1;
-      const { keyType, valueType } = table;
-      const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-      const source = await this.#findSource(topic.name);
-      this.byId.set(id, { topic: topic.name, bounds, source, ranges, keyType, valueType, table, columns });
-      scanTables.push({ id, keyType, valueType, recordsEstimate });
-      // The view has those so far; nested fields follow, as parts of the query.
-      for (const { node, alias } of references) topics.push({ node, alias, id, table, columns });
-      const view = viewName(schema, name);
+      const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
+      const exact = { key: exactType(table.key), value: exactType(value) };
+      table.isDecoded ||= exact.value !== undefined;
+      const columns = new ColumnChoice(table, syntax, uses, concessions);
+      const typed = new TypedValues(id);
+      const { schema, name } = references[0]!;
       if (schema !== '') statements.push(`create schema if not exists ${identifier(schema)}`);
-      statements.push(topicView(view, id, table, columns));
-      this.#names.push(view);
+      statements.push(topicView(viewName(schema, name), id, table, columns, typed));
+      this.#names.push(viewName(schema, name));
+      const source = await findSource(topic);
+      this.byId.set(id, {
+        topic,
+        bounds,
+        source,
+        ranges,
+        keyType,
+        valueType,
+        exact,
+        table,
+        columns,
+        checks: typed.checks,
+      });
+      const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+      scanTables.push({ id, keyType, valueType, recordsEstimate });
     }
-    this.#duck.setTables(scanTables);
-    for (const each of statements) await this.#duck.ask(each);
-    return typeNestedFields(sql, syntax, topics);
+    duck.setTables(scanTables);
+    for (const each of statements) await duck.ask(each);
   }
 
   async drop(): Promise<void> {
-    for (const name of this.#names) await this.#duck.ask(`drop view if exists ${name}`);
+    for (const name of this.#names) await this.#parts.duck.ask(`drop view if exists ${name}`);
   }
+}
+
+function exactType(type: FieldType): FieldType | undefined {
+  return hasDecimals(type) ? type : undefined;
 }
 
 function viewName(schema: string, name: string): string {

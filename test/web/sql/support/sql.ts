@@ -1,4 +1,4 @@
-import { sendRecords } from '../../../../src/client/index.ts';
+import { createTopics, sendRecords } from '../../../../src/client/index.ts';
 import type { RecordInput } from '../../../../src/protocol/index.ts';
 import { registryModule } from '../../../../src/web/registry/index.ts';
 import { sqlModule } from '../../../../src/web/sql/index.ts';
@@ -21,6 +21,10 @@ export class TestSql implements AsyncDisposable {
     return new TestSql(await startWeb([sqlModule, registryModule], { topics }, { settings: all }));
   }
 
+  async createTopic(name: string): Promise<void> {
+    await createTopics(this.web.services.kafka, [{ name, partitions: 1, replicationFactor: 1, settings: [] }]);
+  }
+
   /** Values are sent as JSON, unless they are bytes or text. */
   async send(topic: string, values: readonly unknown[], partition = 0): Promise<void> {
     const records = values.map((value): RecordInput => ({ timestamp: Date.now(), value: bytesOf(value) }));
@@ -33,6 +37,22 @@ export class TestSql implements AsyncDisposable {
 
   ask(query: string, more: Record<string, unknown> = {}): Promise<Answer> {
     return this.web.request('/_sql', { method: 'POST', body: { query, timeout_secs: 60, ...more } });
+  }
+
+  /** With parameters as JSON text, whose numbers keep their digits. */
+  async askWith(query: string, parameters: string): Promise<Answer['body']> {
+    const body = `{"query":${JSON.stringify(query)},"parameters":${parameters},"timeout_secs":60}`;
+    const headers = { 'content-type': 'application/json' };
+    return (await fetch(`${this.web.url}/_sql`, { method: 'POST', headers, body })).json();
+  }
+
+  /** Registers a schema, and returns the bytes that name it before a value. */
+  async register(subject: string, schema: { schema: string; schemaType?: string }): Promise<Buffer> {
+    const { body } = await this.web.request(`/subjects/${subject}/versions`, { method: 'POST', body: schema });
+    if (body.id === undefined) throw new Error(JSON.stringify(body));
+    const mark = Buffer.alloc(5);
+    mark.writeInt32BE(body.id, 1);
+    return mark;
   }
 
   /** The rows of a query that must succeed. */

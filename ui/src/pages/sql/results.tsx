@@ -44,6 +44,11 @@ export function Results({ run }: { run: Run }) {
   });
   return (
     <>
+      {run.warnings?.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {warning}
+        </Notice>
+      ))}
       {series !== undefined && (
         <Chart label="Over time" times={series.times} series={series.series} format={(value) => number.format(value)} />
       )}

@@ -31,6 +31,7 @@ export interface Run {
   readonly rows: readonly ResultRow[];
   readonly progress?: Progress;
   readonly end?: { readonly truncated: boolean; readonly execution_time_ms: number };
+  readonly warnings?: readonly string[];
   readonly problem?: Problem;
   readonly isStopped?: boolean;
 }
@@ -40,6 +41,7 @@ interface Line {
   readonly rows?: readonly (readonly (string | null)[])[];
   readonly progress?: Progress;
   readonly end?: Run['end'];
+  readonly warnings?: readonly string[];
   readonly error?: Problem;
 }
 
@@ -65,10 +67,11 @@ export function useRun(): {
       current = { ...current, ...more };
       if (controller.current === own) setRun(current);
     };
-    const onLine = ({ columns, rows, progress, end, error }: Line): void => {
+    const onLine = ({ columns, rows, progress, end, warnings, error }: Line): void => {
       if (columns !== undefined) change({ columns });
       if (progress !== undefined) change({ progress });
       if (end !== undefined) change({ end });
+      if (warnings !== undefined) change({ warnings });
       if (error !== undefined) change({ problem: error });
       if (rows === undefined) return;
       const from = current.rows.length;

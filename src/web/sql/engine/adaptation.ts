@@ -1,0 +1,97 @@
+import { type EngineFailure, nearest, readMismatch } from './failures.ts';
+import type { EngineParts } from './parts.ts';
+import type { Syntax } from './syntax.ts';
+import type { TopicTable } from './topic-table.ts';
+import type { Concessions } from './view-columns.ts';
+import type { TopicView, Views } from './views.ts';
+
+/** Records that are looked at behind one that did not fit. They become more each time, so that few attempts are needed. */
+const FIRST_RECORDS = 200;
+const GROWTH = 4;
+/** The newest records of a topic that are searched for a field; fewer for a name that looks like a typing error. */
+const SEARCHED_RECORDS = 1_000_000;
+const MISTYPED_RECORDS = 20_000;
+const NO_FIELD = /^(Could not find key|Cannot extract field)/;
+
+/** Learns from the failures of a query's attempts. */
+export class Adaptation {
+  readonly concessions: Concessions = { hasAllColumns: false, hasAbsentFields: false, hasNoNanos: false };
+  /** How many records were searched for a missing field, if these were not all. */
+  searchedRecords: number | undefined;
+  readonly #parts: EngineParts;
+  readonly #signal: AbortSignal;
+  #records = FIRST_RECORDS;
+  #hasSearched = false;
+  /** Decoded on a guess: the query's own JSON functions fail with the same message. */
+  #guessed: TopicTable[] = [];
+
+  constructor(parts: EngineParts, signal: AbortSignal) {
+    this.#parts = parts;
+    this.#signal = signal;
+  }
+
+  /** False if another attempt can't do better. */
+  async adapt(failure: EngineFailure, views: Views, syntax: Syntax): Promise<boolean> {
+    if (failure.type === 'NoText') return true;
+    const mismatch = readMismatch(failure);
+    if (mismatch !== undefined) {
+      await this.#widen(views.byId.get(mismatch.view)!, mismatch);
+      return true;
+    }
+    const topics = [...views.byId.values()];
+    if (failure.message.startsWith('Malformed JSON')) {
+      for (const table of this.#guessed) table.isDecoded = false;
+      const unread = topics.map(({ table }) => table).filter((table) => !table.isDecoded);
+      this.#guessed = this.#guessed.length > 0 ? [] : unread;
+      for (const table of this.#guessed) table.isDecoded = true;
+      return this.#guessed.length > 0;
+    }
+    if (failure.type !== 'Binder' || topics.length === 0) return false;
+    const isMissing = failure.subtype === 'COLUMN_NOT_FOUND' || failure.message.includes('does not have a column');
+    const isAbsent = NO_FIELD.test(failure.message);
+    if (isMissing && this.#concede('hasAllColumns')) return true;
+    if (failure.message.includes('TIMESTAMP_NS') && this.#concede('hasNoNanos')) return true;
+    if (isMissing || isAbsent || topics.some(({ columns }) => columns.hasUnknownTypes))
+      if (await this.#search(topics, failure, syntax)) return true;
+    return isAbsent && this.#concede('hasAbsentFields');
+  }
+
+  #concede(name: keyof Concessions): boolean {
+    const isNew = !this.concessions[name];
+    this.concessions[name] = true;
+    return isNew;
+  }
+
+  async #widen(
+    { table, checks, ranges }: TopicView,
+    { check, partition, offset }: { readonly check: number; readonly partition: number; readonly offset: number },
+  ): Promise<void> {
+    const { catalog } = this.#parts;
+    const { version } = table;
+    await catalog.learn(table, [{ partition, from: offset, to: offset + 1 }], this.#signal);
+    if (table.version === version && check < checks.length) table.widen(checks[check]!);
+    // Partitions are read in order.
+    const next = ranges
+      .filter((range) => range.partition >= partition)
+      .map((range) => (range.partition === partition ? { ...range, from: offset + 1 } : range));
+    let left = this.#records;
+    const first = next.map((range) => {
+      const to = Math.min(range.to, range.from + left);
+      left -= Math.max(0, to - range.from);
+      return { ...range, to };
+    });
+    await catalog.learn(table, first, this.#signal);
+    this.#records *= GROWTH;
+  }
+
+  /** Looks at many more records, once. */
+  async #search(topics: readonly TopicView[], { name }: EngineFailure, { words }: Syntax): Promise<boolean> {
+    if (this.#hasSearched) return false;
+    this.#hasSearched = true;
+    const names = topics.flatMap(({ columns }) => [...columns.names.values()]);
+    const count = name !== undefined && nearest(name, names) !== undefined ? MISTYPED_RECORDS : SEARCHED_RECORDS;
+    for (const { table } of topics)
+      if (!(await this.#parts.catalog.search(table, count, words, this.#signal))) this.searchedRecords = count;
+    return true;
+  }
+}

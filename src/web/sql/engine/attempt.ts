@@ -1,0 +1,96 @@
+import type { DuckRun, FromDuck } from '../duck/types.ts';
+import type { SqlColumn, SqlEnd } from '../messages.ts';
+import { queryError, type SqlError } from '../sql-error.ts';
+import { type EngineFailure, mismatchFailure, readFailure } from './failures.ts';
+import { Feeds } from './feeds.ts';
+import { readOnlyNewest } from './newest.ts';
+import { NoDecimalError, NoTextError } from './page-builder.ts';
+import type { EngineParts } from './parts.ts';
+import type { Piece, RowOutbox } from './row-outbox.ts';
+import type { Syntax } from './syntax.ts';
+import type { Views } from './views.ts';
+
+const PROGRESS_MS = 250;
+
+/** Where the rows of an attempt go: into memory up to a size, or to the client at once. */
+export type RowTarget = { readonly heldBytesMax: number } | { readonly outbox: RowOutbox };
+
+export interface Result extends SqlEnd {
+  readonly columns: readonly SqlColumn[];
+  /** The rows that were held. */
+  readonly pieces: readonly Piece[];
+  readonly warnings: readonly string[];
+}
+
+/** Runs a query once, over its views. 'too large': its rows can't be held. */
+export async function attempt(
+  parts: EngineParts,
+  { views, syntax, run }: { readonly views: Views; readonly syntax: Syntax; readonly run: DuckRun },
+  target: RowTarget,
+  signal: AbortSignal,
+): Promise<Result | EngineFailure | 'too large'> {
+  const { duck, decoder, send } = parts;
+  const over = new AbortController();
+  const feeds = new Feeds(decoder, duck, AbortSignal.any([over.signal, signal]));
+  const interrupt = (): void => duck.interrupt();
+  signal.addEventListener('abort', interrupt, { once: true });
+  const timer = setInterval(() => send({ kind: 'progress', progress: feeds.progress }), PROGRESS_MS);
+  try {
+    const [view, ...others] = views.byId.values();
+    if (view !== undefined && others.length === 0) await readOnlyNewest(syntax, view, parts, feeds);
+    const outcome = Promise.withResolvers<SqlEnd | EngineFailure>();
+    let columns: readonly SqlColumn[] = [];
+    const pieces: Piece[] = [];
+    let bytesLeft = 'heldBytesMax' in target ? target.heldBytesMax : 0;
+    duck.onMessage = (message: FromDuck) => {
+      if (message.kind === 'scan') void feeds.feed(views.byId.get(message.table)!, message.columns, message.port);
+      else if (message.kind === 'columns') {
+        columns = message.columns;
+        if ('outbox' in target) send(message);
+      } else if (message.kind === 'rows') {
+        if ('outbox' in target) void target.outbox.send(message).then(() => over.signal.aborted || duck.taken());
+        else {
+          pieces.push(message);
+          bytesLeft -= message.bytes.length;
+          if (bytesLeft < 0) duck.interrupt();
+          else duck.taken();
+        }
+      } else if (message.kind === 'end') outcome.resolve(message);
+      else if (message.kind === 'failed') outcome.resolve(readFailure(message.error, message.prefixBytes));
+    };
+    signal.throwIfAborted();
+    duck.run({ kind: 'run', run });
+    const result = await outcome.promise;
+    signal.throwIfAborted();
+    if (bytesLeft < 0) return 'too large';
+    if ('type' in result) return feeds.failure === undefined ? result : feedFailure(feeds.failure, feeds, views);
+    const warnings = [...views.byId.values()].flatMap((each) => [...each.columns.warnings]);
+    const { rowCount, isTruncated } = result;
+    return { rowCount, isTruncated, columns, pieces, warnings: [...new Set([...warnings, ...feeds.warnings])] };
+  } finally {
+    clearInterval(timer);
+    signal.removeEventListener('abort', interrupt);
+    over.abort();
+    send({ kind: 'progress', progress: feeds.progress });
+  }
+}
+
+function feedFailure(failure: Error, { failedTopic }: Feeds, views: Views): EngineFailure {
+  if (!(failure instanceof NoTextError || failure instanceof NoDecimalError)) throw failure;
+  const [id, { table }] = [...views.byId].find(([, { topic }]) => topic === failedTopic)!;
+  if (failure instanceof NoDecimalError) return mismatchFailure(id, failure.partition, failure.offset);
+  if (failure.column === 'key') table.keyType = 'BLOB';
+  else {
+    table.valueType = 'BLOB';
+    table.isDecoded = true;
+  }
+  return { type: 'NoText', message: failure.message };
+}
+
+export function tooLarge(bytesMax: number): SqlError {
+  const message = `the result is larger than ${Math.round(bytesMax / 1024 / 1024)} MB`;
+  return queryError(message, {
+    type: 'ResultTooLarge',
+    hint: 'select fewer columns or rows, or ask for NDJSON, CSV or Parquet',
+  });
+}

@@ -1,0 +1,42 @@
+import { type EngineFailure, positionIn } from './failures.ts';
+import { type SyntaxNode, visit } from './syntax.ts';
+import { identifier } from './typed-values.ts';
+
+/** A query in which `added` characters were inserted behind `position`. */
+export interface Lengthened {
+  readonly sql: string;
+  readonly position: number;
+  readonly added: number;
+}
+
+/**
+ * The result of `select customer.city` has a column `city`, but the engine does not know that name in `order by city`. This writes out the
+ * name that it has missed; undefined if it is no such name.
+ */
+export function withFullName(sql: string, statement: SyntaxNode, failure: EngineFailure): Lengthened | undefined {
+  const position = failure.position === undefined ? undefined : positionIn(sql, failure.position);
+  if (failure.subtype !== 'COLUMN_NOT_FOUND' || position === undefined) return undefined;
+  let prefix: string | undefined;
+  // The innermost SELECT around the name comes last.
+  visit(statement, (select) => {
+    if (select.type !== 'SELECT_NODE') return;
+    let missed: string | undefined;
+    visit(
+      [select['modifiers'], select['group_expressions'], select['having'], select['where_clause'], select['qualify']],
+      (node) => {
+        const names = node['column_names'] as readonly string[] | undefined;
+        if (names?.length === 1 && node['query_location'] === failure.position) missed = names[0]!.toLowerCase();
+      },
+    );
+    if (missed === undefined) return;
+    const names = (select['select_list'] as readonly SyntaxNode[])
+      .map((node) => (node['alias'] === '' ? ((node['column_names'] ?? []) as readonly string[]) : []))
+      .find((each) => each.length > 1 && each.at(-1)!.toLowerCase() === missed);
+    prefix = names
+      ?.slice(0, -1)
+      .map((name) => `${identifier(name)}.`)
+      .join('');
+  });
+  if (prefix === undefined) return undefined;
+  return { sql: sql.slice(0, position) + prefix + sql.slice(position), position, added: prefix.length };
+}

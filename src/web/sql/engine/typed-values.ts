@@ -1,0 +1,148 @@
+import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
+import type { FieldPath, FieldType, StructType } from '../types/field-type.ts';
+
+export function identifier(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+export function literal(text: string): string {
+  return `'${text.replaceAll("'", "''")}'`;
+}
+
+/** A type as one query uses it. */
+export interface UsedStruct extends StructType {
+  /** Names of fields that exist, but that the query does not need. Absent: a new field does not matter either. */
+  readonly otherNames?: readonly string[];
+  readonly isPart?: boolean;
+}
+
+/** A place in the values at which the engine checks that they fit. */
+export interface Check {
+  readonly root: 'key' | 'value';
+  readonly path: FieldPath;
+}
+
+/** The names that fields have in SQL: with a number if another has the name already, since the engine ignores capitals. */
+export function sqlNames(fields: Iterable<string>, taken: readonly string[] = []): Map<string, string> {
+  const used = new Set(taken);
+  const names = new Map<string, string>();
+  for (const field of fields) {
+    let name = field || '_';
+    for (let number = 2; used.has(name.toLowerCase()); number++) name = `${field}_${number}`;
+    used.add(name.toLowerCase());
+    names.set(field, name);
+  }
+  return names;
+}
+
+/**
+ * Writes the expressions that turn JSON text into typed values. Each fails for a value that does not fit exactly, with the number of its
+ * check and the place of the record.
+ */
+export class TypedValues {
+  readonly checks: Check[] = [];
+  readonly #view: number;
+
+  constructor(view: number) {
+    this.#view = view;
+  }
+
+  /** The argument of `from_json` that reads all these fields in one pass, and an expression for each, given the name of its result. */
+  fields(
+    fields: ReadonlyMap<string, FieldType>,
+    json: string,
+    parsed: string,
+    { root, path }: Check,
+  ): { readonly shape: string; readonly values: string[] } {
+    const shape = new Map<string, string>();
+    const lowerNames = new Set(['']);
+    const values = [...fields].map(([name, type]) => {
+      const at = { root, path: [...path, name] };
+      if (lowerNames.has(name.toLowerCase())) {
+        const pointer = literal(`/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
+        return this.ofJson(type, `json_extract(${json}, ${pointer})`, at);
+      }
+      lowerNames.add(name.toLowerCase());
+      shape.set(name, isUnquoted(type) ? 'VARCHAR' : 'JSON');
+      return this.#value(type, `${parsed}.${identifier(name)}::varchar`, at);
+    });
+    return { shape: literal(JSON.stringify(Object.fromEntries(shape.size === 0 ? [['_', 'JSON']] : shape))), values };
+  }
+
+  /** `json` is an expression for any JSON text. */
+  ofJson(type: FieldType, json: string, at: Check): string {
+    return this.#value(type, isUnquoted(type) ? `(${json} ->> '$')` : `nullif(${json}::varchar, 'null')`, at);
+  }
+
+  /** `value`, unless the object has other fields than these. */
+  withoutOthers(json: string, names: readonly string[], value: string, at: Check): string {
+    const hasOthers = `not list_has_all([${names.map(literal).join(', ')}]::varchar[], json_keys(${json}))`;
+    return `case when ${hasOthers} then ${WIDEN_MACRO}(${this.#place(at)}) else ${value} end`;
+  }
+
+  /** `text` is null for JSON's null, and a string without its quotes if the type `isUnquoted`. */
+  #value(type: FieldType, text: string, at: Check): string {
+    const macro = (name: string): string => `chronik_${name}(${text}, ${this.#place(at)})`;
+    switch (type.kind) {
+      case 'text':
+        return text;
+      case 'json':
+        return `${text}::json`;
+      case 'integer':
+        return macro(type.bits === 128 ? 'hugeint' : 'bigint');
+      case 'double':
+        return macro(type.isRounded === true ? 'rounded' : 'double');
+      case 'decimal':
+        return `${macro('string')}::decimal(${Math.max(1, type.whole + type.scale)}, ${type.scale})`;
+      case 'timestamp':
+        return macro(type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp');
+      case 'struct':
+        return this.#beginning('{', text, this.#struct(type, text, at), at);
+      case 'list':
+      case 'map':
+        return this.#beginning(type.kind === 'list' ? '[' : '{', text, this.#items(type, text, at), at);
+      default:
+        return macro(type.kind);
+    }
+  }
+
+  #beginning(character: string, text: string, value: string, at: Check): string {
+    const misfit = `${WIDEN_MACRO}(${this.#place(at)})`;
+    return `case when ${text} is null then null when starts_with(${text}, '${character}') then ${value} else ${misfit} end`;
+  }
+
+  #struct({ fields, otherNames, isPart }: UsedStruct, text: string, at: Check): string {
+    const parsed = `chronik_${at.path.length}`;
+    const { shape, values } = this.fields(fields, text, parsed, at);
+    const names = sqlNames([...fields.keys()]);
+    const packed = [...names.values()].map((name, index) => `${identifier(name)} := ${values[index]}`).join(', ');
+    // The engine has no struct without fields, and only a lambda can name a value.
+    const value =
+      fields.size === 0
+        ? `${text}::json`
+        : `list_transform([from_json(${text}, ${shape})], lambda ${parsed}: struct_pack(${packed}))[1]`;
+    return isPart === true ? value : this.withoutOthers(text, [...fields.keys(), ...(otherNames ?? [])], value, at);
+  }
+
+  #items({ kind, item }: FieldType & { readonly kind: 'list' | 'map' }, text: string, { root, path }: Check): string {
+    const at = { root, path: [...path, null] };
+    const each = `chronik_${path.length}`;
+    const json = kind === 'list' ? each : `${each}.value`;
+    const shape = isUnquoted(item) && item.kind !== 'text' ? 'VARCHAR' : 'JSON';
+    let value = json;
+    // Items of several types stay JSON, which keeps them apart.
+    if (item.kind !== 'text') value = this.#value(item, `${json}::varchar`, at);
+    else if (item.isMixed !== true) value = `chronik_string(${json}::varchar, ${this.#place(at)})`;
+    if (kind === 'list') return `list_transform(from_json(${text}, '["${shape}"]'), lambda ${each}: ${value})`;
+    const entries = `map_entries(from_json(${text}, '"MAP(VARCHAR, ${shape})"'))`;
+    return `map_from_entries(list_transform(${entries}, lambda ${each}: struct_pack(key := ${each}.key, value := ${value})))`;
+  }
+
+  #place(at: Check): string {
+    return `${this.#view * COLUMNS_MAX + this.checks.push(at) - 1}, partition, "offset"`;
+  }
+}
+
+function isUnquoted({ kind }: FieldType): boolean {
+  return kind === 'text' || kind === 'timestamp' || kind === 'date';
+}

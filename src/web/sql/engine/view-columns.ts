@@ -1,0 +1,149 @@
+import {
+  FIELDS_MAX,
+  type FieldPath,
+  type FieldType,
+  hasDecimals,
+  JSON_TEXT,
+  MIXED,
+  NULL,
+  partsOf,
+  TEXT,
+} from '../types/field-type.ts';
+import type { Syntax } from './syntax.ts';
+import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
+import type { ViewColumns } from './topic-view.ts';
+import { sqlNames, type UsedStruct } from './typed-values.ts';
+import type { Uses } from './uses.ts';
+
+/** What a query has learned from the failures of its earlier attempts. */
+export interface Concessions {
+  /** It gets also the columns that it does not seem to name. */
+  hasAllColumns: boolean;
+  /** A nested field that no record has is null. */
+  hasAbsentFields: boolean;
+  /** The engine can't compare nanoseconds with a time that has a zone, such as `now()`. */
+  hasNoNanos: boolean;
+}
+
+const LIST_OF_JSON: FieldType = { kind: 'list', item: MIXED };
+
+/** Chooses the columns of a topic for one query, and their types. */
+export class ColumnChoice implements ViewColumns {
+  readonly fields = new Map<string, FieldType>();
+  readonly names: ReadonlyMap<string, string>;
+  readonly decodedKey: FieldType | undefined;
+  readonly decodedValue: FieldType | undefined;
+  readonly newFields: ViewColumns['newFields'];
+  /** What the user should know about the result. */
+  readonly warnings = new Set<string>();
+  /** The query names a field whose type is not known yet. */
+  hasUnknownTypes = false;
+  readonly #topic: string;
+  readonly #syntax: Syntax;
+  readonly #uses: Uses;
+  readonly #concessions: Concessions;
+
+  constructor(table: TopicTable, syntax: Syntax, uses: Uses, concessions: Concessions) {
+    this.#topic = table.topic;
+    this.#syntax = syntax;
+    this.#uses = uses;
+    this.#concessions = concessions;
+    const { words, hasStar } = syntax;
+    this.names = table.columnNames();
+    for (const [field, name] of this.names) {
+      if (hasStar || concessions.hasAllColumns || words.has(name.toLowerCase()))
+        this.fields.set(field, this.#column(name, table.fields.get(field)!));
+    }
+    if (words.has(DECODED_KEY) || (hasStar && table.hasEncodedKeys))
+      this.decodedKey = this.#used([DECODED_KEY], table.key);
+    if (words.has(DECODED_VALUE) || (hasStar && table.hasEncodedScalars)) {
+      const hasFields = table.fields.size > 0;
+      this.decodedValue = hasFields ? JSON_TEXT : this.#used([DECODED_VALUE], table.value);
+    }
+    if (!hasStar || table.hasMoreFields) this.newFields = 'ignored';
+    else this.newFields = syntax.choosesColumns ? 'in records' : 'in results';
+    if (hasStar && table.hasMoreFields)
+      this.warnings.add(
+        `* leaves out fields of ${table.topic}, which has more than ${FIELDS_MAX}: name them, or select ${DECODED_VALUE}`,
+      );
+  }
+
+  #column(name: string, type: FieldType): FieldType {
+    const lower = name.toLowerCase();
+    if (this.#uses.isOnlyText(lower) && (type.kind === 'timestamp' || type.kind === 'date')) return TEXT;
+    // JSON shows a value as it was written, without nulls for the fields of other records.
+    if (this.#uses.isOnlyJson(lower) && !hasDecimals(type)) {
+      if (type.kind === 'list') return LIST_OF_JSON;
+      if (type.kind === 'struct' || type.kind === 'map' || type.kind === 'json') return JSON_TEXT;
+    }
+    return this.#used([name], type);
+  }
+
+  #used(path: FieldPath, type: FieldType, isInWhole = this.#syntax.hasStar): FieldType {
+    const name = path.findLast((each) => each !== null)!.toLowerCase();
+    const isWhole = isInWhole || !this.#uses.isOnlyEntered(name);
+    if ('item' in type) return { kind: type.kind, item: this.#used([...path, null], type.item, true) };
+    const absent = this.#absentFields(name, type);
+    if (type.kind !== 'struct' && absent.length === 0) return this.#scalar(path, name, type);
+    const known = type.kind === 'struct' ? type.fields : new Map<string, FieldType>();
+    const names = sqlNames(known.keys());
+    // A number in a name depends on the other fields.
+    const isPart = !isWhole && [...names].every(([field, its]) => field === its);
+    const fields = new Map<string, FieldType>();
+    for (const [field, its] of names) {
+      if (!isPart || this.#syntax.words.has(its.toLowerCase()))
+        fields.set(field, this.#used([...path, its], known.get(field)!, !isPart));
+    }
+    for (const field of absent) {
+      fields.set(field, this.#used([...path, field], NULL, true));
+      this.warnings.add(`no record of ${this.#topic} that was read has ${pathText([...path, field])}, so it is NULL`);
+    }
+    // With no field at all, the engine would take it for JSON.
+    if (isPart && fields.size === 0) return this.#used(path, type, true);
+    const struct: UsedStruct = {
+      kind: 'struct',
+      fields,
+      otherNames: [...known.keys()].filter((field) => !fields.has(field)),
+      isPart: isPart && absent.length === 0,
+    };
+    return struct;
+  }
+
+  /** The names that the query has behind this one, and the type has not. */
+  #absentFields(name: string, type: FieldType): string[] {
+    if (!this.#concessions.hasAbsentFields || (type.kind !== 'struct' && type.kind !== 'null')) return [];
+    const known = type.kind === 'struct' ? [...sqlNames(type.fields.keys()).values()] : [];
+    const found = new Map<string, string>();
+    for (const names of this.#uses.paths)
+      for (const [index, each] of names.slice(1).entries())
+        if (names[index]!.toLowerCase() === name && each.toLowerCase() !== name) found.set(each.toLowerCase(), each);
+    for (const each of known) found.delete(each.toLowerCase());
+    return [...found.values()];
+  }
+
+  #scalar(path: FieldPath, name: string, type: FieldType): FieldType {
+    const isNamed = this.#syntax.words.has(name);
+    const warn = (text: string): void => void this.warnings.add(`${pathText(path)} in ${this.#topic} ${text}`);
+    if (type.kind === 'null' && isNamed) this.hasUnknownTypes = true;
+    if (type.kind === 'double' && type.isRounded === true)
+      warn('has numbers of more than 38 digits, which are rounded');
+    if (this.#uses.isComputed(name) && type.kind === 'text' && type.isMixed === true)
+      warn('has values of several types, so they are compared as text; try_cast gives those of one type');
+    if (this.#uses.isComputed(name) && type.kind === 'json')
+      warn('is JSON, whose values are compared as text; a cast gives them a type');
+    if (type.kind !== 'timestamp' || !type.hasNanos || !(type.isFar || this.#concessions.hasNoNanos)) return type;
+    warn('has nanoseconds, but microseconds are used here');
+    return { ...type, isFar: true };
+  }
+}
+
+function pathText(path: FieldPath): string {
+  return path.map((name, index) => (name === null ? '[]' : index === 0 ? name : `.${name}`)).join('');
+}
+
+/** The names, in small letters, of all columns and fields that are timestamps. */
+export function timestampNames({ fields }: TopicTable): string[] {
+  return [...partsOf({ kind: 'struct', fields })].flatMap(([path, { kind }]) =>
+    kind === 'timestamp' ? (path.at(-1)?.toLowerCase() ?? []) : [],
+  );
+}

@@ -1,0 +1,107 @@
+import type { StoredSchema } from '../../api/index.ts';
+import { type AvroType, avroType, type MessageField, type MessageType, protobufTypes } from '../../schemas/index.ts';
+import {
+  BOOLEAN,
+  commonType,
+  DATE,
+  DEPTH_MAX,
+  DOUBLE,
+  decimalType,
+  type FieldType,
+  INTEGER,
+  NULL,
+  objectType,
+} from './field-type.ts';
+
+/** Of the fields of one schema, in which a type can be used many times. Others have the types of their values. */
+const FIELDS_MAX = 2_000;
+/** How often a type is followed into itself. */
+const RECURSIONS_MAX = 3;
+/** These are decoded to other values than their fields. */
+const WELL_KNOWN = /^(google\.(protobuf|type)|confluent\.type)\./;
+
+/**
+ * What a schema says about the types of its values, which they do not all show: 1.0 is no integer, and 0.10 no double. Strings are left to
+ * their values, since they may be times. `name` is that of a Protobuf message.
+ */
+export async function declaredType({ type, schema, references }: StoredSchema, name = ''): Promise<FieldType> {
+  if (type === 'AVRO') return new Walk().avro(await avroType(schema, references), 0);
+  const message = type === 'PROTOBUF' ? (await protobufTypes(schema, references)).find(name) : undefined;
+  return message === undefined ? NULL : new Walk().message(message, 0);
+}
+
+class Walk {
+  readonly #around: string[] = [];
+  #fieldsLeft = FIELDS_MAX;
+
+  avro(type: AvroType, depth: number): FieldType {
+    if (depth > DEPTH_MAX) return NULL;
+    switch (type.kind) {
+      case 'record':
+        return this.#record(type.fullName, type.fields, depth, (field) => this.avro(field.type, depth + 1));
+      case 'array':
+        return { kind: 'list', item: this.avro(type.items, depth + 1) };
+      case 'map':
+        return { kind: 'map', item: this.avro(type.values, depth + 1) };
+      case 'union': {
+        // Of a union of unrelated types, often only one is used.
+        const common = type.branches.map((each) => this.avro(each, depth)).reduce(commonType, NULL);
+        return common.kind === 'text' || common.kind === 'json' ? NULL : common;
+      }
+      case 'enum':
+        return NULL;
+      default:
+        return avroScalar(type);
+    }
+  }
+
+  message(type: MessageType, depth: number): FieldType {
+    if (depth > DEPTH_MAX || WELL_KNOWN.test(type.name)) return NULL;
+    return this.#record(type.name, type.fields, depth, (field) => {
+      const kind = field.keyType !== undefined ? 'map' : field.isRepeated ? 'list' : undefined;
+      if (kind === undefined) return this.#protobufValue(field, depth + 1);
+      return depth < DEPTH_MAX ? { kind, item: this.#protobufValue(field, depth + 2) } : NULL;
+    });
+  }
+
+  #protobufValue({ type, message }: MessageField, depth: number): FieldType {
+    if (type === 'message') return this.message(message(), depth);
+    if (type === 'double' || type === 'float') return DOUBLE;
+    if (type === 'bool') return BOOLEAN;
+    return /(32|64)$/.test(type) ? INTEGER : NULL;
+  }
+
+  #record<Field extends { readonly name: string }>(
+    name: string,
+    fields: readonly Field[],
+    depth: number,
+    typeOf: (field: Field) => FieldType,
+  ): FieldType {
+    const recursions = this.#around.filter((each) => each === name).length;
+    if (recursions >= RECURSIONS_MAX || this.#fieldsLeft <= 0) return NULL;
+    this.#fieldsLeft -= fields.length;
+    this.#around.push(name);
+    const types = new Map(fields.map((field) => [field.name, typeOf(field)]));
+    this.#around.pop();
+    // The table limits its own columns.
+    return depth === 0 ? { kind: 'struct', fields: types } : objectType(types);
+  }
+}
+
+function avroScalar(
+  type: Exclude<AvroType, { readonly kind: 'record' | 'array' | 'map' | 'union' | 'enum' }>,
+): FieldType {
+  const { kind, logical, properties } = type;
+  if (logical?.kind === 'date') return DATE;
+  if (logical?.kind === 'timestamp') return { kind: 'timestamp', hasNanos: false, isFar: false };
+  if (logical?.kind === 'decimal') {
+    const precision = Number(JSON.stringify(properties.find(([name]) => name === 'precision')?.[1]));
+    const declared = decimalType(precision >= logical.scale ? precision - logical.scale : 1, logical.scale);
+    // Few values use all digits of a very long type.
+    return declared.kind === 'decimal' ? declared : decimalType(0, 0);
+  }
+  if (logical !== undefined) return NULL;
+  if (kind === 'int' || kind === 'long') return INTEGER;
+  if (kind === 'float' || kind === 'double') return DOUBLE;
+  return kind === 'boolean' ? BOOLEAN : NULL;
+}

@@ -1,0 +1,145 @@
+/** The type of a field of the values. Types never change: a value that does not fit gives a new, wider one. */
+export type FieldType =
+  /** No value was seen yet. */
+  | { readonly kind: 'null' }
+  | { readonly kind: 'boolean' }
+  /** `bits` is 53 while a double holds every value. */
+  | { readonly kind: 'integer'; readonly bits: 53 | 64 | 128 }
+  /** `isRounded`: some values have more digits than a double or a decimal holds. */
+  | { readonly kind: 'double'; readonly isRounded?: boolean }
+  /** Digits before and after the point. */
+  | { readonly kind: 'decimal'; readonly whole: number; readonly scale: number }
+  | { readonly kind: 'date' }
+  /** `isFar`: in a year that a timestamp with nanoseconds does not reach. */
+  | { readonly kind: 'timestamp'; readonly hasNanos: boolean; readonly isFar: boolean }
+  /** Everything fits: strings are as they are, all else is JSON text. */
+  | { readonly kind: 'text'; readonly isMixed?: boolean }
+  /** Both objects and arrays, or more than the limits allow. */
+  | { readonly kind: 'json' }
+  | StructType
+  | { readonly kind: 'list' | 'map'; readonly item: FieldType };
+
+export interface StructType {
+  readonly kind: 'struct';
+  readonly fields: ReadonlyMap<string, FieldType>;
+}
+
+export const NULL: FieldType = { kind: 'null' };
+export const BOOLEAN: FieldType = { kind: 'boolean' };
+export const INTEGER: FieldType = { kind: 'integer', bits: 53 };
+export const DOUBLE: FieldType = { kind: 'double' };
+export const ROUNDED: FieldType = { kind: 'double', isRounded: true };
+export const DATE: FieldType = { kind: 'date' };
+export const TEXT: FieldType = { kind: 'text' };
+export const MIXED: FieldType = { kind: 'text', isMixed: true };
+export const JSON_TEXT: FieldType = { kind: 'json' };
+
+/** An object with more names is a map. */
+export const FIELDS_MAX = 500;
+/** What is deeper is JSON. */
+export const DEPTH_MAX = 12;
+const DECIMAL_DIGITS_MAX = 38;
+const INTEGER_DIGITS = { 53: 16, 64: 19, 128: 39 };
+
+export function decimalType(whole: number, scale: number): FieldType {
+  return whole + scale > DECIMAL_DIGITS_MAX ? ROUNDED : { kind: 'decimal', whole, scale };
+}
+
+export function isNested(type: FieldType): boolean {
+  return type.kind === 'struct' || type.kind === 'list' || type.kind === 'map' || type.kind === 'json';
+}
+
+/** The narrowest type that values of both fit. It is `a` itself if `b` adds nothing. */
+export function commonType(a: FieldType, b: FieldType): FieldType {
+  if (a === b || b.kind === 'null') return a;
+  if (a.kind === 'null') return b;
+  const common = isNested(a) && isNested(b) ? commonNested(a, b) : commonScalar(a, b);
+  return !isNested(a) && JSON.stringify(common) === JSON.stringify(a) ? a : common;
+}
+
+function commonScalar(a: FieldType, b: FieldType): FieldType {
+  if (isNumber(a) && isNumber(b)) return commonNumber(a, b);
+  if (a.kind === 'timestamp' && b.kind === 'timestamp')
+    return { kind: 'timestamp', hasNanos: a.hasNanos || b.hasNanos, isFar: a.isFar || b.isFar };
+  if (isString(a) && isString(b)) return a.kind === b.kind ? a : TEXT;
+  return a.kind === b.kind && a.kind !== 'text' ? a : MIXED;
+}
+
+type NumberType = FieldType & { readonly kind: 'integer' | 'double' | 'decimal' };
+
+function isNumber(type: FieldType): type is NumberType {
+  return type.kind === 'integer' || type.kind === 'double' || type.kind === 'decimal';
+}
+
+function isString(type: FieldType): boolean {
+  return type.kind === 'date' || type.kind === 'timestamp' || (type.kind === 'text' && type.isMixed !== true);
+}
+
+function commonNumber(a: NumberType, b: NumberType): FieldType {
+  if (a.kind === 'integer' && b.kind === 'integer') return a.bits >= b.bits ? a : b;
+  const both = [a, b];
+  if (both.some((each) => each.kind === 'double' && each.isRounded === true)) return ROUNDED;
+  if (both.every((each) => each.kind === 'double' || (each.kind === 'integer' && each.bits === 53))) return DOUBLE;
+  // The digits of doubles are found when they come.
+  const whole = both.map((each) =>
+    each.kind === 'integer' ? INTEGER_DIGITS[each.bits] : each.kind === 'decimal' ? each.whole : 1,
+  );
+  return decimalType(Math.max(...whole), Math.max(...both.map((each) => (each.kind === 'decimal' ? each.scale : 0))));
+}
+
+function commonNested(a: FieldType, b: FieldType): FieldType {
+  if (a.kind === 'struct' && b.kind === 'struct') {
+    let fields: Map<string, FieldType> | undefined;
+    for (const [name, type] of b.fields) {
+      const old = a.fields.get(name);
+      const common = commonType(old ?? NULL, type);
+      if (common === old) continue;
+      fields ??= new Map(a.fields);
+      fields.set(name, common);
+    }
+    return fields === undefined ? a : objectType(fields);
+  }
+  const [first, second] = [a, b].map((each) => (each.kind === 'struct' ? mapOf(each.fields) : each));
+  if (!('item' in first!) || !('item' in second!) || first.kind !== second.kind) return JSON_TEXT;
+  const item = commonType(first.item, second.item);
+  return item === first.item ? first : { kind: first.kind, item };
+}
+
+/** The type of objects with these fields. */
+export function objectType(fields: ReadonlyMap<string, FieldType>): FieldType {
+  const hasNames = fields.size <= FIELDS_MAX && [...fields.keys()].every(isPossibleName);
+  return hasNames ? { kind: 'struct', fields } : mapOf(fields);
+}
+
+/** The text of a statement ends at a zero, and has only whole characters. */
+export function isPossibleName(name: string): boolean {
+  return !name.includes('\0') && name.isWellFormed();
+}
+
+function mapOf(fields: ReadonlyMap<string, FieldType>): FieldType {
+  return { kind: 'map', item: [...fields.values()].reduce(commonType, NULL) };
+}
+
+/** The way to a part of a value: names of fields, and null for the items of a list or map. */
+export type FieldPath = readonly (string | null)[];
+
+/** The type and all that are nested in it. */
+export function* partsOf(type: FieldType, path: FieldPath = []): Generator<readonly [FieldPath, FieldType], void> {
+  yield [path, type];
+  if ('item' in type) yield* partsOf(type.item, [...path, null]);
+  else if (type.kind === 'struct') for (const [name, each] of type.fields) yield* partsOf(each, [...path, name]);
+}
+
+export function hasDecimals(type: FieldType): boolean {
+  return [...partsOf(type)].some(([, { kind }]) => kind === 'decimal');
+}
+
+/** The type with another one at `path`. */
+export function withPart(type: FieldType, path: FieldPath, change: (part: FieldType) => FieldType): FieldType {
+  const [name, ...rest] = path;
+  if (name === undefined) return change(type);
+  if ('item' in type) return { kind: type.kind, item: withPart(type.item, rest, change) };
+  if (type.kind !== 'struct' || name === null) return type;
+  const fields = new Map(type.fields).set(name, withPart(type.fields.get(name) ?? NULL, rest, change));
+  return { kind: 'struct', fields };
+}

@@ -1,0 +1,114 @@
+import { Decimal } from '../../decoding/index.ts';
+import {
+  BOOLEAN,
+  commonType,
+  DEPTH_MAX,
+  DOUBLE,
+  decimalType,
+  type FieldType,
+  INTEGER,
+  JSON_TEXT,
+  MIXED,
+  NULL,
+  objectType,
+  TEXT,
+} from './field-type.ts';
+import { isDate, parseTime } from './times.ts';
+
+const INT64_MAX = 2n ** 63n - 1n;
+const INT128_MAX = 2n ** 127n - 1n;
+/** Programs print a double with up to this many digits. */
+const DOUBLE_DIGITS = 17;
+/** The years that 64 bits of nanoseconds reach. */
+const NANOS_FROM_MS = Date.UTC(1678, 0);
+const NANOS_TO_MS = Date.UTC(2262, 0);
+const NO_FIELDS: FieldType = { kind: 'struct', fields: new Map() };
+const NO_ITEMS: FieldType = { kind: 'list', item: NULL };
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) return false;
+  return !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Decimal);
+}
+
+export function isNumeric(value: unknown): value is number | bigint | Decimal {
+  return Number.isFinite(value) || typeof value === 'bigint' || value instanceof Decimal;
+}
+
+/** The narrowest type for a decoded value and all values of `type`. It is `type` itself if the value fits. */
+export function fitValue(type: FieldType, value: unknown, depth = 1): FieldType {
+  if (value === null || value === undefined) return type;
+  const isArray = Array.isArray(value);
+  if (!isArray && !isObject(value)) return commonType(type, scalarType(value, type));
+  const own = commonType(type, depth > DEPTH_MAX ? JSON_TEXT : isArray ? NO_ITEMS : NO_FIELDS);
+  if ('item' in own) {
+    const item = Object.values(value).reduce<FieldType>((all, each) => fitValue(all, each, depth + 1), own.item);
+    return item === own.item ? own : { kind: own.kind, item };
+  }
+  if (own.kind !== 'struct') return own;
+  let fields: Map<string, FieldType> | undefined;
+  for (const [name, each] of Object.entries(value)) {
+    const old = own.fields.get(name);
+    const fitted = fitValue(old ?? NULL, each, depth + 1);
+    if (fitted === old) continue;
+    fields ??= new Map(own.fields);
+    fields.set(name, fitted);
+  }
+  return fields === undefined ? own : objectType(fields);
+}
+
+/** Some values only have a type if others, or a schema, gave it to their field: that is `known`. */
+function scalarType(value: unknown, known: FieldType): FieldType {
+  if (typeof value === 'boolean') return BOOLEAN;
+  if (typeof value === 'string') return stringType(value, known);
+  if (!isNumeric(value)) return typeof value === 'number' ? DOUBLE : TEXT;
+  if (known.kind !== 'decimal') {
+    if (typeof value === 'number') return Number.isSafeInteger(value) ? INTEGER : DOUBLE;
+    if (typeof value === 'bigint') return integerType(value);
+  }
+  if (!Number.isFinite(Number(value))) return MIXED;
+  const { whole, scale, significant } = digitsOf(value);
+  return known.kind !== 'decimal' && significant.length <= DOUBLE_DIGITS ? DOUBLE : decimalType(whole, scale);
+}
+
+function integerType(value: bigint): FieldType {
+  if (Number.isSafeInteger(Number(value))) return INTEGER;
+  if (value <= INT64_MAX && value >= -INT64_MAX - 1n) return { kind: 'integer', bits: 64 };
+  return value <= INT128_MAX && value >= -INT128_MAX ? { kind: 'integer', bits: 128 } : MIXED;
+}
+
+function stringType(text: string, known: FieldType): FieldType {
+  if (known.kind === 'text') return TEXT;
+  if (known.kind === 'double' && /^(NaN|-?Infinity)$/.test(text)) return DOUBLE;
+  if (known.kind === 'date' && isDate(text)) return known;
+  const time = parseTime(text);
+  if (time === undefined) return TEXT;
+  const hasNanos = /[1-9]/.test(time.fraction.slice(6));
+  return { kind: 'timestamp', hasNanos, isFar: time.ms < NANOS_FROM_MS || time.ms >= NANOS_TO_MS };
+}
+
+export interface Digits {
+  /** From the first to the last that is not zero. */
+  readonly significant: string;
+  /** How many of them are before the point; can be negative, or more than there are. */
+  readonly point: number;
+  /** How many digits the number needs before and after the point. */
+  readonly whole: number;
+  readonly scale: number;
+}
+
+export function digitsOf(value: number | bigint | Decimal): Digits {
+  const [, whole = '', fraction = '', exponent = '0'] =
+    /^-?(\d*)\.?(\d*)(?:[eE]([+-]?\d+))?$/.exec(String(value)) ?? [];
+  const digits = `${whole}${fraction}`;
+  const first = digits.search(/[1-9]/);
+  if (first < 0) return { significant: '', point: 0, whole: 0, scale: 0 };
+  let end = digits.length;
+  while (digits[end - 1] === '0') end--;
+  const point = whole.length + Number(exponent) - first;
+  return {
+    significant: digits.slice(first, end),
+    point,
+    whole: Math.max(0, point),
+    scale: Math.max(0, end - first - point),
+  };
+}
