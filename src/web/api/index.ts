@@ -14,6 +14,7 @@ export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
 export { remoteSchemas, type SchemaMethods, schemaMethods } from './remote-schemas.ts';
+export { requestUtf8 } from './request-text.ts';
 export type { SearchablePartition } from './searchable.ts';
 export type {
   LocalNode,

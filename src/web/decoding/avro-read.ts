@@ -1,10 +1,10 @@
-import type { AvroType, Logical } from '../schemas/index.ts';
-import { scaled, signedInteger } from './big-numbers.ts';
+import type { AvroType } from '../schemas/index.ts';
+import { fromBytes, fromInteger } from './avro-logical.ts';
+import { withMemberName } from './avro-unions.ts';
 import { type ByteReader, DecodeError, setField, shortFloat } from './byte-reader.ts';
-import { dateText, momentText, timeText, uuidText } from './moments.ts';
 
-/** Reads a value in Avro's binary encoding. */
-export function readAvro(type: AvroType, reader: ByteReader): unknown {
+/** Reads a value in Avro's binary encoding. `namesMembers`: values of unions that could be mistaken are `{"member": value}`. */
+export function readAvro(type: AvroType, reader: ByteReader, namesMembers = false): unknown {
   reader.count();
   switch (type.kind) {
     case 'null':
@@ -17,7 +17,9 @@ export function readAvro(type: AvroType, reader: ByteReader): unknown {
     case 'int':
     case 'long': {
       const value = reader.zigzag();
-      return type.logical === undefined ? value : moment(value, type.logical);
+      if (type.kind === 'int' && (value > 0x7fffffff || value < -0x80000000))
+        throw new DecodeError(`${value} is no int`);
+      return type.logical === undefined ? value : fromInteger(value, type.logical);
     }
     case 'float':
       return shortFloat(reader.bytes.readFloatLE(reader.skip(4)));
@@ -26,9 +28,9 @@ export function readAvro(type: AvroType, reader: ByteReader): unknown {
     case 'string':
       return reader.text(reader.safeZigzag());
     case 'bytes':
-      return opaque(reader.take(reader.safeZigzag()), type.logical);
+      return fromBytes(reader.take(reader.safeZigzag()), type.logical);
     case 'fixed':
-      return opaque(reader.take(type.size), type.logical);
+      return fromBytes(reader.take(type.size), type.logical);
     case 'enum': {
       const index = reader.safeZigzag();
       const symbol = type.symbols[index];
@@ -39,29 +41,34 @@ export function readAvro(type: AvroType, reader: ByteReader): unknown {
       const index = reader.safeZigzag();
       const branch = type.branches[index];
       if (branch === undefined) throw new DecodeError(`a union of ${type.branches.length} types has no type ${index}`);
-      return readAvro(branch, reader);
+      const value = readAvro(branch, reader, namesMembers);
+      return namesMembers ? withMemberName(type.branches, branch, value) : value;
     }
     default: {
       reader.enter();
-      const value = readNested(type, reader);
+      const value = readNested(type, reader, namesMembers);
       reader.leave();
       return value;
     }
   }
 }
 
-function readNested(type: AvroType & { readonly kind: 'record' | 'array' | 'map' }, reader: ByteReader): unknown {
+function readNested(
+  type: AvroType & { readonly kind: 'record' | 'array' | 'map' },
+  reader: ByteReader,
+  namesMembers: boolean,
+): unknown {
   const fields: Record<string, unknown> = {};
   if (type.kind === 'record') {
-    for (const field of type.fields) setField(fields, field.name, readAvro(field.type, reader));
+    for (const field of type.fields) setField(fields, field.name, readAvro(field.type, reader, namesMembers));
     return fields;
   }
   const items: unknown[] = [];
   const itemType = type.kind === 'array' ? type.items : type.values;
   for (let count = readBlock(reader); count > 0; count = readBlock(reader)) {
     for (; count > 0; count--) {
-      if (type.kind === 'array') items.push(readAvro(itemType, reader));
-      else setField(fields, reader.text(reader.safeZigzag()), readAvro(itemType, reader));
+      if (type.kind === 'array') items.push(readAvro(itemType, reader, namesMembers));
+      else setField(fields, reader.text(reader.safeZigzag()), readAvro(itemType, reader, namesMembers));
     }
   }
   return type.kind === 'array' ? items : fields;
@@ -72,19 +79,4 @@ function readBlock(reader: ByteReader): number {
   const count = reader.safeZigzag();
   if (count < 0) reader.safeZigzag();
   return Math.abs(count);
-}
-
-function moment(value: number | bigint, { kind, units }: Logical): unknown {
-  if (kind === 'date') return dateText(value);
-  if (kind === 'time') return timeText(value, units);
-  return momentText(value, units, kind === 'timestamp' ? 'Z' : '');
-}
-
-function opaque(bytes: Buffer, logical: Logical | undefined): unknown {
-  if (logical === undefined) return bytes;
-  if (logical.kind === 'uuid') return uuidText(bytes);
-  if (logical.kind === 'duration')
-    return { months: bytes.readUInt32LE(0), days: bytes.readUInt32LE(4), millis: bytes.readUInt32LE(8) };
-  const unscaled = signedInteger(bytes);
-  return unscaled === undefined ? bytes : scaled(unscaled, logical.scale);
 }

@@ -1,6 +1,6 @@
-import type { AvroType, Logical } from '../schemas/index.ts';
-import { avroName } from '../schemas/index.ts';
-import { signedBytes, unscaled } from './big-numbers.ts';
+import { type AvroType, avroName } from '../schemas/index.ts';
+import { expectation, toBytes, toInteger } from './avro-logical.ts';
+import { membersToTry, namedMember } from './avro-unions.ts';
 import {
   ByteWriter,
   bytesOf,
@@ -10,31 +10,51 @@ import {
   integerOf,
   isObject,
   mismatch,
+  ROOT,
   utf8Of,
 } from './byte-writer.ts';
-import { parseJson } from './json.ts';
-import { parseDate, parseMoment, parseTime, parseUuid } from './moments.ts';
+import { DEPTH_MAX, parseJson } from './json.ts';
+import { parseUuid } from './moments.ts';
 
 /** Unions are tried one type after the other, each with everything below: this much work is enough. */
 const STEPS_MAX = 1_000_000;
 
+type Scalar = Exclude<AvroType, { readonly kind: 'union' | 'record' | 'array' | 'map' | 'enum' }>;
+
+/** Not an EncodeError, so that it also ends the search for a member of a union. */
+class TooLargeError extends Error {}
+
 /**
- * Encodes a value from JSON, in the form that `readAvro` returns, or in Avro's own JSON encoding, where a value of a union is
+ * Encodes a value from JSON, in the form that `readAvro` returns. A value of a union may name its member as in Avro's own JSON encoding:
  * `{"string": "x"}`. Throws EncodeError.
  */
 export function writeAvro(type: AvroType, value: unknown): Buffer {
   const encoding = new Encoding();
-  encoding.write(type, value, 'the value');
+  try {
+    encoding.write(type, value, ROOT);
+  } catch (error) {
+    throw error instanceof TooLargeError ? new EncodeError(error.message) : error;
+  }
   return encoding.writer.finish();
+}
+
+/** The content of a value of `bytes` or `fixed`. Throws EncodeError. */
+export function avroBytes(type: Scalar, value: unknown, place: string): Buffer {
+  const size = type.kind === 'fixed' ? type.size : undefined;
+  const bytes = type.logical === undefined ? bytesOf(value) : toBytes(value, type.logical, size);
+  if (bytes !== undefined && bytes.length === (size ?? bytes.length)) return bytes;
+  const plain = `${size ?? ''} bytes in Base64`.trim();
+  throw mismatch(place, type.logical === undefined ? plain : expectation(type.logical), value);
 }
 
 class Encoding {
   readonly writer = new ByteWriter();
   #steps = 0;
+  /** Of the defaults that are being written. They have a form of their own: no logical types, and a character for each byte. */
+  #defaultsDepth = 0;
 
   write(type: AvroType, value: unknown, place: string): void {
-    if (++this.#steps > STEPS_MAX) throw new RangeError('the value is too large for its schema');
-    const { writer } = this;
+    if (++this.#steps > STEPS_MAX) throw new TooLargeError(`it takes more than ${STEPS_MAX} steps to encode`);
     switch (type.kind) {
       case 'union':
         this.#union(type.branches, value, place);
@@ -49,24 +69,18 @@ class Encoding {
       case 'enum': {
         const index = type.symbols.indexOf(value as string);
         if (index < 0) throw mismatch(place, `one of ${type.symbols.slice(0, 20).join(', ')}`, value);
-        writer.zigzag(index);
-        return;
-      }
-      case 'fixed': {
-        const bytes = opaque(value, type.logical, type.size);
-        if (bytes?.length !== type.size) throw mismatch(place, `${type.size} bytes in Base64`, value);
-        writer.bytes(bytes);
+        this.writer.zigzag(index);
         return;
       }
       default:
-        this.#primitive(type, value, place);
-        return;
+        this.#scalar(this.#defaultsDepth > 0 ? { ...type, logical: undefined } : type, value, place);
     }
   }
 
-  #primitive(type: AvroType & { readonly logical?: Logical | undefined }, value: unknown, place: string): void {
+  #scalar(type: Scalar, value: unknown, place: string): void {
     const { writer } = this;
-    switch (type.kind) {
+    const { kind, logical } = type;
+    switch (kind) {
       case 'null':
         if (value !== null) throw mismatch(place, 'null', value);
         return;
@@ -76,34 +90,40 @@ class Encoding {
         return;
       case 'int':
       case 'long': {
-        const integer =
-          (typeof value === 'string' ? moment(value, type.logical) : undefined) ??
-          integerOf(value, type.kind === 'int' ? 32 : 64);
-        if (integer === undefined)
-          throw mismatch(place, type.logical === undefined ? `an ${type.kind}` : `a ${type.logical.kind}`, value);
+        const bits = kind === 'int' ? 32 : 64;
+        // "20260131" is not meant as a number of days.
+        const isText = typeof value === 'string' && logical !== undefined && !(bits === 64 && /^-?\d+$/.test(value));
+        const given = isText ? toInteger(value, logical) : value;
+        const integer = integerOf(given, bits);
+        const plain = `an integer of ${bits} bits`;
+        const range = isText && given !== undefined ? `, that fits ${plain}` : '';
+        if (integer === undefined) throw mismatch(place, logical ? expectation(logical) + range : plain, value);
         writer.zigzag(integer);
         return;
       }
       case 'float':
       case 'double': {
-        const double = doubleOf(value, type.kind === 'float' ? 32 : 64);
-        if (double === undefined) throw mismatch(place, 'a number', value);
-        if (type.kind === 'float') writer.float(double);
-        else writer.double(double);
+        const double = doubleOf(value, kind === 'float' ? 32 : 64);
+        if (double === undefined) throw mismatch(place, `a number that fits a ${kind}`, value);
+        writer[kind](double);
         return;
       }
+      case 'string':
+        if (logical !== undefined && parseUuid(String(value)) === undefined) throw mismatch(place, 'a UUID', value);
+        this.#withLength(utf8Of(value, place));
+        return;
       default: {
-        const bytes = type.kind === 'string' ? utf8Of(value, place) : opaque(value, type.logical);
-        if (bytes === undefined)
-          throw mismatch(
-            place,
-            type.logical?.kind === 'decimal' ? `a number with ${type.logical.scale} decimals` : type.kind,
-            value,
-          );
-        writer.zigzag(bytes.length);
-        writer.bytes(bytes);
+        const isDefault = this.#defaultsDepth > 0 && typeof value === 'string';
+        const bytes = avroBytes(type, isDefault ? Buffer.from(value, 'latin1') : value, place);
+        if (kind === 'fixed') writer.bytes(bytes);
+        else this.#withLength(bytes);
       }
     }
+  }
+
+  #withLength(bytes: Buffer): void {
+    this.writer.zigzag(bytes.length);
+    this.writer.bytes(bytes);
   }
 
   #record(type: AvroType & { readonly kind: 'record' }, value: unknown, place: string): void {
@@ -114,13 +134,18 @@ class Encoding {
       throw new EncodeError(`${place} has a field ${JSON.stringify(unknown)}, which ${type.fullName} does not have`);
     for (const { name, type: fieldType, defaultValue } of type.fields) {
       const field = fieldPlace(place, name);
-      const given = Object.hasOwn(value, name)
-        ? value[name]
-        : defaultValue === undefined
-          ? undefined
-          : parseJson(JSON.stringify(defaultValue));
-      if (given === undefined) throw new EncodeError(`${field} is missing, and its schema has no default`);
-      this.write(fieldType, given, field);
+      if (Object.hasOwn(value, name)) this.write(fieldType, value[name], field);
+      else if (defaultValue === undefined) throw new EncodeError(`${field} is missing, and its schema has no default`);
+      else this.#default(fieldType, defaultValue, field);
+    }
+  }
+
+  #default(type: AvroType, value: unknown, place: string): void {
+    if (++this.#defaultsDepth > DEPTH_MAX) throw new TooLargeError(`a default in its schema contains itself`);
+    try {
+      this.write(type, parseJson(JSON.stringify(value)), `the default of ${place}`);
+    } finally {
+      this.#defaultsDepth--;
     }
   }
 
@@ -130,38 +155,39 @@ class Encoding {
     const entries = Object.entries(value as object);
     if (entries.length > 0) this.writer.zigzag(entries.length);
     for (const [name, item] of entries) {
-      if (type.kind === 'map') this.#primitive({ kind: 'string', properties: [] }, name, place);
-      this.write(
-        type.kind === 'array' ? type.items : type.values,
-        item,
-        `${place}[${type.kind === 'array' ? name : JSON.stringify(name)}]`,
-      );
+      if (type.kind === 'array') this.write(type.items, item, `${place}[${name}]`);
+      else {
+        this.#withLength(utf8Of(name, `a key of ${place}`));
+        this.write(type.values, item, `${place}[${JSON.stringify(name)}]`);
+      }
     }
     this.writer.zigzag(0);
   }
 
-  #union(types: readonly AvroType[], value: unknown, place: string): void {
-    const [tag, ...others] = isObject(value) ? Object.keys(value) : [];
-    const tagged = others.length > 0 || tag === undefined ? -1 : types.findIndex((type) => avroName(type) === tag);
-    if (tagged >= 0 && this.#try(tagged, types, (value as Record<string, unknown>)[tag!], place) === undefined) return;
-    let failure: EncodeError | undefined;
-    for (const [index, type] of types.entries()) {
-      const error = this.#try(index, types, value, place);
+  #union(members: readonly AvroType[], value: unknown, place: string): void {
+    const isDefault = this.#defaultsDepth > 0;
+    const named = isDefault ? -1 : namedMember(members, value);
+    const ofNamed = named < 0 ? undefined : this.#try(named, members, Object.values(value as object)[0], place);
+    if (named >= 0 && ofNamed === undefined) return;
+    const failures: EncodeError[] = [];
+    for (const index of isDefault ? members.keys() : membersToTry(members, value)) {
+      const error = this.#try(index, members, value, place);
       if (error === undefined) return;
-      // What is wrong inside an object tells more than that it is not null.
-      if (failure === undefined || type.kind === 'record') failure = error;
+      if (members[index]!.kind !== 'null') failures.push(error);
     }
-    const names = types.map(avroName).join(', ');
-    throw types.filter(({ kind }) => kind !== 'null').length === 1 && value !== null && failure !== undefined
-      ? failure
-      : mismatch(place, `one of ${names}`, value);
+    if (ofNamed !== undefined) throw ofNamed;
+    if (failures.length === 1 && value !== null) throw failures[0];
+    // What is wrong inside an object tells more than that it is no text.
+    const inner = failures.filter(({ message }) => !message.startsWith(`${place} must be`)).slice(0, 5);
+    const { message } = mismatch(place, `one of ${members.map(avroName).join(', ')}`, value);
+    throw new EncodeError([message, ...inner.map((each) => each.message.slice(0, 500))].join('; '));
   }
 
-  #try(index: number, types: readonly AvroType[], value: unknown, place: string): EncodeError | undefined {
+  #try(index: number, members: readonly AvroType[], value: unknown, place: string): EncodeError | undefined {
     const mark = this.writer.mark;
     try {
       this.writer.zigzag(index);
-      this.write(types[index]!, value, place);
+      this.write(members[index]!, value, place);
       return undefined;
     } catch (error) {
       if (!(error instanceof EncodeError)) throw error;
@@ -169,28 +195,4 @@ class Encoding {
       return error;
     }
   }
-}
-
-function moment(text: string, logical: Logical | undefined): bigint | undefined {
-  if (logical === undefined) return undefined;
-  if (logical.kind === 'date') {
-    const days = parseDate(text);
-    return days === undefined ? undefined : BigInt(days);
-  }
-  return logical.kind === 'time' ? parseTime(text, logical.units) : parseMoment(text, logical.units);
-}
-
-function opaque(value: unknown, logical: Logical | undefined, size?: number): Buffer | undefined {
-  if (logical?.kind === 'decimal') {
-    const number = unscaled(String(value), logical.scale);
-    if (number !== undefined) return signedBytes(number, size);
-  }
-  if (logical?.kind === 'uuid') return parseUuid(String(value));
-  if (logical?.kind === 'duration' && isObject(value)) {
-    const bytes = Buffer.alloc(12);
-    for (const [index, name] of ['months', 'days', 'millis'].entries())
-      bytes.writeUInt32LE(Number(value[name] ?? 0) >>> 0, 4 * index);
-    return bytes;
-  }
-  return bytesOf(value);
 }

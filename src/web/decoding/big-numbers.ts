@@ -3,6 +3,9 @@ import { type ExactNumber, exactNumber } from './decimal.ts';
 /** Longer ones stay bytes: their digits would take more than linear time. */
 const BYTES_MAX = 400;
 
+/** Of decimals that bring their own scale. */
+export const SCALE_MAX = 1_000;
+
 /** An integer in two's complement, most significant byte first; undefined if it is too long to be a number. */
 export function signedInteger(bytes: Buffer): bigint | undefined {
   if (bytes.length > BYTES_MAX) return undefined;
@@ -31,6 +34,14 @@ export function unscaled(text: string, scale: number): bigint | undefined {
   if (shift < 0 && !/^0*$/.test(digits.slice(shift))) return undefined;
   const shifted = shift < 0 ? digits.slice(0, shift) || '0' : digits.padEnd(digits.length + shift, '0');
   return BigInt(`${sign}${shifted}`);
+}
+
+/** The digits and the scale with which a number is written; undefined if it is none. */
+export function decimalParts(text: string): { readonly digits: bigint; readonly scale: number } | undefined {
+  const [, fraction = '', exponent = '0'] = /(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(text)!;
+  const scale = fraction.length - Number(exponent);
+  const digits = Math.abs(scale) > SCALE_MAX ? undefined : unscaled(text, scale);
+  return digits === undefined ? undefined : { digits, scale };
 }
 
 /** The shortest two's complement, or exactly `length` bytes; undefined if it does not fit. */

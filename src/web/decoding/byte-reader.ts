@@ -111,7 +111,7 @@ export function exactInteger(value: bigint): number | bigint {
 
 /** The shortest decimal that stands for this float of 32 bits: people wrote 0.1, not 0.10000000149011612. */
 export function shortFloat(value: number): number {
-  if (Number.isInteger(value) || !Number.isFinite(value)) return value;
+  if ((Number.isInteger(value) && Math.abs(value) <= 2 ** 24) || !Number.isFinite(value)) return value;
   for (let digits = 6; digits < 9; digits++) {
     const short = Number(value.toPrecision(digits));
     if (Math.fround(short) === value) return short;

@@ -1,19 +1,31 @@
 import type { SchemaSource } from '../api/index.ts';
-import { EncodeError } from './byte-writer.ts';
-import { Decimal } from './decimal.ts';
+import { DecodeError } from './byte-reader.ts';
+import { bytesOf, EncodeError, mismatch, ROOT, utf8Of } from './byte-writer.ts';
 import { toJson } from './json.ts';
 import { isNumberFormat, writeNumber } from './kafka-numbers.ts';
+import type { SchemaCodec } from './schema-codec.ts';
 import { SchemaCodecs } from './schema-codecs.ts';
-import type { Format } from './types.ts';
+import { markInHeader } from './schema-mark.ts';
+import { writeCbor, writeMessagePack } from './schemaless-write.ts';
+import { FORMATS } from './types.ts';
+
+/** What keys and values can be encoded as. `schema`: whatever the schema is. */
+export const ENCODINGS = [...FORMATS, 'base64', 'hex', 'schema'] as const;
 
 export interface EncodeOptions {
   /** Absent: text as it is, and anything else as JSON. With a schema format, or `schema`, the schema decides. */
-  readonly format?: Format | 'base64' | 'hex' | 'schema' | undefined;
+  readonly format?: (typeof ENCODINGS)[number] | undefined;
   readonly schemaId?: number | undefined;
   /** Its newest schema is used if there is no `schemaId`. */
   readonly subject?: string | undefined;
   /** The name of a Protobuf message, if it is not the first of its schema. */
   readonly type?: string | undefined;
+  /** The header of the record that names the schema: nothing stands before the payload then. */
+  readonly schemaHeader?: Uint8Array | null | undefined;
+}
+
+export function usesSchema(format: EncodeOptions['format']): boolean {
+  return format === 'schema' || format === 'avro' || format === 'protobuf' || format === 'json-schema';
 }
 
 /** Turns values from JSON into the bytes of keys and values. */
@@ -29,50 +41,66 @@ export class Encoder {
   /** Null stays null. Throws EncodeError. */
   async encode(value: unknown, options: EncodeOptions = {}): Promise<Buffer | null> {
     const { format = options.schemaId === undefined ? undefined : 'schema' } = options;
-    if (value === null || value === undefined || format === 'null') return null;
+    if (value === null || value === undefined) return null;
+    // Bytes that do not fit their schema are exported with its id.
+    if (options.schemaId !== undefined && !usesSchema(format) && format !== 'binary')
+      throw new EncodeError(`a schema does not go with the format ${format}`);
     switch (format) {
       case undefined:
       case 'text':
-        return Buffer.from(typeof value === 'string' ? value : toJson(value));
+        return utf8Of(typeof value === 'string' ? value : toJson(value), 'it');
       case 'json':
         return Buffer.from(toJson(value));
+      case 'null':
       case 'empty':
-        return Buffer.alloc(0);
+        if (value !== '') throw mismatch(ROOT, `${format} in the format ${format}`, value);
+        return format === 'null' ? null : Buffer.alloc(0);
       case 'base64':
-      case 'binary':
-        return decodeText(value, 'base64', /^[A-Za-z0-9+/_-]*={0,2}$/);
+      case 'binary': {
+        const bytes = bytesOf(value);
+        if (bytes === undefined) throw new EncodeError('it is no text in base64');
+        return bytes;
+      }
       case 'hex':
-        return decodeText(value, 'hex', /^(?:[\da-fA-F]{2})*$/);
+        if (typeof value !== 'string' || /[^\da-f]/i.test(value) || value.length % 2 !== 0)
+          throw new EncodeError('it is no text in hex');
+        return Buffer.from(value, 'hex');
       case 'cbor':
-        return Buffer.from((await import('cborg')).encode(withoutDecimals(value)));
+        return writeCbor(value);
       case 'msgpack':
-        return Buffer.from((await import('@msgpack/msgpack')).encode(withoutDecimals(value), { useBigInt64: true }));
+        return writeMessagePack(value);
       default:
-        return isNumberFormat(format) ? writeNumber(format, value) : this.#bySchema(value, options);
+        return isNumberFormat(format) ? writeNumber(format, value) : this.#bySchema(value, { ...options, format });
     }
   }
 
-  async #bySchema(value: unknown, { schemaId, subject, type }: EncodeOptions): Promise<Buffer> {
-    const id = schemaId ?? (subject === undefined ? undefined : (await this.#schemas.latest?.(subject))?.id);
-    if (id === undefined)
-      throw new EncodeError(subject === undefined ? 'there is no schema' : `the registry has no subject ${subject}`);
-    const codec = await this.#codecs.find(id);
-    if ('reason' in codec) throw new EncodeError(codec.reason);
-    const mark = Buffer.alloc(5);
-    mark.writeInt32BE(id, 1);
-    return Buffer.concat([mark, codec.encode(value, type)]);
+  async #bySchema(value: unknown, { format, schemaId, subject, type, schemaHeader }: EncodeOptions): Promise<Buffer> {
+    const mark = schemaHeader ? markInHeader(Buffer.from(schemaHeader), Buffer.alloc(0)) : undefined;
+    const codec = await this.#codec(mark?.schema ?? schemaId ?? (await this.#latest(subject)));
+    if (schemaId !== undefined && schemaId !== codec.id)
+      throw new EncodeError(`a header of the record names schema ${codec.id}, not ${schemaId}: leave out one of them`);
+    if (format !== 'schema' && format !== codec.format)
+      throw new EncodeError(`schema ${codec.id} is for ${codec.format}, not for ${format}`);
+    try {
+      const { indexes = Buffer.alloc(0), payload } = await codec.encode(value, type, mark?.indexes);
+      if (mark !== undefined) return payload;
+      const before = Buffer.alloc(5);
+      before.writeInt32BE(codec.id, 1);
+      return Buffer.concat([before, indexes, payload]);
+    } catch (error) {
+      throw error instanceof DecodeError ? new EncodeError(`the header with its schema: ${error.message}`) : error;
+    }
   }
-}
 
-function decodeText(value: unknown, encoding: 'base64' | 'hex', pattern: RegExp): Buffer {
-  if (typeof value !== 'string' || !pattern.test(value)) throw new EncodeError(`it is no text in ${encoding}`);
-  return Buffer.from(value, encoding);
-}
+  async #latest(subject: string | undefined): Promise<number> {
+    const id = subject === undefined ? undefined : (await this.#schemas.latest?.(subject))?.id;
+    if (id !== undefined) return id;
+    throw new EncodeError(subject === undefined ? 'there is no schema' : `the registry has no subject ${subject}`);
+  }
 
-/** Both formats have doubles and integers, and no other numbers. */
-function withoutDecimals(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (value instanceof Decimal) return Number(value);
-  if (Array.isArray(value)) return value.map(withoutDecimals);
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withoutDecimals(each)]));
+  async #codec(key: number | string): Promise<SchemaCodec> {
+    const codec = await this.#codecs.find(key);
+    if ('reason' in codec) throw new EncodeError(codec.reason);
+    return codec;
+  }
 }

@@ -1,7 +1,10 @@
-export { EncodeError } from './byte-writer.ts';
+export type { SchemaSource, StoredSchema } from '../api/index.ts';
+export { bytesOf, EncodeError } from './byte-writer.ts';
 export { Decimal } from './decimal.ts';
 export { Decoder } from './decoder.ts';
-export { type EncodeOptions, Encoder } from './encoder.ts';
-export { parseJson, toJson } from './json.ts';
+export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';
+export { parseJson, parseJsonAsWritten, toJson } from './json.ts';
+export { parseDate } from './moments.ts';
+export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
 export { schemaFingerprint } from './schema-codecs.ts';
-export { type Decoded, FORMATS, type Format } from './types.ts';
+export { type Decoded, FORMATS, type Format, type Side } from './types.ts';

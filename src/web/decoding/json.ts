@@ -15,6 +15,16 @@ export function parseJson(text: string): unknown {
   return mayBeInexact(text) ? parse(text, exactly) : parse(text);
 }
 
+/** The same for values that are written again: a number that would be spelled differently, such as 10.50, is a Decimal too. */
+export function parseJsonAsWritten(text: string): unknown {
+  if (isDeep(text)) throw new SyntaxError(`the JSON is nested more than ${DEPTH_MAX} levels deep`);
+  if (!/\.\d*0(?!\d)|\d[eE][+-]?\d+\s*(?:[,\]}]|$)|0\.0{6}/.test(text) && !mayBeInexact(text)) return parse(text);
+  return parse(text, (_, value, { source = '' }) => {
+    if (typeof value !== 'number' || String(value) === source) return value;
+    return /^-?\d+$/.test(source) ? exactNumber(source, value) : new Decimal(source);
+  });
+}
+
 /** Every double keeps this many digits. */
 const DIGITS_SAFE = 15;
 
@@ -40,7 +50,7 @@ function exactly(_key: string, value: unknown, { source }: { readonly source?: s
   return typeof value === 'number' && source !== undefined ? exactNumber(source, value) : value;
 }
 
-function isDeep(text: string): boolean {
+export function isDeep(text: string): boolean {
   // Each level takes two characters.
   if (text.length <= 2 * DEPTH_MAX) return false;
   let depth = 0;
@@ -65,6 +75,7 @@ function write(value: unknown, indent: string | undefined, line: string): string
     case 'string':
       return JSON.stringify(value);
     case 'number':
+      if (Object.is(value, -0)) return '-0';
       return Number.isFinite(value) ? String(value) : `"${value}"`;
     case 'bigint':
     case 'boolean':

@@ -27,23 +27,42 @@ function fraction(value: number, unitsPerSecond: number): string {
   return `.${String(value).padStart(String(unitsPerSecond).length - 1, '0')}`;
 }
 
-/** The opposite of the three above; undefined if the text is no such time. Numbers are taken as they are. */
+const DATE = String.raw`(\d{4}|[+-]\d{4,6})-(\d\d)-(\d\d)`;
+const TIME = String.raw`([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?`;
+const ONLY_DATE = new RegExp(`^${DATE}$`);
+const ONLY_TIME = new RegExp(`^${TIME}$`);
+const MOMENT = /^([^Tt]+)[Tt]([\d:.]+)(?:[Zz]|([+-])([01]\d|2[0-3]):([0-5]\d))?$/;
+
+/**
+ * The opposite of the three above; undefined if the text is no such time, or more precise than the unit. A time without a zone is in UTC.
+ */
 export function parseMoment(text: string, unitsPerSecond: number): bigint | undefined {
-  const [, date = '', , digits = '', zone = ''] =
-    /^(\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? [];
-  const ms = Date.parse(`${date}${zone || 'Z'}`);
-  if (Number.isNaN(ms)) return undefined;
-  const decimals = String(unitsPerSecond).length - 1;
-  return BigInt(ms / 1_000) * BigInt(unitsPerSecond) + BigInt(digits.padEnd(9, '0').slice(0, decimals) || '0');
+  const [, date = '', time = '', sign, hours = '0', minutes = '0'] = MOMENT.exec(text) ?? [];
+  const [days, units] = [parseDate(date), parseTime(time, unitsPerSecond)];
+  if (days === undefined || units === undefined) return undefined;
+  const offset = (sign === '-' ? -60 : 60) * (60 * Number(hours) + Number(minutes));
+  return BigInt((days * DAY_MS) / 1_000 - offset) * BigInt(unitsPerSecond) + units;
 }
 
+export function parseLocalMoment(text: string, unitsPerSecond: number): bigint | undefined {
+  return /[Tt][\d:.]+$/.test(text.slice(-30)) ? parseMoment(text, unitsPerSecond) : undefined;
+}
+
+/** Days since 1970. */
 export function parseDate(text: string): number | undefined {
-  const ms = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(`${text}T00:00:00Z`) : Number.NaN;
-  return Number.isNaN(ms) ? undefined : ms / DAY_MS;
+  const [, year, month, day] = (ONLY_DATE.exec(text) ?? []).map(Number);
+  const date = new Date(0);
+  date.setUTCFullYear(year!, month! - 1, day);
+  // A day that the month lacks has moved into the next one.
+  return date.getUTCMonth() === month! - 1 ? date.getTime() / DAY_MS : undefined;
 }
 
 export function parseTime(text: string, unitsPerSecond: number): bigint | undefined {
-  return parseMoment(`1970-01-01T${text}`, unitsPerSecond);
+  const [, hours, minutes, seconds = '0', digits = ''] = ONLY_TIME.exec(text) ?? [];
+  const decimals = String(unitsPerSecond).length - 1;
+  if (hours === undefined || /[1-9]/.test(digits.slice(decimals))) return undefined;
+  const whole = 3_600 * Number(hours) + 60 * Number(minutes) + Number(seconds);
+  return BigInt(whole) * BigInt(unitsPerSecond) + BigInt(digits.padEnd(9, '0').slice(0, decimals) || '0');
 }
 
 export function uuidText(bytes: Buffer): string {

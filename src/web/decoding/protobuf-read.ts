@@ -1,207 +1,188 @@
-import type { MessageField, MessageType, ProtobufTypes } from '../schemas/index.ts';
-import { type ByteReader, DecodeError, exactInteger, setField, shortFloat } from './byte-reader.ts';
-import { wellKnown } from './protobuf-well-known.ts';
+import type { MessageField, MessageType } from '../schemas/index.ts';
+import { type ByteReader, DecodeError, setField } from './byte-reader.ts';
+import { ANY, hasOwnForm, wellKnown } from './protobuf-well-known.ts';
+import { readScalar, skip, Wire, wireType } from './protobuf-wire.ts';
 
-/** How a field is written, in the lower three bits of its tag. */
-export const Wire = { Varint: 0, Fixed64: 1, Length: 2, Start: 3, End: 4, Fixed32: 5 } as const;
-
-const WIRE_TYPES: Readonly<Record<string, number>> = {
-  double: Wire.Fixed64,
-  fixed64: Wire.Fixed64,
-  sfixed64: Wire.Fixed64,
-  float: Wire.Fixed32,
-  fixed32: Wire.Fixed32,
-  sfixed32: Wire.Fixed32,
-  string: Wire.Length,
-  bytes: Wire.Length,
-  message: Wire.Length,
-};
-
-export function wireType(type: string): number {
-  return WIRE_TYPES[type] ?? Wire.Varint;
+export interface FieldRules {
+  /** The numbers of the other fields of its oneof. */
+  readonly rivals: readonly number[];
+  readonly isRequired: boolean;
+  /** Texts of proto2 need not be UTF-8. */
+  readonly allowsAnyBytes: boolean;
+  /** Its type is google.protobuf.NullValue. */
+  readonly isNull: boolean;
+  /** With all names of each number. A closed one has no other numbers. */
+  readonly enum: { readonly numbers: ReadonlyMap<string, number>; readonly isClosed: boolean } | undefined;
 }
+
+export interface ProtobufSchema {
+  /** By its full name. */
+  find(name: string): MessageType | undefined;
+  /** By the numbers of the fields. */
+  rulesOf(type: MessageType): ReadonlyMap<number, FieldRules>;
+}
+
+/** The fields that were read, by number. A single message stays in this form until the end, as it may come in several parts. */
+type Found = Map<number, unknown>;
 
 /**
- * Reads a message up to the end of the reader, or to the end tag of `group`. Fields have the names of the schema. Those that cannot be
- * absent have their default value, unknown ones are left out, and enums are names. Types of google.protobuf are as in Protobuf's JSON.
+ * Reads a message up to the end of the reader. Fields have the names of the schema. Those that cannot be absent have their default value,
+ * and enums are names. Types of google.protobuf are as in Protobuf's JSON. Unknown fields are left out, or refused if `isStrict`.
  */
-export function readMessage(schema: ProtobufTypes, type: MessageType, reader: ByteReader, group?: number): unknown {
-  reader.enter();
-  reader.count(1 + type.fields.length);
-  const found = new Map<MessageField, unknown>();
-  while (group !== undefined || reader.left > 0) {
-    const tag = Number(reader.varint());
-    const [id, wire] = [Math.floor(tag / 8), tag % 8];
-    if (wire === Wire.End && id === group) break;
-    const field = type.byId.get(id);
-    if (field === undefined || !readField(schema, field, wire, reader, found)) skip(reader, id, wire);
-  }
-  reader.leave();
-  const fields: Record<string, unknown> = {};
-  for (const field of type.fields) {
-    if (found.has(field)) setField(fields, field.name, found.get(field));
-    else if (!field.hasPresence) setField(fields, field.name, defaultOf(field));
-  }
-  if (type.name === 'google.protobuf.Any') return readAny(schema, fields, reader);
-  const value = wellKnown(type.name)?.fromMessage(fields);
-  return value === undefined ? fields : value;
+export function readMessage(schema: ProtobufSchema, type: MessageType, reader: ByteReader, isStrict = false): unknown {
+  return new Reading(schema, reader, isStrict).message(type);
 }
 
-/** A message of any type, which it names by an address that ends with its name. */
-function readAny(schema: ProtobufTypes, fields: Record<string, unknown>, reader: ByteReader): unknown {
-  const url = String(fields['type_url']);
-  const type = schema.find(url.slice(url.lastIndexOf('/') + 1));
-  if (type === undefined) return fields;
-  const { position, end } = reader;
-  const bytes = fields['value'] as Buffer;
-  reader.position = bytes.length === 0 ? position : bytes.byteOffset - reader.bytes.byteOffset;
-  reader.end = reader.position + bytes.length;
-  const value = readMessage(schema, type, reader);
-  reader.position = position;
-  reader.end = end;
-  return value?.constructor === Object ? { '@type': url, ...value } : { '@type': url, value };
-}
+class Reading {
+  readonly #schema: ProtobufSchema;
+  readonly #reader: ByteReader;
+  readonly #isStrict: boolean;
 
-/** False if the field is not written as its type demands. */
-function readField(
-  schema: ProtobufTypes,
-  field: MessageField,
-  wire: number,
-  reader: ByteReader,
-  found: Map<MessageField, unknown>,
-): boolean {
-  if (field.keyType !== undefined) {
-    if (wire !== Wire.Length) return false;
-    const entries = (found.get(field) ?? {}) as Record<string, unknown>;
-    found.set(field, entries);
-    within(reader, () => readEntry(schema, field, reader, entries));
-    return true;
+  constructor(schema: ProtobufSchema, reader: ByteReader, isStrict: boolean) {
+    this.#schema = schema;
+    this.#reader = reader;
+    this.#isStrict = isStrict;
   }
-  const expected = field.isDelimited ? Wire.Start : wireType(field.type);
-  const isPacked = field.isRepeated && wire === Wire.Length && expected !== Wire.Length;
-  if (wire !== expected && !isPacked) return false;
-  const read = (): unknown => readValue(schema, field, reader);
-  if (!field.isRepeated) {
-    found.set(field, read());
-    return true;
+
+  message(type: MessageType): unknown {
+    return this.#finish(type, this.#fields(type, new Map()));
   }
-  const values = (found.get(field) ?? []) as unknown[];
-  found.set(field, values);
-  if (isPacked)
-    within(reader, () => {
-      while (reader.left > 0) values.push(read());
-    });
-  else values.push(read());
-  return true;
-}
 
-function readEntry(
-  schema: ProtobufTypes,
-  field: MessageField,
-  reader: ByteReader,
-  entries: Record<string, unknown>,
-): void {
-  let key: unknown = field.keyType === 'string' ? '' : field.keyType === 'bool' ? false : 0;
-  let value: unknown;
-  while (reader.left > 0) {
-    const tag = Number(reader.varint());
-    if (tag === 8 + wireType(field.keyType!)) key = readScalar(field.keyType!, reader);
-    else if (tag === 16 + wireType(field.type)) value = readValue(schema, field, reader);
-    else skip(reader, Math.floor(tag / 8), tag % 8);
-  }
-  // Nothing is left here, so this is a message without fields.
-  if (value === undefined)
-    value = field.type === 'message' ? readMessage(schema, field.message(), reader) : scalarDefault(field);
-  setField(entries, String(key), value);
-}
-
-/** Reads what has a length before it, with the reader ending there. */
-function within(reader: ByteReader, read: () => void): void {
-  const length = Number(reader.varint());
-  const { end } = reader;
-  const start = reader.skip(length);
-  reader.position = start;
-  reader.end = start + length;
-  read();
-  reader.end = end;
-}
-
-function readValue(schema: ProtobufTypes, field: MessageField, reader: ByteReader): unknown {
-  if (field.type !== 'message') {
-    const value = readScalar(field.type, reader);
-    return field.type === 'enum' ? (field.symbols.get(value as number) ?? value) : value;
-  }
-  if (field.isDelimited) return readMessage(schema, field.message(), reader, field.id);
-  let value: unknown;
-  within(reader, () => {
-    value = readMessage(schema, field.message(), reader);
-  });
-  return value;
-}
-
-function readScalar(type: string, reader: ByteReader): unknown {
-  reader.count();
-  const { bytes } = reader;
-  switch (type) {
-    case 'double':
-      return bytes.readDoubleLE(reader.skip(8));
-    case 'float':
-      return shortFloat(bytes.readFloatLE(reader.skip(4)));
-    case 'fixed64':
-      return exactInteger(bytes.readBigUInt64LE(reader.skip(8)));
-    case 'sfixed64':
-      return exactInteger(bytes.readBigInt64LE(reader.skip(8)));
-    case 'fixed32':
-      return bytes.readUInt32LE(reader.skip(4));
-    case 'sfixed32':
-      return bytes.readInt32LE(reader.skip(4));
-    case 'string':
-      return reader.text(Number(reader.varint()));
-    case 'bytes':
-      return reader.take(Number(reader.varint()));
-    case 'bool':
-      return Number(reader.varint()) !== 0;
-    case 'sint32':
-    case 'sint64':
-      return reader.zigzag();
-    case 'uint64':
-      return reader.varint();
-    case 'uint32':
-      return Number(BigInt.asUintN(32, BigInt(reader.varint())));
-    case 'int64': {
-      const value = reader.varint();
-      return typeof value === 'number' ? value : exactInteger(BigInt.asIntN(64, value));
-    }
-    default: {
-      // int32 and enum: negative ones take ten bytes.
-      const value = reader.varint();
-      return typeof value === 'number' && value < 0x80000000 ? value : Number(BigInt.asIntN(32, BigInt(value)));
-    }
-  }
-}
-
-function skip(reader: ByteReader, id: number, wire: number): void {
-  if (id === 0) throw new DecodeError('0 is the number of no field');
-  if (wire === Wire.Varint) reader.varint();
-  else if (wire === Wire.Fixed64) reader.skip(8);
-  else if (wire === Wire.Fixed32) reader.skip(4);
-  else if (wire === Wire.Length) reader.skip(Number(reader.varint()));
-  else if (wire === Wire.Start) {
+  /** Up to the end of the reader, or to the end tag of `group`. */
+  #fields(type: MessageType, found: Found, group?: number): Found {
+    const reader = this.#reader;
+    const rules = this.#schema.rulesOf(type);
     reader.enter();
-    for (let tag = Number(reader.varint()); tag !== 8 * id + Wire.End; tag = Number(reader.varint()))
-      skip(reader, Math.floor(tag / 8), tag % 8);
+    reader.count(1 + type.fields.length);
+    while (group !== undefined || reader.position < reader.end) {
+      const tag = Number(reader.varint());
+      const id = Math.floor(tag / 8);
+      const wire = tag % 8;
+      if (wire === Wire.End && id === group) break;
+      const field = type.byId.get(id);
+      if (field !== undefined && this.#field(field, rules.get(id), wire, found)) continue;
+      if (this.#isStrict) throw new DecodeError(`${type.name} has no such field ${id}`);
+      skip(reader, id, wire);
+    }
     reader.leave();
-  } else throw new DecodeError(`the field ${id} is written in an unknown way (${wire})`);
+    return found;
+  }
+
+  #finish(type: MessageType, found: Found): unknown {
+    const rules = this.#schema.rulesOf(type);
+    const fields: Record<string, unknown> = {};
+    this.#reader.enter();
+    for (const field of type.fields) {
+      const value = found.get(field.id);
+      if (value instanceof Map) setField(fields, field.name, this.#finish(field.message(), value));
+      else if (value !== undefined) setField(fields, field.name, value);
+      else if (!field.hasPresence) setField(fields, field.name, defaultOf(field, rules.get(field.id)));
+    }
+    const value = type.name === ANY ? this.#any(fields) : wellKnown(type.name)?.fromMessage(fields);
+    this.#reader.leave();
+    return value === undefined ? fields : value;
+  }
+
+  /** A message of any type, which it names by an address that ends with its name. */
+  #any(fields: Record<string, unknown>): unknown {
+    const reader = this.#reader;
+    const url = String(fields['type_url']);
+    const bytes = fields['value'] as Buffer;
+    if (url === '' && bytes.length === 0) return {};
+    const type = this.#schema.find(url.slice(url.lastIndexOf('/') + 1));
+    if (type === undefined) return fields;
+    const { position, end } = reader;
+    reader.position = bytes.length === 0 ? position : bytes.byteOffset - reader.bytes.byteOffset;
+    reader.end = reader.position + bytes.length;
+    const value = this.message(type);
+    reader.position = position;
+    reader.end = end;
+    return hasOwnForm(type.name) ? { '@type': url, value } : { '@type': url, ...(value as object) };
+  }
+
+  /** False if the field is not written as its type demands. */
+  #field(field: MessageField, rules: FieldRules | undefined, wire: number, found: Found): boolean {
+    const reader = this.#reader;
+    const { id } = field;
+    if (field.keyType !== undefined) {
+      if (wire !== Wire.Length) return false;
+      if (!found.has(id)) found.set(id, {});
+      this.#entry(field, rules, found.get(id) as Record<string, unknown>);
+      return true;
+    }
+    const expected = field.isDelimited ? Wire.Start : wireType(field.type);
+    const isPacked = field.isRepeated && wire === Wire.Length && expected !== Wire.Length && expected !== Wire.Start;
+    if (wire !== expected && !isPacked) return false;
+    if (!field.isRepeated) {
+      if (rules !== undefined) for (const rival of rules.rivals) found.delete(rival);
+      found.set(id, field.type === 'message' ? this.#part(field, found.get(id)) : this.#scalar(field, rules));
+      return true;
+    }
+    if (!found.has(id)) found.set(id, []);
+    const values = found.get(id) as unknown[];
+    if (field.type === 'message') values.push(this.#finish(field.message(), this.#part(field)));
+    else if (!isPacked) values.push(this.#scalar(field, rules));
+    else {
+      const end = this.#narrow();
+      while (reader.left > 0) values.push(this.#scalar(field, rules));
+      reader.end = end;
+    }
+    return true;
+  }
+
+  #entry(field: MessageField, rules: FieldRules | undefined, entries: Record<string, unknown>): void {
+    const reader = this.#reader;
+    const keyType = field.keyType!;
+    const isMessage = field.type === 'message';
+    let key: unknown = keyType === 'string' ? '' : keyType === 'bool' ? false : 0;
+    let value = isMessage ? new Map() : scalarDefault(field, rules);
+    const end = this.#narrow();
+    while (reader.left > 0) {
+      const tag = Number(reader.varint());
+      if (tag === 8 + wireType(keyType)) key = readScalar(keyType, reader, rules?.allowsAnyBytes);
+      else if (tag !== 16 + wireType(field.type)) skip(reader, Math.floor(tag / 8), tag % 8);
+      else value = isMessage ? this.#part(field, value) : this.#scalar(field, rules);
+    }
+    reader.end = end;
+    if (isMessage) reader.count(field.message().fields.length);
+    setField(entries, String(key), isMessage ? this.#finish(field.message(), value as Found) : value);
+  }
+
+  /** Adds to what was read of this message before. */
+  #part(field: MessageField, before: unknown = new Map()): Found {
+    if (field.isDelimited) return this.#fields(field.message(), before as Found, field.id);
+    const end = this.#narrow();
+    const found = this.#fields(field.message(), before as Found);
+    this.#reader.end = end;
+    return found;
+  }
+
+  #scalar(field: MessageField, rules: FieldRules | undefined): unknown {
+    const value = readScalar(field.type, this.#reader, rules?.allowsAnyBytes);
+    if (field.type !== 'enum') return value;
+    return rules?.isNull === true ? null : (field.symbols.get(value as number) ?? value);
+  }
+
+  /** Reads a length, and lets the reader end there. Returns where it ended before. */
+  #narrow(): number {
+    const reader = this.#reader;
+    const { end } = reader;
+    const start = reader.skip(Number(reader.varint()));
+    reader.end = reader.position;
+    reader.position = start;
+    return end;
+  }
 }
 
-function defaultOf(field: MessageField): unknown {
+function defaultOf(field: MessageField, rules: FieldRules | undefined): unknown {
   if (field.keyType !== undefined) return {};
-  return field.isRepeated ? [] : scalarDefault(field);
+  return field.isRepeated ? [] : scalarDefault(field, rules);
 }
 
-function scalarDefault({ type, symbols }: MessageField): unknown {
+function scalarDefault({ type, symbols }: MessageField, rules: FieldRules | undefined): unknown {
   if (type === 'string') return '';
   if (type === 'bytes') return Buffer.alloc(0);
   if (type === 'bool') return false;
+  if (rules?.isNull === true) return null;
   return type === 'enum' ? (symbols.get(0) ?? 0) : 0;
 }

@@ -1,4 +1,5 @@
-import { scaled, signedBytes, signedInteger, unscaled } from './big-numbers.ts';
+import { decimalParts, SCALE_MAX, scaled, signedBytes, signedInteger } from './big-numbers.ts';
+import { isObject, numberText } from './byte-writer.ts';
 import { momentText, parseMoment } from './moments.ts';
 
 type Fields = Record<string, unknown>;
@@ -9,9 +10,17 @@ interface WellKnown {
   fromMessage(fields: Fields): unknown;
   /** Undefined if the value is not in that form. */
   toMessage(value: unknown): Fields | undefined;
+  /** That form, for messages. */
+  readonly expected?: string;
 }
 
+export const ANY = 'google.protobuf.Any';
+
 const NANOS = 1_000_000_000;
+/** The years 1 to 9999. */
+const [SECONDS_MIN, SECONDS_MAX] = [-62_135_596_800, 253_402_300_799];
+/** 10,000 years. */
+const DURATION_SECONDS_MAX = 315_576_000_000;
 
 const wrapper: WellKnown = {
   fromMessage: ({ value }) => value,
@@ -20,34 +29,46 @@ const wrapper: WellKnown = {
 
 const WELL_KNOWN: Readonly<Record<string, WellKnown>> = {
   Timestamp: {
-    fromMessage: ({ seconds, nanos }) =>
-      nanos === 0 || Number(nanos) % 1_000_000 === 0
-        ? momentText(BigInt(seconds as number) * 1_000n + BigInt(Number(nanos) / 1_000_000), 1_000)
-        : momentText(BigInt(seconds as number) * BigInt(NANOS) + BigInt(nanos as number), NANOS),
+    expected: 'a time such as 2026-01-31T12:30:00Z, in the years 1 to 9999',
+    fromMessage: (fields) => {
+      const [seconds, nanos] = [BigInt(fields['seconds'] as number), fields['nanos'] as number];
+      if (nanos < 0 || nanos >= NANOS || seconds < SECONDS_MIN || seconds > SECONDS_MAX) return undefined;
+      return nanos % 1_000_000 === 0
+        ? momentText(seconds * 1_000n + BigInt(nanos / 1_000_000), 1_000)
+        : momentText(seconds * BigInt(NANOS) + BigInt(nanos), NANOS);
+    },
     toMessage: (value) => {
       const total = typeof value === 'string' ? parseMoment(value, NANOS) : undefined;
       if (total === undefined) return undefined;
       const nanos = ((total % BigInt(NANOS)) + BigInt(NANOS)) % BigInt(NANOS);
-      return { seconds: (total - nanos) / BigInt(NANOS), nanos: Number(nanos) };
+      const seconds = (total - nanos) / BigInt(NANOS);
+      return seconds < SECONDS_MIN || seconds > SECONDS_MAX ? undefined : { seconds, nanos };
     },
   },
   Duration: {
-    fromMessage: ({ seconds, nanos }) => {
-      const sign = Number(seconds) < 0 || Number(nanos) < 0 ? '-' : '';
-      const fraction = String(Math.abs(Number(nanos)))
-        .padStart(9, '0')
-        .replace(/0+$/, '');
-      return `${sign}${String(seconds).replace('-', '')}${fraction === '' ? '' : `.${fraction}`}s`;
+    expected: 'a duration such as "1.5s", of 10,000 years at most',
+    fromMessage: (fields) => {
+      const [seconds, nanos] = [Number(fields['seconds']), Number(fields['nanos'])];
+      if (seconds * nanos < 0 || Math.abs(nanos) >= NANOS || Math.abs(seconds) > DURATION_SECONDS_MAX) return undefined;
+      const fraction = String(Math.abs(nanos)).padStart(9, '0').replace(/0+$/, '');
+      return `${seconds < 0 || nanos < 0 ? '-' : ''}${Math.abs(seconds)}${fraction === '' ? '' : `.${fraction}`}s`;
     },
     toMessage: (value) => {
-      const [, sign, seconds, fraction = ''] = /^(-?)(\d{1,12})(?:\.(\d{1,9}))?s$/.exec(String(value)) ?? [];
-      if (seconds === undefined) return undefined;
+      const text = typeof value === 'string' ? value : '';
+      const [, sign, seconds, fraction = ''] = /^(-?)(\d{1,12})(?:\.(\d{1,9}))?s$/.exec(text) ?? [];
+      if (seconds === undefined || Number(seconds) > DURATION_SECONDS_MAX) return undefined;
       return { seconds: Number(`${sign}${seconds}`), nanos: Number(`${sign}${fraction.padEnd(9, '0')}`) };
     },
   },
   FieldMask: {
+    expected: 'a text of paths with commas between them',
     fromMessage: ({ paths }) => (paths as string[]).join(','),
-    toMessage: (value) => (typeof value === 'string' ? { paths: value === '' ? [] : value.split(',') } : undefined),
+    toMessage: (value) => {
+      if (typeof value !== 'string') return undefined;
+      // Protobuf's JSON has them in camel case.
+      const paths = value.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+      return { paths: paths === '' ? [] : paths.split(',') };
+    },
   },
   Struct: {
     fromMessage: ({ fields }) => fields,
@@ -67,7 +88,7 @@ const WELL_KNOWN: Readonly<Record<string, WellKnown>> = {
       if (typeof value === 'string') return { string_value: value };
       if (typeof value === 'boolean') return { bool_value: value };
       if (Array.isArray(value)) return { list_value: value };
-      return value?.constructor === Object ? { struct_value: value } : { number_value: Number(value) };
+      return isObject(value) ? { struct_value: value } : { number_value: value };
     },
   },
   DoubleValue: wrapper,
@@ -82,21 +103,29 @@ const WELL_KNOWN: Readonly<Record<string, WellKnown>> = {
 };
 
 const decimal: WellKnown = {
+  expected: 'a number',
   fromMessage: ({ value, scale }) => {
     const number = signedInteger(value as Buffer);
-    return number === undefined || Math.abs(Number(scale)) > 1_000 ? undefined : scaled(number, Number(scale));
+    return number === undefined || Math.abs(Number(scale)) > SCALE_MAX ? undefined : scaled(number, Number(scale));
   },
   toMessage: (value) => {
-    const text = String(value);
-    const scale = /\.(\d+)$/.exec(text)?.[1]?.length ?? 0;
-    const number = unscaled(text, scale);
-    return number === undefined
-      ? undefined
-      : { value: signedBytes(number), precision: String(number).replace('-', '').length, scale };
+    const parts = decimalParts(numberText(value) ?? '');
+    if (parts === undefined) return undefined;
+    const { digits, scale } = parts;
+    return { value: signedBytes(digits), precision: String(digits).replace('-', '').length, scale };
   },
 };
 
+const BY_NAME: ReadonlyMap<string, WellKnown> = new Map([
+  ...Object.entries(WELL_KNOWN).map(([name, known]) => [`google.protobuf.${name}`, known] as const),
+  ['confluent.type.Decimal', decimal],
+]);
+
 export function wellKnown(name: string): WellKnown | undefined {
-  if (name === 'confluent.type.Decimal') return decimal;
-  return name.startsWith('google.protobuf.') ? WELL_KNOWN[name.slice('google.protobuf.'.length)] : undefined;
+  return BY_NAME.get(name);
+}
+
+/** In an Any, such a message is in the field `value`, and the fields of others stand beside `@type`. */
+export function hasOwnForm(name: string): boolean {
+  return name === ANY || BY_NAME.has(name);
 }

@@ -1,113 +1,174 @@
 import type { MessageField, MessageType } from '../schemas/index.ts';
-import { ByteWriter, bytesOf, describe, doubleOf, EncodeError, integerOf, isObject, mismatch } from './byte-writer.ts';
-import { Wire, wireType } from './protobuf-read.ts';
-import { wellKnown } from './protobuf-well-known.ts';
+import {
+  ByteWriter,
+  bytesOf,
+  doubleOf,
+  EncodeError,
+  fieldPlace,
+  integerOf,
+  isObject,
+  mismatch,
+  ROOT,
+  utf8Of,
+} from './byte-writer.ts';
+import type { FieldRules, ProtobufSchema } from './protobuf-read.ts';
+import { ANY, hasOwnForm, wellKnown } from './protobuf-well-known.ts';
+import { Wire, wireType } from './protobuf-wire.ts';
 
-/** Encodes a value from JSON as a message. Fields may have the names of the schema or those of Protobuf's JSON. Throws EncodeError. */
-export function writeMessage(type: MessageType, value: unknown, place = 'the value'): Buffer {
+/** A field with what applies to it. */
+interface Target {
+  readonly schema: ProtobufSchema;
+  readonly field: MessageField;
+  readonly rules: FieldRules | undefined;
+}
+
+const namesOfTypes = new WeakMap<MessageType, ReadonlyMap<string, MessageField>>();
+
+/**
+ * Encodes a value from JSON as a message. Fields may have the names of the schema or those of Protobuf's JSON. As the official runtimes
+ * do, it writes them in the order of their numbers and leaves out defaults, so that equal keys have equal bytes. Throws EncodeError.
+ */
+export function writeMessage(schema: ProtobufSchema, type: MessageType, value: unknown, place = ROOT): Buffer {
   const known = wellKnown(type.name);
-  const fields = known === undefined ? value : known.toMessage(value);
-  if (!isObject(fields))
-    throw new EncodeError(
-      `${place} must be ${known === undefined ? 'an object' : `a ${type.name}`}, not ${describe(value)}`,
-    );
-  const writer = new ByteWriter();
-  const names = new Map(
-    type.fields.flatMap((field) => [[field.jsonName, field] as const, [field.name, field] as const]),
-  );
+  const fields = type.name === ANY ? packAny(schema, value, place) : known ? known.toMessage(value) : value;
+  if (!isObject(fields)) throw mismatch(place, known?.expected ?? `an object (${type.name})`, value);
+  const allRules = schema.rulesOf(type);
+  const given = new Map<number, { readonly name: string; readonly content: unknown }>();
   for (const [name, content] of Object.entries(fields)) {
-    const field = names.get(name);
+    const field = fieldsByName(type).get(name);
     if (field === undefined)
       throw new EncodeError(`${place} has a field ${JSON.stringify(name)}, which ${type.name} does not have`);
+    const rules = allRules.get(field.id);
     // Null stands for an absent field, except where it is a value.
-    const isNull = content === null && !(field.type === 'message' && field.message().name === 'google.protobuf.Value');
-    if (!isNull) writeField(writer, field, content, place === 'the value' ? name : `${place}.${name}`);
+    if (content === null && known === undefined && !takesNull(field, rules)) continue;
+    const rival = [field.id, ...(rules?.rivals ?? [])].find((id) => given.has(id));
+    if (rival !== undefined)
+      throw new EncodeError(`${place} has both ${given.get(rival)!.name} and ${name}, of which only one may be set`);
+    given.set(field.id, { name, content });
+  }
+  for (const [id, { isRequired }] of allRules)
+    if (isRequired && !given.has(id))
+      throw new EncodeError(`${fieldPlace(place, type.byId.get(id)!.name)} is missing, and it is required`);
+  const writer = new ByteWriter();
+  for (const [id, { name, content }] of [...given].sort(([a], [b]) => a - b)) {
+    const target = { schema, field: type.byId.get(id)!, rules: allRules.get(id) };
+    writeField(writer, target, content, known === undefined ? fieldPlace(place, name) : place);
   }
   return writer.finish();
 }
 
-function writeField(writer: ByteWriter, field: MessageField, value: unknown, place: string): void {
+function fieldsByName(type: MessageType): ReadonlyMap<string, MessageField> {
+  const known = namesOfTypes.get(type);
+  if (known !== undefined) return known;
+  // The name of an extension begins with a dot; Protobuf's JSON has it in brackets.
+  const jsonName = ({ name, jsonName }: MessageField): string => (name[0] === '.' ? `[${name.slice(1)}]` : jsonName);
+  const names = new Map([
+    ...type.fields.map((field) => [jsonName(field), field] as const),
+    ...type.fields.map((field) => [field.name, field] as const),
+  ]);
+  namesOfTypes.set(type, names);
+  return names;
+}
+
+function takesNull(field: MessageField, rules: FieldRules | undefined): boolean {
+  if (field.isRepeated || field.keyType !== undefined) return false;
+  return rules?.isNull === true || (field.type === 'message' && field.message().name === 'google.protobuf.Value');
+}
+
+/** Without `@type` it has the fields of Any itself: that is how a message of an unknown type is shown. */
+function packAny(schema: ProtobufSchema, value: unknown, place: string): unknown {
+  if (!isObject(value)) return undefined;
+  const { '@type': url, ...content } = value;
+  if (url === undefined && (Object.keys(content).length === 0 || 'type_url' in content)) return content;
+  const type = typeof url === 'string' ? schema.find(url.slice(url.lastIndexOf('/') + 1)) : undefined;
+  if (type === undefined)
+    throw mismatch(
+      fieldPlace(place, '@type'),
+      'the address of a message of the schema, such as type.googleapis.com/shop.Order',
+      url,
+    );
+  if (!hasOwnForm(type.name)) return { type_url: url, value: writeMessage(schema, type, content, place) };
+  if (Object.keys(content).join() !== 'value')
+    throw new EncodeError(`${place} must have its ${type.name} in the field value, and no other fields`);
+  return { type_url: url, value: writeMessage(schema, type, content['value'], fieldPlace(place, 'value')) };
+}
+
+function writeField(writer: ByteWriter, target: Target, value: unknown, place: string): void {
+  const { field } = target;
   if (field.keyType !== undefined) {
-    if (!isObject(value)) throw mismatch(place, 'an object', value);
-    for (const [key, item] of Object.entries(value)) {
-      const entry = new ByteWriter();
-      entry.varint(8 + wireType(field.keyType));
-      writeScalar(entry, field.keyType, field.keyType === 'bool' ? key === 'true' : key, place);
-      entry.varint(16 + wireType(field.type));
-      writeValue(entry, field, item, `${place}[${JSON.stringify(key)}]`);
-      const bytes = entry.finish();
-      writer.varint(8 * field.id + Wire.Length);
-      writer.varint(bytes.length);
-      writer.bytes(bytes);
-    }
+    writeMap(writer, target, field.keyType, value, place);
     return;
   }
   if (field.isRepeated && !Array.isArray(value)) throw mismatch(place, 'an array', value);
-  const values = field.isRepeated ? (value as unknown[]) : [value];
+  const values = field.isRepeated
+    ? (value as unknown[]).map((each, index) => valueBytes(target, each, `${place}[${index}]`))
+    : [valueBytes(target, value, place)];
   const wire = field.isDelimited ? Wire.Start : wireType(field.type);
   if (field.isPacked && field.isRepeated && wire !== Wire.Length && wire !== Wire.Start) {
-    if (values.length === 0) return;
-    const packed = new ByteWriter();
-    for (const [index, each] of values.entries()) writeValue(packed, field, each, `${place}[${index}]`);
-    const bytes = packed.finish();
-    writer.varint(8 * field.id + Wire.Length);
-    writer.varint(bytes.length);
-    writer.bytes(bytes);
+    if (values.length > 0) writeTagged(writer, field.id, Wire.Length, Buffer.concat(values));
     return;
   }
-  for (const [index, each] of values.entries()) {
-    writer.varint(8 * field.id + wire);
-    writeValue(writer, field, each, field.isRepeated ? `${place}[${index}]` : place);
-    if (field.isDelimited) writer.varint(8 * field.id + Wire.End);
+  const isDefault = (bytes: Buffer): boolean =>
+    wire === Wire.Length ? bytes.length === 0 : bytes.every((byte) => byte === 0);
+  for (const bytes of values)
+    if (field.isRepeated || field.hasPresence || !isDefault(bytes)) writeTagged(writer, field.id, wire, bytes);
+}
+
+function writeMap(writer: ByteWriter, target: Target, keyType: string, value: unknown, place: string): void {
+  if (!isObject(value)) throw mismatch(place, 'an object', value);
+  for (const [name, item] of Object.entries(value)) {
+    const key = keyType === 'bool' && /^(true|false)$/.test(name) ? name === 'true' : name;
+    const entry = new ByteWriter();
+    writeTagged(entry, 1, wireType(keyType), scalarBytes(keyType, key, `a key of ${place}`));
+    writeTagged(entry, 2, wireType(target.field.type), valueBytes(target, item, `${place}[${JSON.stringify(name)}]`));
+    writeTagged(writer, target.field.id, Wire.Length, entry.finish());
   }
 }
 
-function writeValue(writer: ByteWriter, field: MessageField, value: unknown, place: string): void {
-  if (field.type === 'enum') {
-    const number = [...field.symbols].find(([, name]) => name === value)?.[0] ?? integerOf(value, 32);
-    if (number === undefined)
-      throw mismatch(place, `one of ${[...field.symbols.values()].slice(0, 20).join(', ')}`, value);
-    writer.varint(number);
-  } else if (field.type === 'message') {
-    const bytes = writeMessage(field.message(), value, place);
-    if (!field.isDelimited) writer.varint(bytes.length);
-    writer.bytes(bytes);
-  } else writeScalar(writer, field.type, value, place);
+function writeTagged(writer: ByteWriter, id: number, wire: number, bytes: Buffer): void {
+  writer.varint(8 * id + wire);
+  if (wire === Wire.Length) writer.varint(bytes.length);
+  writer.bytes(bytes);
+  if (wire === Wire.Start) writer.varint(8 * id + Wire.End);
 }
 
-function writeScalar(writer: ByteWriter, type: string, value: unknown, place: string): void {
-  switch (type) {
-    case 'string':
-    case 'bytes': {
-      const bytes = type === 'bytes' ? bytesOf(value) : typeof value === 'string' ? Buffer.from(value) : undefined;
-      if (bytes === undefined) throw mismatch(place, type === 'bytes' ? 'bytes in Base64' : 'a text', value);
-      writer.varint(bytes.length);
-      writer.bytes(bytes);
-      return;
-    }
-    case 'bool':
-      if (typeof value !== 'boolean') throw mismatch(place, 'true or false', value);
-      writer.varint(value ? 1 : 0);
-      return;
-    case 'float':
-    case 'double': {
-      const double = doubleOf(value, type === 'float' ? 32 : 64);
-      if (double === undefined) throw mismatch(place, 'a number', value);
-      if (type === 'float') writer.float(double);
-      else writer.double(double);
-      return;
-    }
-    default: {
-      const bits = type.endsWith('64') ? 64 : 32;
-      const integer = integerOf(value, bits, type.startsWith('u') || type.startsWith('fixed'));
-      if (integer === undefined) throw mismatch(place, `an integer (${type})`, value);
-      if (type.includes('fixed')) {
-        writer.fixed(integer, bits);
-        return;
-      }
-      if (type.startsWith('s')) writer.zigzag(integer);
-      else writer.varint(integer);
-      return;
-    }
+/** Without tag and length. */
+function valueBytes({ schema, field, rules }: Target, value: unknown, place: string): Buffer {
+  if (field.type === 'message') return writeMessage(schema, field.message(), value, place);
+  if (field.type !== 'enum') return scalarBytes(field.type, value, place);
+  const number =
+    (value === null && rules?.isNull === true ? 0 : undefined) ??
+    rules?.enum?.numbers.get(value as string) ??
+    [...field.symbols].find(([, name]) => name === value)?.[0] ??
+    integerOf(value, 32);
+  if (number === undefined || (rules?.enum?.isClosed === true && !field.symbols.has(Number(number))))
+    throw mismatch(place, `one of ${[...field.symbols.values()].reverse().slice(0, 20).join(', ')}`, value);
+  return scalarBytes('int32', number, place);
+}
+
+function scalarBytes(type: string, value: unknown, place: string): Buffer {
+  if (type === 'string') return utf8Of(value, place);
+  if (type === 'bytes') {
+    const bytes = bytesOf(value);
+    if (bytes === undefined) throw mismatch(place, 'bytes in Base64', value);
+    return bytes;
   }
+  if (type === 'bool') {
+    if (typeof value !== 'boolean') throw mismatch(place, 'true or false', value);
+    return Buffer.of(value ? 1 : 0);
+  }
+  const writer = new ByteWriter();
+  if (type === 'float' || type === 'double') {
+    const double = doubleOf(value, type === 'float' ? 32 : 64);
+    if (double === undefined) throw mismatch(place, `a number that fits a ${type}`, value);
+    writer[type](double);
+    return writer.finish();
+  }
+  const bits = type.endsWith('64') ? 64 : 32;
+  const integer = integerOf(value, bits, type.startsWith('u') || type.startsWith('fixed'));
+  if (integer === undefined) throw mismatch(place, `an integer that fits ${type}`, value);
+  if (type.includes('fixed')) writer.fixed(integer, bits);
+  else if (type.startsWith('s')) writer.zigzag(integer);
+  else writer.varint(integer);
+  return writer.finish();
 }

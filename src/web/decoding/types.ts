@@ -20,6 +20,8 @@ export const FORMATS = [
 /** How a key or value is encoded. The three with a schema are those of Confluent's serializers. */
 export type Format = (typeof FORMATS)[number];
 
+export type Side = 'key' | 'value';
+
 export interface Decoded {
   readonly format: Format;
   readonly schemaId: number | null;

@@ -17,6 +17,7 @@ import { httpsOptions, renewCertificate } from './login/certificate.ts';
 import { Sessions } from './login/sessions.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { ApiDescription } from './openapi.ts';
+import { convertRequests } from './request-encoding.ts';
 import { limitRequests } from './request-limits.ts';
 import { makeValidators } from './validation.ts';
 
@@ -78,6 +79,7 @@ export class WebServer {
     const users = identifyUsers(app, anonymous);
     guard(app, host);
     limitRequests(app);
+    convertRequests(app);
     answerErrors(app, host);
     const description = new ApiDescription(login !== undefined);
     description.follow(app);

@@ -63,7 +63,7 @@ describe('Avro', () => {
   it('says which field does not fit', async () => {
     const encoder = new Encoder(schemas('AVRO', JSON.stringify(ORDER)));
     const options = { schemaId: 7 };
-    await assert.rejects(encoder.encode({ id: 'x' }, options), /id must be an long|id must be a long/);
+    await assert.rejects(encoder.encode({ id: 'x' }, options), /id must be an integer of 64 bits/);
     await assert.rejects(encoder.encode({ id: 1, totl: 1 }, options), /"totl", which shop.Order does not have/);
     await assert.rejects(encoder.encode({ id: 1 }, options), /price is missing/);
     await assert.rejects(encoder.encode({}, { format: 'schema', subject: 'other' }), /no subject other/);

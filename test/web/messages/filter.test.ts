@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KafkaRecord } from '../../../src/protocol/index.ts';
+import { type KafkaRecord, RecordBatchBuilder } from '../../../src/protocol/index.ts';
 import { Decoder, toJson } from '../../../src/web/decoding/index.ts';
 import type { FilterError } from '../../../src/web/messages/filter/sandbox.ts';
 import { ScriptMatcher } from '../../../src/web/messages/filter/script-matcher.ts';
@@ -100,7 +100,22 @@ describe('filters in JavaScript', () => {
 });
 
 describe('searching for text', () => {
-  const find = (text: string, given: KafkaRecord) => new TextMatcher(text).match(given);
+  const find = (text: string, given: KafkaRecord) => new TextMatcher(text, decoder).match(given);
+
+  it('skips batches only where their bytes tell what is shown', () => {
+    const batch = (value: string | Buffer, header = 'source'): Buffer => {
+      const builder = new RecordBatchBuilder();
+      const headers = [{ key: header, value: Buffer.from([0, 0, 0, 0, 1]) }];
+      builder.append({ key: null, value: Buffer.from('x'.repeat(200)), timestamp: 0 });
+      builder.append({ key: Buffer.from('k'), value: Buffer.from(value), headers, timestamp: 2 ** 40 });
+      return builder.build();
+    };
+    const canSkip = (last: Buffer) => new TextMatcher('köln', decoder).canSkip(Buffer.concat([batch('a'), last]));
+    assert.equal(canSkip(batch('{"city":"Bonn"}')), true);
+    for (const value of ['KÖLN', '"K\\u00D6ln"', Buffer.from([0, 0, 0, 0, 1, 2]), Buffer.from([0x81, 0xa1, 0x61, 1])])
+      assert.equal(canSkip(batch(value)), false);
+    assert.equal(canSkip(batch('b', '__value_schema_id')), false);
+  });
 
   it('finds it in keys, values and headers, in any case unless it has capitals', () => {
     const given = record({ city: 'Köln', total: 5 }, { headers: [{ key: 'Trace', value: Buffer.from('AbC') }] });

@@ -1,10 +1,11 @@
 import type { Decoder } from '../../decoding/index.ts';
 import type { Matcher } from '../../scan/index.ts';
+import type { Formats } from '../reading/preview.ts';
 import { ScriptMatcher } from './script-matcher.ts';
 import { TextMatcher } from './text-matcher.ts';
 
 /** What records must have. */
-export type Filter = { readonly topic: string } & ({ readonly script: string } | { readonly text: string });
+export type Filter = Formats & { readonly topic: string } & ({ readonly script: string } | { readonly text: string });
 
 export interface FilterMatcher extends Matcher {
   match(...parameters: Parameters<Matcher['match']>): boolean | Promise<boolean>;
@@ -12,5 +13,7 @@ export interface FilterMatcher extends Matcher {
 
 /** Throws FilterError if the script is no JavaScript. */
 export async function makeFilter(filter: Filter, decoder: Decoder): Promise<FilterMatcher> {
-  return 'text' in filter ? new TextMatcher(filter.text) : ScriptMatcher.create(filter.script, filter.topic, decoder);
+  return 'text' in filter
+    ? new TextMatcher(filter.text, decoder, filter)
+    : ScriptMatcher.create(filter.script, filter.topic, decoder, filter);
 }

@@ -1,6 +1,7 @@
 import type { KafkaRecord } from '../../../protocol/index.ts';
 import type { Decoded, Decoder } from '../../decoding/index.ts';
 import type { Matcher } from '../../scan/index.ts';
+import type { Formats } from '../reading/preview.ts';
 import { type Condition, conditionsOf, mayFulfil } from './conditions.ts';
 import { FilterError, type FilterFault, Sandbox } from './sandbox.ts';
 import { type Fields, pick, usedFields } from './used-fields.ts';
@@ -18,6 +19,7 @@ const WORD_LENGTH_MIN = 3;
 /** Decides with a filter in JavaScript. Its summary has the records for which the filter throws an error. */
 export class ScriptMatcher implements Matcher {
   readonly #decoder: Decoder;
+  readonly #formats: Formats;
   readonly #topic: string;
   readonly #sandbox: Sandbox;
   readonly #conditions: readonly Condition[];
@@ -27,19 +29,20 @@ export class ScriptMatcher implements Matcher {
   readonly #headerWords: readonly Buffer[];
   #faults: FilterFaults | undefined;
 
-  private constructor(code: string, sandbox: Sandbox, topic: string, decoder: Decoder) {
+  private constructor(code: string, sandbox: Sandbox, topic: string, decoder: Decoder, formats: Formats) {
+    this.#formats = formats;
     this.#sandbox = sandbox;
     this.#topic = topic;
     this.#decoder = decoder;
     this.#conditions = conditionsOf(code);
     this.#fields = usedFields(code);
-    this.#words = this.#wordsOf('value');
+    this.#words = formats.valueFormat === undefined ? this.#wordsOf('value') : [];
     this.#headerWords = this.#wordsOf('headers');
   }
 
   /** Throws FilterError. */
-  static async create(code: string, topic: string, decoder: Decoder): Promise<ScriptMatcher> {
-    return new ScriptMatcher(code, await Sandbox.create(code), topic, decoder);
+  static async create(code: string, topic: string, decoder: Decoder, formats: Formats = {}): Promise<ScriptMatcher> {
+    return new ScriptMatcher(code, await Sandbox.create(code), topic, decoder, formats);
   }
 
   /** Headers are text in any record, unlike values. */
@@ -51,7 +54,8 @@ export class ScriptMatcher implements Matcher {
     const { value } = record;
     const isPlain = value !== null && value[0] === 0x7b && this.#words.length > 0;
     if (isPlain && this.#words.some((word) => !value.includes(word)) && !value.includes('\\u')) return false;
-    const [decodedKey, decodedValue] = [this.#decoder.key(record), this.#decoder.value(record)];
+    const decodedKey = this.#decoder.key(record, this.#formats.keyFormat);
+    const decodedValue = this.#decoder.value(record, this.#formats.valueFormat);
     if (decodedKey instanceof Promise || decodedValue instanceof Promise)
       return Promise.all([decodedKey, decodedValue]).then((both) => this.#decide(record, partition, ...both));
     return this.#decide(record, partition, decodedKey, decodedValue);

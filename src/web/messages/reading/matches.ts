@@ -6,16 +6,17 @@ import { type Filter, makeFilter } from '../filter/make-filter.ts';
 import { FilterError } from '../filter/sandbox.ts';
 import type { FoundRecord } from './found-record.ts';
 import type { Place } from './place.ts';
+import type { Formats } from './preview.ts';
 
 /** Undefined: every record matches. Throws HttpError if the filter is no JavaScript. */
 export async function readFilter(
   topic: string,
-  { filter, search }: { readonly filter?: string; readonly search?: string },
+  { filter, search, keyFormat, valueFormat }: Formats & { readonly filter?: string; readonly search?: string },
   { decoder }: MessagesContext,
 ): Promise<Filter | undefined> {
   if (filter === undefined || filter.trim() === '')
-    return search === undefined || search === '' ? undefined : { topic, text: search };
-  const found = { topic, script: filter };
+    return search === undefined || search === '' ? undefined : { topic, keyFormat, valueFormat, text: search };
+  const found = { topic, keyFormat, valueFormat, script: filter };
   try {
     await makeFilter(found, decoder);
   } catch (error) {

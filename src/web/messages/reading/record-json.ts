@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { RecordHeader } from '../../../protocol/index.ts';
-import { type Decoded, toJson } from '../../decoding/index.ts';
+import { type Decoded, jsonOf, type RecordSides, toJson } from '../../decoding/index.ts';
+import type { FoundRecord } from './found-record.ts';
 import type { DecodedRecord } from './preview.ts';
 
 /**
@@ -10,29 +11,54 @@ import type { DecodedRecord } from './preview.ts';
 
 export interface JsonOptions {
   readonly topic: string;
-  /**
-   * 'plain': only what makes the record, so that `POST …/records` and `chronik produce --format json` take it. 'details' adds formats, sizes
-   * and schemas. 'text' is the same with keys and values as text, for programs whose JSON parser changes large numbers.
-   */
-  readonly form: 'plain' | 'details' | 'text';
+  /** 'text' has keys and values as text, for programs whose JSON parser changes large numbers. */
+  readonly form: 'details' | 'text';
   /** Longer keys and values are cut; characters. */
   readonly lengthMax: number;
 }
 
-export function recordJson({ found, key, value }: DecodedRecord, options: JsonOptions): string {
-  const { partition, record } = found;
-  const place = `"topic":${JSON.stringify(options.topic)},"partition":${partition},"offset":${record.offset},"timestamp":${record.timestamp}`;
-  const fields = [
-    ...fieldJson('key', record.key, key, options),
-    ...fieldJson('value', record.value, value, options),
-    ...headersJson(record.headers),
-  ];
-  return `{${place},${fields.join(',')}}`;
+/** With formats, sizes and schemas. `more` are further fields, as JSON text. */
+export function recordJson(
+  { found, key, value }: DecodedRecord,
+  options: JsonOptions,
+  more: readonly string[] = [],
+): string {
+  const { record } = found;
+  const fields = [...fieldJson('key', record.key, key, options), ...fieldJson('value', record.value, value, options)];
+  return withPlace(found, options.topic, [...fields, ...more]);
+}
+
+/** Only what makes the record, so that `POST …/records` and `chronik produce --format json` store the same bytes. */
+export async function exportJson(
+  { found, key, value }: DecodedRecord,
+  topic: string,
+  sides: RecordSides,
+): Promise<string> {
+  const { record } = found;
+  return withPlace(found, topic, [await sides.write(record, 'key', key), await sides.write(record, 'value', value)]);
+}
+
+/** The fields that name the members of unions, where a key or value needs them to be sent again. */
+export async function memberFields(
+  decoded: DecodedRecord,
+  { form }: JsonOptions,
+  sides: RecordSides,
+): Promise<string[]> {
+  const fields: string[] = [];
+  for (const side of ['key', 'value'] as const) {
+    const text = await sides.withMembers(decoded.found.record, side, decoded[side]);
+    if (text !== undefined) fields.push(`"${side}WithMembers":${form === 'text' ? JSON.stringify(text) : text}`);
+  }
+  return fields;
+}
+
+function withPlace({ partition, record }: FoundRecord, topic: string, fields: readonly string[]): string {
+  const place = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${record.offset},"timestamp":${record.timestamp}`;
+  return `{${[place, ...fields, ...headersJson(record.headers)].join(',')}}`;
 }
 
 function fieldJson(name: 'key' | 'value', bytes: Buffer | null, decoded: Decoded, options: JsonOptions): string[] {
   const { format, schemaId, type, reason } = decoded;
-  const isPlain = options.form === 'plain';
   const fields: string[] = [];
   const add = (field: string, value: unknown): void => void fields.push(`"${name}${field}":${JSON.stringify(value)}`);
   if (bytes === null) fields.push(`"${name}":null`);
@@ -45,24 +71,12 @@ function fieldJson(name: 'key' | 'value', bytes: Buffer | null, decoded: Decoded
         add('Truncated', true);
     }
   }
-  // Without a format, text is taken as text, and other JSON as JSON.
-  const isObvious =
-    format === 'null' ||
-    format === 'text' ||
-    format === 'empty' ||
-    (format === 'json' && typeof decoded.value === 'object');
-  if (!isPlain || !isObvious) add('Format', format);
+  add('Format', format);
   if (schemaId !== null) add('SchemaId', schemaId);
   if (type !== undefined) add('Type', type);
-  if (isPlain) return fields;
   add('Size', bytes?.length ?? 0);
   if (reason !== undefined) add('Note', reason);
   return fields;
-}
-
-/** On one line, as lines of JSON need it. */
-function jsonOf({ value, source }: Decoded): string {
-  return source === undefined || /[\r\n]/.test(source) ? toJson(value) : source.trim();
 }
 
 /** A decoded value as people read it: bytes in Base64, everything with a structure as JSON. */

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { disconnectSignal } from '../../api/index.ts';
+import type { RecordSides } from '../../decoding/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { CSV_HEADING, recordCsv } from '../reading/csv.ts';
@@ -9,7 +10,7 @@ import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { mergeByTime } from '../reading/merge.ts';
 import { resolvePlace } from '../reading/place.ts';
 import { type DecodedRecord, decodeRecord } from '../reading/preview.ts';
-import { recordJson } from '../reading/record-json.ts';
+import { exportJson } from '../reading/record-json.ts';
 import { type RecordQuery, recordQuery, topicParams } from './record-query.ts';
 
 const LIMIT_MAX = 10_000_000;
@@ -23,11 +24,8 @@ interface FileFormat {
   readonly before: string;
   readonly after: string;
   readonly between: string;
-  readonly write: (record: DecodedRecord, topic: string) => string;
+  readonly write: (record: DecodedRecord, topic: string, sides: RecordSides) => string | Promise<string>;
 }
-
-const json = (record: DecodedRecord, topic: string): string =>
-  recordJson(record, { topic, form: 'plain', lengthMax: Number.POSITIVE_INFINITY });
 
 const FILE_FORMATS: Readonly<Record<string, FileFormat>> = {
   ndjson: {
@@ -35,9 +33,9 @@ const FILE_FORMATS: Readonly<Record<string, FileFormat>> = {
     before: '',
     after: '',
     between: '',
-    write: (record, topic) => `${json(record, topic)}\n`,
+    write: async (...record) => `${await exportJson(...record)}\n`,
   },
-  json: { type: 'application/json', before: '[\n', after: '\n]\n', between: ',\n', write: json },
+  json: { type: 'application/json', before: '[\n', after: '\n]\n', between: ',\n', write: exportJson },
   csv: { type: 'text/csv', before: CSV_HEADING, after: '', between: '', write: recordCsv },
 };
 
@@ -85,7 +83,7 @@ export function exportRoutes(app: FastifyInstance, context: MessagesContext): vo
         for await (const record of found()) {
           chunk +=
             (count === 0 ? '' : format.between) +
-            format.write(await decodeRecord(context.decoder, record, query, false), topic);
+            (await format.write(await decodeRecord(context.decoder, record, query, false), topic, context.sides));
           if (++count === limit) break;
           if (chunk.length < CHUNK_LENGTH) continue;
           yield chunk;

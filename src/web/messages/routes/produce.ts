@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { existingTopics } from '../../../client/index.ts';
 import { checkJsonLimits, disconnectSignal, HttpError } from '../../api/index.ts';
-import { parseJson } from '../../decoding/index.ts';
+import { parseJsonAsWritten } from '../../decoding/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { readInputRecord } from '../writing/input-record.ts';
 import { Outbox } from '../writing/send.ts';
@@ -23,23 +23,31 @@ const offsets = {
   items: { type: 'object', properties: { partition: { type: 'integer' }, offset: { type: 'integer' } } },
 } as const;
 
-type Body = { readonly lines: Buffer } | { readonly json: unknown };
+type Body = { readonly lines: string } | { readonly json: unknown };
 
 /** Sends records. */
-export function produceRoutes(app: FastifyInstance, { encoder }: MessagesContext): void {
+export function produceRoutes(app: FastifyInstance, { sides }: MessagesContext): void {
   // JSON.parse would change large numbers.
   app.removeContentTypeParser(['application/json', 'text/plain']);
   app.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit: FILE_BYTES_MAX }, (request, bytes, done) => {
     const type = request.headers['content-type'] ?? '';
     // What curl says of any data, unless it is told better.
     const isForm = type.startsWith('application/x-www-form-urlencoded');
-    if (!isForm && !/^application\/(.+\+)?json\b/.test(type)) return done(null, { lines: bytes });
+    const compression = request.headers['content-encoding'] ?? 'identity';
+    if (compression !== 'identity')
+      return done(
+        new HttpError(415, `the content-encoding ${compression} is not supported: send the records as they are`),
+      );
+    // The server has converted other encodings.
+    const text = bytes.toString('utf8');
+    // An export in the format json is an array.
+    if (!isForm && !/^application\/(.+\+)?json\b/.test(type) && !/^\s*\[[ \t]*[\r\n]/.test(text))
+      return done(null, { lines: text });
     try {
-      const text = bytes.toString('utf8');
       request.reserveMemory(checkJsonLimits(text));
-      done(null, { json: parseJson(text) });
+      done(null, { json: parseJsonAsWritten(text) });
     } catch (error) {
-      if (isForm) done(null, { lines: bytes });
+      if (isForm) done(null, { lines: text });
       else if (error instanceof HttpError) done(error);
       else done(new HttpError(400, `the request is no JSON: ${(error as Error).message}`));
     }
@@ -74,7 +82,7 @@ export function produceRoutes(app: FastifyInstance, { encoder }: MessagesContext
       let count = 0;
       let turnMs = performance.now();
       for (const { json, place } of inputsOf(body)) {
-        const record = await readInputRecord(json, topic, encoder, place);
+        const record = await readInputRecord(json, topic, sides, place);
         if (outbox !== undefined) reserveMemory(outbox.add(record, place));
         count++;
         if (performance.now() - turnMs < TURN_MS) continue;
@@ -110,7 +118,7 @@ function* inputsOf(body: Body): Generator<{ readonly json: unknown; readonly pla
 function parseLine(text: string, place: string): unknown {
   try {
     checkJsonLimits(text);
-    return parseJson(text);
+    return parseJsonAsWritten(text);
   } catch (error) {
     if (error instanceof HttpError) throw new HttpError(error.statusCode, `${place}${error.message}`);
     throw new HttpError(400, `${place}this is no JSON: ${(error as Error).message}`);

@@ -5,7 +5,7 @@ const side = (name: string, subject: string) => ({
   [`${name}Format`]: {
     type: 'string',
     description:
-      'json, text, avro, json-schema, protobuf, cbor, msgpack, binary (in Base64), null or empty. When sending also base64, hex, and schema: the newest schema of the subject',
+      'json, text, avro, json-schema, protobuf, cbor, msgpack, int16, int32, int64, float32, float64, binary (in Base64), null or empty. When sending also base64, hex, and schema: the newest schema of the subject',
   },
   [`${name}SchemaId`]: { type: 'integer', description: 'the schema of the registry with which it is encoded' },
   [`${name}Type`]: { type: 'string', description: 'name of the Avro record or Protobuf message' },
@@ -36,6 +36,10 @@ export const foundRecordSchema = {
     keySize: { type: 'integer', description: 'bytes' },
     valueSize: { type: 'integer', description: 'bytes' },
     valueTruncated: { type: 'boolean', description: 'the value is longer than maxLength' },
+    keyWithMembers: { description: 'as valueWithMembers' },
+    valueWithMembers: {
+      description: 'of a single record: the value as it must be sent again, if it has to name the members of unions',
+    },
     valueNote: { type: 'string', description: 'why the value is shown as binary' },
   },
 } as const;
@@ -48,6 +52,11 @@ export const sentRecordSchema = {
     timestamp: { type: 'integer', description: 'milliseconds since 1970; now if absent' },
     keyBase64: { type: 'string', description: 'the exact bytes, instead of key' },
     valueBase64: { type: 'string', description: 'the exact bytes, instead of value' },
+    keyOriginal: { type: 'string', description: 'as valueOriginal' },
+    valueOriginal: {
+      type: 'string',
+      description: 'of an export: the bytes in Base64, which are sent unless value was changed',
+    },
   },
 } as const;
 

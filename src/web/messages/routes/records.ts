@@ -10,7 +10,7 @@ import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround, PAGE_BYTES, type Page, readPage } from '../reading/page.ts';
 import { type Place, resolvePlace } from '../reading/place.ts';
 import { decodeRecord } from '../reading/preview.ts';
-import { recordJson } from '../reading/record-json.ts';
+import { memberFields, recordJson } from '../reading/record-json.ts';
 import { type RecordQuery, recordQuery, topicParams, viewQuery } from './record-query.ts';
 import { foundRecordSchema, pageSchema } from './record-schema.ts';
 
@@ -109,9 +109,9 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
       }
       const decoded = await decodeRecord(decoder, { partition, record }, query, false);
       const form = query.values === 'text' ? 'text' : 'details';
-      return reply
-        .type('application/json; charset=utf-8')
-        .send(recordJson(decoded, { topic, form, lengthMax: LENGTH_MAX }));
+      const options = { topic, form, lengthMax: LENGTH_MAX } as const;
+      const members = await memberFields(decoded, options, context.sides);
+      return reply.type('application/json; charset=utf-8').send(recordJson(decoded, options, members));
     },
   );
 }

@@ -1,6 +1,14 @@
 import type { RecordInput } from '../../../protocol/index.ts';
 import { HttpError } from '../../api/index.ts';
-import { EncodeError, type EncodeOptions, type Encoder, FORMATS, toJson } from '../../decoding/index.ts';
+import {
+  bytesOf,
+  Decimal,
+  EncodeError,
+  parseDate,
+  type RecordSides,
+  SIDE_FIELDS,
+  toJson,
+} from '../../decoding/index.ts';
 
 /** A record to send. */
 export interface OutgoingRecord extends RecordInput {
@@ -8,17 +16,20 @@ export interface OutgoingRecord extends RecordInput {
   readonly partition: number | undefined;
 }
 
-const ENCODINGS = [...FORMATS, 'base64', 'hex', 'schema'];
 const SIDES = ['key', 'value'] as const;
 const FIELDS = new Set([
-  ...SIDES.flatMap((side) => ['', 'Base64', 'Format', 'SchemaId', 'Type'].map((end) => `${side}${end}`)),
+  ...SIDES.flatMap((side) => SIDE_FIELDS.map((end) => `${side}${end}`)),
   'headers',
   'headerList',
   'partition',
   'timestamp',
 ]);
 /** Those of a record that was read before: they tell where it was. */
-const IGNORED = new Set(['topic', 'offset', ...SIDES.flatMap((side) => [`${side}Size`, `${side}Note`])]);
+const IGNORED = new Set([
+  'topic',
+  'offset',
+  ...SIDES.flatMap((side) => [`${side}Size`, `${side}Note`, `${side}WithMembers`]),
+]);
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -28,7 +39,7 @@ type Json = Readonly<Record<string, unknown>>;
 export async function readInputRecord(
   json: unknown,
   topic: string,
-  encoder: Encoder,
+  sides: RecordSides,
   place: string,
 ): Promise<OutgoingRecord> {
   const fail = (message: string): HttpError => new HttpError(400, `${place}${message}`);
@@ -41,71 +52,64 @@ export async function readInputRecord(
   }
   if (!SIDES.some((side) => side in json || `${side}Base64` in json) && json['headers'] === undefined)
     throw fail('a record needs a key or a value; a value of null is a tombstone');
+  const headers = headersOf(json, fail);
   const side = async (name: 'key' | 'value'): Promise<Buffer | null> => {
     try {
-      return await encode(json, name, topic, encoder);
+      return await sides.read(json, name, headers, { subject: `${topic}-${name}` });
     } catch (error) {
       if (error instanceof EncodeError) throw fail(`${name}: ${error.message}`);
       throw error;
     }
   };
-  const partition = json['partition'] ?? undefined;
+  const partition = plainNumber(json['partition'] ?? undefined);
   if (partition !== undefined && !(Number.isSafeInteger(partition) && (partition as number) >= 0))
     throw fail('partition must be a number from 0 on');
   return {
     key: await side('key'),
     value: await side('value'),
-    headers: headersOf(json, fail),
+    headers,
     partition: partition as number | undefined,
-    timestamp: timestampOf(json['timestamp'], fail),
+    timestamp: timestampOf(plainNumber(json['timestamp']), fail),
   };
-}
-
-async function encode(json: Json, name: 'key' | 'value', topic: string, encoder: Encoder): Promise<Buffer | null> {
-  const exact = json[`${name}Base64`];
-  if (typeof exact === 'string') return encoder.encode(exact, { format: 'base64' });
-  const format = json[`${name}Format`];
-  if (format !== undefined && !ENCODINGS.includes(format as string))
-    throw new EncodeError(`there is no format ${toJson(format)}; there are ${ENCODINGS.join(', ')}`);
-  const schemaId = json[`${name}SchemaId`];
-  return encoder.encode(json[name], {
-    format: format as EncodeOptions['format'],
-    schemaId: typeof schemaId === 'number' ? schemaId : undefined,
-    subject: `${topic}-${name}`,
-    type: typeof json[`${name}Type`] === 'string' ? (json[`${name}Type`] as string) : undefined,
-  });
 }
 
 type Headers = NonNullable<RecordInput['headers']>;
 
 /** An object, or a list: with the names of Chronik, or those of REST proxies. */
 function headersOf(json: Json, fail: (message: string) => HttpError): Headers {
+  const header = (key: string, value: unknown): Headers[number] => {
+    const text = typeof value === 'string' ? value : toJson(value);
+    if (!key.isWellFormed() || !text.isWellFormed())
+      throw fail(`the header ${JSON.stringify(key)} has half of a surrogate pair, which no UTF-8 stands for`);
+    return { key, value: value === null || value === undefined ? null : Buffer.from(text) };
+  };
   const given = json['headerList'] ?? json['headers'] ?? [];
-  if (isObject(given)) return Object.entries(given).map(([key, value]) => ({ key, value: headerValue(value) }));
+  if (isObject(given)) return Object.entries(given).map(([key, value]) => header(key, value));
   if (!Array.isArray(given)) throw fail('headers must be an object, such as {"source":"web"}');
   return given.map((each: unknown) => {
     const name = isObject(each) ? (each['name'] ?? each['key']) : undefined;
     if (typeof name !== 'string') throw fail('a header in a list must be {"name":"n","value":"v"}');
     const { value, valueBase64 } = each as Json;
-    return {
-      key: name,
-      value: typeof valueBase64 === 'string' ? Buffer.from(valueBase64, 'base64') : headerValue(value),
-    };
+    if (valueBase64 === undefined || valueBase64 === null) return header(name, value);
+    const bytes = bytesOf(valueBase64);
+    if (bytes === undefined) throw fail(`valueBase64 of the header ${JSON.stringify(name)} is no Base64`);
+    return { ...header(name, null), value: bytes };
   });
 }
 
-function headerValue(value: unknown): Buffer | null {
-  if (value === null || value === undefined) return null;
-  return Buffer.from(typeof value === 'string' ? value : toJson(value));
+/** Some programs write all numbers as 3.0. */
+function plainNumber(value: unknown): unknown {
+  return value instanceof Decimal ? Number(value) : value;
 }
 
 function timestampOf(value: unknown, fail: (message: string) => HttpError): number {
   if (value === undefined || value === null) return Date.now();
-  const ms = typeof value === 'string' ? Date.parse(value) : value;
+  // Date.parse takes 30 February for a day in March, and finds a date in any text with a number.
+  const ms = typeof value === 'string' && parseDate(value.slice(0, 10)) !== undefined ? Date.parse(value) : value;
   if (Number.isSafeInteger(ms)) return ms as number;
   throw fail('timestamp must be in milliseconds since 1970, or a date such as 2026-01-31T12:00:00Z');
 }
 
 function isObject(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Decimal);
 }

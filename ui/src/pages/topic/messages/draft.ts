@@ -1,9 +1,16 @@
 import { send } from '../../../request.ts';
 import { jsonPieces } from './json-text.ts';
-import { headersOf, type RecordRow, topicPath } from './types.ts';
+import { type Header, headersOf, NUMBER_FORMATS, type RecordRow, topicPath } from './types.ts';
 
 /** How a typed key or value becomes bytes. */
-export type DraftFormat = 'text' | 'schema' | 'cbor' | 'msgpack' | 'base64' | 'null';
+export type DraftFormat =
+  | 'text'
+  | 'schema'
+  | 'cbor'
+  | 'msgpack'
+  | 'base64'
+  | 'null'
+  | (typeof NUMBER_FORMATS)[number][0];
 
 export interface DraftSide {
   readonly text: string;
@@ -19,6 +26,8 @@ export interface Draft {
   readonly value: DraftSide;
   /** A line each: `name: value`. */
   readonly headers: string;
+  /** Those of the record that is edited, by their line: text cannot hold bytes, null and line ends. */
+  readonly originalHeaders?: ReadonlyMap<string, Header>;
   /** Chosen by the key if empty. */
   readonly partition: string;
 }
@@ -38,12 +47,14 @@ const FORMATS: Readonly<Record<string, DraftFormat>> = {
   msgpack: 'msgpack',
   binary: 'base64',
   null: 'null',
+  ...Object.fromEntries(NUMBER_FORMATS.map(([format]) => [format, format])),
 };
 
 /** A copy of a record, to be changed and sent. */
 export function draftOf(record: RecordRow): Draft {
   const side = (name: 'key' | 'value'): DraftSide => {
-    const [text, format] = [record[name] ?? '', FORMATS[record[`${name}Format`]] ?? 'text'];
+    const format = FORMATS[record[`${name}Format`]] ?? 'text';
+    const text = record[`${name}WithMembers`] ?? record[name] ?? '';
     return {
       // What is sent as typed stays as it was written.
       text: isJson(format) ? jsonPieces(text).reduce((all, piece) => all + piece.text, '') : text,
@@ -52,8 +63,12 @@ export function draftOf(record: RecordRow): Draft {
       type: record[`${name}Type`],
     };
   };
-  const headers = headersOf(record).map(({ name, value }) => `${name}: ${value ?? ''}`);
-  return { key: side('key'), value: side('value'), headers: headers.join('\n'), partition: '' };
+  const lines = headersOf(record).map((header) => {
+    const text = header.valueBase64 ?? header.value;
+    return [`${header.name}${text === null ? '' : `: ${text}`}`.replace(/[\r\n]/g, ' '), header] as const;
+  });
+  const headers = lines.map(([line]) => line).join('\n');
+  return { key: side('key'), value: side('value'), headers, originalHeaders: new Map(lines), partition: '' };
 }
 
 function isJson(format: DraftFormat): boolean {
@@ -77,6 +92,8 @@ export async function sendDraft(topic: string, draft: Draft): Promise<{ partitio
   if (draft.partition.trim() !== '') fields.push(`"partition":${Number(draft.partition)}`);
   const headers = draft.headers.split('\n').filter((line) => line.trim() !== '');
   const list = headers.map((line) => {
+    const original = draft.originalHeaders?.get(line);
+    if (original !== undefined) return original;
     const at = line.indexOf(':');
     return at < 0
       ? { name: line.trim(), value: null }

@@ -6,7 +6,7 @@ import { href, setQuery } from '../../../navigation.ts';
 import { withQuery } from '../../../request.ts';
 import { chronikProduce, hasCommands, kcat } from './commands.ts';
 import { headerCondition } from './conditions.ts';
-import { headersOf, type RecordRow, topicPath } from './types.ts';
+import { headersOf, NUMBER_FORMATS, type RecordRow, topicPath } from './types.ts';
 import { isStructured, type ValueForm, ValueView } from './value-view.tsx';
 import { addCondition, changeView } from './view.ts';
 
@@ -16,6 +16,7 @@ const FORMATS = [
   ['text', 'text'],
   ['cbor', 'CBOR'],
   ['msgpack', 'MessagePack'],
+  ...NUMBER_FORMATS,
   ['binary', 'bytes'],
 ] as const;
 
@@ -30,7 +31,12 @@ interface RecordDetailProps {
 export function RecordDetail({ topic, partition, offset, onSendAgain }: RecordDetailProps) {
   const [form, setForm] = useState<ValueForm>('formatted');
   const [valueFormat, setValueFormat] = useState<(typeof FORMATS)[number][0]>('');
-  const path = withQuery(`${topicPath(topic)}/records/${partition}/${offset}`, { values: 'text', valueFormat });
+  const [keyFormat, setKeyFormat] = useState<(typeof FORMATS)[number][0]>('');
+  const path = withQuery(`${topicPath(topic)}/records/${partition}/${offset}`, {
+    values: 'text',
+    keyFormat,
+    valueFormat,
+  });
   const { data: record, error, reload } = useLoad<RecordRow>(path);
   const isCurrent = record?.partition === partition && record.offset === offset;
   const move = (by: number) => setQuery({ partition, offset: Math.max(0, offset + by) });
@@ -87,9 +93,16 @@ export function RecordDetail({ topic, partition, offset, onSendAgain }: RecordDe
           </div>
           <Headers record={record} />
           <section>
-            <h3>
-              Key <Format record={record} side="key" />
-            </h3>
+            <div class="value-bar">
+              <h3>
+                Key <Format record={record} side="key" />
+              </h3>
+              {record.key !== null && (
+                <div class="actions">
+                  <Select label="Read key as" value={keyFormat} options={FORMATS} onChange={setKeyFormat} />
+                </div>
+              )}
+            </div>
             <ValueView record={record} side="key" form="formatted" />
           </section>
           <section>

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { Button, Dialog, Field, Notice, Select, toast } from '../../../components/index.ts';
 import { formatCount } from '../../../format.ts';
 import { type Draft, type DraftFormat, type DraftSide, faultOf, sendDraft } from './draft.ts';
+import { NUMBER_FORMATS } from './types.ts';
 
 interface SendDialogProps {
   readonly topic: string;
@@ -95,6 +96,7 @@ function Side({ name, topic, side, rows, onChange }: SideProps) {
     ['schema', schema],
     ['cbor', 'JSON, as CBOR'],
     ['msgpack', 'JSON, as MessagePack'],
+    ...NUMBER_FORMATS.map(([format, serializer]) => [format, `a number, as ${serializer}`] as const),
     ['base64', 'bytes in Base64'],
   ];
   const title = name === 'key' ? 'Key' : 'Value';

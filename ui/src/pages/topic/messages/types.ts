@@ -11,6 +11,7 @@ export interface RecordRow {
   readonly keyType?: string;
   readonly keyTruncated?: boolean;
   readonly keyNote?: string;
+  readonly keyWithMembers?: string;
   readonly value: string | null;
   readonly valueFormat: string;
   readonly valueSize: number;
@@ -18,9 +19,20 @@ export interface RecordRow {
   readonly valueType?: string;
   readonly valueTruncated?: boolean;
   readonly valueNote?: string;
+  /** Of a single record: the value with the names of the members of its unions, if it needs them. */
+  readonly valueWithMembers?: string;
   readonly headers: Readonly<Record<string, string | null>>;
   readonly headerList?: readonly Header[];
 }
+
+/** Those of Kafka's serializers for numbers, with their names there. */
+export const NUMBER_FORMATS = [
+  ['int64', 'Long'],
+  ['int32', 'Integer'],
+  ['int16', 'Short'],
+  ['float64', 'Double'],
+  ['float32', 'Float'],
+] as const;
 
 export interface Header {
   readonly name: string;

@@ -35,6 +35,8 @@ export function ValueView({ record, side, form }: ValueViewProps) {
     );
   if (format === 'empty') return <p class="nothing">empty: no bytes</p>;
   const isBytes = form === 'bytes' || format === 'binary';
+  // Filters see the value without these names.
+  const members = form === 'text' || side === 'key' ? record[`${side}WithMembers`] : undefined;
   return (
     <>
       {note !== undefined && <Notice tone="warn">Shown as bytes: {note}</Notice>}
@@ -42,10 +44,10 @@ export function ValueView({ record, side, form }: ValueViewProps) {
         <Bytes record={record} side={side} />
       ) : (
         <Text
-          text={text}
+          text={members ?? text}
           isJson={isStructured(format)}
           isFormatted={form === 'formatted'}
-          canFilter={side === 'value'}
+          canFilter={side === 'value' && members === undefined}
         />
       )}
     </>

@@ -1,0 +1,37 @@
+import { Transform } from 'node:stream';
+import { errorCodes, type FastifyInstance } from 'fastify';
+import { requestUtf8 } from '../api/index.ts';
+
+/** Gives the parsers of all routes UTF-8: they would put a question mark in the place of each letter of another encoding. */
+export function convertRequests(app: FastifyInstance): void {
+  app.addHook('preParsing', async ({ headers, routeOptions }, reply, body) => {
+    const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
+    if (!hasBody || (headers['content-encoding'] ?? 'identity') !== 'identity') return body;
+    const chunks: Buffer[] = [];
+    const converted = Object.assign(
+      new Transform({
+        transform(chunk: Buffer, _, done) {
+          chunks.push(chunk);
+          converted.receivedEncodedLength += chunk.length;
+          const isTooLarge = converted.receivedEncodedLength > routeOptions.bodyLimit;
+          done(isTooLarge ? new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE() : null);
+        },
+        flush(done) {
+          try {
+            done(null, requestUtf8(Buffer.concat(chunks.splice(0)), headers['content-type']));
+          } catch (error) {
+            done(error as Error);
+          }
+        },
+      }),
+      // What Fastify compares with the length in the header.
+      { receivedEncodedLength: 0 },
+    );
+    body.on('error', (error) => converted.destroy(error));
+    // The body of a request that is answered without it is discarded, as Node does.
+    const discard = (): void => void body.unpipe(converted).resume();
+    reply.raw.once('finish', discard);
+    // Not before the parser listens, which would miss an error.
+    return converted.on('error', discard).once('resume', () => body.pipe(converted));
+  });
+}

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import type { StoredSchema } from '../../../src/web/api/index.ts';
+import { Encoder, parseJson } from '../../../src/web/decoding/index.ts';
+
+function encode(schema: object, json: string, references: StoredSchema['references'] = []): Promise<Buffer | null> {
+  const stored = { id: 1, type: 'JSON' as const, schema: JSON.stringify(schema), references };
+  return new Encoder({ byId: async () => stored }).encode(parseJson(json), { schemaId: 1 });
+}
+
+it('names the field that a JSON Schema does not allow, also behind references', async () => {
+  const line = {
+    name: 'line.json',
+    schema:
+      '{"properties":{"count":{"$ref":"count.json"}},"required":["sku"],"additionalProperties":{"type":"string"}}',
+  };
+  const references = [{ name: 'count.json', schema: '{"type":"integer","minimum":1}' }, line];
+  for (const id of [{}, { $id: 'https://example.org/shop/order.json' }]) {
+    const order = { ...id, properties: { lines: { items: { $ref: 'line.json' } } }, additionalProperties: false };
+    await encode(order, '{"lines":[{"sku":"a","count":1}]}', references);
+    for (const [json, message] of [
+      ['{"lines":[{"sku":"a"},{"sku":"b","count":0}]}', 'lines[1].count must be at least 1'],
+      ['{"lines":[{}]}', 'lines[0].sku is missing'],
+      ['{"line":[]}', 'the value has a field "line", which the schema does not allow'],
+    ] as const)
+      await assert.rejects(encode(order, json, references), { message });
+  }
+});
+
+it('knows the descriptions of the drafts', async () => {
+  const schema = { properties: { rule: { $ref: 'http://json-schema.org/draft-07/schema#' } } };
+  await encode(schema, '{"rule":{"type":"string","minLength":1}}');
+  await assert.rejects(encode(schema, '{"rule":{"minLength":-1}}'), /rule.minLength must be at least 0/);
+});
+
+it('ends checks that would take for ever', async () => {
+  await assert.rejects(encode({ pattern: '^(a+)+$' }, `"${'a'.repeat(60)}b"`), /takes longer than/);
+  const twice = (level: number) => ({ allOf: [0, 1].map(() => ({ $ref: `#/definitions/${level + 1}` })) });
+  const definitions = { ...Array.from({ length: 50 }, (_, level) => twice(level)), 50: { type: 'number' } };
+  await assert.rejects(encode({ definitions, $ref: '#/definitions/0' }, '1'), /takes longer than/);
+  await assert.rejects(encode({ allOf: [{ $ref: '#' }] }, '1'), /has no end/);
+});
