@@ -54,8 +54,14 @@ module.exports = {
     {
       name: 'only-the-server-imports-the-web-api',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(web|server)/' },
+      from: { path: '^src/', pathNot: '^src/(web|server|cli)/' },
       to: { path: '^src/web/' },
+    },
+    {
+      name: 'commands-import-only-decoding-of-the-web-process',
+      severity: 'error',
+      from: { path: '^src/cli/' },
+      to: { path: '^src/web/', pathNot: '^src/web/decoding/index\\.ts$' },
     },
     {
       name: 'web-modules-are-imported-through-their-index',
@@ -77,7 +83,12 @@ module.exports = {
       to: {
         path: '^src/([^/]+)/',
         // Each generated file is imported directly, so that a server loads the messages it uses and no others.
-        pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', '^src/web/api/index\\.ts$', '^src/protocol/generated/'],
+        pathNot: [
+          '^src/$1/',
+          '^src/[^/]+/index\\.ts$',
+          '^src/web/(api|decoding)/index\\.ts$',
+          '^src/protocol/generated/',
+        ],
       },
     },
     {

@@ -8,6 +8,7 @@ import { addContextCommands } from './commands/context.ts';
 import { addGroupCommands } from './commands/group/group.ts';
 import { addShareGroupCommands } from './commands/group/share-group.ts';
 import { addQuotaCommands } from './commands/quota.ts';
+import { addSchemaCommands } from './commands/schema/schema.ts';
 import { addSecureCommand } from './commands/secure.ts';
 import { addSqlCommand, SQL_OUTPUTS } from './commands/sql/sql.ts';
 import { addTopicCommands } from './commands/topic/topic.ts';
@@ -43,6 +44,7 @@ const LIGHT = new Set([
   'cluster',
   'context',
   'sql',
+  'schema',
   'backup',
   'restore',
   '--version',
@@ -60,6 +62,7 @@ Examples:
   chronik group describe billing --watch
   chronik group reset-offsets billing --topic orders --to-time 2h --dry-run
   chronik sql "select status, count(*) from orders group by status"
+  chronik schema register orders-value order.avsc
   chronik config set topic:orders max.message.bytes=2097152
   chronik --context prod cluster status
   chronik backup orders --to /mnt/backup
@@ -108,6 +111,7 @@ async function createProgram(args: readonly string[]): Promise<Command> {
     addConsumeCommand(program, recordOutput);
   }
   addSqlCommand(program, recordInput, recordOutput);
+  addSchemaCommands(program, recordInput);
   addConfigCommands(program);
   addClientCommands(program);
   addUserCommands(program, recordInput);

@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { EARLIEST, findOffsets, type KafkaClient, LATEST, noPartition } from '../../client/index.ts';
 import { moment, partitionList, wholeNumber } from '../arguments.ts';
-import type { GlobalOptions } from '../connection/session.ts';
+import { registryOption } from '../connection/registry.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { UsageError } from '../failure.ts';
 import { note } from '../output/output.ts';
@@ -11,12 +11,13 @@ import { delimiter, separator } from '../records/escapes.ts';
 import { GroupMember } from '../records/group-member.ts';
 import { consumedTopic, type Position, type RecordSource, readPartitions } from '../records/partition-reader.ts';
 import type { ConsumedRecord } from '../records/record.ts';
+import type { CodingOptions } from '../records/record-coding.ts';
 import { type OutputOptions, recordWriter } from '../records/record-output.ts';
 import { lastRecords, type PartitionRange, TAIL_RECORDS_MAX } from '../records/tail.ts';
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-interface ConsumeOptions extends GlobalOptions, OutputOptions {
+interface ConsumeOptions extends CodingOptions, OutputOptions {
   readonly from: string;
   readonly to?: string;
   readonly tail?: number;
@@ -26,8 +27,11 @@ interface ConsumeOptions extends GlobalOptions, OutputOptions {
   readonly follow?: boolean;
   readonly filter?: string;
   readonly json?: boolean;
+  readonly decode?: boolean;
 }
 
+/** What is printed for a record; undefined if it is left out. A promise only if records are decoded. */
+type Show = (record: ConsumedRecord) => Buffer | undefined | Promise<Buffer | undefined>;
 type Records = AsyncIterable<readonly ConsumedRecord[]>;
 
 /** `chronik consume …` */
@@ -65,6 +69,13 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
     .option('-D, --delimiter <character>', 'with --format value: what ends a record', delimiter, '\n')
     .option('-K, --key-separator <text>', 'with --format value: show the key and this before it', separator)
     .option('--null <text>', 'what a key or value that is null is shown as')
+    .option('-d, --decode', 'show Avro, Protobuf, JSON Schema, CBOR, MessagePack and keys that are integers as JSON')
+    .option(
+      '--value-format <format>',
+      'decode values as json, text, cbor, msgpack, int16, int32, int64, float32 or float64, or leave them binary; implies --decode',
+    )
+    .option('--key-format <format>', 'the same for keys')
+    .addOption(registryOption())
     .addHelpText(
       'after',
       String.raw`
@@ -73,6 +84,7 @@ Templates have the tokens of kcat: %t topic, %p partition, %o offset, %T timesta
 
 Examples:
   chronik consume orders --tail 10
+  chronik consume orders --decode --filter REFUNDED
   chronik consume orders --from 2026-01-31T12:00 --to 2026-01-31T13:00 --format '%T %k: %v\n'
   chronik consume orders --format json | chronik produce copy --format json`,
     )
@@ -86,31 +98,45 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
   if (group !== undefined && from !== 'earliest' && from !== 'latest') {
     throw new UsageError('with --group, --from is earliest or latest; chronik group reset-offsets goes elsewhere');
   }
-  const matches = filter(options.filter);
+  const show = await showing(options, isJson ? 'json' : options.format, render);
   const printer = new Printer(output);
   // Elsewhere the process ends at once when the reader of its output is gone; a member must leave its group first.
   if (group !== undefined) output.removeAllListeners('error').on('error', () => undefined);
   const shown = await withKafka(options, (client) => {
     const source = { client, bootstrap: options.bootstrap };
     return group === undefined
-      ? print(printer, withoutGroup(source, topic, options), matches, render, options.max)
-      : printAsMember(printer, source, topic, group, matches, render, options);
+      ? print(printer, withoutGroup(source, topic, options), show, options.max)
+      : printAsMember(printer, source, topic, group, show, options);
   });
   if (process.stderr.isTTY === true) note(`${shown} record${shown === 1 ? '' : 's'}`);
 }
 
-/** Resolves with the number of records printed. */
-async function print(
-  printer: Printer,
-  source: Records,
-  matches: (record: ConsumedRecord) => boolean,
+async function showing(
+  options: ConsumeOptions,
+  format: string,
   render: (record: ConsumedRecord) => Buffer,
-  count = Number.POSITIVE_INFINITY,
-): Promise<number> {
+): Promise<Show> {
+  const matches = filter(options.filter);
+  const show = (record: ConsumedRecord): Buffer | undefined => (matches(record) ? render(record) : undefined);
+  if ((options.decode ?? options.keyFormat ?? options.valueFormat ?? options.schemaRegistry) === undefined) return show;
+  if (format === 'binary')
+    throw new UsageError('--format binary has records as they are stored: it does not go with --decode');
+  const { RecordDecoder } = await import('../records/record-coding.ts');
+  const decoder = new RecordDecoder(options, format === 'json', note);
+  return async (record) => show(await decoder.decode(record));
+}
+
+/** Resolves with the number of records printed. */
+async function print(printer: Printer, source: Records, show: Show, count = Number.POSITIVE_INFINITY): Promise<number> {
   let shown = 0;
   for await (const records of source) {
-    const chosen = records.filter(matches).slice(0, count - shown);
-    if (!(await printer.print(chosen.map(render)))) break;
+    const chosen: Buffer[] = [];
+    for (const record of records) {
+      const showing = show(record);
+      const text = showing instanceof Promise ? await showing : showing;
+      if (text !== undefined && chosen.push(text) === count - shown) break;
+    }
+    if (!(await printer.print(chosen))) break;
     shown += chosen.length;
     if (shown === count) break;
   }
@@ -123,8 +149,7 @@ async function printAsMember(
   source: RecordSource,
   topic: string,
   group: string,
-  matches: (record: ConsumedRecord) => boolean,
-  render: (record: ConsumedRecord) => Buffer,
+  show: Show,
   { max = Number.POSITIVE_INFINITY, ...options }: ConsumeOptions,
 ): Promise<number> {
   const member = await GroupMember.join(source, options, topic, group, options.from as 'earliest' | 'latest');
@@ -135,8 +160,9 @@ async function printAsMember(
     for await (const records of member.records()) {
       for (const record of records) {
         if (shown === max || !printer.isOpen || !member.owns(record)) break;
-        if (matches(record)) {
-          if (!(await printer.print([render(record)]))) break;
+        const text = await show(record);
+        if (text !== undefined) {
+          if (!(await printer.print([text]))) break;
           shown++;
         }
         await member.printed(record);

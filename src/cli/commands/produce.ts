@@ -3,19 +3,21 @@ import { ConfigResourceTypes, Producer } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
 import { noPartition } from '../../client/index.ts';
 import { acksOption, type Compression, compressionOption, nameValue, wholeNumber } from '../arguments.ts';
-import { clientOptions, type GlobalOptions, whenLed, withAdmin } from '../connection/session.ts';
+import { registryOption } from '../connection/registry.ts';
+import { clientOptions, whenLed, withAdmin } from '../connection/session.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import { note, printJson } from '../output/output.ts';
 import { Progress } from '../output/progress.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { checkedRecords, openInput, type ProduceInput } from '../records/produce-input.ts';
+import type { CodingOptions, RecordEncoder } from '../records/record-coding.ts';
 import { INPUT_FORMATS, type InputFormat, type InputOptions, type InputRecord } from '../records/record-input.ts';
 import { DELIVERY_MS, type Destination, type RecordProducer, RecordSender } from '../records/record-sender.ts';
 import { checkEncoding } from '../records/text-input.ts';
 
 const RETRY_MS = 250;
 
-interface ProduceOptions extends GlobalOptions {
+interface ProduceOptions extends CodingOptions {
   readonly file?: string;
   readonly format: InputFormat;
   readonly json?: boolean;
@@ -63,6 +65,16 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
     .option('-H, --header <name=value>', 'a header of every record that has none; may be repeated', nameValue)
     .option('-p, --partition <partition>', 'send to this partition', wholeNumber(0))
     .option('--timestamp <ms>', 'milliseconds since 1970', wholeNumber(0))
+    .option(
+      '--value-format <format>',
+      'encode values, given as JSON: schema (the newest of TOPIC-value), json, cbor, msgpack, int16, int32, int64, float32, float64',
+    )
+    .option('--value-schema <id|subject>', 'encode values with this schema, or with the newest of this subject')
+    .option('--value-type <name>', 'the Protobuf message of values, if not the first of its schema')
+    .option('--key-format <format>', 'the same for keys; schema is the newest of TOPIC-key')
+    .option('--key-schema <id|subject>', 'the same for keys')
+    .option('--key-type <name>', 'the same for keys')
+    .addOption(registryOption())
     .addOption(compressionOption())
     .addOption(acksOption())
     .option('--idempotent', 'never write a record twice, also when a request is sent again')
@@ -77,19 +89,38 @@ Examples:
   chronik produce orders -K '\t' < orders.tsv
   chronik produce names --encoding windows-1252 < names.txt
   chronik consume orders --format json | chronik produce copy --format json
+  echo '17:{"total":12.5}' | chronik produce orders -K : --key-format int64 --value-format schema
   chronik produce pictures --format file --key cat < cat.jpg`,
     )
     .action((topic: string, _: unknown, command: Command) => produce(topic, command.optsWithGlobals(), standardInput));
 }
 
 async function produce(topic: string, options: ProduceOptions, standardInput: Readable): Promise<void> {
-  const inputOptions = readingOptions(options);
+  const inputOptions = { ...readingOptions(options), ...(await encodingOptions(topic, options)) };
   if (options.idempotent === true && options.acks !== -1) throw new UsageError('--idempotent needs --acks all');
   const input = openInput(options.file, standardInput);
   if (input.kind === 'terminal') note('Type records, one a line; Ctrl-D ends the input.');
   const sent = await produceAll(topic, options, input, inputOptions);
   if (options.output === 'json') printJson({ topic, sent });
   else note(`sent ${sent} record${sent === 1 ? '' : 's'} to ${topic}`);
+}
+
+async function encodingOptions(
+  topic: string,
+  options: ProduceOptions,
+): Promise<Pick<InputOptions, 'encode' | 'isEncoded'>> {
+  const { keyFormat, keySchema, keyType, valueFormat, valueSchema, valueType } = options;
+  const isEncoded = (keyFormat ?? keySchema ?? keyType ?? valueFormat ?? valueSchema ?? valueType) !== undefined;
+  if (!isEncoded && options.schemaRegistry !== undefined && options.json !== true && options.format !== 'json')
+    throw new UsageError('--schema-registry needs --value-format schema or --key-format schema, or --format json');
+  const load = async (): Promise<RecordEncoder> =>
+    new (await import('../records/record-coding.ts')).RecordEncoder(topic, options);
+  let encoder = isEncoded ? await load() : undefined;
+  const encode: InputOptions['encode'] = async (record, place) => {
+    encoder ??= await load();
+    return encoder.encode(record, place);
+  };
+  return { isEncoded, encode };
 }
 
 function readingOptions(options: ProduceOptions): InputOptions {

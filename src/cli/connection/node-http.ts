@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import { formatAddress } from '../../base/index.ts';
 import {
   accessTokenOf,
   type ClientLogin,
@@ -16,6 +17,8 @@ import { CommandError } from '../failure.ts';
 
 /** From the Kafka port to the others, if they are not set. */
 const DISTANCES = { 'metrics.port': 1_000, 'search.port': 2_000 } as const;
+/** The first request starts the web process of a node, which takes long on a busy machine. */
+const START_MS_MAX = 30_000;
 const PROTOCOLS = 'listener.security.protocol.map';
 
 /**
@@ -40,11 +43,46 @@ export async function httpPortOf(
   }
 }
 
+/** Where the brokers have their console. `purpose` needs it, and `option` names another address. Throws CommandError if none has one. */
+export async function consoleAddress(
+  client: KafkaClient,
+  { tls }: ConnectionSecurity = {},
+  purpose: string,
+  option: string,
+): Promise<string> {
+  const { brokers } = await client.metadata([]);
+  const reasons = new Set<string>();
+  for (const broker of brokers) {
+    const { port, protocols } = await httpPortOf(client, broker, 'search.port');
+    if (port <= 0) reasons.add(`node ${broker.nodeId} has no search.port`);
+    // The console follows one listener, which need not be that of this client.
+    for (const scheme of port <= 0 ? [] : tls === undefined ? ['http'] : ['https', 'http']) {
+      const url = `${scheme}://${formatAddress(broker.host, port)}`;
+      try {
+        const signal = AbortSignal.timeout(START_MS_MAX);
+        await (await askNode(`${url}/health`, tls === undefined ? {} : { tls }, { signal })).body?.cancel();
+        return url;
+      } catch (error) {
+        reasons.add((error as Error).message);
+      }
+    }
+    if (protocols === undefined)
+      reasons.add(`another port than the usual one needs ${option}, or DescribeConfigs on the cluster`);
+  }
+  throw new CommandError(`${purpose} needs the console of a Chronik node: ${[...reasons].join('; ')}`);
+}
+
+export interface NodeRequest {
+  readonly json?: object;
+  readonly method?: 'DELETE';
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Like `fetch`, with the certificates and the login of the command. With `json` it is a POST. Throws CommandError without an answer. */
 export async function askNode(
   url: string,
   { tls, login }: ConnectionSecurity = {},
-  { json, signal }: { readonly json?: object; readonly signal?: AbortSignal | undefined } = {},
+  { json, method, signal }: NodeRequest = {},
 ): Promise<Response> {
   const isEncrypted = url.startsWith('https:');
   const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
@@ -57,7 +95,7 @@ export async function askNode(
   try {
     const asked = request(url, {
       ...(isEncrypted ? tls : {}),
-      method: json === undefined ? 'GET' : 'POST',
+      method: method ?? (json === undefined ? 'GET' : 'POST'),
       headers,
       signal,
       agent: false,

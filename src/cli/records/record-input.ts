@@ -20,6 +20,11 @@ export interface InputOptions {
   readonly headers?: readonly Header[] | undefined;
   readonly timestamp?: bigint | undefined;
   readonly partition?: number | undefined;
+  /** Encodes the key and value of a record, if the record says how or `isEncoded`. */
+  readonly encode?:
+    | ((record: RecordContent, place: string) => Promise<Pick<RecordContent, 'key' | 'value'>>)
+    | undefined;
+  readonly isEncoded?: boolean | undefined;
   /** Is told what was left out. */
   readonly warn?: ((text: string) => void) | undefined;
 }
@@ -34,8 +39,27 @@ export async function* readRecords(
   input: AsyncIterable<Buffer>,
   options: InputOptions,
 ): AsyncGenerator<readonly InputRecord[]> {
+  const { encode, isEncoded = false } = options;
+  const isRaw = ({ line }: InputRecord): boolean => isEncoded || line !== undefined;
+  for await (const records of readAsGiven(input, options)) {
+    if (encode === undefined || !records.some(isRaw)) {
+      yield records;
+      continue;
+    }
+    const encoded: InputRecord[] = [];
+    for (const record of records)
+      encoded.push(isRaw(record) ? { ...record, ...(await encode(record, record.place)), line: undefined } : record);
+    yield encoded;
+  }
+}
+
+async function* readAsGiven(
+  input: AsyncIterable<Buffer>,
+  options: InputOptions,
+): AsyncGenerator<readonly InputRecord[]> {
   const complete = (place: string, content: RecordContent): InputRecord => ({
     place,
+    line: content.line,
     key: content.key ?? options.key ?? null,
     value: content.value,
     headers: content.headers.length > 0 ? content.headers : (options.headers ?? []),
@@ -53,13 +77,13 @@ export async function* readRecords(
   const fields = fieldReader(options);
   const textEncoding = isFieldEncoding(options.encoding) ? 'utf-8' : options.encoding;
   const lines = readLines(input, textEncoding, options.delimiter);
-  for await (const each of options.format === 'value' ? contentLines(lines, options) : lines) {
+  for await (const each of options.format === 'value' ? contentLines(lines, options) : withoutArray(lines)) {
     const records: InputRecord[] = [];
     for (const line of each) {
       const place = `line ${line.number}`;
       if (options.format === 'value') records.push(complete(place, fields(line)));
       // Editors and people leave empty lines; no record looks so.
-      else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line)));
+      else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line, options)));
     }
     if (records.length > 0) yield records;
   }
@@ -99,14 +123,32 @@ async function* contentLines(
   warn?.(`left out ${lines} at the end of the input; --encoding binary sends everything`);
 }
 
+/** An export in the format json is an array with a record in each line: leaves out its brackets and commas. */
+async function* withoutArray(source: AsyncIterable<readonly Line[]>): AsyncGenerator<readonly Line[]> {
+  let isOpen = false;
+  for await (const lines of source) {
+    if (!isOpen && !(lines[0]?.number === 1 && String(lines[0].bytes) === '[')) {
+      yield lines;
+      continue;
+    }
+    yield lines.flatMap((line) => {
+      const { number, bytes } = line;
+      const isBracket = bytes.length === 1 && (number === 1 || String(bytes) === ']');
+      if (isBracket) isOpen = number === 1;
+      return isBracket ? [] : bytes.at(-1) === 0x2c ? { number, bytes: bytes.subarray(0, -1) } : line;
+    });
+  }
+  if (isOpen) throw new CommandError('the input begins with [ and ends without ]: is it complete?');
+}
+
 /** Encodings of keys and values, where lines are text in any case. */
 export function isFieldEncoding(encoding: string): encoding is 'hex' | 'base64' {
   return encoding === 'hex' || encoding === 'base64';
 }
 
-function ofJson({ number, bytes }: Line): RecordContent {
+function ofJson({ number, bytes }: Line, { isEncoded }: InputOptions): RecordContent {
   try {
-    return recordFromJson(bytes.toString());
+    return recordFromJson(bytes.toString(), isEncoded);
   } catch (error) {
     if (!(error instanceof RecordJsonError)) throw error;
     throw new CommandError(`line ${number}${error.message.startsWith(':') ? '' : ' '}${error.message}`);

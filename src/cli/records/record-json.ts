@@ -7,7 +7,12 @@ export class RecordJsonError extends Error {
   override readonly name = 'RecordJsonError';
 }
 
+/** Those of an export, and of `consume --decode`, that say how to encode a key or value. */
+const CODING_FIELDS = ['key', 'value'].flatMap((side) =>
+  ['Format', 'SchemaId', 'Type', 'Original'].map((end) => side + end),
+);
 const FIELDS = new Set([
+  ...CODING_FIELDS,
   'topic',
   'partition',
   'offset',
@@ -29,18 +34,16 @@ const CONTENT_FIELDS = ['value', 'valueBase64', 'key', 'keyBase64', 'headers', '
 export function recordToJson(record: ConsumedRecord): string {
   const { topic, partition, offset, timestamp, headers } = record;
   const texts = headerTexts(headers);
-  return jsonLine({
-    topic,
-    partition,
-    offset,
-    timestamp,
-    ...field('key', record.key),
-    ...field('value', record.value),
+  const place = { topic, partition, offset, timestamp };
+  const rest = {
     headers: texts,
     ...(fitsObject(headers, texts)
       ? {}
       : { headerList: headers.map(([name, value]) => ({ name, ...field('value', value) })) }),
-  });
+  };
+  if (record.sidesJson === undefined)
+    return jsonLine({ ...place, ...field('key', record.key), ...field('value', record.value), ...rest });
+  return `${jsonLine(place).slice(0, -2)},${record.sidesJson},${jsonLine(rest).slice(1)}`;
 }
 
 function field(name: string, bytes: Buffer | null): { [name: string]: string | null } {
@@ -62,9 +65,9 @@ function fitsObject(headers: readonly Header[], texts: { readonly [name: string]
 
 /**
  * Reads what `recordToJson` writes. A key or value may also be JSON of any other type: it is sent without spaces, and its numbers keep
- * their digits. Throws RecordJsonError.
+ * their digits. `isEncoded`: keys and values are encoded even if the line names no format. Throws RecordJsonError.
  */
-export function recordFromJson(line: string): RecordContent {
+export function recordFromJson(line: string, isEncoded = false): RecordContent {
   let parsed: unknown;
   try {
     parsed = JSON.parse(line);
@@ -86,6 +89,7 @@ export function recordFromJson(line: string): RecordContent {
   const repeated = named.find(([name, source]) => fields.get(name) !== source)?.[0];
   if (repeated !== undefined) throw new RecordJsonError(`has the field ${JSON.stringify(repeated)} more than once`);
   return {
+    ...(isEncoded || CODING_FIELDS.some((name) => fields.has(name)) ? { line } : {}),
     key: bytesOf(fields, 'key'),
     value: bytesOf(fields, 'value'),
     headers: headersOf(fields),

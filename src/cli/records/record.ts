@@ -10,6 +10,8 @@ export interface RecordContent {
   readonly timestamp?: bigint | undefined;
   /** Absent: chosen by the key. */
   readonly partition?: number | undefined;
+  /** The JSON that it was read from, if its key or value has yet to be encoded. */
+  readonly line?: string | undefined;
 }
 
 /** A record as it is read from a topic. */
@@ -17,5 +19,7 @@ export interface ConsumedRecord extends RecordContent {
   readonly topic: string;
   readonly partition: number;
   readonly offset: bigint;
+  /** Of a decoded record: the fields of its key and value, as JSON text. */
+  readonly sidesJson?: string;
   readonly timestamp: bigint;
 }

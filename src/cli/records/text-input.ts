@@ -75,6 +75,13 @@ export async function* readLines(
   yield [line(last)];
 }
 
+/** All of a text, with newlines as its line ends. */
+export async function readText(input: AsyncIterable<Buffer>, encoding: string): Promise<string> {
+  const texts: string[] = [];
+  for await (const lines of readLines(input, encoding, '\n')) for (const { bytes } of lines) texts.push(`${bytes}\n`);
+  return texts.join('');
+}
+
 /** The text in UTF-8 and without its byte-order mark. */
 async function* decoded(input: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
   let begun = Buffer.alloc(0);

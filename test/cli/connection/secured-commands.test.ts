@@ -64,6 +64,12 @@ test('commands work on a server with --secure, for the administrator and for a u
       for (const line of ['topic list', 'topic describe orders', 'group list', 'cluster info'])
         await succeeding(file, line);
     }
+    await succeeding(admin, 'schema register orders-value', '"long"');
+    await succeeding(admin, 'produce orders --value-format schema', '904711\n');
+    assert.match(await succeeding(admin, 'schema list'), /orders-value/);
+    assert.match(await succeeding(admin, 'consume orders --decode'), /904711/);
+    const forbidden = await runInProcess(['--command-config', alice, 'schema', 'delete', 'orders-value']);
+    assert.deepEqual([forbidden.code, /_schemas/.test(forbidden.stderr)], [1, true], forbidden.stderr);
     const refused = await runInProcess(['--command-config', alice, 'sql', 'select * from secret']);
     assert.deepEqual([refused.code, /secret/.test(refused.stderr)], [1, true]);
     await succeeding(admin, 'acl add --principal User:alice --operation Describe --cluster');

@@ -1,0 +1,105 @@
+import { Option } from 'commander';
+import type { ConnectionSecurity } from '../../client/index.ts';
+import { CommandError, UsageError } from '../failure.ts';
+import { askNode, consoleAddress, type NodeRequest } from './node-http.ts';
+import type { GlobalOptions } from './session.ts';
+import { withKafka } from './with-kafka.ts';
+
+const ANSWER_MS_MAX = 60_000;
+
+export interface RegistryOptions extends GlobalOptions {
+  readonly schemaRegistry?: string;
+}
+
+export function registryOption(): Option {
+  return new Option(
+    '--schema-registry <url>',
+    'where the schema registry is, if not at the address that the brokers name',
+  );
+}
+
+/** The registry has said no. */
+export class RegistryRefusal extends CommandError {
+  readonly status: number;
+  readonly code: number | undefined;
+
+  constructor(message: string, status: number, code: number | undefined) {
+    super(message);
+    this.status = status;
+    this.code = code;
+  }
+}
+
+/** A schema registry with Confluent's API. It is looked for at the first request. */
+export class Registry {
+  readonly #options: RegistryOptions;
+  #url: Promise<string> | undefined;
+
+  constructor(options: RegistryOptions) {
+    const { schemaRegistry: url } = options;
+    if (url !== undefined && !/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
+      throw new UsageError('--schema-registry must be an address such as http://localhost:11092');
+    this.#options = options;
+  }
+
+  /** Resolves with the JSON of the answer. Throws CommandError. */
+  async ask<Answer>(path: string, request: NodeRequest = {}): Promise<Answer> {
+    const options = this.#options;
+    this.#url ??=
+      options.schemaRegistry === undefined
+        ? withKafka(options, (client) =>
+            consoleAddress(client, options.security, 'the schema registry', '--schema-registry'),
+          )
+        : Promise.resolve(options.schemaRegistry.replace(/\/+$/, ''));
+    const url = await this.#url;
+    const { origin, username } = new URL(url);
+    const { login, ...withoutLogin } = options.security ?? {};
+    // An address with a user brings its own login.
+    const security: ConnectionSecurity =
+      username === '' && login !== undefined ? { ...withoutLogin, login } : withoutLogin;
+    const response = await askNode(url + path, security, { ...request, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    const body = await response.json().catch(() => undefined);
+    if (response.ok && body !== undefined) return body as Answer;
+    const {
+      message,
+      error,
+      error_code: code,
+    } = (body ?? {}) as { message?: string; error?: string; error_code?: number };
+    const reason = message ?? error ?? `${origin} answers ${response.status} without JSON; is it a schema registry?`;
+    if (response.status !== 401) throw new RegistryRefusal(reason, response.status, code);
+    const isWithheld = security.tls !== undefined && origin.startsWith('http:');
+    throw new CommandError(
+      `the login at ${origin} has failed (${isWithheld ? 'it does not encrypt, so the password was not sent' : reason}); the registry takes the login of --command-config`,
+    );
+  }
+
+  /** Undefined where the registry does not have it. */
+  async find<Answer>(path: string, request?: NodeRequest): Promise<Answer | undefined> {
+    try {
+      return await this.ask<Answer>(path, request);
+    } catch (error) {
+      if (error instanceof RegistryRefusal && error.status === 404 && error.code !== undefined) return undefined;
+      throw error;
+    }
+  }
+}
+
+export interface Reference {
+  readonly name: string;
+  readonly subject: string;
+  readonly version: number;
+}
+
+/** A schema as the registry returns it. */
+export interface RegisteredSchema {
+  readonly subject?: string;
+  readonly version?: number;
+  readonly id?: number;
+  readonly schemaType?: 'AVRO' | 'JSON' | 'PROTOBUF';
+  readonly schema: string;
+  readonly references?: readonly Reference[];
+}
+
+export function subjectPath(subject: string): string {
+  return `/subjects/${encodeURIComponent(subject)}`;
+}

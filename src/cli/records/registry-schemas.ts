@@ -1,0 +1,62 @@
+import type { SchemaSource, StoredSchema } from '../../web/decoding/index.ts';
+import { type RegisteredSchema, type Registry, subjectPath } from '../connection/registry.ts';
+
+/** The schemas of a registry, for decoding and encoding. What it has is asked for once, so that a run uses one newest version. */
+export class RegistrySchemas implements SchemaSource {
+  readonly #registry: Registry;
+  readonly #known = new Map<string, StoredSchema>();
+
+  constructor(registry: Registry) {
+    this.#registry = registry;
+  }
+
+  byId(id: number): Promise<StoredSchema | undefined> {
+    return this.#read(`/schemas/ids/${id}`, id);
+  }
+
+  byGuid(guid: string): Promise<StoredSchema | undefined> {
+    return this.#read(`/schemas/guids/${guid}`);
+  }
+
+  latest(subject: string): Promise<StoredSchema | undefined> {
+    return this.#read(`${subjectPath(subject)}/versions/latest`);
+  }
+
+  async #read(path: string, id?: number): Promise<StoredSchema | undefined> {
+    if (this.#known.has(path)) return this.#known.get(path);
+    const found = await this.#registry.find<RegisteredSchema>(path);
+    if (found === undefined) return undefined;
+    const references: StoredSchema['references'][number][] = [];
+    await this.#addReferences(found, references, new Set());
+    const stored = {
+      id: id ?? found.id ?? (await this.#idOf(path)),
+      type: found.schemaType ?? 'AVRO',
+      schema: found.schema,
+      references,
+    };
+    this.#known.set(path, stored).set(`/schemas/ids/${stored.id}`, stored);
+    return stored;
+  }
+
+  /** The answer for a GUID need not have the id. */
+  async #idOf(path: string): Promise<number> {
+    const ids = await this.#registry.ask<readonly { readonly id: number }[]>(`${path}/ids`);
+    return ids[0]!.id;
+  }
+
+  /** Each after those that it needs itself. */
+  async #addReferences(
+    { references = [] }: RegisteredSchema,
+    all: StoredSchema['references'][number][],
+    seen: Set<string>,
+  ): Promise<void> {
+    for (const { name, subject, version } of references) {
+      if (seen.has(name)) continue;
+      seen.add(name);
+      const path = `${subjectPath(subject)}/versions/${version}?deleted=true`;
+      const referenced = await this.#registry.ask<RegisteredSchema>(path);
+      await this.#addReferences(referenced, all, seen);
+      all.push({ name, schema: referenced.schema });
+    }
+  }
+}
