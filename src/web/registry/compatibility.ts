@@ -1,5 +1,8 @@
 import type { ParsedSchema, Policy, Problem } from '../schemas/index.ts';
+import { type Metadata, toMetadata } from './contract.ts';
+import type { SchemaStore } from './schema-store.ts';
 import type { SchemaVersion } from './state/schema-state.ts';
+import type { EffectiveConfig } from './state/settings.ts';
 
 export interface Verdict {
   readonly isCompatible: boolean;
@@ -7,12 +10,68 @@ export interface Verdict {
   readonly messages: readonly string[];
 }
 
-export const COMPATIBLE: Verdict = { isCompatible: true, messages: [] };
+const COMPATIBLE: Verdict = { isCompatible: true, messages: [] };
 
 /** An earlier version, and how to parse it. */
-export interface Earlier {
+interface Earlier {
   readonly version: SchemaVersion;
   readonly parse: () => Promise<ParsedSchema>;
+}
+
+/** Compares a schema with versions of its subject, the oldest first, as the configuration asks for. */
+export async function compareWith(
+  store: SchemaStore,
+  {
+    compatibilityLevel: level,
+    compatibilityPolicy,
+    compatibilityGroup: group,
+    validateFields = false,
+  }: EffectiveConfig,
+  parsed: ParsedSchema,
+  metadata: Metadata | undefined,
+  versions: readonly SchemaVersion[],
+): Promise<Verdict> {
+  const groupOf = (each: Metadata | undefined) => (group === undefined ? undefined : each?.properties?.[group]);
+  // Versions of other groups may break with this one: that is what groups are for.
+  const earlier = versions
+    .filter(({ value }) => group === undefined || groupOf(toMetadata(value.metadata)) === groupOf(metadata))
+    .map((version) => ({ version, parse: () => store.parse(version) }));
+  const messages = [
+    ...(validateFields ? reservedProblems(parsed, metadata, toMetadata(versions.at(-1)?.value.metadata)) : []),
+    ...(await checkCompatibility(parsed, earlier, level, compatibilityPolicy)).messages,
+  ];
+  if (messages.length === 0) return COMPATIBLE;
+  return {
+    isCompatible: false,
+    messages: [...messages, `{validateFields: '${validateFields}', compatibility: '${level}'}`],
+  };
+}
+
+/** Names in the property `confluent:reserved` must stay there, and no field may have them. */
+function reservedProblems(
+  parsed: ParsedSchema,
+  metadata: Metadata | undefined,
+  before: Metadata | undefined,
+): string[] {
+  const namesIn = (each: Metadata | undefined): string[] =>
+    (each?.properties?.['confluent:reserved'] ?? '')
+      .split(',')
+      .map((name) => name.trim())
+      .filter(Boolean);
+  const reserved = new Set(namesIn(metadata));
+  const problem = (errorType: string, description: string): string => describe({ errorType, description, path: '' });
+  return [
+    ...namesIn(before)
+      .filter((name) => !reserved.has(name))
+      .map((name) =>
+        problem('RESERVED_FIELD_REMOVED', `The name ${name} is no longer reserved in the metadata of the new schema`),
+      ),
+    ...[...reserved]
+      .filter((name) => parsed.hasField(name))
+      .map((name) =>
+        problem('FIELD_CONFLICTS_WITH_RESERVED_FIELD', `The new schema has the field ${name}, whose name is reserved`),
+      ),
+  ];
 }
 
 /**
@@ -30,11 +89,7 @@ export async function checkCompatibility(
   for (const { version, parse } of compared) {
     const messages = await problemsWith(schema, version, parse, level, policy);
     if (messages.length === 0) continue;
-    const context = [
-      `{oldSchemaVersion: ${version.version}}`,
-      `{oldSchema: '${version.value.schema}'}`,
-      `{compatibility: '${level}'}`,
-    ];
+    const context = [`{oldSchemaVersion: ${version.version}}`, `{oldSchema: '${version.value.schema}'}`];
     return { isCompatible: false, messages: [...messages, ...context] };
   }
   return COMPATIBLE;
@@ -51,7 +106,11 @@ async function problemsWith(
     return [
       describe({ errorType: 'TYPE_CHANGED', path: '/', description: `Version ${version} is of the type ${type}` }),
     ];
-  const other = await parse();
+  const other = await parse().catch((error: Error) => error);
+  if (other instanceof Error) {
+    const description = `Version ${version} cannot be compared with (${other.message}); delete it, or register with force=true`;
+    return [describe({ errorType: 'EARLIER_SCHEMA_INVALID', path: '/', description })];
+  }
   const earlier = `version ${version}`;
   const messages: string[] = [];
   if (!level.startsWith('FORWARD'))

@@ -1,12 +1,13 @@
-import { errors } from './errors.ts';
+import { errors, RegistryError } from './errors.ts';
 import type { Changes } from './schema-registry.ts';
 import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
 import { effectiveMode } from './state/settings.ts';
+import { canonicalSubject, contextOf } from './state/subject-names.ts';
 import type { Change } from './storage/records.ts';
 
 /**
- * Deletes all versions of a subject, and its settings. Schemas can still be read by id, and registered again, until they are deleted
- * permanently. Returns the versions.
+ * Deletes all versions of a subject. Schemas can still be read by id, and registered again, until they are deleted permanently, which
+ * also removes the settings of the subject. Returns the versions.
  */
 export function deleteSubject(registry: Changes, subject: string, isPermanent: boolean): Promise<number[]> {
   return registry.change(async (state) => {
@@ -17,17 +18,18 @@ export function deleteSubject(registry: Changes, subject: string, isPermanent: b
     if (isPermanent && active.length > 0) throw errors.subjectNotDeleted(subject);
     if (!isPermanent && active.length === 0) throw errors.subjectDeleted(subject);
     // Versions of one subject that reference each other go together.
-    for (const version of versions) checkUnused(state, version, isPermanent, subject);
-    if (isPermanent) return { changes: removals(state, versions), result: versions.map(({ version }) => version) };
-    const settings: Change[] = [];
-    if (state.config(subject) !== undefined) settings.push({ keytype: 'CONFIG', subject, value: null });
-    if (state.mode(subject) !== undefined) settings.push({ keytype: 'MODE', subject, value: null });
+    for (const version of isPermanent ? versions : active) checkUnused(state, version, isPermanent, subject);
+    if (isPermanent)
+      return {
+        changes: [...removals(state, versions), ...settingsRemovals(state, subject)],
+        result: versions.map(({ version }) => version),
+      };
     const deletion: Change = {
       keytype: 'DELETE_SUBJECT',
       subject,
       value: { subject, version: versions.at(-1)!.version },
     };
-    return { changes: [...settings, deletion], result: active.map(({ version }) => version) };
+    return { changes: [deletion], result: active.map(({ version }) => version) };
   });
 }
 
@@ -46,23 +48,52 @@ export function deleteVersion(
     if (!isPermanent && isDeleted) throw errors.versionDeleted(subject, version);
     checkUnused(state, chosen, isPermanent);
     const changes: readonly Change[] = isPermanent
-      ? removals(state, [chosen])
+      ? [
+          ...removals(state, [chosen]),
+          ...(state.versions(subject).length === 1 ? settingsRemovals(state, subject) : []),
+        ]
       : [{ keytype: 'SCHEMA', subject, version, value: { ...value, deleted: true } }];
     return { changes, result: version };
   });
 }
 
+/** Deletes a context that has no subjects any more. */
+export function deleteContext(registry: Changes, name: string): Promise<void> {
+  const place = canonicalSubject('', name);
+  const context = contextOf(place);
+  return registry.change(async (state) => {
+    const [version] = state.versionsAt(place);
+    if (version !== undefined)
+      throw new RegistryError(
+        42211,
+        `The context ${context} is not empty: delete '${version.subject}' permanently first`,
+      );
+    return {
+      changes: state.contexts().includes(context) ? [{ keytype: 'CONTEXT', context, value: null }] : [],
+      result: undefined,
+    };
+  });
+}
+
+function settingsRemovals(state: SchemaState, subject: string): Change[] {
+  const changes: Change[] = [];
+  if (state.config(subject) !== undefined) changes.push({ keytype: 'CONFIG', subject, value: null });
+  if (state.mode(subject) !== undefined) changes.push({ keytype: 'MODE', subject, value: null });
+  return changes;
+}
+
 /** Removes versions from the topic. The last record keeps the highest ids, which removed schemas may have had. */
-function removals(state: SchemaState, versions: readonly SchemaVersion[]): Change[] {
+export function removals(state: SchemaState, versions: readonly SchemaVersion[]): Change[] {
+  if (versions.length === 0) return [];
   const removed = versions.map(
     ({ subject, version }): Change => ({ keytype: 'SCHEMA', subject, version, value: null }),
   );
   return [...removed, { keytype: 'NOOP', value: { highestIds: state.highestIds() } }];
 }
 
-function checkWritable(state: SchemaState, subject: string): void {
+export function checkWritable(state: SchemaState, subject: string | null): void {
   if (effectiveMode(state, subject).mode.startsWith('READONLY'))
-    throw errors.notPermitted(`Subject '${subject}' is in read-only mode`);
+    throw errors.notPermitted(`${subject === null ? 'The registry' : `Subject '${subject}'`} is in read-only mode`);
 }
 
 /** What is deleted can still be read by id, and then needs the schemas that it references. */

@@ -10,7 +10,8 @@ const REFERENCES_MAX = 1_000;
 const CHARACTERS_MAX = 10_000_000;
 
 /**
- * The schemas that references lead to, each once, after those that it needs itself. Throws InvalidSchemaError if one is not there.
+ * The schemas that references lead to, each once, after those that it needs itself. The subjects must have their contexts. Throws
+ * InvalidSchemaError if one is not there.
  */
 export function resolveReferences(state: SchemaState, references: readonly Reference[]): readonly NamedText[] {
   const found: NamedText[] = [];
@@ -25,7 +26,7 @@ export function resolveReferences(state: SchemaState, references: readonly Refer
     characters += referenced.value.schema.length;
     if (seen.size > REFERENCES_MAX || characters > CHARACTERS_MAX)
       throw new InvalidSchemaError('it references too many other schemas');
-    for (const next of referenced.value.references ?? []) visit(next);
+    for (const next of referenced.references) visit(next);
     found.push({ name, schema: referenced.value.schema });
   };
   for (const reference of references) visit(reference);
@@ -33,7 +34,7 @@ export function resolveReferences(state: SchemaState, references: readonly Refer
 }
 
 /** Deleted versions count: what needs them was registered before. */
-function findReferenced(state: SchemaState, { subject, version }: Reference): SchemaVersion {
+export function findReferenced(state: SchemaState, { subject, version }: Reference): SchemaVersion {
   const versions = state.versions(subject);
   const found =
     version === -1 ? versions.findLast((each) => !each.isDeleted) : versions.find((each) => each.version === version);
@@ -41,6 +42,6 @@ function findReferenced(state: SchemaState, { subject, version }: Reference): Sc
   throw new InvalidSchemaError(`No schema reference found for subject "${subject}" and version ${version}`);
 }
 
-export function toStored(state: SchemaState, { id, type, value }: SchemaVersion): StoredSchema {
-  return { id, type, schema: value.schema, references: resolveReferences(state, value.references ?? []) };
+export function toStored(state: SchemaState, { id, type, value, references }: SchemaVersion): StoredSchema {
+  return { id, type, schema: value.schema, references: resolveReferences(state, references) };
 }

@@ -1,34 +1,24 @@
-import type { SchemaType } from '../api/index.ts';
-import { type ParsedSchema, parseSchema } from '../schemas/index.ts';
-import { COMPATIBLE, checkCompatibility, type Verdict } from './compatibility.ts';
-import { errors, RegistryError } from './errors.ts';
-import { resolveReferences } from './references.ts';
+import { compareWith } from './compatibility.ts';
+import { contractOf, isSameContract, VERSION_PROPERTY, withVersion } from './contract.ts';
+import { checkWritable, removals } from './deletion.ts';
+import { errors, INCOMPATIBLE, InvalidSchemaError, RegistryError } from './errors.ts';
+import {
+  type Candidate,
+  completeContract,
+  findAsSent,
+  findSame,
+  keyOf,
+  type SchemaRequest,
+  type Target,
+  targetOf,
+  toCandidate,
+} from './lookup.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
 import type { Decision } from './schema-store.ts';
-import { contentId, type SchemaState, type SchemaVersion } from './state/schema-state.ts';
-import { effectiveConfig, effectiveMode } from './state/settings.ts';
-import { contextOf } from './state/subject-names.ts';
-import type { Reference, SchemaValue } from './storage/records.ts';
-
-/** A schema as a client sends it. */
-export interface SchemaRequest {
-  readonly type: SchemaType;
-  readonly schema: string;
-  readonly references: readonly Reference[];
-  readonly metadata?: unknown;
-  readonly ruleSet?: unknown;
-  /** Only while schemas are imported. */
-  readonly id?: number | undefined;
-  readonly version?: number | undefined;
-  readonly normalize: boolean;
-}
-
-interface Candidate {
-  readonly parsed: ParsedSchema;
-  /** As it would be stored. */
-  readonly text: string;
-  readonly references: readonly Reference[];
-}
+import { confluentGuid, earlierGuid } from './state/guids.ts';
+import { type SchemaState, type SchemaVersion, toVersion } from './state/schema-state.ts';
+import { contextOf, DEFAULT_CONTEXT, nameProblem, subjectFrom } from './state/subject-names.ts';
+import { type Change, type Reference, type SchemaValue, TENANT } from './storage/records.ts';
 
 /** Registers a schema, or finds the version that has it. */
 export async function register(
@@ -36,204 +26,173 @@ export async function register(
   subject: string,
   request: SchemaRequest,
 ): Promise<SchemaVersion> {
-  // Most producers register what is there already.
-  const state = await registry.store.read();
-  if (request.id === undefined) {
-    const candidate = await toCandidate(registry, state, subject, request);
-    const existing = await findSame(registry, state.versions(subject), candidate, request, false);
-    if (existing !== undefined) return existing;
-  }
-  const added = await registry.change((latest) => decideRegistration(registry, latest, subject, request));
-  const { id, version } = added;
-  return state.versions(subject).find((each) => each.version === version && each.id === id) ?? toVersion(added);
+  // Most producers register what is there already, and need not wait for changes of others.
+  const existing = await findExisting(targetOf(registry.store, await registry.store.read(), subject), request);
+  return existing ?? registry.change((state) => decideRegistration(registry, state, subject, request));
 }
 
 /** What registering a schema would write, if anything, and the version that it would be. */
 export async function decideRegistration(
-  registry: SchemaRegistry,
+  { store }: SchemaRegistry,
   state: SchemaState,
   subject: string,
-  request: SchemaRequest,
-): Promise<Decision<SchemaValue>> {
-  const candidate = await toCandidate(registry, state, subject, request);
-  const versions = state.versions(subject);
-  const isImport = checkMode(state, subject, request, candidate);
-  const same = isImport ? undefined : await findSame(registry, versions, candidate, request, false);
-  if (same !== undefined) return { changes: [], result: same.value };
-  const active = versions.filter((each) => !each.isDeleted);
-  if (!isImport) {
-    const { isCompatible, messages } = await compareWith(registry, state, subject, candidate.parsed, active, request);
-    if (!isCompatible) {
-      const details = messages.join(', ');
-      throw new RegistryError(
-        409,
-        `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${details}]`,
-      );
-    }
+  sent: SchemaRequest,
+): Promise<Decision<SchemaVersion>> {
+  const target = targetOf(store, state, subject);
+  const existing = await findExisting(target, sent);
+  if (existing !== undefined) return { changes: [], result: existing };
+  const problem = nameProblem(subject);
+  if (problem !== undefined) throw errors.invalidSubject(subject, problem);
+  const isImport = target.mode === 'IMPORT';
+  const next = (state.versions(subject).at(-1)?.version ?? 0) + 1;
+  const request = await completed(target, checkMode(target, sent), next);
+  const candidate = await toCandidate(target, request, true);
+  const active = state.versions(subject).filter((each) => !each.isDeleted);
+  if (request.version === undefined) {
+    const same = await findSame(
+      target,
+      active.filter(({ id }) => (request.id ?? id) === id),
+      candidate,
+    );
+    if (same !== undefined) return { changes: [], result: same };
   }
-  const content = toContent(candidate, request, active.at(-1)?.value);
-  const given = isImport ? request.version : undefined;
-  const version = given ?? (versions.at(-1)?.version ?? 0) + 1;
-  const replaced = versions.find((each) => each.version === version);
-  if (replaced !== undefined && replaced.guid !== contentId(content))
-    throw errors.notPermitted(`Subject '${subject}' has another schema as version ${version} already`);
-  const value: SchemaValue = {
-    subject,
-    version,
-    id: chooseId(state, subject, request, content),
-    ...content,
-    deleted: false,
-  };
-  return { changes: [{ keytype: 'SCHEMA', subject, version, value }], result: value };
+  if (!isImport && request.isForced !== true) {
+    const { isCompatible, messages } = await compareWith(
+      store,
+      target.config,
+      candidate.parsed,
+      candidate.metadata,
+      active,
+    );
+    if (!isCompatible)
+      throw new RegistryError(
+        INCOMPATIBLE,
+        `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${messages.join(', ')}]`,
+      );
+  }
+  const version = request.version === undefined || request.version === -1 ? next : request.version;
+  if (version !== next && !isImport)
+    throw new InvalidSchemaError(
+      `Version is not one more than previous version: the next one of '${subject}' is ${next}`,
+    );
+  return decideRecords(target, candidate, version, request.id);
 }
 
-/** Returns whether this is an import, with the id given. Throws if the mode does not allow the registration. */
-function checkMode(state: SchemaState, subject: string, { id }: SchemaRequest, { text }: Candidate): boolean {
-  const { mode } = effectiveMode(state, subject);
-  if (mode === 'READONLY' || mode === 'READONLY_OVERRIDE')
-    throw errors.notPermitted(`Subject '${subject}' is in read-only mode`);
+/** The version that a request asks for, if nothing would be added to it. */
+async function findExisting(target: Target, request: SchemaRequest): Promise<SchemaVersion | undefined> {
+  const { state, subject, config, mode } = target;
+  const { schema, id, version, tags } = request;
+  if (schema === '' || tags !== undefined || (version !== undefined && version > 0 && id === undefined))
+    return undefined;
+  const active = state.versions(subject).filter((each) => !each.isDeleted);
+  const versions = (version === -1 ? active.slice(-1) : active).filter(
+    (each) => (id ?? each.id) === each.id && (version === undefined || version === -1 || version === each.version),
+  );
+  if (versions.length === 0) return undefined;
+  const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = config;
+  const isAddedTo =
+    mode !== 'IMPORT' && (defaultMetadata ?? overrideMetadata ?? defaultRuleSet ?? overrideRuleSet) !== undefined;
+  const asSent = isAddedTo ? undefined : await findAsSent(target, versions, request);
+  if (asSent !== undefined || mode === 'IMPORT' || version !== undefined) return asSent;
+  // A producer that knows nothing of metadata sends the same text again and again.
+  const { metadata, ruleSet } = completeContract(target, request);
+  if (metadata === undefined && ruleSet === undefined) return undefined;
+  const isNumbered = metadata?.properties?.[VERSION_PROPERTY] !== undefined;
+  return isNumbered ? undefined : findAsSent(target, versions, { ...request, metadata, ruleSet });
+}
+
+/** Throws if the mode does not allow the registration. */
+function checkMode({ state, subject, mode }: Target, request: SchemaRequest): SchemaRequest {
+  checkWritable(state, subject);
   if (mode === 'FORWARD')
     throw errors.notPermitted(`Subject '${subject}' is in forward mode: register schemas at their origin`);
+  const { id, schema } = request;
   if (mode === 'IMPORT' && id === undefined)
     throw errors.notPermitted(`Subject '${subject}' is in import mode: give the id of the schema`);
+  if (mode === 'IMPORT' || id === undefined) return request;
   // What was read from the registry can be sent back as it is.
-  const isOwn = id !== undefined && state.withId(contextOf(subject), id).some(({ value }) => value.schema === text);
-  if (mode !== 'IMPORT' && id !== undefined && !isOwn)
-    throw errors.notPermitted(`Subject '${subject}' is not in import mode`);
-  return mode === 'IMPORT';
+  if (state.withId(contextOf(subject), id).some(({ value }) => value.schema === schema))
+    return { ...request, id: undefined, version: undefined };
+  throw errors.notPermitted(`Subject '${subject}' is not in import mode`);
 }
 
-function chooseId(
-  state: SchemaState,
-  subject: string,
-  { id }: SchemaRequest,
-  content: ReturnType<typeof toContent>,
-): number {
-  const context = contextOf(subject);
-  const guid = contentId(content);
-  if (id !== undefined) {
-    const other = state.withId(context, id)[0];
-    if (other !== undefined && other.guid !== guid)
-      throw errors.notPermitted(`Overwrite new schema with id ${id} is not permitted: it is that of another schema`);
-    return id;
+/** The request with its tags, and with what it takes from the latest version and the configuration. */
+async function completed(target: Target, sent: SchemaRequest, next: number): Promise<SchemaRequest> {
+  const { store, state, subject, mode } = target;
+  const latest = mode === 'IMPORT' ? undefined : state.latest(subject);
+  let request = sent.schema === '' && latest !== undefined ? { ...sent, ...textOf(latest) } : sent;
+  if (sent.tags !== undefined) {
+    const { added, removed, arePropagated } = sent.tags;
+    const kept = arePropagated && latest !== undefined ? (await store.parse(latest)).tags() : [];
+    const { parsed } = await toCandidate(target, request, false);
+    request = { ...request, schema: parsed.withTags([...added, ...kept], removed) };
   }
-  const same = state.withGuid(guid).find((each) => contextOf(each.subject) === context);
-  return same?.id ?? state.highestId(context) + 1;
+  if (mode === 'IMPORT') return request;
+  const { metadata, ruleSet } = completeContract(target, request);
+  const isNumbered = request.version !== undefined || metadata?.properties?.[VERSION_PROPERTY] !== undefined;
+  return { ...request, metadata: isNumbered ? withVersion(metadata, next) : metadata, ruleSet };
 }
 
-/** Metadata and rules that are not given stay those of the version before. */
-function toContent({ parsed, text, references }: Candidate, request: SchemaRequest, before: SchemaValue | undefined) {
-  const metadata = request.metadata ?? before?.metadata;
-  const ruleSet = request.ruleSet ?? before?.ruleSet;
-  return {
+/** The schema of a version, as a request for the same subject has it. */
+export function textOf({
+  subject,
+  type,
+  value,
+  references,
+}: SchemaVersion): Pick<SchemaRequest, 'type' | 'schema' | 'references'> {
+  const asWritten = (reference: Reference, index: number): Reference => {
+    const full = references[index]!.subject;
+    return subjectFrom(subject, reference.subject) === full ? reference : { ...reference, subject: `:.:${full}` };
+  };
+  return { type, schema: value.schema, references: (value.references ?? []).map(asWritten) };
+}
+
+/** Gives a schema its id and GUID. */
+function decideRecords(
+  { state, subject }: Target,
+  candidate: Candidate,
+  version: number,
+  givenId: number | undefined,
+): Decision<SchemaVersion> {
+  const { parsed, text, references, metadata, ruleSet } = candidate;
+  const content = {
     ...(parsed.type === 'AVRO' ? {} : { schemaType: parsed.type }),
     ...(references.length === 0 ? {} : { references }),
     ...(metadata === undefined ? {} : { metadata }),
     ...(ruleSet === undefined ? {} : { ruleSet }),
     schema: text,
   };
-}
-
-async function toCandidate(
-  registry: SchemaRegistry,
-  state: SchemaState,
-  subject: string,
-  request: SchemaRequest,
-): Promise<Candidate> {
-  const references = request.references.map((reference) => pinned(state, reference));
-  const parsed = await parseSchema(request.type, request.schema, resolveReferences(state, references), true);
-  const isNormalized =
-    request.normalize || effectiveConfig(state, subject, registry.store.defaultLevel).config.normalize === true;
-  return { parsed, text: isNormalized ? parsed.normalized() : parsed.text, references };
-}
-
-/** Version -1 is the latest one now, and stays that one. */
-function pinned(state: SchemaState, reference: Reference): Reference {
-  if (reference.version !== -1) return reference;
-  const latest = state.versions(reference.subject).findLast((each) => !each.isDeleted);
-  return latest === undefined ? reference : { ...reference, version: latest.version };
-}
-
-/** Finds the newest version with this schema. Metadata and rules only count if they are given. */
-async function findSame(
-  registry: SchemaRegistry,
-  versions: readonly SchemaVersion[],
-  { parsed, text, references }: Candidate,
-  { metadata, ruleSet }: SchemaRequest,
-  withDeleted: boolean,
-): Promise<SchemaVersion | undefined> {
-  const isSame = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right);
-  const possible = versions.filter(
-    ({ type, isDeleted, value }) =>
-      type === parsed.type &&
-      (withDeleted || !isDeleted) &&
-      isSame(toTuples(references), toTuples(value.references ?? [])) &&
-      (metadata === undefined || isSame(metadata, value.metadata)) &&
-      (ruleSet === undefined || isSame(ruleSet, value.ruleSet)),
-  );
-  const exact = possible.findLast(({ value }) => value.schema === text);
-  if (exact !== undefined) return exact;
-  // Another registry may have written the same schema a little differently.
-  return registry.store.findText(possible, [text, parsed.text]);
-}
-
-function toTuples(references: readonly Reference[]): unknown[] {
-  return references.map(({ name, subject, version }) => [name, subject, version]);
-}
-
-/** Finds the version of a subject that has a schema. */
-export async function lookUp(
-  registry: SchemaRegistry,
-  subject: string,
-  request: SchemaRequest,
-  withDeleted: boolean,
-): Promise<SchemaVersion> {
-  const state = await registry.store.read();
-  const versions = state.versions(subject);
-  if (!versions.some((each) => withDeleted || !each.isDeleted)) throw errors.noSubject(subject);
-  const candidate = await toCandidate(registry, state, subject, request);
-  const found = await findSame(registry, versions, candidate, request, withDeleted);
-  if (found === undefined) throw errors.noSchema();
-  return found;
-}
-
-/** Compares a schema with versions of a subject, as its level asks for, without registering it. */
-export async function testCompatibility(
-  registry: SchemaRegistry,
-  subject: string,
-  request: SchemaRequest,
-  versions: readonly SchemaVersion[],
-): Promise<Verdict> {
-  const state = await registry.store.read();
-  const { parsed } = await toCandidate(registry, state, subject, request);
-  return compareWith(registry, state, subject, parsed, versions, request);
-}
-
-function compareWith(
-  registry: SchemaRegistry,
-  state: SchemaState,
-  subject: string,
-  parsed: ParsedSchema,
-  versions: readonly SchemaVersion[],
-  { metadata }: SchemaRequest,
-): Promise<Verdict> {
-  const { config } = effectiveConfig(state, subject, registry.store.defaultLevel);
-  const group = config.compatibilityGroup;
-  // Versions of other groups may break with this one: that is what groups are for.
-  const compared =
-    group === undefined
-      ? versions
-      : versions.filter(({ value }) => propertyOf(value.metadata, group) === propertyOf(metadata, group));
-  if (compared.length === 0) return Promise.resolve(COMPATIBLE);
-  const earlier = compared.map((version) => ({ version, parse: () => registry.store.parse(version) }));
-  return checkCompatibility(parsed, earlier, config.compatibilityLevel, config.compatibilityPolicy);
-}
-
-function propertyOf(metadata: unknown, name: string): unknown {
-  return (metadata as { readonly properties?: Record<string, unknown> } | undefined)?.properties?.[name];
-}
-
-function toVersion(value: SchemaValue): SchemaVersion {
-  const { subject, version, id, schemaType = 'AVRO' } = value;
-  return { subject, version, id, type: schemaType, isDeleted: false, guid: contentId(value), value };
+  const hasContent = ({ type, value }: SchemaVersion): boolean =>
+    type === parsed.type && value.schema === text && isSameContract(contractOf(value), candidate);
+  const isSame = (each: SchemaVersion): boolean =>
+    hasContent(each) && keyOf(each.references) === keyOf(candidate.resolved);
+  const context = contextOf(subject);
+  const derived = confluentGuid(content);
+  const known = state.withGuid(derived);
+  const id =
+    givenId ??
+    known.find((each) => contextOf(each.subject) === context && isSame(each))?.id ??
+    state.highestId(context) + 1;
+  const [other] = state.withId(context, id);
+  if (other !== undefined && !isSame(other))
+    throw errors.notPermitted(`Overwrite new schema with id ${id} is not permitted: it is that of another schema`);
+  const replaced = state.versions(subject).find((each) => each.version === version);
+  if (replaced !== undefined && !isSame(replaced))
+    throw errors.notPermitted(`Subject '${subject}' has another schema as version ${version} already`);
+  const guid = other?.guid ?? (known.every(hasContent) ? derived : earlierGuid(content));
+  const value: SchemaValue = { subject, version, id, guid, ...content, ts: Date.now(), deleted: false };
+  // A schema that comes back is not listed as deleted any more.
+  const outdated = state
+    .versions(subject)
+    .filter(
+      (each) =>
+        each.isDeleted &&
+        each.id === id &&
+        each.version < version &&
+        state.referrers(subject, each.version).length === 0,
+    );
+  const changes: Change[] = [...removals(state, outdated), { keytype: 'SCHEMA', subject, version, value }];
+  if (context !== DEFAULT_CONTEXT && !state.contexts().includes(context))
+    changes.unshift({ keytype: 'CONTEXT', context, value: { tenant: TENANT, context } });
+  return { changes, result: toVersion(value, guid) };
 }

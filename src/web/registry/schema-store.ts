@@ -7,8 +7,8 @@ import type { SchemaSource, StoredSchema } from '../api/index.ts';
 import { type ParsedSchema, parseSchema } from '../schemas/index.ts';
 import { RegistryError } from './errors.ts';
 import { resolveReferences, toStored } from './references.ts';
+import { aliased, findById, inAnyContext } from './state/contexts.ts';
 import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
-import { DEFAULT_CONTEXT } from './state/subject-names.ts';
 import { type Change, decodeChange } from './storage/records.ts';
 import { SchemaLog } from './storage/schema-log.ts';
 
@@ -36,8 +36,9 @@ export class SchemaStore implements SchemaSource {
   readonly #log: SchemaLog;
   readonly #config: LiveConfig;
   readonly #writing = new Limiter(1);
-  readonly #parsed = new Map<string, Promise<ParsedSchema>>();
-  readonly #stored = new Map<string, StoredSchema>();
+  /** By version, not by GUID: the same text means something else with other schemas behind its references. */
+  readonly #parsed = new Map<SchemaVersion, Promise<ParsedSchema>>();
+  readonly #stored = new Map<SchemaVersion, StoredSchema>();
   readonly #digests = new WeakMap<SchemaVersion, string>();
   #recheck: { readonly sinceMs: number; readonly done: Promise<unknown> } | undefined;
   #miss: Promise<void> | undefined;
@@ -50,8 +51,8 @@ export class SchemaStore implements SchemaSource {
         this.#stored.clear();
         this.#parsed.clear();
       },
-      apply: (key, value) => {
-        const change = decodeChange(key, value);
+      apply: (key, value, origin) => {
+        const change = decodeChange(key, value, origin);
         if (change !== undefined) this.#state.apply(change);
       },
     });
@@ -98,17 +99,19 @@ export class SchemaStore implements SchemaSource {
     });
   }
 
-  /** Finds the newest version whose canonical text is one of these. Each version is parsed only once for this. */
-  async findText(versions: readonly SchemaVersion[], texts: readonly string[]): Promise<SchemaVersion | undefined> {
+  /** Finds the newest version whose identity is one of these. Each version is parsed only once for this. */
+  async findIdentical(
+    versions: readonly SchemaVersion[],
+    identities: readonly string[],
+  ): Promise<SchemaVersion | undefined> {
     const digestOf = (text: string): string => createHash('sha256').update(text).digest('base64');
-    const wanted = texts.map(digestOf);
+    const wanted = identities.map(digestOf);
     for (const version of versions.toReversed()) {
       let digest = this.#digests.get(version);
       if (digest === undefined) {
-        digest = await this.parse(version).then(
-          ({ text }) => digestOf(text),
-          () => '',
-        );
+        digest = await this.parse(version)
+          .then((parsed) => digestOf(parsed.identity()))
+          .catch(() => '');
         this.#digests.set(version, digest);
         // A subject may have thousands of versions, and other requests must not wait for all of them.
         await setImmediate();
@@ -119,17 +122,18 @@ export class SchemaStore implements SchemaSource {
   }
 
   /** A schema that was registered before. */
-  parse({ guid, type, value }: SchemaVersion): Promise<ParsedSchema> {
-    const known = this.#parsed.get(guid);
+  async parse(version: SchemaVersion): Promise<ParsedSchema> {
+    const known = this.#parsed.get(version);
     if (known !== undefined) {
-      this.#parsed.delete(guid);
-      this.#parsed.set(guid, known);
+      this.#parsed.delete(version);
+      this.#parsed.set(version, known);
       return known;
     }
-    const parsing = parseSchema(type, value.schema, resolveReferences(this.#state, value.references ?? []));
+    const { type, value, references } = version;
+    const parsing = parseSchema(type, value.schema, resolveReferences(this.#state, references));
     if (value.schema.length > PARSED_CHARACTERS_MAX) return parsing;
-    this.#parsed.set(guid, parsing);
-    parsing.catch(() => this.#parsed.delete(guid));
+    this.#parsed.set(version, parsing);
+    parsing.catch(() => this.#parsed.delete(version));
     for (const oldest of this.#parsed.keys()) {
       if (this.#parsed.size <= PARSED_MAX) break;
       this.#parsed.delete(oldest);
@@ -137,17 +141,20 @@ export class SchemaStore implements SchemaSource {
     return parsing;
   }
 
-  byId(id: number): Promise<StoredSchema | undefined> {
-    return this.#look((state) => findById(state, id));
+  /** `subject`, such as `orders-value`, tells the context. */
+  byId(id: number, subject = ''): Promise<StoredSchema | undefined> {
+    return this.#look((state) => findById(state, id, aliased(state, subject)) ?? findInOnlyContext(state, id));
   }
 
   byGuid(guid: string): Promise<StoredSchema | undefined> {
-    return this.#look((state) => state.withGuid(guid)[0]);
+    return this.#look((state) => state.byGuid(guid));
   }
 
   async latest(subject: string): Promise<StoredSchema | undefined> {
     const state = await this.read();
-    const latest = state.versions(subject).findLast((each) => !each.isDeleted);
+    const latest = inAnyContext(state, aliased(state, subject))
+      .map((each) => state.latest(each))
+      .find(Boolean);
     return latest === undefined ? undefined : this.#toStored(latest);
   }
 
@@ -166,22 +173,17 @@ export class SchemaStore implements SchemaSource {
 
   /** The same object each time, so that decoders can keep what they derive from it. */
   #toStored(version: SchemaVersion): StoredSchema {
-    const key = `${version.id} ${version.guid}`;
-    const known = this.#stored.get(key);
+    const known = this.#stored.get(version);
     if (known !== undefined) return known;
     const stored = toStored(this.#state, version);
     if (this.#stored.size >= STORED_MAX) this.#stored.clear();
-    this.#stored.set(key, stored);
+    this.#stored.set(version, stored);
     return stored;
   }
 }
 
-/** Values carry no context. Ids of the default one go first. */
-function findById(state: SchemaState, id: number): SchemaVersion | undefined {
-  const usual = state.withId(DEFAULT_CONTEXT, id)[0];
-  if (usual !== undefined) return usual;
-  return state
-    .contexts()
-    .map((context) => state.withId(context, id)[0])
-    .find(Boolean);
+/** Values carry no context. If the subject does not tell it, an id still is clear as long as only one context has it. */
+function findInOnlyContext(state: SchemaState, id: number): SchemaVersion | undefined {
+  const found = state.contexts().flatMap((context) => state.withId(context, id).slice(0, 1));
+  return found.every(({ guid }) => guid === found[0]!.guid) ? found[0] : undefined;
 }

@@ -1,70 +1,139 @@
+import { readMetadata, readRuleSet } from './contract-checks.ts';
+import { checkWritable, removals } from './deletion.ts';
 import { errors, RegistryError } from './errors.ts';
 import type { Changes } from './schema-registry.ts';
 import type { SchemaState } from './state/schema-state.ts';
-import { effectiveMode, LEVELS, type Level, MODES, type Mode } from './state/settings.ts';
-import type { ConfigValue } from './storage/records.ts';
+import { effectiveMode, LEVELS, MODES } from './state/settings.ts';
+import { ALL_CONTEXTS, isAt, nameProblem, plainName } from './state/subject-names.ts';
+import type { Change, ConfigValue } from './storage/records.ts';
 
-/** Sets fields of the configuration of a subject, or of all (null). A field that is null is removed. Returns what is set then. */
+type Reader = (value: unknown, name: string) => unknown;
+
+const invalid = (message: string): RegistryError => new RegistryError(42203, message);
+
+const choice =
+  (what: string, choices: readonly string[]): Reader =>
+  (value) => {
+    const chosen = String(value).toUpperCase();
+    if (choices.includes(chosen)) return chosen;
+    throw invalid(`Invalid compatibility ${what} ${chosen}. Valid values are ${choices.join(', ')}`);
+  };
+const flag: Reader = (value, name) => {
+  if (/^(true|false)$/.test(String(value))) return String(value) === 'true';
+  throw invalid(`${name} must be true or false`);
+};
+const text: Reader = (value, name) => {
+  if (typeof value === 'string') return value;
+  throw invalid(`${name} must be a text`);
+};
+
+const READERS: Readonly<Record<keyof ConfigValue, Reader>> = {
+  compatibilityLevel: choice('level', LEVELS),
+  compatibilityPolicy: choice('policy', ['STRICT', 'LENIENT']),
+  compatibilityGroup: text,
+  alias: text,
+  normalize: flag,
+  validateFields: flag,
+  validateNewSchemas: flag,
+  defaultMetadata: readMetadata,
+  overrideMetadata: readMetadata,
+  defaultRuleSet: readRuleSet,
+  overrideRuleSet: readRuleSet,
+};
+
+/** The default context (null) and `:.__GLOBAL:` have settings even if none are set. */
+export function isOutermost(place: string | null): boolean {
+  return place === null || place === ALL_CONTEXTS;
+}
+
+/** Sets fields of the configuration of a subject or context. A field that is null is removed. Returns what is set then. */
 export function setConfig(
   registry: Changes,
   subject: string | null,
-  { compatibility, compatibilityLevel, ...others }: Readonly<Record<string, unknown>>,
+  body: Readonly<Record<string, unknown>>,
 ): Promise<ConfigValue> {
-  const given = compatibility === undefined ? compatibilityLevel : compatibility;
-  const level = given === undefined || given === null ? given : String(given).toUpperCase();
-  const isEmpty = level === undefined && Object.keys(others).length === 0;
-  if (isEmpty || (typeof level === 'string' && !LEVELS.includes(level as Level)))
-    throw new RegistryError(42203, `Invalid compatibility level ${level}. Valid values are ${LEVELS.join(', ')}`);
-  const { compatibilityPolicy: policy } = others;
-  if (policy !== undefined && policy !== null && policy !== 'STRICT' && policy !== 'LENIENT')
-    throw new RegistryError(42203, `Invalid compatibility policy ${policy}. Valid values are STRICT, LENIENT`);
+  checkName(subject);
+  const changed = Object.entries(body).map(([field, value]) => {
+    const name = field === 'compatibility' ? 'compatibilityLevel' : field;
+    // What is switched off needs no support.
+    if (value === null || (name === 'validateRules' && value === false)) return [name, value];
+    if (Object.hasOwn(READERS, name)) return [name, READERS[name as keyof ConfigValue](value, name)];
+    throw invalid(
+      `The setting ${name} is not supported. There are ${Object.keys(READERS).join(', ').replace('Level', '')}`,
+    );
+  });
+  if (changed.length === 0) throw invalid(`Nothing is set. Give compatibility, one of ${LEVELS.join(', ')}`);
   return registry.change(async (state) => {
     checkWritable(state, subject);
-    const changed = level === undefined ? others : { ...others, compatibilityLevel: level };
-    const kept = Object.entries({ ...state.config(subject), ...changed }).filter(([, each]) => each !== null);
+    const kept = Object.entries({ ...state.config(subject), ...Object.fromEntries(changed) }).filter(
+      ([, each]) => each !== null,
+    );
     const value = Object.fromEntries(kept) as ConfigValue;
     return { changes: [{ keytype: 'CONFIG', subject, value: kept.length === 0 ? null : value }], result: value };
   });
 }
 
-/** Removes the configuration of a subject, or of all. Returns what it was. */
+/** Removes the configuration of a subject or context. Returns what it was. */
 export function removeConfig(registry: Changes, subject: string | null): Promise<ConfigValue> {
   return registry.change(async (state) => {
-    checkWritable(state, subject);
     const before = state.config(subject);
-    if (before === undefined && subject !== null) throw errors.noCompatibility(subject);
+    if (before === undefined && !isOutermost(subject)) throw errors.noSubject(subject!);
+    checkWritable(state, subject);
     return { changes: before === undefined ? [] : [{ keytype: 'CONFIG', subject, value: null }], result: before ?? {} };
   });
 }
 
-/** Sets the mode of a subject, or of all. IMPORT needs an empty place, unless it is forced. */
-export function setMode(registry: Changes, subject: string | null, text: unknown, isForced: boolean): Promise<string> {
-  const mode = String(text).toUpperCase();
-  if (!MODES.includes(mode as Mode))
+/** Sets the mode of a subject or context; null removes it. IMPORT needs an empty place, unless it is forced. */
+export function setMode(
+  registry: Changes,
+  subject: string | null,
+  given: unknown,
+  isForced: boolean,
+): Promise<string | undefined> {
+  checkName(subject);
+  const mode = given === null ? undefined : String(given).toUpperCase();
+  if (mode !== undefined && !(MODES as readonly string[]).includes(mode))
     throw new RegistryError(42204, `Invalid mode. Valid values are ${MODES.join(', ')}`);
+  if (mode === 'FORWARD' && subject !== ALL_CONTEXTS)
+    throw new RegistryError(42204, 'Forward mode only supported on global level');
   return registry.change(async (state) => {
-    if (mode === 'IMPORT' && state.mode(subject) !== 'IMPORT' && !isForced) {
-      const existing = subject === null ? state.subjects()[0] : state.versions(subject)[0]?.subject;
-      if (existing !== undefined)
-        throw errors.notPermitted(
-          `Cannot import since found existing subjects, such as '${existing}'; force=true allows it`,
-        );
-    }
-    return { changes: [{ keytype: 'MODE', subject, value: { mode } }], result: mode };
+    const isEmptied = mode === 'IMPORT' && effectiveMode(state, subject).mode !== 'IMPORT' && !isForced;
+    const change: Change = { keytype: 'MODE', subject, value: mode === undefined ? null : { mode } };
+    return { changes: [...(isEmptied ? makeRoom(state, subject) : []), change], result: mode };
   });
 }
 
-/** Removes the mode of a subject, or of all. Returns what it was. */
-export function removeMode(registry: Changes, subject: string | null): Promise<string> {
+/** Deleted versions go for good, because imported schemas may need their ids. */
+function makeRoom(state: SchemaState, place: string | null): Change[] {
+  const versions = state.versionsAt(place);
+  const existing = versions.find(({ isDeleted }) => !isDeleted);
+  if (existing !== undefined)
+    throw errors.notPermitted(
+      `Cannot import since found existing subjects, such as '${existing.subject}'; force=true allows it`,
+    );
+  for (const { subject, version } of versions)
+    if (state.referrers(subject, version).length > 0) throw errors.isReferenced(subject, version);
+  return removals(state, versions);
+}
+
+/** Removes the mode of a subject or context, and if it is recursive, of the subjects in the context. Returns what it was. */
+export function removeMode(
+  registry: Changes,
+  subject: string | null,
+  isRecursive = false,
+): Promise<string | undefined> {
   return registry.change(async (state) => {
-    const mode = state.mode(subject);
-    if (mode === undefined && subject !== null) throw errors.noMode(subject);
-    const changes = mode === undefined ? [] : ([{ keytype: 'MODE', subject, value: null }] as const);
-    return { changes, result: mode ?? 'READWRITE' };
+    const mode = state.mode(subject) ?? (isOutermost(subject) ? 'READWRITE' : undefined);
+    if (mode === undefined && !isRecursive) throw errors.noSubject(subject!);
+    const context = subject ?? ':.:';
+    const isWhole = isRecursive && plainName(context) === '' && subject !== ALL_CONTEXTS;
+    const places = new Set([subject, ...(isWhole ? state.withMode().filter((each) => isAt(each, context)) : [])]);
+    const set = [...places].filter((place) => state.mode(place) !== undefined);
+    return { changes: set.map((place) => ({ keytype: 'MODE', subject: place, value: null })), result: mode };
   });
 }
 
-function checkWritable(state: SchemaState, subject: string | null): void {
-  const mode = subject === null ? state.mode(null) : effectiveMode(state, subject).mode;
-  if (mode?.startsWith('READONLY')) throw errors.notPermitted(`${subject ?? 'The registry'} is in read-only mode`);
+function checkName(subject: string | null): void {
+  const problem = nameProblem(subject ?? '', true);
+  if (problem !== undefined) throw errors.invalidSubject(subject!, problem);
 }

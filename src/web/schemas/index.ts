@@ -8,7 +8,7 @@ export type { Logical } from './avro/logical.ts';
 export { type AvroType, nameOf as avroName } from './avro/types.ts';
 export { InvalidSchemaError, RegistryError } from './errors.ts';
 export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';
-export type { NamedText, ParsedSchema, Policy, Problem } from './types.ts';
+export type { NamedText, ParsedSchema, Policy, Problem, Tagged } from './types.ts';
 
 export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
 /** Of a schema's text; a record of the topic must hold it. */

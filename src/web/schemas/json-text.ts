@@ -12,8 +12,9 @@ const exact = JSON as unknown as ExactJson;
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
+/** Editors on Windows begin files with a byte order mark. */
 export function parseExact(text: string): unknown {
-  return exact.parse(text, (_, value, { source }) =>
+  return exact.parse(text.replace(/^\uFEFF/, ''), (_, value, { source }) =>
     typeof value === 'number' && source !== undefined && String(value) !== source ? exact.rawJSON(source) : value,
   );
 }

@@ -16,10 +16,28 @@ export interface ParsedSchema {
   readonly text: string;
   /** The text with everything in a fixed order, so that equal schemas are found to be equal. */
   normalized(): string;
+  /** Equal for schemas that are the same, however a client has written them. */
+  identity(): string;
+  /** Whether the outermost record, object or messages have a field of this name. */
+  hasField(name: string): boolean;
+  /** The further checks of the setting `validateFields`. Throws InvalidSchemaError. */
+  checkFields?(): void;
+  /** The records and fields that have tags in the text of the schema. */
+  tags(): readonly Tagged[];
+  /** The text with tags added, and others removed after that. Throws InvalidSchemaError if a path leads nowhere. */
+  withTags(added: readonly Tagged[], removed: readonly Tagged[]): string;
   /** The schema in another form that clients may ask for; undefined if there is no such form. */
   inFormat?(format: string): string | undefined;
   /** Why data that was written with `writer`, of the same type, cannot be read with this schema; nothing if it can. */
   problemsReading(writer: ParsedSchema, policy?: Policy): readonly Problem[];
+}
+
+/** Tags of a record or a field, such as PII. Rules apply to the fields that have their tags. */
+export interface Tagged {
+  /** Names with dots between them; each format has its own way. */
+  readonly path: string;
+  readonly isField: boolean;
+  readonly tags: readonly string[];
 }
 
 /** LENIENT allows to add and remove optional properties in JSON Schema, whatever the content model says. */

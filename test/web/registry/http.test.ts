@@ -54,7 +54,7 @@ test('an incompatible schema is refused with a reason', async () => {
     body: { schema: user(name, { name: 'age', type: 'int' }) },
   });
   assert.equal(status, 409);
-  assert.equal(body.error_code, 409);
+  assert.equal(body.error_code, 40901);
   assert.match(body.message, /READER_FIELD_MISSING_DEFAULT_VALUE.*'age'/);
   assert.equal((await register('strict', user(name, { name: 'age', type: 'int', default: 0 }))).version, 2);
 });
@@ -98,7 +98,7 @@ test('each mistake has the status and code that clients expect', async () => {
     ['POST', '/subjects/none', { schema: user(name) }, [404, 40401]],
     ['POST', '/subjects/codes/versions', { schema: '{"type": "recor"}' }, [422, 42201]],
     ['POST', '/subjects/codes/versions', { schema: '"string"', schemaType: 'XML' }, [422, 42201]],
-    ['POST', '/subjects/codes/versions', {}, [422, 42201]],
+    ['POST', '/subjects/none/versions', {}, [422, 42201]],
     ['POST', '/subjects/codes/versions', { schema: '"string"', id: 7 }, [422, 42205]],
     ['DELETE', '/subjects/codes/versions/1?permanent=true', undefined, [404, 40407]],
   ];
@@ -171,7 +171,9 @@ test('a context has ids of its own', async () => {
 
 test('metadata and rules are kept, and go on to the next version', async () => {
   const metadata = { properties: { owner: 'shop' }, tags: { 'User.name': ['PII'] } };
-  const ruleSet = { domainRules: [{ name: 'r', kind: 'CONDITION', expr: 'true' }] };
+  const ruleSet = {
+    domainRules: [{ name: 'r', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true', disabled: false }],
+  };
   await register('contract', user(name), { metadata, ruleSet });
   await register('contract', user(name, { name: 'b', type: 'int', default: 0 }));
   const latest = await send('GET', '/subjects/contract/metadata?key=owner&value=shop');
@@ -185,7 +187,7 @@ test('the console is told what a change would do, and nothing happens', async ()
   const { refusal } = await send('POST', `${path}/versions?dryRun=true`, wrong);
   assert.match(refusal, /The field 'b' .* in the new schema has no default value and is missing in version 1/);
   const invalid = await send('POST', `${path}/versions?dryRun=true`, { schema: '{"type": "recor"}' });
-  assert.match(invalid.refusal, /undefined name: "recor"/);
+  assert.match(invalid.refusal, /Undefined schema: recor/);
   const right = { schema: user(name, { name: 'b', type: 'int', default: 0 }) };
   assert.match((await send('POST', `${path}/versions?dryRun=true`, right)).effects[0], /Registers version 2/);
   assert.match((await send('DELETE', `${path}?dryRun=true`)).effects[0], /the only version of preview/);
@@ -214,9 +216,9 @@ test('with the lenient policy, optional properties of JSON Schema come and go', 
     [JSON.stringify({ type: 'object', properties, ...more }), { schemaType: 'JSON' }] as const;
   const [a, b] = [{ a: { type: 'string' } }, { b: { type: 'string' } }];
   await register('lenient', ...schema(a));
-  assert.deepEqual(await register('lenient', ...schema({ ...a, ...b })), [409, 409]);
+  assert.deepEqual(await register('lenient', ...schema({ ...a, ...b })), [409, 40901]);
   await send('PUT', '/config/lenient', { compatibility: 'FULL', compatibilityPolicy: 'LENIENT' });
   assert.equal((await register('lenient', ...schema({ ...a, ...b }))).version, 2);
   assert.equal((await register('lenient', ...schema(b))).version, 3);
-  assert.deepEqual(await register('lenient', ...schema({ ...a, ...b }, { required: ['a'] })), [409, 409]);
+  assert.deepEqual(await register('lenient', ...schema({ ...a, ...b }, { required: ['a'] })), [409, 40901]);
 });

@@ -6,7 +6,8 @@ import { deleteRecordsApi } from '../../../src/protocol/generated/delete-records
 import { Chronik } from '../../../src/server/index.ts';
 import { startTestCluster } from '../../../src/server/testing.ts';
 import { SchemaStore } from '../../../src/web/registry/index.ts';
-import { register, type SchemaRequest } from '../../../src/web/registry/registration.ts';
+import type { SchemaRequest } from '../../../src/web/registry/lookup.ts';
+import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import type { SchemaVersion } from '../../../src/web/registry/state/schema-state.ts';
 

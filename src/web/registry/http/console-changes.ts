@@ -1,6 +1,7 @@
 import { deleteSubject, deleteVersion } from '../deletion.ts';
-import { errors, RegistryError } from '../errors.ts';
-import { decideRegistration, register, type SchemaRequest } from '../registration.ts';
+import { errors, INCOMPATIBLE, RegistryError } from '../errors.ts';
+import type { SchemaRequest } from '../lookup.ts';
+import { decideRegistration, register } from '../registration.ts';
 import type { SchemaRegistry } from '../schema-registry.ts';
 import { removeMode, setConfig, setMode } from '../settings.ts';
 import type { SchemaState } from '../state/schema-state.ts';
@@ -43,7 +44,7 @@ export async function registerInConsole(
   } catch (error) {
     // While somebody types, a schema is wrong most of the time: that is no error of the request.
     if (!(error instanceof RegistryError)) throw error;
-    if (error.errorCode !== 409) return { effects: ['This cannot be registered.'], refusal: error.message };
+    if (error.errorCode !== INCOMPATIBLE) return { effects: ['This cannot be registered.'], refusal: error.message };
     const problems = [...error.message.matchAll(/description:'(.*?)', additionalInfo:/gs)].map(
       ([, text]) => `${text}.`,
     );
@@ -66,11 +67,12 @@ export async function deleteSubjectInConsole(
   return refusable(async () => {
     const deleted = await deleteSubject(isDryRun ? registry.dryRun : registry, subject, isPermanent);
     const what = deleted.length === 1 ? 'the only version' : `all ${deleted.length} versions`;
-    if (isPermanent) return { ...forGood(`${what} of ${subject}`), confirm: subject };
     const hasSettings = state.config(subject) !== undefined || state.mode(subject) !== undefined;
+    if (isPermanent)
+      return { ...forGood(`${what} of ${subject}${hasSettings ? ' and its settings' : ''}`), confirm: subject };
     return {
       effects: [
-        `Deletes ${what} of ${subject}${hasSettings ? ' and its settings' : ''}.`,
+        `Deletes ${what} of ${subject}.`,
         'Consumers can still read existing records: schemas stay readable by their id until they are deleted for good.',
       ],
       ...(versions.length > 0 ? { warnings: ['Producers that register their schemas create the subject again.'] } : {}),
@@ -126,7 +128,7 @@ export function changeSettingsInConsole(
   isDryRun: boolean,
 ): Promise<Preview> {
   const target = isDryRun ? registry.dryRun : registry;
-  const whose = subject ?? 'all subjects without their own';
+  const whose = subject ?? 'all subjects of the default context without their own';
   return refusable(async () => {
     const state = await registry.store.read();
     const effects: string[] = [];
@@ -142,6 +144,8 @@ export function changeSettingsInConsole(
     const changeMode = async (): Promise<void> => {
       if (mode === undefined || mode === (state.mode(subject) ?? null)) return;
       effects.push(mode === null ? `Removes the mode of ${whose}.` : `Sets the mode of ${whose} to ${mode}.`);
+      if (mode === 'IMPORT' && state.versionsAt(subject).some(({ isDeleted }) => isDeleted))
+        effects.push('Removes deleted versions for good, so that their ids can be imported.');
       if (mode === null) await removeMode(target, subject);
       else await setMode(target, subject, mode, false);
     };

@@ -1,6 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../errors.ts';
-import { effectiveMode, LEVELS, MODES } from '../state/settings.ts';
+import { effectiveConfig, effectiveMode, LEVELS, MODES } from '../state/settings.ts';
+import { contextOf } from '../state/subject-names.ts';
+import { schemaOf } from './bodies.ts';
 import {
   changeSettingsInConsole,
   deleteSubjectInConsole,
@@ -9,7 +11,7 @@ import {
   type SettingsChange,
 } from './console-changes.ts';
 import { type ListQuery, listSubjects, rowOf } from './console-list.ts';
-import { parameter, registryOf, schemaOf } from './requests.ts';
+import { parameter, registryOf } from './requests.ts';
 import { schemaBody } from './route-schemas.ts';
 
 const listQuery = {
@@ -76,8 +78,8 @@ async function subjectsAnswer(request: FastifyRequest) {
   const state = await registryOf(request).store.read();
   return {
     ...listSubjects(registryOf(request), state, request.query as ListQuery),
-    compatibility: state.config(null)?.compatibilityLevel ?? registryOf(request).store.defaultLevel,
-    mode: state.mode(null) ?? 'READWRITE',
+    compatibility: effectiveConfig(state, null, registryOf(request).store.defaultLevel).config.compatibilityLevel,
+    mode: effectiveMode(state, null).mode,
   };
 }
 
@@ -94,19 +96,21 @@ async function subjectAnswer(request: FastifyRequest) {
     modeSource: effectiveMode(state, subject).source,
     ownCompatibility: state.config(subject)?.compatibilityLevel ?? null,
     ownMode: state.mode(subject) ?? null,
-    versions: versions.toReversed().map(({ version, id, type, isDeleted, value }) => ({
+    versions: versions.toReversed().map(({ version, id, type, isDeleted, references, value }) => ({
       version,
       id,
       type,
       isDeleted,
       schema: value.schema,
-      references: value.references ?? [],
+      references,
       metadata: value.metadata ?? null,
       ruleSet: value.ruleSet ?? null,
       referencedBy: state
         .referrers(subject, version)
         .map((each) => ({ subject: each.subject, version: each.version, isDeleted: each.isDeleted })),
-      alsoIn: [...new Set(state.withId('.', id).map((each) => each.subject))].filter((each) => each !== subject),
+      alsoIn: [...new Set(state.withId(contextOf(subject), id).map((each) => each.subject))].filter(
+        (each) => each !== subject,
+      ),
     })),
   };
 }

@@ -3,13 +3,17 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { version } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
 import { checkJsonLimits, type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
+import { deleteContext } from '../deletion.ts';
 import { RegistryError } from '../errors.ts';
+import { answers } from './answer-schemas.ts';
+import { compatibilityRoutes } from './compatibility-routes.ts';
 import { consoleRoutes } from './console-routes.ts';
-import { registryOf } from './requests.ts';
-import { describe } from './route-schemas.ts';
+import { page, parameter, queryOf, registryOf } from './requests.ts';
+import { describe, paging, text } from './route-schemas.ts';
 import { schemaRoutes } from './schema-routes.ts';
 import { settingRoutes } from './setting-routes.ts';
 import { subjectRoutes } from './subject-routes.ts';
+import { versionRoutes } from './version-routes.ts';
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 /** Routes that tell nothing about schemas, and so need no permission. */
@@ -28,32 +32,58 @@ export const registryModule: MakeWebModule = (host) => ({
       });
     const routes = async (scope: FastifyInstance): Promise<void> => {
       subjectRoutes(scope);
+      versionRoutes(scope);
+      compatibilityRoutes(scope);
       schemaRoutes(scope);
       settingRoutes(scope);
+      // Clients whose address has a context ask for these there.
+      metadataRoutes(scope, host);
     };
     await app.register(routes);
     // The same for one context: /contexts/.sales/subjects.
     await app.register(routes, { prefix: '/contexts/:context' });
-    metadataRoutes(app, host);
+    contextRoutes(app);
     consoleRoutes(app);
   },
 });
 
-function metadataRoutes(app: FastifyInstance, { facts }: WebHost): void {
-  app.get('/contexts', describe('List the contexts'), async (request) =>
-    (await registryOf(request).store.read()).contexts(),
+function contextRoutes(app: FastifyInstance): void {
+  app.delete(
+    '/contexts/:context',
+    describe('Delete an empty context', undefined, { access: 'program' }),
+    async (request, reply) => {
+      await deleteContext(registryOf(request), parameter(request, 'context'));
+      return reply.code(204).send();
+    },
   );
-  app.get('/v1/metadata/id', describe('Tell which cluster the schemas belong to'), async () => {
+}
+
+function metadataRoutes(app: FastifyInstance, { facts }: WebHost): void {
+  const contexts = { contextPrefix: text('Only contexts that begin with it, such as `.prod`.'), ...paging };
+  app.get('/contexts', describe('List the contexts', answers.names, { query: contexts }), async (request) => {
+    const query = queryOf(request);
+    const all = (await registryOf(request).store.read()).contexts();
+    return page(
+      all.filter((each) => each.startsWith(String(query['contextPrefix'] ?? ''))),
+      query,
+    );
+  });
+  app.get('/v1/metadata/id', describe('Tell which cluster the schemas belong to', answers.cluster), async () => {
     const clusters = { 'kafka-cluster': facts.clusterId, 'schema-registry-cluster': 'schema-registry' };
     return { id: '', scope: { path: [], clusters } };
   });
-  app.get('/v1/metadata/version', describe('Tell the version of the registry'), async () => ({
+  app.get('/v1/metadata/version', describe('Tell the version of the registry', answers.release), async () => ({
     version: version(),
     commitId: '',
+  }));
+  app.get('/v1/metadata/deployment', describe('Tell how the registry is deployed', answers.deployment), async () => ({
+    attributes: [],
   }));
 }
 
 function prepare(app: FastifyInstance, { config, facts, logger }: WebHost): void {
+  // The schemas of answers only describe them: Fastify's own serializer would drop fields that they do not name.
+  app.setSerializerCompiler(() => (answer) => JSON.stringify(answer));
   const parse = app.getDefaultJsonParser('error', 'error');
   app.removeContentTypeParser('application/json');
   app.addContentTypeParser(

@@ -1,16 +1,14 @@
 import type { FastifyRequest } from 'fastify';
 import { assert } from '../../../base/index.ts';
-import type { SchemaType } from '../../api/index.ts';
-import { SCHEMA_TYPES } from '../../schemas/index.ts';
-import { errors, InvalidSchemaError, RegistryError } from '../errors.ts';
-import type { SchemaRequest } from '../registration.ts';
+import { errors, RegistryError } from '../errors.ts';
+import { checkSubject } from '../lookup.ts';
 import { SchemaRegistry } from '../schema-registry.ts';
 import { SchemaStore } from '../schema-store.ts';
+import { aliased } from '../state/contexts.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { canonicalSubject } from '../state/subject-names.ts';
-import type { Reference } from '../storage/records.ts';
 
-const VERSION_MAX = 2 ** 31 - 1;
+export const VERSION_MAX = 2 ** 31 - 1;
 
 export type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 
@@ -38,58 +36,63 @@ export function subjectOf(request: FastifyRequest): string {
   return canonicalSubject(parameter(request, 'subject'), parameter(request, 'context') || undefined);
 }
 
+/** The present state, and the subject whose schemas the address means. */
+export async function readSubject(request: FastifyRequest): Promise<{ state: SchemaState; subject: string }> {
+  const state = await registryOf(request).store.read();
+  return { state, subject: aliased(state, subjectOf(request)) };
+}
+
+/** `subjectPrefix`, in the context of the address. */
+export function prefixOf(request: FastifyRequest, fallback: string): string {
+  const context = parameter(request, 'context');
+  const prefix = String(queryOf(request)['subjectPrefix'] ?? (context === '' ? fallback : ''));
+  return /^:(\.|\*:)/.test(prefix) ? prefix : canonicalSubject(prefix, context);
+}
+
+/** A parameter that may be given several times. */
+export function listOf(query: Query, name: string): readonly string[] {
+  return [query[name] ?? []].flat();
+}
+
 /** Part of a list, by `offset` and `limit`; everything without a limit. */
 export function page<Item>(items: readonly Item[], query: Query): readonly Item[] {
   const offset = Math.max(0, Number(query['offset'] ?? 0) || 0);
   const limit = Number(query['limit'] ?? -1);
-  return limit >= 0 ? items.slice(offset, offset + limit) : items.slice(offset);
+  return limit > 0 ? items.slice(offset, offset + limit) : items.slice(offset);
 }
 
-/** Finds a version by its number, `latest` or -1. */
-export function versionOf(state: SchemaState, subject: string, text: string, withDeleted: boolean): SchemaVersion {
-  const isLatest = text === 'latest' || text === '-1';
-  const number = Number(text);
-  if (!isLatest && !(Number.isInteger(number) && number >= 1 && number <= VERSION_MAX))
-    throw errors.invalidVersion(text);
-  const versions = state.versions(subject).filter((each) => withDeleted || !each.isDeleted);
-  if (versions.length === 0) throw errors.noSubject(subject);
-  const found = isLatest ? versions.at(-1) : versions.find((each) => each.version === number);
-  if (found === undefined) throw errors.noVersion(number);
-  return found;
+/** The number in the address; undefined for `latest`, which is also -1. */
+export function versionNumberOf(request: FastifyRequest): number | undefined {
+  const text = parameter(request, 'version');
+  if (/^(latest|-1)$/i.test(text)) return undefined;
+  const number = /^\+?\d+$/.test(text) ? Number(text) : 0;
+  if (number < 1 || number > VERSION_MAX) throw errors.invalidVersion(text);
+  return number;
 }
 
-/** Reads a schema from the body of a request. */
-export function schemaOf(request: FastifyRequest): SchemaRequest {
-  const body = (request.body ?? {}) as Readonly<Record<string, unknown>>;
-  const { schema, schemaType = 'AVRO', metadata, ruleSet } = body;
-  if (typeof schema !== 'string' || schema.trim() === '') throw new InvalidSchemaError('the field schema has no text');
-  const type = String(schemaType ?? 'AVRO').toUpperCase();
-  if (!SCHEMA_TYPES.includes(type as SchemaType))
-    throw new InvalidSchemaError(`the type ${schemaType} is unknown; there are ${SCHEMA_TYPES.join(', ')}`);
-  return {
-    type: type as SchemaType,
-    schema,
-    references: referencesOf(body['references']),
-    ...(metadata === undefined || metadata === null ? {} : { metadata }),
-    ...(ruleSet === undefined || ruleSet === null ? {} : { ruleSet }),
-    id: positive(body['id']),
-    version: positive(body['version']),
-    normalize: flag(queryOf(request), 'normalize'),
-  };
+/** The latest version is never a deleted one. */
+export function findVersion(
+  state: SchemaState,
+  subject: string,
+  number: number | undefined,
+  withDeleted: boolean,
+): SchemaVersion | undefined {
+  if (number === undefined) return state.latest(subject);
+  return state.versions(subject).find(({ version, isDeleted }) => version === number && (withDeleted || !isDeleted));
 }
 
-function referencesOf(list: unknown): readonly Reference[] {
-  if (list === undefined || list === null) return [];
-  if (!Array.isArray(list)) throw new InvalidSchemaError('references must be a list');
-  return list.map(({ name, subject, version }) => {
-    if (typeof name !== 'string' || typeof subject !== 'string' || !Number.isInteger(version))
-      throw new InvalidSchemaError('a reference needs name, subject and version');
-    return { name, subject: canonicalSubject(subject), version };
-  });
-}
-
-function positive(value: unknown): number | undefined {
-  return Number.isInteger(value) && (value as number) > 0 ? (value as number) : undefined;
+/** The version of the address, from the first of the subjects that has it. */
+export function versionOf(
+  request: FastifyRequest,
+  state: SchemaState,
+  subjects: readonly string[],
+  withDeleted: boolean,
+): SchemaVersion {
+  const number = versionNumberOf(request);
+  const found = subjects.map((subject) => findVersion(state, subject, number, withDeleted)).find(Boolean);
+  if (found !== undefined) return found;
+  checkSubject(state, subjects[0]!, withDeleted);
+  throw errors.noVersion(number ?? -1);
 }
 
 /** The id in the address. */

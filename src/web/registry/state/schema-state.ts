@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { SchemaType } from '../../api/index.ts';
 import type { Change, ConfigValue, Reference, SchemaValue } from '../storage/records.ts';
-import { contextOf, DEFAULT_CONTEXT } from './subject-names.ts';
+import { confluentGuid, earlierGuid, toGuid } from './guids.ts';
+import { canonicalSubject, contextOf, DEFAULT_CONTEXT, isAt, subjectFrom } from './subject-names.ts';
 
 /** A schema as a version of a subject. */
 export interface SchemaVersion {
@@ -12,6 +12,8 @@ export interface SchemaVersion {
   readonly isDeleted: boolean;
   /** Equal for equal schemas, whatever their subject. */
   readonly guid: string;
+  /** Those of the value, with the context of each subject. */
+  readonly references: readonly Reference[];
   /** As it is in the topic. */
   readonly value: SchemaValue;
 }
@@ -30,12 +32,16 @@ export class SchemaState {
   readonly #configs = new Map<string, ConfigValue>();
   readonly #modes = new Map<string, string>();
   readonly #highestIds = new Map<string, number>();
+  /** A context stays when its subjects go, until it is deleted. */
+  readonly #contexts = new Set<string>();
   #sortedSubjects: readonly string[] | undefined;
+  #sortedContexts: readonly string[] | undefined;
 
   clear(): void {
     for (const map of [this.#subjects, this.#byId, this.#byGuid, this.#referrers]) map.clear();
-    for (const map of [this.#configs, this.#modes, this.#highestIds]) map.clear();
+    for (const map of [this.#configs, this.#modes, this.#highestIds, this.#contexts]) map.clear();
     this.#sortedSubjects = undefined;
+    this.#sortedContexts = undefined;
   }
 
   apply(change: Change): void {
@@ -59,8 +65,13 @@ export class SchemaState {
         return;
       case 'CLEAR_SUBJECT':
         if (change.value === null) return;
-        for (const { version, isDeleted } of [...this.versions(change.subject)])
-          if (isDeleted) this.#remove(change.subject, version);
+        for (const { subject, version, isDeleted } of this.versionsAt(change.subject))
+          if (isDeleted) this.#remove(subject, version);
+        return;
+      case 'CONTEXT':
+        if (change.value === null) this.#contexts.delete(change.context);
+        else this.#contexts.add(change.context);
+        this.#sortedContexts = undefined;
         return;
       case 'NOOP':
         for (const [context, id] of Object.entries(change.value?.highestIds ?? {})) this.#noteId(context, id);
@@ -78,20 +89,37 @@ export class SchemaState {
     return this.#subjects.get(subject) ?? [];
   }
 
+  /** The newest version of a subject that is not deleted. */
+  latest(subject: string): SchemaVersion | undefined {
+    return this.versions(subject).findLast((each) => !each.isDeleted);
+  }
+
+  /** Versions of a subject, of a context, or of everything (null). */
+  versionsAt(place: string | null): SchemaVersion[] {
+    return this.subjects().flatMap((subject) => (isAt(subject, place) ? this.versions(subject) : []));
+  }
+
   /** The versions with this id, the oldest first. */
   withId(context: string, id: number): readonly SchemaVersion[] {
     return this.#byId.get(idKey(context, id)) ?? [];
   }
 
-  /** The versions with this content. */
+  /** The versions that have a GUID, or would have it in Confluent's registry or in Chronik 0.2. */
   withGuid(guid: string): readonly SchemaVersion[] {
     return this.#byGuid.get(guid) ?? [];
   }
 
+  /** The schema that a GUID stands for. Confluent also takes it in capitals and without hyphens. */
+  byGuid(text: string): SchemaVersion | undefined {
+    const guid = /^[\da-f]{32}$/i.test(text) ? toGuid(Buffer.from(text, 'hex')) : text.toLowerCase();
+    const found = this.withGuid(guid);
+    return found.find((each) => each.guid === guid) ?? found[0];
+  }
+
   /** Versions that reference this one. */
   referrers(subject: string, version: number): readonly SchemaVersion[] {
-    return [...(this.#referrers.get(subject) ?? [])].filter(({ value }) =>
-      value.references!.some((each) => each.subject === subject && each.version === version),
+    return [...(this.#referrers.get(subject) ?? [])].filter(({ references }) =>
+      references.some((each) => each.subject === subject && each.version === version),
     );
   }
 
@@ -112,26 +140,31 @@ export class SchemaState {
     return this.#modes.get(subject ?? GLOBAL);
   }
 
-  contexts(): string[] {
-    const named = new Set(this.subjects().map(contextOf));
-    return [DEFAULT_CONTEXT, ...[...named].filter((each) => each !== DEFAULT_CONTEXT)];
+  /** Subjects and contexts that have a configuration. */
+  configured(): string[] {
+    return [...this.#configs.keys()].filter((place) => place !== GLOBAL);
+  }
+
+  /** The same for modes. */
+  withMode(): string[] {
+    return [...this.#modes.keys()].filter((place) => place !== GLOBAL);
+  }
+
+  /** The default one first. */
+  contexts(): readonly string[] {
+    this.#sortedContexts ??= [...new Set([DEFAULT_CONTEXT, ...this.#contexts])].sort();
+    return this.#sortedContexts;
   }
 
   #add(stored: SchemaValue): void {
     const { subject, version, id } = stored;
     const context = contextOf(subject);
-    const guid = stored.guid ?? contentId(stored);
+    const guids = guidsOf(stored);
     // A schema has one text in memory, however many subjects have it.
-    const text = this.#byGuid.get(guid)?.[0]?.value.schema;
-    const added: SchemaVersion = {
-      subject,
-      version,
-      id,
-      type: stored.schemaType ?? 'AVRO',
-      isDeleted: stored.deleted === true,
-      guid,
-      value: text === stored.schema ? { ...stored, schema: text } : stored,
-    };
+    const text = this.#byGuid.get(guids[0]!)?.[0]?.value.schema;
+    const added = toVersion(text === stored.schema ? { ...stored, schema: text } : stored, guids[0]!);
+    if (!this.#contexts.has(context)) this.#sortedContexts = undefined;
+    this.#contexts.add(context);
     const versions = this.#subjects.get(subject);
     if (versions === undefined) {
       this.#subjects.set(subject, [added]);
@@ -141,8 +174,8 @@ export class SchemaState {
       versions.splice(at, 0, added);
     }
     append(this.#byId, idKey(context, id), added);
-    append(this.#byGuid, guid, added);
-    for (const reference of stored.references ?? []) {
+    for (const guid of guids) append(this.#byGuid, guid, added);
+    for (const reference of added.references) {
       const referrers = this.#referrers.get(reference.subject);
       if (referrers === undefined) this.#referrers.set(reference.subject, new Set([added]));
       else referrers.add(added);
@@ -159,8 +192,8 @@ export class SchemaState {
       this.#sortedSubjects = undefined;
     } else versions.splice(versions.indexOf(removed), 1);
     withdraw(this.#byId, idKey(contextOf(subject), removed.id), removed);
-    withdraw(this.#byGuid, removed.guid, removed);
-    for (const reference of removed.value.references ?? []) this.#referrers.get(reference.subject)?.delete(removed);
+    for (const guid of guidsOf(removed.value)) withdraw(this.#byGuid, guid, removed);
+    for (const reference of removed.references) this.#referrers.get(reference.subject)?.delete(removed);
   }
 
   #noteId(context: string, id: number): void {
@@ -168,20 +201,19 @@ export class SchemaState {
   }
 }
 
-/** An id of a schema's content, in the form of a UUID. Schemas that differ in anything but their place have different ones. */
-export function contentId(value: {
-  readonly schemaType?: string;
-  readonly references?: readonly Reference[];
-  readonly metadata?: unknown;
-  readonly ruleSet?: unknown;
-  readonly schema: string;
-}): string {
-  const { schemaType = 'AVRO', references = [], metadata = null, ruleSet = null, schema } = value;
-  const named = references.map(({ name, subject, version }) => [name, subject, version]);
-  const digest = createHash('md5')
-    .update(JSON.stringify([schemaType, named, metadata, ruleSet]))
-    .update(schema);
-  return digest.digest('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+/** The one that answers name comes first. */
+function guidsOf(value: SchemaValue): string[] {
+  const earlier = earlierGuid(value);
+  return [...new Set([value.guid ?? earlier, earlier, confluentGuid(value)])];
+}
+
+export function toVersion(value: SchemaValue, guid: string): SchemaVersion {
+  const { subject, version, id, schemaType: type = 'AVRO' } = value;
+  // For Chronik 0.2, which stored no GUID, a reference without a context meant the default one.
+  const full = (name: string): string =>
+    value.guid === undefined ? canonicalSubject(name) : subjectFrom(subject, name);
+  const references = (value.references ?? []).map((each) => ({ ...each, subject: full(each.subject) }));
+  return { subject, version, id, type, isDeleted: value.deleted === true, guid, references, value };
 }
 
 function idKey(context: string, id: number): string {

@@ -1,6 +1,6 @@
 import type { ConfigValue } from '../storage/records.ts';
 import type { SchemaState } from './schema-state.ts';
-import { canonicalSubject, contextOf, DEFAULT_CONTEXT } from './subject-names.ts';
+import { ALL_CONTEXTS, canonicalSubject, contextOf, DEFAULT_CONTEXT } from './subject-names.ts';
 
 export const LEVELS = [
   'NONE',
@@ -19,39 +19,57 @@ export type Mode = (typeof MODES)[number];
 /** Where a value comes from that is in force for a subject. */
 export type Source = 'subject' | 'context' | 'global' | 'default';
 
-/** Places where settings of a subject may be, the nearest first. */
-function placesOf(subject: string): (readonly [Source, string | null])[] {
-  const context = contextOf(subject);
-  const ofContext = context === DEFAULT_CONTEXT ? [] : [['context', canonicalSubject('', context)] as const];
-  return [['subject', subject], ...ofContext, ['global', null]];
+/** Settings that a subject with a configuration of its own still inherits. An alias, metadata and rules are not among them. */
+const INHERITED = [
+  'normalize',
+  'validateFields',
+  'validateNewSchemas',
+  'compatibilityPolicy',
+  'compatibilityGroup',
+] as const;
+
+export type EffectiveConfig = ConfigValue & { readonly compatibilityLevel: string };
+
+/**
+ * Places where settings of a subject may be, the nearest first. null has those of the default context: a named one has its own, and
+ * `:.__GLOBAL:` is for all.
+ */
+function placesOf(subject: string | null): (readonly [Source, string | null])[] {
+  const context = contextOf(subject ?? '');
+  const outer =
+    context === DEFAULT_CONTEXT ? (['global', null] as const) : (['context', canonicalSubject('', context)] as const);
+  return [...(subject === null ? [] : [['subject', subject] as const]), outer, ['global', ALL_CONTEXTS]];
 }
 
-/** What is in force for a subject. Settings that it does not have itself come from its context, or from all subjects. */
+/** What is in force for a subject. */
 export function effectiveConfig(
   state: SchemaState,
-  subject: string,
+  subject: string | null,
   defaultLevel: string,
-): { readonly config: ConfigValue & { readonly compatibilityLevel: string }; readonly source: Source } {
-  const found = placesOf(subject).map(([source, place]) => ({ source, config: state.config(place) }));
-  const nearest = found.find(({ config }) => config?.compatibilityLevel !== undefined);
-  // An alias or a group is meant for the place where it is set.
-  const { normalize } = found.find(({ config }) => config?.normalize !== undefined)?.config ?? {};
-  const { compatibilityPolicy } = found.find(({ config }) => config?.compatibilityPolicy !== undefined)?.config ?? {};
+): { readonly config: EffectiveConfig; readonly source: Source } {
+  const found = placesOf(subject).flatMap(([source, place]) => {
+    const config = state.config(place);
+    return config === undefined ? [] : [{ source, config }];
+  });
+  const nearest = (name: keyof ConfigValue) => found.find(({ config }) => config[name] !== undefined);
+  const inherited = INHERITED.map((name) => [name, nearest(name)?.config[name]]).filter(
+    ([, each]) => each !== undefined,
+  );
+  const level = nearest('compatibilityLevel');
   const config = {
-    ...(normalize === undefined ? {} : { normalize }),
-    ...(compatibilityPolicy === undefined ? {} : { compatibilityPolicy }),
-    ...state.config(subject),
-    compatibilityLevel: nearest?.config?.compatibilityLevel ?? defaultLevel,
+    ...found[0]?.config,
+    ...Object.fromEntries(inherited),
+    compatibilityLevel: level?.config.compatibilityLevel ?? defaultLevel,
   };
-  return { config, source: nearest?.source ?? 'default' };
+  return { config, source: level?.source ?? 'default' };
 }
 
-export function effectiveMode(state: SchemaState, subject: string): { readonly mode: string; readonly source: Source } {
-  const all = state.mode(null);
-  if (all === 'READONLY_OVERRIDE') return { mode: all, source: 'global' };
-  for (const [source, place] of placesOf(subject)) {
-    const mode = state.mode(place);
-    if (mode !== undefined) return { mode, source };
-  }
-  return { mode: 'READWRITE', source: 'default' };
+export function effectiveMode(
+  state: SchemaState,
+  subject: string | null,
+): { readonly mode: string; readonly source: Source } {
+  const found = placesOf(subject).map(([source, place]) => ({ mode: state.mode(place), source }));
+  const { mode = 'READWRITE', source = 'default' } =
+    found.findLast((each) => each.mode === 'READONLY_OVERRIDE') ?? found.find((each) => each.mode !== undefined) ?? {};
+  return { mode, source };
 }

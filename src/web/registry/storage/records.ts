@@ -1,5 +1,6 @@
 import type { SchemaType } from '../../api/index.ts';
 import { checkJsonLimits } from '../../api/index.ts';
+import { confluentGuid, toGuid } from '../state/guids.ts';
 
 /** Another schema that this one names. */
 export interface Reference {
@@ -21,7 +22,12 @@ export interface SchemaValue {
   readonly ruleSet?: unknown;
   readonly schema: string;
   readonly deleted?: boolean;
+  /** Absent in what Chronik 0.2 wrote. */
   readonly guid?: string;
+  /** Confluent's GUID in Base64, where it has encrypted metadata that the GUID is derived from. */
+  readonly md5?: string;
+  /** When it was registered, in milliseconds. */
+  readonly ts?: number;
 }
 
 export interface ConfigValue {
@@ -31,6 +37,12 @@ export interface ConfigValue {
   readonly alias?: string;
   readonly normalize?: boolean;
   readonly compatibilityGroup?: string;
+  readonly validateFields?: boolean;
+  readonly validateNewSchemas?: boolean;
+  readonly defaultMetadata?: unknown;
+  readonly overrideMetadata?: unknown;
+  readonly defaultRuleSet?: unknown;
+  readonly overrideRuleSet?: unknown;
 }
 
 /**
@@ -52,9 +64,24 @@ export type Change =
       readonly subject: string;
       readonly value: { readonly subject: string; readonly version: number } | null;
     }
-  | { readonly keytype: 'CLEAR_SUBJECT'; readonly subject: string; readonly value: { readonly subject: string } | null }
+  | { readonly keytype: 'CLEAR_SUBJECT'; readonly subject: string | null; readonly value: object | null }
+  | {
+      readonly keytype: 'CONTEXT';
+      readonly context: string;
+      readonly value: { readonly tenant: string; readonly context: string } | null;
+    }
   /** Changes nothing. Ours keep the highest ids, by context, so that ids of removed schemas are not given again. */
   | { readonly keytype: 'NOOP'; readonly value: { readonly highestIds: Readonly<Record<string, number>> } | null };
+
+/** Confluent's registry has one tenant, outside of its cloud. */
+export const TENANT = 'default';
+
+/** About a record of the topic. */
+export interface Origin {
+  /** A registry of Chronik wrote it. */
+  readonly isOwn: boolean;
+  readonly timestamp: number;
+}
 
 export interface KeyAndValue {
   readonly key: Buffer;
@@ -62,34 +89,40 @@ export interface KeyAndValue {
 }
 
 export function encodeChange(change: Change): KeyAndValue {
-  const { keytype, value } = change;
-  const key =
-    keytype === 'SCHEMA'
-      ? { keytype, subject: change.subject, version: change.version, magic: 1 }
-      : keytype === 'NOOP'
-        ? { keytype, magic: 0 }
-        : { keytype, subject: change.subject, magic: 0 };
-  return { key: Buffer.from(JSON.stringify(key)), value: value === null ? null : Buffer.from(JSON.stringify(value)) };
+  const { value } = change;
+  return {
+    key: Buffer.from(JSON.stringify(keyOf(change))),
+    value: value === null ? null : Buffer.from(JSON.stringify(value)),
+  };
+}
+
+function keyOf(change: Change): object {
+  const { keytype } = change;
+  if (keytype === 'SCHEMA') return { keytype, subject: change.subject, version: change.version, magic: 1 };
+  if (keytype === 'CONTEXT') return { keytype, tenant: TENANT, context: change.context, magic: 0 };
+  return keytype === 'NOOP' ? { keytype, magic: 0 } : { keytype, subject: change.subject, magic: 0 };
 }
 
 /** Returns undefined for what others have written and this registry does not know. It stays in the topic. */
-export function decodeChange(key: Buffer | null, value: Buffer | null): Change | undefined {
+export function decodeChange(key: Buffer | null, value: Buffer | null, origin: Origin): Change | undefined {
   try {
-    const { keytype, subject, version } = JSON.parse(String(key));
+    const { keytype, subject, version, context } = JSON.parse(String(key));
     // What a request could not register would overflow the stack later.
     checkJsonLimits(String(value));
     const content = value === null || value.length === 0 ? null : JSON.parse(String(value));
     if (content !== null && typeof content !== 'object') return undefined;
     switch (keytype) {
-      case 'SCHEMA': {
-        const isSchema = content === null || (typeof content.schema === 'string' && Number.isInteger(content.id));
-        return isSchema ? { keytype, subject, version, value: content } : undefined;
-      }
+      case 'SCHEMA':
+        if (typeof subject !== 'string' || !Number.isInteger(version)) return undefined;
+        return { keytype, subject, version, value: content && schemaValue({ ...content, subject, version }, origin) };
       case 'CONFIG':
+        return { keytype, subject: subject ?? null, value: content && configValue(content) };
+      case 'CONTEXT':
+        return typeof context === 'string' ? { keytype, context, value: content } : undefined;
+      case 'CLEAR_SUBJECT':
       case 'MODE':
         return { keytype, subject: subject ?? null, value: content };
       case 'DELETE_SUBJECT':
-      case 'CLEAR_SUBJECT':
         return { keytype, subject, value: content };
       case 'NOOP':
         return { keytype, value: content };
@@ -99,4 +132,28 @@ export function decodeChange(key: Buffer | null, value: Buffer | null): Change |
   } catch {
     return undefined;
   }
+}
+
+/** Throws if it is no schema. */
+function schemaValue(content: object, { isOwn, timestamp }: Origin): SchemaValue {
+  const value = { ts: timestamp, ...withoutNulls(content) } as SchemaValue;
+  const { schema, id, references = [], guid, md5 } = value;
+  const areNamed = references.every(({ name, subject }) => typeof name === 'string' && typeof subject === 'string');
+  if (typeof schema !== 'string' || !Number.isInteger(id) || !areNamed) throw new TypeError('no schema');
+  if (isOwn || typeof guid === 'string') return value;
+  return { ...value, guid: md5 === undefined ? confluentGuid(value) : toGuid(Buffer.from(md5, 'base64')) };
+}
+
+/** Confluent's registry adds the subject, and where and when it read the record. */
+function configValue({
+  subject: _subject,
+  offset: _offset,
+  ts: _ts,
+  ...settings
+}: Record<string, unknown>): ConfigValue {
+  return withoutNulls(settings);
+}
+
+function withoutNulls(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
 }

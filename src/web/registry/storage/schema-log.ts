@@ -13,7 +13,7 @@ import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
 import { batchHeader, buildBatch, ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { RegistryError } from '../errors.ts';
-import { type Change, encodeChange, type KeyAndValue } from './records.ts';
+import { type Change, encodeChange, type KeyAndValue, type Origin } from './records.ts';
 
 /**
  * All registries of a cluster write as this one producer. Brokers give ids from 0 on and never come here ("REGIST" as a number).
@@ -39,7 +39,7 @@ export interface Turn {
 export interface LogReader {
   /** The topic is another one than before, or gone. */
   reset(): void;
-  apply(key: Buffer | null, value: Buffer | null): void;
+  apply(key: Buffer | null, value: Buffer | null, origin: Origin): void;
 }
 
 /**
@@ -204,9 +204,10 @@ export class SchemaLog {
     for (const bytes of visibleBatches(fetched)) {
       for (const at of iterateBatches(bytes)) {
         const records = [...batchRecords(bytes, at, this.#nextOffset)].flat();
-        for (const { key, value } of records) this.#reader.apply(key, value);
+        const isOwn = batchHeader.producerId(bytes, at) === PRODUCER_ID;
+        for (const { key, value, timestamp } of records) this.#reader.apply(key, value, { isOwn, timestamp });
         this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
-        if (batchHeader.producerId(bytes, at) === PRODUCER_ID) this.#count(bytes, at, records);
+        if (isOwn) this.#count(bytes, at, records);
       }
     }
     this.#nextOffset = fetched.nextOffset;

@@ -61,9 +61,15 @@ export class AvroResolution {
   #fields(reader: RecordType, writer: RecordType, path: string, found: Comparison): void {
     const written = new Map(writer.fields.map((field) => [field.name, field]));
     for (const [index, field] of reader.fields.entries()) {
-      const source = [field.name, ...field.aliases].map((name) => written.get(name)).find((each) => each !== undefined);
+      const sources = [...new Set([field.name, ...field.aliases])].flatMap((name) => written.get(name) ?? []);
       const fieldPath = `${path}/fields/${index}`;
-      if (source !== undefined) this.check(field.type, source.type, `${fieldPath}/type`, found);
+      if (sources.length > 1)
+        found.add(
+          'AMBIGUOUS_ALIAS',
+          fieldPath,
+          `The field '${field.name}' at path '${fieldPath}' in the reading schema matches several fields of the writing schema: ${sources.map(({ name }) => name).join(', ')}`,
+        );
+      else if (sources[0] !== undefined) this.check(field.type, sources[0].type, `${fieldPath}/type`, found);
       else if (field.defaultValue === undefined)
         found.add(
           'READER_FIELD_MISSING_DEFAULT_VALUE',

@@ -1,6 +1,7 @@
-import { compare, type NamedText, type ParsedSchema } from '../types.ts';
+import { compare, type NamedText, type ParsedSchema, type Tagged } from '../types.ts';
 import { AvroResolution } from './compatibility.ts';
 import { parseWithReferences } from './parse.ts';
+import { avroTags, withAvroTags } from './tags.ts';
 import type { AvroType } from './types.ts';
 import { writeAvro } from './write.ts';
 
@@ -20,6 +21,23 @@ class AvroSchema implements ParsedSchema {
     return writeAvro(this.root, { known: this.#known, isNormalized: true });
   }
 
+  /** A class that was generated from a schema has the referenced types written out. */
+  identity(): string {
+    return writeAvro(this.root, { isNormalized: true });
+  }
+
+  hasField(name: string): boolean {
+    return this.root.kind === 'record' && this.root.fields.some((field) => field.name === name);
+  }
+
+  tags(): readonly Tagged[] {
+    return avroTags(this.text);
+  }
+
+  withTags(added: readonly Tagged[], removed: readonly Tagged[]): string {
+    return withAvroTags(this.text, added, removed);
+  }
+
   /** `resolved`: with the types of all references. */
   inFormat(format: string): string | undefined {
     return format === 'resolved' ? writeAvro(this.root) : undefined;
@@ -32,6 +50,6 @@ class AvroSchema implements ParsedSchema {
 
 /** `references` must come after those that they reference themselves. */
 export function parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema {
-  const { root, known } = parseWithReferences(text, references, { checksDefaults: isNewSchema });
+  const { root, known } = parseWithReferences(text, references, { isLenient: !isNewSchema });
   return new AvroSchema(root, known);
 }

@@ -27,9 +27,7 @@ export type Names = Map<string, AvroType>;
 interface ParseOptions {
   /** Types of other schemas that this one references. Those of this schema are added. */
   readonly names?: Names;
-  /** Refuse default values that don't fit their type. Older registries have accepted them. */
-  readonly checksDefaults?: boolean;
-  /** For decoding: accept illegal and repeated names, which do not affect the encoding. */
+  /** Accept illegal and repeated names, and defaults that don't fit their type, as older registries did. */
   readonly isLenient?: boolean;
 }
 
@@ -54,21 +52,18 @@ export function parseWithReferences(
 ): { readonly root: AvroType; readonly known: readonly string[] } {
   const names: Names = new Map();
   // The same one may be referenced under several names.
-  for (const schema of new Set(references.map((each) => each.schema)))
-    parseAvro(schema, { ...options, names, checksDefaults: false });
+  for (const schema of new Set(references.map((each) => each.schema))) parseAvro(schema, { names, isLenient: true });
   const known = [...names.keys()];
   return { root: parseAvro(text, { ...options, names }), known };
 }
 
 class Parser {
   readonly #names: Names;
-  readonly #checksDefaults: boolean;
   readonly #isLenient: boolean;
 
-  constructor({ names = new Map(), checksDefaults = false, isLenient = false }: ParseOptions) {
+  constructor({ names = new Map(), isLenient = false }: ParseOptions) {
     this.#isLenient = isLenient;
     this.#names = names;
-    this.#checksDefaults = checksDefaults;
   }
 
   type(json: unknown, namespace: string, depth: number): AvroType {
@@ -97,7 +92,8 @@ class Parser {
     const primitive = PRIMITIVES.find((each) => each === name);
     if (primitive !== undefined) return { kind: primitive, properties: [] };
     const found = this.#names.get(qualified(name, namespace)) ?? this.#names.get(name);
-    if (found === undefined) throw new InvalidSchemaError(`undefined name: "${name}". Is a reference missing?`);
+    if (found === undefined)
+      throw new InvalidSchemaError(`Undefined schema: ${qualified(name, namespace)}. Is a reference missing?`);
     return found;
   }
 
@@ -151,7 +147,7 @@ class Parser {
     this.#checkName(name);
     const type = this.type(required(json, 'type'), namespaceOf(fullName), depth + 1);
     const defaultValue = json['default'];
-    if (this.#checksDefaults && defaultValue !== undefined) {
+    if (!this.#isLenient && defaultValue !== undefined) {
       const problem = defaultProblem(type, defaultValue);
       if (problem !== undefined)
         throw new InvalidSchemaError(`the default of ${fullName}.${name} is invalid: ${problem}`);
@@ -161,7 +157,7 @@ class Parser {
       type,
       doc: typeof doc === 'string' ? doc : undefined,
       defaultValue,
-      order: typeof order === 'string' && order !== 'ascending' ? order : undefined,
+      order: typeof order === 'string' && order.toLowerCase() !== 'ascending' ? order.toLowerCase() : undefined,
       aliases: strings(json['aliases']),
       properties: propertiesOf(json, FIELD_ATTRIBUTES),
     };
@@ -172,14 +168,15 @@ class Parser {
     for (const symbol of symbols) this.#checkName(symbol);
     if (new Set(symbols).size < symbols.length) throw new InvalidSchemaError(`${shared.fullName} has a symbol twice`);
     const symbol = json['default'];
-    if (symbol !== undefined && !symbols.includes(symbol as string))
+    const isSymbol = symbols.includes(symbol as string);
+    if (symbol !== undefined && !isSymbol && !this.#isLenient)
       throw new InvalidSchemaError(`the default ${JSON.stringify(symbol)} is no symbol of ${shared.fullName}`);
     const properties = propertiesOf(json, [...TYPE_ATTRIBUTES, 'symbols', 'default']);
     const type: EnumType = {
       kind: 'enum',
       ...shared,
       symbols,
-      defaultSymbol: symbol as string | undefined,
+      defaultSymbol: isSymbol ? (symbol as string) : undefined,
       properties,
     };
     this.#names.set(shared.fullName, type);

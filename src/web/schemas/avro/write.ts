@@ -73,14 +73,14 @@ class AvroWriter {
       ['name', shortName(fullName)],
     ];
     if (namespace !== outer) attributes.push(['namespace', namespace]);
-    if (type.doc !== undefined) attributes.push(['doc', type.doc]);
+    if (type.doc !== undefined && !(this.#isNormalized && type.doc === '')) attributes.push(['doc', type.doc]);
     if (type.kind === 'record') attributes.push(['fields', type.fields.map((field) => this.#field(field, namespace))]);
     if (type.kind === 'enum') {
       attributes.push(['symbols', type.symbols]);
       if (type.defaultSymbol !== undefined) attributes.push(['default', type.defaultSymbol]);
     }
     if (type.kind === 'fixed') attributes.push(['size', type.size]);
-    return this.#object(attributes, type.properties, relative(type.aliases, namespace));
+    return this.#object(attributes, type.properties, relative(this.#aliases(type.aliases), namespace));
   }
 
   #field({ name, type, doc, defaultValue, order, aliases, properties }: Field, namespace: string): unknown {
@@ -92,15 +92,29 @@ class AvroWriter {
     if (defaultValue !== undefined)
       attributes.push(['default', this.#isNormalized ? sorted(defaultValue) : defaultValue]);
     if (order !== undefined) attributes.push(['order', order]);
-    if (aliases.length > 0) attributes.push(['aliases', aliases]);
+    if (aliases.length > 0) attributes.push(['aliases', this.#aliases(aliases)]);
     return this.#object(attributes, properties);
   }
 
+  #aliases(aliases: readonly string[]): readonly string[] {
+    const distinct = [...new Set(aliases)];
+    return this.#isNormalized ? distinct.sort() : distinct;
+  }
+
   #object(attributes: readonly [string, unknown][], properties: Properties, aliases: readonly string[] = []): unknown {
-    const more = this.#isNormalized ? Object.entries(sorted(Object.fromEntries(properties)) as object) : properties;
+    const more = this.#isNormalized ? inOrder(properties) : properties;
     const last: [string, unknown][] = aliases.length > 0 ? [['aliases', aliases]] : [];
     return Object.fromEntries([...attributes, ...more, ...last]);
   }
+}
+
+/** By name, but a logical type and its parameters first. */
+function inOrder(properties: Properties): Properties {
+  const all = Object.entries(sorted(Object.fromEntries(properties)) as object);
+  const isDecimal = all.some(([name, value]) => name === 'logicalType' && value === 'decimal');
+  const isFirst = (name: string, value: unknown): boolean =>
+    name === 'logicalType' || (isDecimal && (name === 'precision' || (name === 'scale' && value !== 0)));
+  return [...all.filter((each) => isFirst(...each)), ...all.filter((each) => !isFirst(...each))];
 }
 
 /** Aliases of the same namespace without it. */

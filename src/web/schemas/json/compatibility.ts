@@ -1,13 +1,23 @@
 import { Assumptions, Numbering } from '../assumptions.ts';
-import { type JsonObject, numberOf, sorted } from '../json-text.ts';
+import { type JsonObject, numberOf } from '../json-text.ts';
 import type { Comparison } from '../types.ts';
+import { compareConditions } from './conditions.ts';
 import { type Conjunction, Conjunctions, referenceIn } from './conjunction.ts';
-import { boundOf, isWithin, type Kind, kindsOf, limitOf, valuesOf } from './constraints.ts';
+import {
+  boundOf,
+  isMultiple,
+  isWithin,
+  type Kind,
+  kindsOf,
+  kindsOfAll,
+  limitOf,
+  textOf,
+  valuesOf,
+  valuesOfAll,
+} from './constraints.ts';
 import type { Documents, Node } from './document.ts';
 import { compareItems, compareProperties, type Inclusion } from './structure.ts';
 
-/** Keywords that are only compatible if the writer has the same, because their meaning depends on the whole value. */
-const ALL_OR_NOTHING = ['not', 'if', 'then', 'else', 'contains', 'dependentSchemas', 'propertyNames'] as const;
 const LIMITS: readonly (readonly [Kind, string, string])[] = [
   ['string', 'maxLength', 'MAX_LENGTH'],
   ['string', 'minLength', 'MIN_LENGTH'],
@@ -19,17 +29,26 @@ const LIMITS: readonly (readonly [Kind, string, string])[] = [
 
 /**
  * Whether a reading schema accepts every value that a writing schema allows. By Confluent's rules, a required property with a default
- * counts as optional.
+ * counts as optional, and `oneOf` as `anyOf`.
  */
 export class JsonInclusion implements Inclusion {
   readonly #reading: Conjunctions;
   readonly #writing: Conjunctions;
   readonly #assumptions = new Assumptions();
   readonly #numbers = new Numbering();
+  #reverse: JsonInclusion | undefined;
+  readonly #documents: readonly [reading: Documents, writing: Documents];
 
-  constructor(reading: Documents, writing: Documents) {
+  constructor(reading: Documents, writing: Documents, reverse?: JsonInclusion) {
     this.#reading = new Conjunctions(reading);
     this.#writing = new Conjunctions(writing);
+    this.#documents = [reading, writing];
+    this.#reverse = reverse;
+  }
+
+  get reverse(): Inclusion {
+    this.#reverse ??= new JsonInclusion(this.#documents[1], this.#documents[0], this);
+    return this.#reverse;
   }
 
   written(nodes: readonly Node[]): Conjunction {
@@ -64,17 +83,10 @@ export class JsonInclusion implements Inclusion {
       for (const [index, each] of reader['allOf'].entries()) this.check(each, writer, `${path}/allOf/${index}`, found);
     for (const keyword of ['anyOf', 'oneOf'])
       if (Array.isArray(reader[keyword])) this.#choose(reader[keyword], writer, `${path}/${keyword}`, found);
-    for (const keyword of ALL_OR_NOTHING) {
-      if (reader[keyword] === undefined || writer.some((node) => isSame(node[keyword], reader[keyword]))) continue;
-      found.add(
-        `${keyword.toUpperCase()}_CHANGED`,
-        `${path}/${keyword}`,
-        `'${keyword}' at ${path} in the reading schema is not the same in the writing schema`,
-      );
-    }
     const kinds = this.#compareKinds(reader, writer, path, found);
-    if (kinds.size === 0) return;
     compareValues(reader, writer, path, found);
+    if (kinds.size === 0) return;
+    compareConditions(this, reader, writer, kinds, path, found);
     compareLimits(reader, writer, kinds, path, found);
     if (kinds.has('integer') || kinds.has('fraction')) compareNumbers(reader, writer, path, found);
     if (kinds.has('array')) compareItems(this, reader, writer, path, found);
@@ -101,8 +113,7 @@ export class JsonInclusion implements Inclusion {
   /** Returns the kinds of values that both allow. */
   #compareKinds(reader: JsonObject, writer: readonly JsonObject[], path: string, found: Comparison): ReadonlySet<Kind> {
     const allowed = kindsOf(reader);
-    const kinds = writer.map(kindsOf);
-    const possible = [...kindsOf({})].filter((kind) => kinds.every((each) => each.has(kind)));
+    const possible = kindsOfAll(writer);
     const common = new Set(possible.filter((kind) => allowed.has(kind)));
     const missing = possible.filter((kind) => !allowed.has(kind));
     // Named values are compared one by one.
@@ -120,7 +131,7 @@ export class JsonInclusion implements Inclusion {
 function compareValues(reader: JsonObject, writer: readonly JsonObject[], path: string, found: Comparison): void {
   const allowed = valuesOf(reader);
   if (allowed === undefined) return;
-  const possible = writer.map(valuesOf).find((each) => each !== undefined);
+  const possible = valuesOfAll(writer);
   const texts = new Set(allowed.map(textOf));
   const missing = possible?.filter((each) => !texts.has(textOf(each)));
   if (missing?.length === 0) return;
@@ -167,8 +178,8 @@ function compareNumbers(reader: JsonObject, writer: readonly JsonObject[], path:
     [-1, 'MAXIMUM', 'DECREASED'],
   ] as const) {
     const bound = boundOf(reader, sign);
-    if (bound === undefined || valuesOf(reader) !== undefined) continue;
-    const bounds = writer.map((node) => boundOf(node, sign)).filter((each) => each !== undefined);
+    if (bound === undefined) continue;
+    const bounds = writer.map((node) => boundOf(node, sign, true)).filter((each) => each !== undefined);
     if (bounds.some((each) => isWithin(each, bound, sign))) continue;
     const exclusive = bound.isExclusive ? 'EXCLUSIVE_' : '';
     found.add(
@@ -188,18 +199,4 @@ function compareNumbers(reader: JsonObject, writer: readonly JsonObject[], path:
     path,
     `Numbers at ${path} must be multiples of ${factor} in the reading schema only`,
   );
-}
-
-function isMultiple(value: number, factor: number): boolean {
-  const quotient = value / factor;
-  return Math.abs(quotient - Math.round(quotient)) < 1e-9 && Math.round(quotient) !== 0;
-}
-
-function textOf(value: unknown): string {
-  const number = numberOf(value);
-  return number === undefined ? JSON.stringify(sorted(value)) : String(number);
-}
-
-function isSame(left: unknown, right: unknown): boolean {
-  return left !== undefined && textOf(left) === textOf(right);
 }

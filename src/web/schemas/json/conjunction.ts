@@ -35,8 +35,9 @@ export class Conjunctions {
     for (const node of all) {
       const keyword = ALTERNATIVES.find((each) => Array.isArray(node[each]));
       if (keyword === undefined) continue;
-      const others = all.filter((each) => each !== node);
-      return (node[keyword] as Node[]).map((branch) => this.of([...others, this.#without(node, keyword), branch]));
+      // The others are not taken apart again: one of them may have led to this node.
+      const rest = [...all.filter((each) => each !== node), this.#without(node, keyword)];
+      return (node[keyword] as Node[]).map((branch) => both(rest, this.of([branch])));
     }
     return undefined;
   }
@@ -53,6 +54,10 @@ export class Conjunctions {
     this.#plain.set(node, rest);
     return rest;
   }
+}
+
+export function both(left: Conjunction, right: Conjunction): Conjunction {
+  return left && right && [...new Set([...left, ...right])];
 }
 
 export function referenceIn(node: JsonObject): string | undefined {

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, numberOf } from '../json-text.ts';
+import { isObject, type JsonObject, numberOf, sorted } from '../json-text.ts';
 
 /** Kinds of values. Numbers are split, because an integer is a number but not the other way round. */
 const KINDS = ['array', 'boolean', 'fraction', 'integer', 'null', 'object', 'string'] as const;
@@ -6,14 +6,29 @@ export type Kind = (typeof KINDS)[number];
 
 /** The kinds of values that a schema's `type`, `enum` and `const` allow. */
 export function kindsOf(node: JsonObject): ReadonlySet<Kind> {
-  const { type } = node;
-  const named =
-    type === undefined
-      ? KINDS
-      : [type].flat().flatMap((each) => (each === 'number' ? ['integer', 'fraction'] : [each]));
   const values = valuesOf(node);
-  if (values === undefined) return new Set(named as Kind[]);
-  return new Set(values.map(kindOf).filter((kind) => named.includes(kind)));
+  return new Set(values === undefined ? typesOf(node) : values.map(kindOf));
+}
+
+function typesOf({ type }: JsonObject): readonly Kind[] {
+  if (type === undefined) return KINDS;
+  return [type].flat().flatMap((each) => (each === 'number' ? ['integer', 'fraction'] : [each])) as Kind[];
+}
+
+/** The kinds that all of the schemas allow. */
+export function kindsOfAll(nodes: readonly JsonObject[]): readonly Kind[] {
+  const kinds = nodes.map(kindsOf);
+  return KINDS.filter((kind) => kinds.every((each) => each.has(kind)));
+}
+
+/** The values that all of the schemas allow; undefined unless they can be listed. */
+export function valuesOfAll(nodes: readonly JsonObject[]): readonly unknown[] | undefined {
+  const kinds = kindsOfAll(nodes);
+  const lists = nodes.map(valuesOf).filter((each) => each !== undefined);
+  const [first = kinds.every((kind) => kind === 'null' || kind === 'boolean') ? [null, true, false] : undefined] =
+    lists;
+  const others = lists.slice(1).map((each) => new Set(each.map(textOf)));
+  return first?.filter((value) => kinds.includes(kindOf(value)) && others.every((each) => each.has(textOf(value))));
 }
 
 function kindOf(value: unknown): Kind {
@@ -26,8 +41,11 @@ function kindOf(value: unknown): Kind {
 
 /** The values that a schema names; undefined if it names none. */
 export function valuesOf(node: JsonObject): readonly unknown[] | undefined {
-  if (node['const'] !== undefined) return [node['const']];
-  return Array.isArray(node['enum']) ? node['enum'] : undefined;
+  const listed = Array.isArray(node['enum']) ? node['enum'] : undefined;
+  const only = node['const'];
+  const values = only === undefined ? listed : (listed ?? [only]).filter((each) => textOf(each) === textOf(only));
+  const types = typesOf(node);
+  return values?.filter((each) => types.includes(kindOf(each)));
 }
 
 export interface Bound {
@@ -35,8 +53,8 @@ export interface Bound {
   readonly isExclusive: boolean;
 }
 
-/** The `minimum` (sign 1) or `maximum` (sign -1) of a schema, in all spellings. */
-export function boundOf(node: JsonObject, sign: 1 | -1): Bound | undefined {
+/** The `minimum` (sign 1) or `maximum` (sign -1) of a schema, in all spellings. For a writer, the values that it names are a bound as well. */
+export function boundOf(node: JsonObject, sign: 1 | -1, isWritten = false): Bound | undefined {
   const [keyword, exclusive] = sign === 1 ? ['minimum', 'exclusiveMinimum'] : ['maximum', 'exclusiveMaximum'];
   const value = numberOf(node[keyword]);
   const other = node[exclusive];
@@ -45,6 +63,7 @@ export function boundOf(node: JsonObject, sign: 1 | -1): Bound | undefined {
   if (strict !== undefined && (value === undefined || strict * sign >= value * sign))
     return { value: strict, isExclusive: true };
   if (value !== undefined) return { value, isExclusive: other === true };
+  if (!isWritten) return undefined;
   const numbers =
     valuesOf(node)
       ?.map(numberOf)
@@ -68,4 +87,15 @@ export function limitOf(node: JsonObject, keyword: string): number | undefined {
     .map((each) => [...each].length);
   if (lengths === undefined || lengths.length === 0) return undefined;
   return keyword.startsWith('max') ? Math.max(...lengths) : Math.min(...lengths);
+}
+
+export function isMultiple(value: number, factor: number): boolean {
+  const quotient = value / factor;
+  return Math.abs(quotient - Math.round(quotient)) < 1e-9 && Math.round(quotient) !== 0;
+}
+
+/** Equal for equal values. */
+export function textOf(value: unknown): string {
+  const number = numberOf(value);
+  return number === undefined ? JSON.stringify(sorted(value)) : String(number);
 }

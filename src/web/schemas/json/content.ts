@@ -36,6 +36,14 @@ export class Patterns {
   }
 }
 
+/** False if two patterns ask for different letters at the beginning. */
+export function mayOverlap(left: string, right: string): boolean {
+  const [a = '', b = ''] = [left, right].map((each) =>
+    each.includes('|') ? '' : /^\^([\w-]*)(?![*?{])/.exec(each)?.[1],
+  );
+  return a.startsWith(b) || b.startsWith(a);
+}
+
 function compiled(pattern: string): RE2JS | undefined {
   try {
     return RE2JS.compile(pattern);
@@ -59,4 +67,10 @@ export function requiredOf(node: JsonObject): readonly string[] {
 export function dependenciesOf(node: JsonObject): ReadonlyMap<string, readonly string[]> {
   const all = [...Object.entries(named(node, 'dependencies')), ...Object.entries(named(node, 'dependentRequired'))];
   return new Map(all.filter(([, names]) => Array.isArray(names)) as unknown as [string, readonly string[]][]);
+}
+
+/** Schemas that hold for an object if it has a property. */
+export function dependentSchemasOf(node: JsonObject): ReadonlyMap<string, Node> {
+  const all = [...Object.entries(named(node, 'dependencies')), ...Object.entries(named(node, 'dependentSchemas'))];
+  return new Map(all.filter(([, schema]) => !Array.isArray(schema)));
 }

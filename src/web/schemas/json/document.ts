@@ -23,7 +23,13 @@ export class Documents {
   readonly #resources = new Map<string, Resource>();
   readonly #resourceOf = new WeakMap<object, Resource>();
   readonly #references: { readonly from: JsonObject; readonly target: string }[] = [];
+  readonly #isStrict: boolean;
   #nodesCount = 0;
+
+  /** Unless it is strict, keywords with values that make no sense are accepted: other registries have stored them. */
+  constructor(isStrict: boolean) {
+    this.#isStrict = isStrict;
+  }
 
   /** Reads a schema that is referenced by `name`, and those within it. */
   add(name: string, text: string): Node {
@@ -51,6 +57,8 @@ export class Documents {
     const resource =
       address === '' ? own : (this.#resources.get(absolute(address, own.uri)) ?? this.#resources.get(address));
     const found = resource === undefined ? undefined : findIn(resource, fragment);
+    // A pointer may lead to a place that no keyword has, such as `components/schemas`.
+    if (typeof found === 'object' && !this.#resourceOf.has(found)) this.#visit(found, resource!, target, 0);
     if (found !== undefined) return found;
     throw new InvalidSchemaError(`$ref "${target}" leads nowhere. Is a reference missing?`);
   }
@@ -76,7 +84,7 @@ export class Documents {
       if (typeof json[keyword] === 'string') resource.anchors.set(json[keyword] as string, json);
     const target = json['$ref'] ?? json['$dynamicRef'];
     if (typeof target === 'string') this.#references.push({ from: json, target });
-    checkKeywords(json, path);
+    if (this.#isStrict) checkKeywords(json, path);
     for (const [part, at] of partsOf(json, path)) this.#visit(part, resource, at, depth + 1);
   }
 
@@ -174,8 +182,12 @@ function decoded(text: string): string {
 }
 
 /** Reads a schema with those that it references. */
-export function readDocuments(text: string, references: readonly NamedText[]): { root: Node; documents: Documents } {
-  const documents = new Documents();
+export function readDocuments(
+  text: string,
+  references: readonly NamedText[],
+  isStrict = false,
+): { root: Node; documents: Documents } {
+  const documents = new Documents(isStrict);
   for (const { name, schema } of references) documents.add(name, schema);
   return { root: documents.add('', text), documents };
 }

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../json-text.ts';
 import type { Comparison } from '../types.ts';
 import type { Conjunction } from './conjunction.ts';
-import { dependenciesOf, itemsOf, named, Patterns, requiredOf, restOf, schemasFor } from './content.ts';
+import { dependenciesOf, itemsOf, mayOverlap, named, Patterns, requiredOf, restOf, schemasFor } from './content.ts';
 import type { Node } from './document.ts';
 
 /** Compares whole schemas. */
@@ -9,6 +9,8 @@ export interface Inclusion {
   check(reader: Node, writer: Conjunction, path: string, found: Comparison): void;
   /** What schemas of the writer allow if all of them hold. */
   written(nodes: readonly Node[]): Conjunction;
+  /** With reader and writer swapped. */
+  readonly reverse: Inclusion;
 }
 
 /** Compares objects, property by property, and what is allowed besides the named ones: the content model. */
@@ -31,16 +33,11 @@ export function compareProperties(
     const attempt = isRead && isWritten ? found : found.nested();
     for (const schema of schemasFor(reader, name, patterns)) inclusion.check(schema, written, at, attempt);
     if (attempt === found || attempt.count === 0) continue;
-    if (found.policy === 'LENIENT' && isOptional(name, isRead ? [reader] : writer)) continue;
     if (isRead) found.add(...addedProperty(name, at, writer));
     else found.add(...removedProperty(name, at, restOf(reader)));
   }
   compareRequired(reader, writer, path, found);
   comparePatterns(inclusion, reader, writer, path, found);
-}
-
-function isOptional(name: string, nodes: readonly JsonObject[]): boolean {
-  return !nodes.some((node) => requiredOf(node).includes(name));
 }
 
 type Finding = Parameters<Comparison['add']>;
@@ -90,7 +87,7 @@ function compareRequired(reader: JsonObject, writer: readonly JsonObject[], path
   const dependencies = writer.map(dependenciesOf);
   for (const [name, needed] of dependenciesOf(reader)) {
     const known = dependencies.flatMap((each) => each.get(name) ?? []);
-    if (needed.every((each) => known.includes(each) || written.has(each))) continue;
+    if (needed.every((each) => known.includes(each) || written.has(each) || each === name)) continue;
     const change = known.length === 0 ? 'ADDED' : 'EXTENDED';
     found.add(
       `DEPENDENCY_ARRAY_${change}`,
@@ -113,11 +110,18 @@ function comparePatterns(
   const written = writer.map((node) => named(node, 'patternProperties'));
   for (const [pattern, schema] of Object.entries(own)) {
     const same = written.map((each, index) => each[pattern] ?? rest[index]!);
-    inclusion.check(schema, inclusion.written(same), `${path}/patternProperties/${pattern}`, found);
+    const at = `${path}/patternProperties/${pattern}`;
+    inclusion.check(schema, inclusion.written(same), at, found);
+    if (written.some((each) => Object.hasOwn(each, pattern))) continue;
+    // A name may match a new pattern and an old one.
+    for (const [other, each] of written.flatMap(Object.entries))
+      if (mayOverlap(pattern, other)) inclusion.check(schema, inclusion.written([each]), at, found);
   }
-  const others = written.flatMap((each) => Object.entries(each).filter(([pattern]) => !Object.hasOwn(own, pattern)));
-  for (const [pattern, schema] of others)
-    inclusion.check(restOf(reader), inclusion.written([schema]), `${path}/patternProperties/${pattern}`, found);
+  for (const pattern of new Set(written.flatMap(Object.keys))) {
+    if (Object.hasOwn(own, pattern)) continue;
+    const all = written.map((each, index) => each[pattern] ?? (Object.keys(each).length === 0 ? rest[index]! : true));
+    inclusion.check(restOf(reader), inclusion.written(all), `${path}/patternProperties/${pattern}`, found);
+  }
   const at = `${path}/additionalProperties`;
   const attempt = found.nested();
   inclusion.check(restOf(reader), inclusion.written(rest), at, attempt);

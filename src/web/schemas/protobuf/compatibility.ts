@@ -1,5 +1,6 @@
 import { Assumptions } from '../assumptions.ts';
 import type { Comparison } from '../types.ts';
+import { isMapEntry } from './maps.ts';
 import type { Names } from './names.ts';
 import { type Field, type Message, type ProtoFile, SCALARS } from './types.ts';
 
@@ -19,17 +20,24 @@ export interface Side {
   readonly names: Names;
 }
 
+/** A message in both schemas: its path for people, and its full names. */
+interface Place {
+  readonly path: string;
+  readonly reader: string;
+  readonly writer: string;
+}
+
 /** The type of a field, resolved. */
 interface FieldType {
   /** A scalar type, `enum` or `message`. */
   readonly kind: string;
-  /** Of a message or enum, without the package if that is the file's own. */
+  /** Of a message or enum, without its package. */
   readonly name: string;
   readonly message?: Message | undefined;
   readonly scope: string;
 }
 
-/** Whether a reader understands the encoded messages of a writer, by the rules of Protobuf's language guide. */
+/** Whether a reader understands the encoded messages of a writer, by Confluent's rules and those of Protobuf's language guide. */
 export class ProtobufCompatibility {
   readonly #reader: Side;
   readonly #writer: Side;
@@ -41,45 +49,54 @@ export class ProtobufCompatibility {
     this.#reader = reader;
     this.#writer = writer;
     this.#found = found;
-    this.#own = new Set(allMessages(reader.file.messages));
+    this.#own = new Set(allMessages([...reader.file.messages, ...writer.file.messages]));
   }
 
   check(): void {
-    this.#messages(this.#reader.file.messages, this.#writer.file.messages, '#');
+    const [own, other] = [this.#reader.file.package, this.#writer.file.package];
+    if (own !== other)
+      this.#found.add(
+        'PACKAGE_CHANGED',
+        '#',
+        `The package is '${own}' in the reading schema and '${other}' in the writing schema`,
+      );
+    this.#messages(this.#reader.file.messages, this.#writer.file.messages, { path: '#', reader: own, writer: other });
   }
 
-  #messages(readers: readonly Message[], writers: readonly Message[], path: string): void {
+  #messages(readers: readonly Message[], writers: readonly Message[], outer: Place): void {
     const byName = new Map(readers.map((each) => [each.name, each]));
-    for (const writer of writers) {
-      const at = `${path}/${writer.name}`;
-      const reader = byName.get(writer.name);
+    for (const writer of writers.filter((each) => !isMapEntry(each))) {
+      const { name } = writer;
+      const path = `${outer.path}/${name}`;
+      const reader = byName.get(name);
       if (reader === undefined)
         this.#found.add(
           'MESSAGE_REMOVED',
-          at,
-          `The message ${writer.name} at path '${at}' is missing in the reading schema`,
+          path,
+          `The message ${name} at path '${path}' is missing in the reading schema`,
         );
-      else this.#message(reader, writer, at);
+      else
+        this.#message(reader, writer, { path, reader: within(outer.reader, name), writer: within(outer.writer, name) });
     }
   }
 
-  #message(reader: Message, writer: Message, path: string): void {
-    this.#assumptions.run(path, () => {
-      this.#found.step(path);
-      const scope = (side: Side): string => [side.file.package, ...path.split('/').slice(1)].filter(Boolean).join('.');
-      this.#fields(reader, writer, path, scope(this.#reader), scope(this.#writer));
-      this.#oneofs(reader, writer, path);
-      this.#messages(reader.messages, writer.messages, path);
+  #message(reader: Message, writer: Message, place: Place): void {
+    this.#assumptions.run(`${place.reader} ${place.writer}`, () => {
+      this.#found.step(place.path);
+      this.#fields(reader, writer, place);
+      this.#oneofs(reader, writer, place.path);
+      this.#messages(reader.messages, writer.messages, place);
       // Problems are reported once, for the message itself.
       return true;
     });
   }
 
-  #fields(reader: Message, writer: Message, path: string, readerScope: string, writerScope: string): void {
+  #fields(reader: Message, writer: Message, { path, reader: readerScope, writer: writerScope }: Place): void {
     const written = new Map(writer.fields.map((field) => [field.number, field]));
     for (const field of reader.fields) {
       this.#found.step(path);
       const other = written.get(field.number);
+      written.delete(field.number);
       const at = `${path}/${field.number}`;
       if (field.label === 'required' && other?.label !== 'required')
         this.#found.add(
@@ -89,12 +106,19 @@ export class ProtobufCompatibility {
         );
       if (other !== undefined) this.#field(field, other, at, readerScope, writerScope);
     }
+    for (const { label, name, number } of written.values())
+      if (label === 'required')
+        this.#found.add(
+          'REQUIRED_FIELD_REMOVED',
+          `${path}/${number}`,
+          `The required field '${name}' at path '${path}/${number}' is missing in the reading schema`,
+        );
   }
 
   #field(reader: Field, writer: Field, path: string, readerScope: string, writerScope: string): void {
     const own = typeOf(reader, readerScope, this.#reader);
     const other = typeOf(writer, writerScope, this.#writer);
-    const change = changeOf(reader, own, writer, other);
+    const change = changeOf(reader, own, writer, other, isPacked(writer, writerScope, this.#writer));
     if (change !== undefined) {
       const [errorType, from, to] = change;
       this.#found.add(
@@ -107,13 +131,9 @@ export class ProtobufCompatibility {
 
   /** Messages of this file are compared anyway, those of imported files only where they are used. */
   #imported(reader: FieldType, writer: FieldType): void {
-    if (this.#own.has(reader.message!)) return;
-    this.#assumptions.run(`import ${reader.name}`, () => {
-      const path = `import/${reader.name}`;
-      this.#fields(reader.message!, writer.message!, path, reader.scope, writer.scope);
-      this.#oneofs(reader.message!, writer.message!, path);
-      return true;
-    });
+    if (this.#own.has(reader.message!) && this.#own.has(writer.message!)) return;
+    const place = { path: `import/${reader.name}`, reader: reader.scope, writer: writer.scope };
+    this.#message(reader.message!, writer.message!, place);
   }
 
   /** Of the fields of a oneof only the last one is kept, so fields that could be there together must not move into one. */
@@ -135,7 +155,9 @@ export class ProtobufCompatibility {
     }
     const numbers = new Set(reader.fields.map(({ number }) => number));
     for (const { name } of writer.oneofs) {
-      if (!reader.oneofs.some((each) => each.name === name)) continue;
+      // A oneof may go as a whole. One that is renamed, or dissolved, is still there.
+      const isKept = writer.fields.some(({ oneof, number }) => oneof === name && numbers.has(number));
+      if (!isKept && !reader.oneofs.some((each) => each.name === name)) continue;
       const removed = writer.fields.find(({ oneof, number }) => oneof === name && !numbers.has(number));
       if (removed === undefined) continue;
       this.#found.add(
@@ -153,6 +175,7 @@ function changeOf(
   own: FieldType,
   writer: Field,
   other: FieldType,
+  wasPacked: boolean,
 ): readonly [errorType: string, from: string, to: string] | undefined {
   const from = fullType(writer, other);
   const to = fullType(reader, own);
@@ -163,13 +186,28 @@ function changeOf(
     return [isScalar ? 'FIELD_SCALAR_KIND_CHANGED' : 'FIELD_KIND_CHANGED', from, to];
   }
   if (own.kind === 'message' && own.name !== other.name) return ['FIELD_NAMED_TYPE_CHANGED', from, to];
-  const isLabelSame = (reader.label === 'repeated') === (writer.label === 'repeated');
-  return isLabelSame || REPEATABLE.has(own.kind) ? undefined : ['FIELD_LABEL_CHANGED', from, to];
+  if ((reader.isGroup === true) !== (writer.isGroup === true)) return ['FIELD_KIND_CHANGED', from, to];
+  if (reader.label === writer.label || REPEATABLE.has(own.kind)) return undefined;
+  // Confluent only compares labels that are written. But a reader of a single number does not understand a packed list either.
+  const isRefused = wasPacked || (reader.label !== '' && writer.label !== '');
+  return isRefused ? ['FIELD_NUMERIC_LABEL_CHANGED', from, to] : undefined;
+}
+
+function isPacked({ label, options }: Field, scope: string, { names }: Side): boolean {
+  if (label !== 'repeated') return false;
+  const value = options.find(({ name }) => name === 'packed')?.value;
+  if (value?.kind === 'plain') return value.text === 'true';
+  const owner = names.find(scope);
+  return owner?.kind !== 'message' || owner.file?.syntax !== 'proto2';
+}
+
+function within(scope: string, name: string): string {
+  return scope === '' ? name : `${scope}.${name}`;
 }
 
 function fullType({ label, keyType }: Field, { name }: FieldType): string {
   if (keyType !== undefined) return `map<${keyType}, ${name}>`;
-  return label === 'repeated' ? `repeated ${name}` : name;
+  return label === '' ? name : `${label} ${name}`;
 }
 
 function allMessages(messages: readonly Message[]): Message[] {
@@ -180,14 +218,14 @@ function isInterchangeable(left: string, right: string): boolean {
   return left === right || INTERCHANGEABLE.some((types) => types.includes(left) && types.includes(right));
 }
 
-function typeOf({ type }: Field, scope: string, { file, names }: Side): FieldType {
+function typeOf({ type }: Field, scope: string, { names }: Side): FieldType {
   if (SCALARS.has(type)) return { kind: type, name: type, scope };
   const fullName = names.resolve(type, scope) ?? type;
   const definition = names.find(fullName);
-  const isOwn = file.package !== '' && fullName.startsWith(`${file.package}.`);
+  const inPackage = (definition?.kind === 'message' && definition.file?.package) || '';
   return {
     kind: definition?.kind ?? 'message',
-    name: isOwn ? fullName.slice(file.package.length + 1) : fullName,
+    name: inPackage === '' ? fullName : fullName.slice(inPackage.length + 1),
     message: definition?.kind === 'message' ? definition.message : undefined,
     scope: fullName,
   };

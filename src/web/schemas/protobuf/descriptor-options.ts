@@ -31,7 +31,7 @@ export function toOptions(typeName: string, options: object | undefined): Option
   if (options === undefined) return [];
   const type = descriptorTypes().lookupType(`google.protobuf.${typeName}`);
   return Object.entries(options)
-    .filter(([name]) => name !== 'mapEntry' && name !== 'uninterpretedOption')
+    .filter(([name]) => name !== 'uninterpretedOption')
     .flatMap(([name, value]) => {
       const field = type.fields[name];
       if (field === undefined) return [];

@@ -8,7 +8,7 @@ export const EDITIONS: Readonly<Record<string, number>> = { '2023': 1000, '2024'
 export interface FieldDescriptor {
   name: string;
   number: number;
-  label: 1 | 2 | 3;
+  label?: 1 | 2 | 3;
   type?: number;
   typeName?: string;
   extendee?: string;

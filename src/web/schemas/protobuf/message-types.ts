@@ -1,5 +1,6 @@
 import type { NamedText } from '../types.ts';
 import { jsonNameOf } from './descriptor-types.ts';
+import { withMaps } from './maps.ts';
 import { resolveName } from './names.ts';
 import { parseProto } from './parse.ts';
 import { type Enum, type Field, type Message, type Option, type ProtoFile, SCALARS } from './types.ts';
@@ -55,7 +56,7 @@ export class ProtobufTypes {
   readonly #made = new Map<string, MessageType>();
 
   constructor(text: string, references: readonly NamedText[]) {
-    this.#file = parseProto(text);
+    this.#file = withMaps(parseProto(text), 'keep');
     const texts = new Map(references.map(({ name, schema }) => [name, schema]));
     const imported = new Set<string>();
     const files = [this.#file];
@@ -65,7 +66,7 @@ export class ProtobufTypes {
         if (imported.has(path)) continue;
         imported.add(path);
         const source = texts.get(path);
-        const found = source === undefined ? wellKnownFiles.get(path)?.file : parseProto(source);
+        const found = source === undefined ? wellKnownFiles.get(path)?.file : withMaps(parseProto(source), 'keep');
         if (found !== undefined) files.push(found);
       }
     }

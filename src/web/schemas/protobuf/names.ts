@@ -4,17 +4,23 @@ import { wellKnownFiles } from './well-known.ts';
 
 /** What a full name stands for. Well-known types have no definition here: they do not change. */
 export type Definition =
-  | { readonly kind: 'message'; readonly message?: Message }
+  | { readonly kind: 'message'; readonly message?: Message; readonly file?: ProtoFile }
   | { readonly kind: 'enum'; readonly enum?: Enum };
 
 /** The types that a file can use, by full name without a dot at the beginning. */
 export class Names {
   readonly #definitions = new Map<string, Definition>();
 
-  constructor(files: Iterable<ProtoFile>) {
+  /** The fields that extend other messages, among them those for options; whether they are repeated. */
+  readonly #extensions = new Map<string, boolean>();
+  readonly #isStrict: boolean;
+
+  /** Unless it is strict, the last definition of a name counts: other registries have stored schemas with two. */
+  constructor(files: Iterable<ProtoFile>, isStrict: boolean) {
+    this.#isStrict = isStrict;
     for (const file of files) {
       for (const { path } of file.imports) this.#addWellKnown(path);
-      this.#addAll(file, file.package);
+      this.#addAll(file, file.package, file);
     }
   }
 
@@ -27,30 +33,41 @@ export class Names {
     return resolveName(name, scope, (fullName) => this.#definitions.has(fullName));
   }
 
-  /** The shortest way to write a type at a place, so that all ways lead to one text. */
-  shorten(name: string, scope: string): string {
+  /** The type with its package and a dot at the beginning, so that all ways to write it lead to one text. */
+  qualify(name: string, scope: string): string {
     if (SCALARS.has(name)) return name;
     const fullName = this.resolve(name, scope);
-    if (fullName === undefined)
-      throw new InvalidSchemaError(`"${name}" is not defined in "${scope}". Is a reference missing?`);
-    for (let at = fullName.lastIndexOf('.'); at !== -1; at = at === 0 ? -1 : fullName.lastIndexOf('.', at - 1)) {
-      const short = fullName.slice(at + 1);
-      if (this.resolve(short, scope) === fullName) return short;
-    }
-    return this.resolve(fullName, scope) === fullName ? fullName : `.${fullName}`;
+    if (fullName !== undefined) return `.${fullName}`;
+    if (!this.#isStrict) return name;
+    throw new InvalidSchemaError(`"${name}" is not defined in "${scope}". Is a reference missing?`);
   }
 
-  #addAll({ messages, enums }: Pick<Message, 'messages' | 'enums'>, scope: string): void {
+  /** The name of an option with the full name of its extension, if that is known. */
+  optionName(name: string, scope: string): string {
+    return name.replace(
+      /^\(([^)]*)\)/,
+      (_, inner: string) => `(${resolveName(inner, scope, (each) => this.#extensions.has(each)) ?? inner})`,
+    );
+  }
+
+  isRepeatedOption(name: string): boolean {
+    return this.#extensions.get(name.slice(1, -1)) === true;
+  }
+
+  #addAll({ messages, enums, extensions }: Message | ProtoFile, scope: string, file: ProtoFile): void {
     const full = (name: string): string => (scope === '' ? name : `${scope}.${name}`);
+    for (const { name, label } of extensions.flatMap(({ fields }) => fields))
+      this.#extensions.set(full(name), label === 'repeated');
     for (const each of enums) this.#add(full(each.name), { kind: 'enum', enum: each });
     for (const message of messages) {
-      this.#add(full(message.name), { kind: 'message', message });
-      this.#addAll(message, full(message.name));
+      this.#add(full(message.name), { kind: 'message', message, file });
+      this.#addAll(message, full(message.name), file);
     }
   }
 
   #add(fullName: string, definition: Definition): void {
-    if (this.#definitions.has(fullName)) throw new InvalidSchemaError(`"${fullName}" is defined twice`);
+    if (this.#isStrict && this.#definitions.has(fullName))
+      throw new InvalidSchemaError(`"${fullName}" is defined twice`);
     this.#definitions.set(fullName, definition);
   }
 

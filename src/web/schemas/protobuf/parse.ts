@@ -1,4 +1,5 @@
 import { InvalidSchemaError } from '../errors.ts';
+import { DEPTH_MAX, option, options, TYPE_NAME } from './parse-options.ts';
 import { Tokens } from './tokens.ts';
 import {
   ENUM_NUMBER_MAX,
@@ -9,16 +10,13 @@ import {
   type Message,
   type Method,
   type Option,
-  type OptionValue,
   type ProtoFile,
   type Range,
   type Reserved,
   type Service,
 } from './types.ts';
 
-const DEPTH_MAX = 100;
 const NAME = /^[A-Za-z_]\w*$/;
-const TYPE_NAME = /^\.?[A-Za-z_][\w.]*$/;
 const LABELS = ['optional', 'required', 'repeated'] as const;
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] extends readonly (infer Item)[] ? Item[] : Type[Key] };
@@ -28,6 +26,7 @@ export function parseProto(text: string): ProtoFile {
   const tokens = new Tokens(text);
   const file: Mutable<ProtoFile> = {
     syntax: 'proto2',
+    isSyntaxImplied: true,
     package: '',
     imports: [],
     messages: [],
@@ -42,6 +41,7 @@ export function parseProto(text: string): ProtoFile {
     if (word === 'syntax' || word === 'edition') {
       tokens.expect('=');
       file.syntax = tokens.string();
+      file.isSyntaxImplied = false;
       tokens.expect(';');
     } else if (word === 'package') {
       file.package = tokens.word('a name', TYPE_NAME);
@@ -66,9 +66,8 @@ function message(tokens: Tokens, depth: number): Message {
 
 function messageBody(tokens: Tokens, name: string, depth: number): Message {
   if (depth > DEPTH_MAX) throw new InvalidSchemaError(`messages are nested more than ${DEPTH_MAX} deep`);
-  const ranges: Range[] = [];
-  const names: string[] = [];
-  const found: Mutable<Message> = {
+  const statements: Reserved[] = [];
+  const found: Mutable<Omit<Message, 'reserved'>> = {
     name,
     fields: [],
     oneofs: [],
@@ -76,7 +75,6 @@ function messageBody(tokens: Tokens, name: string, depth: number): Message {
     enums: [],
     extensions: [],
     extensionRanges: [],
-    reserved: { ranges, names },
     options: [],
   };
   tokens.expect('{');
@@ -92,18 +90,18 @@ function messageBody(tokens: Tokens, name: string, depth: number): Message {
     else if (tokens.skip('option')) found.options.push(option(tokens, ';'));
     else if (word === 'reserved' && tokens.peek(2) !== '=') {
       tokens.skip('reserved');
-      reserved(tokens, ranges, names, FIELD_NUMBER_MAX);
+      statements.push(reserved(tokens, FIELD_NUMBER_MAX));
     } else if (word === 'extensions' && tokens.peek(2) !== '=') {
       tokens.skip('extensions');
-      found.extensionRanges.push(...rangesIn(tokens, FIELD_NUMBER_MAX));
+      found.extensionRanges.push(rangesIn(tokens, FIELD_NUMBER_MAX));
       if (tokens.peek() === '[') options(tokens);
       tokens.expect(';');
     } else found.fields.push(field(tokens, found.messages, undefined, depth));
   }
-  return found;
+  return { ...found, reserved: allReserved(statements) };
 }
 
-function oneof(tokens: Tokens, owner: Mutable<Message>, depth: number): void {
+function oneof(tokens: Tokens, owner: Mutable<Omit<Message, 'reserved'>>, depth: number): void {
   const name = tokens.word('the name of a oneof', NAME);
   const found: Option[] = [];
   tokens.expect('{');
@@ -151,15 +149,14 @@ function fieldNumber(tokens: Tokens): number {
 
 function enumeration(tokens: Tokens): Enum {
   const name = tokens.word('the name of an enum', NAME);
-  const ranges: Range[] = [];
-  const names: string[] = [];
-  const found: Mutable<Enum> = { name, values: [], reserved: { ranges, names }, options: [] };
+  const statements: Reserved[] = [];
+  const found: Mutable<Omit<Enum, 'reserved'>> = { name, values: [], options: [] };
   tokens.expect('{');
   while (!tokens.skip('}')) {
     if (tokens.skip(';')) continue;
     const word = tokens.word('a value', NAME);
     if (word === 'option' && tokens.peek() !== '=') found.options.push(option(tokens, ';'));
-    else if (word === 'reserved' && tokens.peek() !== '=') reserved(tokens, ranges, names, ENUM_NUMBER_MAX);
+    else if (word === 'reserved' && tokens.peek() !== '=') statements.push(reserved(tokens, ENUM_NUMBER_MAX));
     else {
       tokens.expect('=');
       const number = tokens.integer();
@@ -167,7 +164,7 @@ function enumeration(tokens: Tokens): Enum {
       tokens.expect(';');
     }
   }
-  return found;
+  return { ...found, reserved: allReserved(statements) };
 }
 
 function service(tokens: Tokens): Service {
@@ -214,7 +211,17 @@ function extension(tokens: Tokens, messages: Message[], depth: number): Extensio
   return { type, fields };
 }
 
-function reserved(tokens: Tokens, ranges: Range[], names: string[], max: number): Reserved {
+function allReserved(statements: readonly Reserved[]): Reserved {
+  return {
+    ranges: statements.flatMap(({ ranges }) => ranges),
+    names: statements.flatMap(({ names }) => names),
+    statements,
+  };
+}
+
+function reserved(tokens: Tokens, max: number): Reserved {
+  const ranges: Range[] = [];
+  const names: string[] = [];
   if (tokens.isString || NAME.test(tokens.peek() ?? '')) {
     do names.push(tokens.isString ? tokens.string() : tokens.word('a name', NAME));
     while (tokens.skip(','));
@@ -231,57 +238,4 @@ function rangesIn(tokens: Tokens, max: number): Range[] {
     ranges.push([first, last]);
   } while (tokens.skip(','));
   return ranges;
-}
-
-/** Options in brackets. */
-function options(tokens: Tokens): Option[] {
-  const found: Option[] = [];
-  tokens.expect('[');
-  do found.push(option(tokens));
-  while (tokens.skip(','));
-  tokens.expect(']');
-  return found;
-}
-
-function option(tokens: Tokens, end?: string): Option {
-  let name = '';
-  while (tokens.peek() !== '=') {
-    if (tokens.skip('(')) {
-      name += `(${tokens.word('the name of an option', TYPE_NAME)})`;
-      tokens.expect(')');
-    } else name += tokens.word('the name of an option', /^[\w.]+$/);
-  }
-  tokens.expect('=');
-  const value = optionValue(tokens, 0);
-  if (end !== undefined) tokens.expect(end);
-  return { name, value };
-}
-
-function optionValue(tokens: Tokens, depth: number): OptionValue {
-  if (depth > DEPTH_MAX) throw new InvalidSchemaError('an option is nested too deeply');
-  if (tokens.isString) return { kind: 'string', text: tokens.string() };
-  if (tokens.skip('[')) {
-    const items: OptionValue[] = [];
-    while (!tokens.skip(']')) {
-      items.push(optionValue(tokens, depth + 1));
-      tokens.skip(',');
-    }
-    return { kind: 'list', items };
-  }
-  const end = tokens.skip('{') ? '}' : tokens.skip('<') ? '>' : undefined;
-  if (end === undefined) {
-    const sign = tokens.skip('-') ? '-' : '';
-    tokens.skip('+');
-    return { kind: 'plain', text: sign + tokens.word('a value', /^[\w.+-]+$/) };
-  }
-  const fields: [string, OptionValue][] = [];
-  while (!tokens.skip(end)) {
-    const isExtension = tokens.skip('[');
-    const name = tokens.word('the name of a field', TYPE_NAME);
-    if (isExtension) tokens.expect(']');
-    tokens.skip(':');
-    fields.push([isExtension ? `[${name}]` : name, optionValue(tokens, depth + 1)]);
-    if (!tokens.skip(',')) tokens.skip(';');
-  }
-  return { kind: 'message', fields };
 }

@@ -8,7 +8,6 @@ import {
   GROUP,
   jsonNameOf,
   LABELS,
-  MESSAGE,
   type MessageDescriptor,
   type RangeDescriptor,
 } from './descriptor-types.ts';
@@ -33,6 +32,7 @@ export function readDescriptor(text: string): ProtoFile {
   const edition = Object.entries(EDITIONS).find(([, number]) => number === file.edition)?.[0];
   return {
     syntax: syntax === 'editions' ? (edition ?? '2023') : syntax,
+    isSyntaxImplied: file.syntax === undefined,
     package: file.package ?? '',
     imports: dependency.map((path, index) => ({
       path,
@@ -59,17 +59,11 @@ export function readDescriptor(text: string): ProtoFile {
 
 function readMessage(message: MessageDescriptor, syntax: string): Message {
   const { name, field = [], nestedType = [], oneofDecl = [] } = message;
-  // The compiler makes a message for each map, and a oneof for each optional field of proto3.
-  const entries = new Map(
-    nestedType.filter((each) => each.options?.mapEntry === true).map((each) => [each.name, each]),
-  );
+  // The compiler makes a oneof for each optional field of proto3.
   const synthetic = new Set(field.filter((each) => each.proto3Optional === true).map((each) => each.oneofIndex));
   const fields = field.map((each): Field => {
-    const entry = each.type === MESSAGE ? entries.get(each.typeName!.split('.').at(-1)!) : undefined;
     const oneof = synthetic.has(each.oneofIndex) ? undefined : oneofDecl[each.oneofIndex ?? -1]?.name;
-    if (entry === undefined) return { ...readField(each, syntax), oneof };
-    const [key, value] = entry.field!;
-    return { ...readField(each, syntax), label: '', keyType: SCALAR_NAMES.get(key!.type!)!, type: typeName(value!) };
+    return { ...readField(each, syntax), oneof };
   });
   return {
     name,
@@ -77,17 +71,18 @@ function readMessage(message: MessageDescriptor, syntax: string): Message {
     oneofs: oneofDecl
       .filter((_, index) => !synthetic.has(index))
       .map((each) => ({ name: each.name, options: toOptions('OneofOptions', each.options) })),
-    messages: nestedType.filter((each) => !entries.has(each.name)).map((each) => readMessage(each, syntax)),
+    // The messages for the entries of maps stay: indexes in records count them.
+    messages: nestedType.map((each) => readMessage(each, syntax)),
     enums: (message.enumType ?? []).map(readEnum),
     extensions: readExtensions(message.extension, syntax),
-    extensionRanges: readRanges(message.extensionRange, 1),
+    extensionRanges: readRanges(message.extensionRange, 1).map((range) => [range]),
     reserved: { ranges: readRanges(message.reservedRange, 1), names: message.reservedName ?? [] },
     options: toOptions('MessageOptions', message.options),
   };
 }
 
 function readField(field: FieldDescriptor, syntax: string): Field {
-  const { name, number, label, type, defaultValue, jsonName, proto3Optional, options } = field;
+  const { name, number, label = 1, type, defaultValue, jsonName, proto3Optional, options } = field;
   const own: Option[] = [];
   if (defaultValue !== undefined) {
     const isText = type === SCALARS.get('string') || type === SCALARS.get('bytes');

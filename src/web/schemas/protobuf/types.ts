@@ -38,6 +38,8 @@ export interface Extension {
 export interface Reserved {
   readonly ranges: readonly Range[];
   readonly names: readonly string[];
+  /** The same by statement, if they were read from a text. */
+  readonly statements?: readonly Reserved[];
 }
 
 export interface Enum {
@@ -54,7 +56,8 @@ export interface Message {
   readonly messages: readonly Message[];
   readonly enums: readonly Enum[];
   readonly extensions: readonly Extension[];
-  readonly extensionRanges: readonly Range[];
+  /** By statement. */
+  readonly extensionRanges: readonly (readonly Range[])[];
   readonly reserved: Reserved;
   readonly options: readonly Option[];
 }
@@ -78,6 +81,8 @@ export interface Service {
 export interface ProtoFile {
   /** proto2, proto3, or an edition such as 2023. */
   readonly syntax: string;
+  /** The file does not name its syntax, which is proto2 then. */
+  readonly isSyntaxImplied?: boolean;
   readonly package: string;
   readonly imports: readonly { readonly path: string; readonly kind: '' | 'public' | 'weak' }[];
   readonly messages: readonly Message[];

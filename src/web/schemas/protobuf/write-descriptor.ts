@@ -93,7 +93,7 @@ class DescriptorWriter {
       nestedType: [...message.messages.map((each) => this.message(each, scope)), ...entries],
       enumType: message.enums.map(writeEnum),
       extension: this.extensions(message.extensions, scope),
-      extensionRange: writeRanges(message.extensionRanges, 1),
+      extensionRange: writeRanges(message.extensionRanges.flat(), 1),
       oneofDecl: [
         ...oneofs.map((each) => ({ name: each.name, ...withOptions('OneofOptions', each.options) })),
         ...synthetic,
@@ -117,13 +117,14 @@ class DescriptorWriter {
       return value?.kind === 'string' || value?.kind === 'plain' ? value.text : undefined;
     };
     const defaultValue = textOf('default');
+    const jsonName = textOf('json_name');
     return {
       name,
       number,
       label: label === '' ? 1 : (LABELS.indexOf(label) as 1 | 2 | 3),
       ...this.#type(type, scope, isGroup === true),
       ...(defaultValue === undefined ? {} : { defaultValue }),
-      jsonName: textOf('json_name') ?? jsonNameOf(name),
+      ...(jsonName === undefined ? {} : { jsonName }),
       ...withOptions(
         'FieldOptions',
         options.filter((each) => each.name !== 'default' && each.name !== 'json_name'),
@@ -134,19 +135,18 @@ class DescriptorWriter {
   #type(type: string, scope: string, isGroup: boolean): Pick<FieldDescriptor, 'type' | 'typeName'> {
     const scalar = SCALARS.get(type);
     if (scalar !== undefined) return { type: scalar };
-    const fullName = this.#side.names.resolve(type, scope)!;
+    const fullName = this.#side.names.resolve(type, scope) ?? type.replace(/^\./, '');
     const isEnum = this.#side.names.find(fullName)?.kind === 'enum';
     return { type: isGroup ? GROUP : isEnum ? ENUM : MESSAGE, typeName: `.${fullName}` };
   }
 
   #entry(name: string, { keyType, type }: Field, scope: string): MessageDescriptor {
-    const key: FieldDescriptor = { name: 'key', number: 1, label: 1, type: SCALARS.get(keyType!)!, jsonName: 'key' };
+    const key: FieldDescriptor = { name: 'key', number: 1, label: 1, type: SCALARS.get(keyType!)! };
     const value: FieldDescriptor = {
       name: 'value',
       number: 2,
       label: 1,
       ...this.#type(type, scope, false),
-      jsonName: 'value',
     };
     return { name, field: [key, value], options: { mapEntry: true } };
   }

@@ -88,14 +88,14 @@ export const jsonCases: readonly Case[] = [
     { ...number, minimum: 1 },
     { ...number, exclusiveMinimum: 1 },
     'EXCLUSIVE_MINIMUM_INCREASED',
-    true,
+    'MINIMUM_ADDED',
   ],
   ['a factor', { ...integer, multipleOf: 10 }, { ...integer, multipleOf: 5 }, true, 'MULTIPLE_OF_CHANGED'],
   ['a new factor', integer, { ...integer, multipleOf: 5 }, 'MULTIPLE_OF_ADDED', true],
   // Enumerations.
   ['add a value', { enum: ['a'] }, { enum: ['a', 'b'] }, true, 'ENUM_ARRAY_NARROWED'],
-  ['values to their type', { enum: ['a'] }, string, true, 'ENUM_ARRAY_ADDED'],
-  ['const to enum', { const: 1 }, { enum: [1, 2] }, true, 'ENUM_ARRAY_NARROWED'],
+  ['values to their type', { enum: ['a'] }, string, 'TYPE_CHANGED', 'ENUM_ARRAY_ADDED'],
+  ['const to enum', { const: 1 }, { enum: [1, 2] }, 'TYPE_CHANGED', 'ENUM_ARRAY_NARROWED'],
   // Arrays.
   ['items', { type: 'array', items: integer }, { type: 'array', items: number }, true, NARROWED],
   [
@@ -122,10 +122,10 @@ export const jsonCases: readonly Case[] = [
     'conditions in one',
     { allOf: [object({ a: string }), { required: ['a'] }] },
     object({ a: string }, { required: ['a'] }),
-    true,
-    true,
+    'TYPE_CHANGED',
+    'TYPE_CHANGED',
   ],
-  ['an exception', string, { ...string, not: { const: 'a' } }, 'NOT_CHANGED', true],
+  ['an exception', string, { ...string, not: { const: 'a' } }, 'NOT_TYPE_EXTENDED', true],
   // References.
   ['a recursive schema', tree({}), tree({ more: string }), true, REMOVED_CLOSED],
   ['a definition in another place', { $ref: '#/$defs/a', $defs: { a: string } }, string, true, true],

@@ -1,0 +1,217 @@
+import type { SchemaType } from '../api/index.ts';
+import { type ParsedSchema, parseSchema, type Tagged } from '../schemas/index.ts';
+import {
+  type Contract,
+  contractOf,
+  isSameContract,
+  mergeMetadata,
+  mergeRuleSets,
+  toMetadata,
+  toRuleSet,
+  VERSION_PROPERTY,
+  withVersion,
+} from './contract.ts';
+import { errors, InvalidSchemaError } from './errors.ts';
+import { findReferenced, resolveReferences } from './references.ts';
+import type { SchemaStore } from './schema-store.ts';
+import { inAnyContext } from './state/contexts.ts';
+import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
+import { type EffectiveConfig, effectiveConfig, effectiveMode } from './state/settings.ts';
+import { subjectFrom } from './state/subject-names.ts';
+import type { Reference } from './storage/records.ts';
+
+/** A schema as a client sends it. */
+export interface SchemaRequest extends Contract {
+  readonly type: SchemaType;
+  /** Empty: that of the latest version. */
+  readonly schema: string;
+  readonly references: readonly Reference[];
+  /** Only while schemas are imported. */
+  readonly id?: number | undefined;
+  /** The number that it must get, or -1 for the next one. */
+  readonly version?: number | undefined;
+  readonly normalize: boolean;
+  /** Skips the check of compatibility. */
+  readonly isForced?: boolean;
+  readonly tags?:
+    | { readonly added: readonly Tagged[]; readonly removed: readonly Tagged[]; readonly arePropagated: boolean }
+    | undefined;
+}
+
+/** A subject with what is in force for it. */
+export interface Target {
+  readonly store: SchemaStore;
+  readonly state: SchemaState;
+  readonly subject: string;
+  readonly config: EffectiveConfig;
+  readonly mode: string;
+}
+
+export interface Candidate extends Contract {
+  readonly parsed: ParsedSchema;
+  /** Text and references as they would be stored. */
+  readonly text: string;
+  readonly references: readonly Reference[];
+  readonly isNormalized: boolean;
+  /** The same references with the context of each subject. */
+  readonly resolved: readonly Reference[];
+}
+
+export function targetOf(store: SchemaStore, state: SchemaState, subject: string): Target {
+  const { config } = effectiveConfig(state, subject, store.defaultLevel);
+  return { store, state, subject, config, mode: effectiveMode(state, subject).mode };
+}
+
+/** A schema that may be there already is read leniently: registries have accepted more in the past. */
+export async function toCandidate(
+  { state, subject, config, mode }: Target,
+  request: SchemaRequest,
+  isNew: boolean,
+): Promise<Candidate> {
+  const { type, schema, metadata, ruleSet } = request;
+  if (schema === '') throw new InvalidSchemaError('the field schema has no text');
+  const isStrict = isNew && mode !== 'IMPORT' && config.validateNewSchemas !== false;
+  const isNormalized = mode !== 'IMPORT' && (request.normalize || config.normalize === true);
+  const withContext = (each: Reference): Reference => ({ ...each, subject: subjectFrom(subject, each.subject) });
+  const pinned = request.references.map((reference) => {
+    const { version, isDeleted } = findReferenced(state, withContext(reference));
+    if (isDeleted && isStrict)
+      throw new InvalidSchemaError(`version ${version} of "${reference.subject}", which it references, is deleted`);
+    // Version -1 is the latest one now, and stays that one.
+    return { ...reference, version };
+  });
+  const parsed = await parseSchema(type, schema, resolveReferences(state, pinned.map(withContext)), isStrict);
+  if (isNew && mode !== 'IMPORT' && config.validateFields === true) parsed.checkFields?.();
+  const references = isNormalized ? inOrder(pinned) : pinned;
+  const text = isNormalized ? parsed.normalized() : parsed.text;
+  return { parsed, text, references, resolved: references.map(withContext), isNormalized, metadata, ruleSet };
+}
+
+function inOrder(references: readonly Reference[]): Reference[] {
+  const distinct = new Map(references.map((each) => [keyOf([each]), each]));
+  return [...distinct.values()].sort(
+    (a, b) => Number(a.subject > b.subject) - Number(a.subject < b.subject) || a.version - b.version,
+  );
+}
+
+export function keyOf(references: readonly Reference[]): string {
+  return JSON.stringify(references.map(({ name, subject, version }) => [name, subject, version]));
+}
+
+/** The newest of the versions that has this schema, with the same metadata and rules. */
+export async function findSame(
+  { store, state }: Target,
+  versions: readonly SchemaVersion[],
+  candidate: Candidate,
+): Promise<SchemaVersion | undefined> {
+  const { parsed, text, resolved, isNormalized } = candidate;
+  const key = (references: readonly Reference[]): string => keyOf(isNormalized ? inOrder(references) : references);
+  const wanted = key(resolved);
+  // A schema without references may have them written out.
+  const possible = versions.filter(
+    (each) =>
+      each.type === parsed.type &&
+      (resolved.length === 0 || key(each.references) === wanted) &&
+      hasContract(each, candidate),
+  );
+  // Those without a version in their properties come first, unless the request has one.
+  const rank = ({ value }: SchemaVersion): number => Number(isSameContract(contractOf(value), candidate));
+  possible.sort((a, b) => rank(a) - rank(b));
+  const exact = possible.findLast(({ value, references }) => value.schema === text && key(references) === wanted);
+  if (exact !== undefined || possible.length === 0) return exact;
+  const forms = [parsed];
+  if (text !== parsed.text) forms.push(await parseSchema(parsed.type, text, resolveReferences(state, resolved)));
+  return store.findIdentical(
+    possible,
+    forms.map((each) => each.identity()),
+  );
+}
+
+/** A client need not know the version in the properties, and may name one that is not there. */
+function hasContract({ version, value }: SchemaVersion, wanted: Contract): boolean {
+  const stored = contractOf(value);
+  const [own, asked] = [stored, wanted].map(({ metadata }) => metadata?.properties?.[VERSION_PROPERTY]);
+  if ((own === undefined) === (asked === undefined)) return isSameContract(stored, wanted);
+  if (asked !== undefined && asked !== String(version)) return false;
+  const plain = ({ metadata, ruleSet }: Contract): Contract => ({
+    metadata: withVersion(metadata, undefined),
+    ruleSet,
+  });
+  return isSameContract(plain(stored), plain(wanted));
+}
+
+/** The metadata and rules of a new version: its own or those of the latest one, between the defaults and the overrides. */
+export function completeContract({ state, subject, config }: Target, own: Contract): Contract {
+  const before = contractOf(state.latest(subject)?.value ?? {});
+  return {
+    metadata: mergeMetadata(
+      toMetadata(config.defaultMetadata),
+      own.metadata ?? before.metadata,
+      toMetadata(config.overrideMetadata),
+    ),
+    ruleSet: mergeRuleSets(
+      toRuleSet(config.defaultRuleSet),
+      own.ruleSet ?? before.ruleSet,
+      toRuleSet(config.overrideRuleSet),
+    ),
+  };
+}
+
+/** Finds the version of a subject that has a schema. */
+export async function lookUp(
+  store: SchemaStore,
+  subject: string,
+  request: SchemaRequest,
+  withDeleted: boolean,
+): Promise<SchemaVersion> {
+  const state = await store.read();
+  for (const name of inAnyContext(state, subject)) {
+    const versions = state.versions(name).filter((each) => withDeleted || !each.isDeleted);
+    if (versions.length === 0) continue;
+    const found = await findIn(targetOf(store, state, name), versions, request).catch((error) => {
+      // Its references need not be in every context.
+      if (name === subject || !(error instanceof InvalidSchemaError)) throw error;
+    });
+    if (found !== undefined) return found;
+  }
+  checkSubject(state, subject, withDeleted);
+  throw errors.noSchema();
+}
+
+async function findIn(
+  target: Target,
+  versions: readonly SchemaVersion[],
+  request: SchemaRequest,
+): Promise<SchemaVersion | undefined> {
+  if (request.schema === '') return undefined;
+  return (
+    (await findAsSent(target, versions, request)) ??
+    (await findAsSent(target, versions, { ...request, ...completeContract(target, request) }))
+  );
+}
+
+/** Finds a schema as it is in a request. One that no parser reads any more is still found by its text. */
+export async function findAsSent(
+  target: Target,
+  versions: readonly SchemaVersion[],
+  request: SchemaRequest,
+): Promise<SchemaVersion | undefined> {
+  try {
+    return await findSame(target, versions, await toCandidate(target, request, false));
+  } catch (error) {
+    const found = versions.findLast(
+      (each) =>
+        each.type === request.type &&
+        each.value.schema === request.schema &&
+        keyOf(each.value.references ?? []) === keyOf(request.references) &&
+        hasContract(each, request),
+    );
+    if (found === undefined) throw error;
+    return found;
+  }
+}
+
+/** Throws unless a subject has versions. */
+export function checkSubject(state: SchemaState, subject: string, withDeleted: boolean): void {
+  if (!state.versions(subject).some((each) => withDeleted || !each.isDeleted)) throw errors.noSubject(subject);
+}

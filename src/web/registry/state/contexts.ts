@@ -1,0 +1,29 @@
+import type { SchemaState, SchemaVersion } from './schema-state.ts';
+import { canonicalSubject, contextOf, DEFAULT_CONTEXT, plainName, subjectFrom } from './subject-names.ts';
+
+/** Where to read a subject: serializers do not know contexts, so one without a context is looked for in all, the default one first. */
+export function inAnyContext(state: SchemaState, subject: string): readonly string[] {
+  if (contextOf(subject) !== DEFAULT_CONTEXT) return [subject];
+  return state.contexts().map((context) => canonicalSubject(subject, context));
+}
+
+/** A subject may be an alias for another one, whose schemas it then has. */
+export function aliased(state: SchemaState, subject: string): string {
+  const alias = state.config(subject)?.alias;
+  return typeof alias !== 'string' || alias === '' ? subject : subjectFrom(subject, alias);
+}
+
+/**
+ * The version with an id, which each context gives out anew. `subject` tells which one is meant: a subject, a context, or nothing
+ * for the default context.
+ */
+export function findById(state: SchemaState, id: number, subject: string): SchemaVersion | undefined {
+  const context = contextOf(subject);
+  if (plainName(subject) === '') return state.withId(context, id)[0];
+  for (const name of inAnyContext(state, subject)) {
+    const found = state.withId(contextOf(name), id).findLast((each) => each.subject === name);
+    if (found !== undefined) return found;
+  }
+  // Other strategies for names lead to subjects that the reader of a topic cannot know.
+  return context === DEFAULT_CONTEXT ? state.withId(context, id)[0] : undefined;
+}
