@@ -18,7 +18,19 @@ export function nodeRoutes(app: FastifyInstance, description: ApiDescription, as
       cluster_name: 'chronik',
       cluster_uuid: clusterId,
       // Of the interface of Elasticsearch that search resembles: some clients refuse older ones.
-      version: { number: '8.0.0', chronik: version() },
+      version: {
+        number: '8.0.0',
+        chronik: version(),
+        // Typed clients, such as that for Java, refuse an answer without these. Chronik has no date of its build.
+        build_flavor: 'default',
+        build_type: 'chronik',
+        build_hash: version(),
+        build_date: new Date(0).toISOString(),
+        build_snapshot: false,
+        lucene_version: '9.0.0',
+        minimum_wire_compatibility_version: '7.17.0',
+        minimum_index_compatibility_version: '7.0.0',
+      },
       tagline: 'You Know, for Search',
     };
   });

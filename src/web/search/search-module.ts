@@ -4,7 +4,10 @@ import { SearchIndexes } from './index/search-indexes.ts';
 import { catalogueRoutes } from './routes/catalogue-routes.ts';
 import { documentRoutes } from './routes/document-routes.ts';
 import { speakElastic } from './routes/elastic.ts';
+import { fieldRoutes } from './routes/field-routes.ts';
+import { healthRoutes } from './routes/health-routes.ts';
 import { metricsRoute } from './routes/metrics-route.ts';
+import { refusedRoutes } from './routes/refused-routes.ts';
 import { searchRoutes } from './routes/search-routes.ts';
 
 /** Full-text search over topics, with the interface of Elasticsearch. */
@@ -17,7 +20,10 @@ export const searchModule: MakeWebModule = (host) => {
       searchRoutes(app, engine);
       documentRoutes(app, engine);
       metricsRoute(app, engine, indexes);
-      catalogueRoutes(app, engine, (topic) => indexes.statusOf(topic));
+      fieldRoutes(app, engine);
+      healthRoutes(app);
+      refusedRoutes(app);
+      catalogueRoutes(app, (topic) => indexes.statusOf(topic));
     },
     isBusy: () => indexes.isBusy,
     close: () => indexes.close(),

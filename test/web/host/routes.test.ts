@@ -13,7 +13,8 @@ const server = await WebServer.create(services, modules);
  * added here, make sure that it changes nothing.
  */
 const HARMLESS = [
-  /^\/(:topic\/)?_(search|msearch|count)$/,
+  /^\/(:topic\/)?_(search|msearch|count|field_caps|refresh)$/,
+  /^\/(:topic\/)?_(bulk|mget|pit|search\/scroll|update_by_query|delete_by_query)$/,
   /^\/_sql(\/explain)?$/,
   /^(\/contexts\/:context)?\/(compatibility\/subjects\/:subject\/versions(\/:version)?|subjects\/:subject)$/,
   /^\/:topic(\/_doc\/:id)?$/,

@@ -15,6 +15,7 @@ import { NO_MATCH } from '../../../src/web/search/query/clause.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 import { compareRanked } from '../../../src/web/search/request/sort.ts';
 import { parseBody } from '../../../src/web/search/request/task.ts';
+import type { Statistics } from '../../../src/web/search/score/statistics.ts';
 import { eventually } from '../../patience.ts';
 import { firstSeed } from '../../seeds.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
@@ -81,9 +82,11 @@ after(async () => {
 
 /** The answer as it follows from the definition: every document is looked at, and nothing is left out or merged. */
 function plainly(body: unknown): unknown {
-  const request = compileRequest(parseBody(toJson(body)), Date.now());
+  const statistics: Statistics = new Map();
+  const request = compileRequest(parseBody(toJson(body)), Date.now(), statistics);
+  for (const document of documents) request.wanted.count(statistics, document);
   const matches = documents
-    .map((document) => ({ document, score: request.clause.score(document) }))
+    .map((document) => ({ document, score: Math.fround(request.clause.score(document)) }))
     .filter(({ score }) => score !== NO_MATCH);
   const states = request.aggregations.start();
   for (const { document } of matches) request.aggregations.add(states, document);
@@ -96,9 +99,7 @@ function plainly(body: unknown): unknown {
   return {
     total: matches.length,
     ids: ranked.slice(0, request.size).map(({ topic, partition, offset }) => `${topic}-${partition}-${offset}`),
-    aggregations: request.aggregations.isEmpty
-      ? undefined
-      : JSON.parse(JSON.stringify(request.aggregations.finish(states))),
+    aggregations: request.aggregations.isEmpty ? undefined : JSON.parse(toJson(request.aggregations.finish(states))),
   };
 }
 

@@ -3,6 +3,7 @@ import { readdirSync, truncateSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import type { Fetched, ReadNetwork, ReadPosition } from '../../../src/client/index.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
@@ -80,6 +81,21 @@ test('a damaged file is made again from the log', async (t) => {
   first.release();
   const [file] = readdirSync(folder).filter((name) => name.endsWith('.db'));
   truncateSync(join(folder, file!), 100);
+  const next = open(0, 50);
+  assert.equal(next.state().lag, 50);
+  await next.follow(signal);
+  assert.deepEqual([next.state().records, next.state().lag], [50, 0]);
+});
+
+test('a file of an earlier release is made again, since its words differ', async (t) => {
+  const { folder, open } = await opened(t);
+  const first = open(0, 50);
+  await first.follow(signal);
+  first.release();
+  const [file] = readdirSync(folder).filter((name) => name.endsWith('.db'));
+  const database = new DatabaseSync(join(folder, file!));
+  database.exec('update state set format = 2');
+  database.close();
   const next = open(0, 50);
   assert.equal(next.state().lag, 50);
   await next.follow(signal);

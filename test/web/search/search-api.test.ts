@@ -121,7 +121,7 @@ test('search_after goes through all hits, also those of the same time', async ()
     found.push(hit._id);
     after = hit.sort;
   }
-  assert.deepEqual(found, [LOG, O3, O1, O4, O2]);
+  assert.deepEqual(found, [LOG, O1, O3, O2, O4]);
 });
 
 test('sorts by fields and by score, the missing ones last', async () => {
@@ -131,13 +131,13 @@ test('sorts by fields and by score, the missing ones last', async () => {
   const query = { match: { value: 'anna jones' } };
   const answer = await web.request('/orders/_search', { method: 'POST', body: { query, sort: ['_score'] } });
   assert.deepEqual(
-    answer.body.hits.hits.map(({ _id, _score }: { _id: string; _score: number }) => [_id, _score]),
+    answer.body.hits.hits.map(({ _id, _score }: { _id: string; _score: number }) => [_id, _score.toFixed(4)]),
     [
-      [O3, 2],
-      [O1, 1],
+      [O3, '0.6595'],
+      [O1, '0.2136'],
     ],
   );
-  assert.equal(answer.body.hits.max_score, 2);
+  assert.equal(answer.body.hits.max_score, answer.body.hits.hits[0]._score);
 });
 
 test('returns the wanted fields and marks the words that were found', async () => {
@@ -163,7 +163,7 @@ test('returns values of single fields as lists', async () => {
   const [hit] = answer.body.hits.hits;
   assert.deepEqual(hit.fields, {
     tags: ['new', 'gift'],
-    timestamp: [FIRST_MS + 120_000],
+    timestamp: [String(FIRST_MS + 120_000)],
     'value.customer.name': ['Anna Jones'],
   });
   assert.equal(hit._source, undefined);
@@ -209,8 +209,8 @@ test('aggregates', async () => {
   assert.equal(answer.status, 200, JSON.stringify(answer.body));
   const { topics, statuses, times, steps, amounts, groups, annas, names, without } = answer.body.aggregations;
   assert.deepEqual(topics.buckets, [
-    { key: 'orders', doc_count: 4, latest: { value: FIRST_MS + 180_000 } },
-    { key: 'logs', doc_count: 1, latest: { value: FIRST_MS + 30_000 } },
+    { key: 'orders', doc_count: 4, latest: { value: FIRST_MS + 180_000, value_as_string: '2026-03-01T00:03:00.000Z' } },
+    { key: 'logs', doc_count: 1, latest: { value: FIRST_MS + 30_000, value_as_string: '2026-03-01T00:00:30.000Z' } },
   ]);
   assert.deepEqual(
     statuses.buckets.map(({ key }: { key: string }) => key),
@@ -226,8 +226,8 @@ test('aggregates', async () => {
   assert.equal(steps.interval, '1m');
   assert.deepEqual(amounts, { count: 3, min: 7, max: 99, avg: 39.5, sum: 118.5 });
   assert.deepEqual(groups.buckets, [
-    { key: '*-10', to: 10, doc_count: 1 },
-    { key: '10-*', from: 10, doc_count: 2 },
+    { key: '*-10.0', to: 10, doc_count: 1 },
+    { key: '10.0-*', from: 10, doc_count: 2 },
   ]);
   assert.deepEqual(annas, { doc_count: 2, average: { value: 9.75 } });
   assert.deepEqual([names.value, without.doc_count], [3, 2]);

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { namePattern } from '../../../src/web/search/document/name-pattern.ts';
-import { parseDateMath } from '../../../src/web/search/query/dates.ts';
-import { wildcardTest } from '../../../src/web/search/query/exact.ts';
+import { wildcardTest } from '../../../src/web/search/query/patterns.ts';
 import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
+import { parseDateMath } from '../../../src/web/search/time/dates.ts';
 import { fc } from '../../fast-check.ts';
 
 const texts = [
   ['The card was REFUSED, try again', ['the', 'card', 'was', 'refused', 'try', 'again']],
   ['order-42 user_id', ['order', '42', 'user_id']],
-  ['v1.2.3 at 10.0.0.1:9092', ['v1', '2.3', 'at', '10.0.0.1', '9092']],
-  ['anna@example.com', ['anna', 'example', 'com']],
+  ['v1.2.3 at 10.0.0.1:9092', ['v1.2.3', 'at', '10.0.0.1', '9092']],
+  ['anna@example.com', ['anna', 'example.com']],
   ['Stra\u00dfe CAFE\u0301', ['stra\u00dfe', 'caf\u00e9']],
   ['ΟΔΟΣ', ['οδοσ']],
   ['東京 タワー', ['東', '京', 'タワー']],
-  ['– 😀 …', []],
+  ['– 😀 … _', ['😀']],
 ] as const;
 
 for (const [text, words] of texts) {

@@ -26,7 +26,7 @@ export function aggregation<State>(parts: {
   return parts as unknown as Aggregation;
 }
 
-export type NamedAggregations = readonly (readonly [name: string, aggregation: Aggregation])[];
+export type NamedAggregations = readonly (readonly [name: string, aggregation: Aggregation, type: string])[];
 
 /** Several aggregations as one. */
 export class Aggregations {
@@ -43,6 +43,10 @@ export class Aggregations {
 
   get isEmpty(): boolean {
     return this.#all.length === 0;
+  }
+
+  typeOf(name: string): string | undefined {
+    return this.#all.find(([own]) => own === name)?.[2];
   }
 
   start(): unknown[] {
@@ -82,6 +86,11 @@ export class Buckets {
     return this.#within.isPlace;
   }
 
+  /** Of the aggregation within that has this name. */
+  typeOf(name: string): string | undefined {
+    return this.#within.typeOf(name);
+  }
+
   create(): Bucket {
     this.#entries.take();
     return { count: 0, parts: this.#within.start() };
@@ -92,24 +101,29 @@ export class Buckets {
     this.#within.add(bucket.parts, document);
   }
 
+  addTo<Key>(all: Map<Key, Bucket>, key: Key, document: Document): void {
+    this.add(this.#bucketOf(all, key), document);
+  }
+
   merge(into: Bucket, from: Bucket): void {
     into.count += from.count;
     this.#within.merge(into.parts, from.parts);
   }
 
   mergeMaps<Key>(into: Map<Key, Bucket>, from: ReadonlyMap<Key, Bucket>): void {
-    for (const [key, bucket] of from) {
-      let own = into.get(key);
-      if (own === undefined) {
-        own = this.create();
-        into.set(key, own);
-      }
-      this.merge(own, bucket);
-    }
+    for (const [key, bucket] of from) this.merge(this.#bucketOf(into, key), bucket);
   }
 
   finish(bucket: Bucket | undefined): Readonly<Record<string, unknown>> {
     const { count, parts } = bucket ?? this.create();
     return { doc_count: count, ...this.#within.finish(parts) };
+  }
+
+  #bucketOf<Key>(all: Map<Key, Bucket>, key: Key): Bucket {
+    const known = all.get(key);
+    if (known !== undefined) return known;
+    const bucket = this.create();
+    all.set(key, bucket);
+    return bucket;
   }
 }

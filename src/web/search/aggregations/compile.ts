@@ -1,11 +1,15 @@
-import { compileQuery, type QueryContext } from '../query/compile.ts';
+import { compileQuery } from '../query/compile.ts';
+import type { QueryContext } from '../query/context.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { type Aggregation, Aggregations, Buckets, type NamedAggregations } from './aggregation.ts';
+import { autoDateHistogram } from './auto-histogram.ts';
+import { cardinality } from './cardinality.ts';
 import { Entries } from './entries.ts';
-import { autoDateHistogram, dateHistogram, histogram } from './histogram.ts';
-import { cardinality, numericMetrics, valueCount, valueSource } from './metrics.ts';
+import { dateHistogram, histogram } from './histogram.ts';
+import { METRICS } from './metrics.ts';
 import { filter, filters, missing, ranges } from './ranges.ts';
+import { type ValueSource, valueSource } from './source.ts';
 import { terms } from './terms.ts';
 
 const DEPTH_MAX = 5;
@@ -15,37 +19,33 @@ interface Context extends QueryContext {
   readonly entries: Entries;
 }
 
-type Compile = (options: Options, buckets: Buckets, context: QueryContext) => Aggregation;
+type Compile = (options: Options, source: ValueSource, buckets: Buckets, entries: Entries) => Aggregation;
 
 const BUCKETS: Readonly<Record<string, Compile>> = {
-  terms: (options, buckets) => terms(options, buckets),
-  histogram: (options, buckets) => histogram(options, buckets),
-  date_histogram: (options, buckets, { nowMs }) => dateHistogram(options, buckets, nowMs),
-  auto_date_histogram: (options, buckets) => autoDateHistogram(options, buckets),
-  range: (options, buckets, { nowMs }) => ranges('range', options, buckets, nowMs),
-  date_range: (options, buckets, { nowMs }) => ranges('date_range', options, buckets, nowMs),
-  filters: (options, buckets, context) => filters(options, buckets, (query) => compileQuery(query, context)),
-  missing: (options, buckets) => missing(options, buckets),
+  terms,
+  histogram,
+  date_histogram: dateHistogram,
+  auto_date_histogram: autoDateHistogram,
+  range: (options, source, buckets) => ranges(options, source, buckets, false),
+  date_range: (options, source, buckets) => ranges(options, source, buckets, true),
+  missing,
 };
 
-const METRICS: Readonly<Record<string, (options: Options, entries: Entries) => Aggregation>> = {
-  value_count: (options) => valueCount(valueSource(options, 'value_count')),
-  cardinality: (options, entries) => {
-    options.accept('precision_threshold');
-    return cardinality(valueSource(options, 'cardinality'), entries);
+/** Those that are about a field. */
+const OF_FIELD: Readonly<Record<string, Compile>> = {
+  ...BUCKETS,
+  ...METRICS,
+  cardinality: (options, source, _, entries) => {
+    options.accept('precision_threshold', 'execution_hint');
+    return cardinality(source, entries);
   },
-  ...Object.fromEntries(
-    Object.entries(numericMetrics).map(([name, make]) => [
-      name,
-      (options: Options) => make(valueSource(options, name)),
-    ]),
-  ),
 };
 
 /** Compiles `aggs`. Throws SearchError for what is wrong or not supported. */
 export function compileAggregations(given: unknown, context: QueryContext): Aggregations {
   const entries = new Entries();
-  return new Aggregations(compileAll(given, { ...context, entries }, 1), entries);
+  const own = { ...context, scoring: undefined, named: new Map(), entries };
+  return new Aggregations(compileAll(given, own, 1), entries);
 }
 
 function compileAll(given: unknown, context: Context, depth: number): NamedAggregations {
@@ -54,31 +54,39 @@ function compileAll(given: unknown, context: Context, depth: number): NamedAggre
   if (depth > DEPTH_MAX) throw new SearchError(`aggregations may be nested ${DEPTH_MAX} deep`);
   const entries = Object.entries(given);
   if (entries.length > COUNT_MAX) throw new SearchError(`[aggs] may have ${COUNT_MAX} aggregations`);
-  return entries.map(([name, each]) => [name, compileOne(name, each, context, depth)] as const);
+  return entries.map(([name, each]) => {
+    if (!isObject(each)) throw new SearchError(`the aggregation [${name}] must be an object`);
+    const { aggs, aggregations, meta, ...types } = each;
+    const [[type, settings] = ['', undefined], ...more] = Object.entries(types);
+    if (more.length > 0)
+      throw new SearchError(`the aggregation [${name}] must have one type, and not also [${more[0]![0]}]`);
+    if (aggs !== undefined && aggregations !== undefined)
+      throw new SearchError(`the aggregation [${name}] cannot have both [aggs] and [aggregations]`);
+    const within = new Aggregations(compileAll(aggs ?? aggregations, context, depth + 1));
+    const plain = compileOne(name, type, settings, within, context);
+    const finish: Aggregation['finish'] = (state) => ({ meta, ...plain.finish(state) });
+    return [name, meta === undefined ? plain : { ...plain, finish }, type];
+  });
 }
 
-function compileOne(name: string, given: unknown, context: Context, depth: number): Aggregation {
-  if (!isObject(given)) throw new SearchError(`the aggregation [${name}] must be an object`);
-  const { aggs, aggregations, meta: _, ...types } = given;
-  const [[type, settings] = ['', undefined], ...more] = Object.entries(types);
-  if (more.length > 0)
-    throw new SearchError(`the aggregation [${name}] must have one type, and not also [${more[0]![0]}]`);
-  const within = new Aggregations(compileAll(aggs ?? aggregations, context, depth + 1));
+function compileOne(name: string, type: string, given: unknown, within: Aggregations, context: Context): Aggregation {
   const buckets = new Buckets(within, context.entries);
-  if (type === 'filter') return filter(compileQuery(settings, context), buckets);
-  const compileBuckets = Object.hasOwn(BUCKETS, type) ? BUCKETS[type] : undefined;
-  const compileMetric = Object.hasOwn(METRICS, type) ? METRICS[type] : undefined;
-  if (compileBuckets === undefined && compileMetric === undefined) {
-    const known = ['filter', ...Object.keys(BUCKETS), ...Object.keys(METRICS)].join(', ');
+  if (type === 'filter') return filter(compileQuery(given, context), buckets);
+  if (type !== 'filters' && !Object.hasOwn(OF_FIELD, type)) {
+    const known = ['filter', 'filters', ...Object.keys(OF_FIELD)].join(', ');
     throw new SearchError(`unknown aggregation type [${type}] in [${name}]; there are ${known}`);
   }
-  if (compileMetric !== undefined && !within.isEmpty)
+  if (type !== 'filters' && !Object.hasOwn(BUCKETS, type) && !within.isEmpty)
     throw new SearchError(
       `[${type}] in [${name}] cannot have aggregations within it`,
       'aggregation_initialization_exception',
     );
-  const options = new Options(settings, type);
-  const compiled = compileBuckets?.(options, buckets, context) ?? compileMetric!(options, context.entries);
+  const options = new Options(given, type);
+  if (options.has('script')) throw new SearchError(`[${type}] does not support [script]`);
+  const compiled =
+    type === 'filters'
+      ? filters(options, buckets, (query) => compileQuery(query, context))
+      : OF_FIELD[type]!(options, valueSource(options, context.nowMs), buckets, context.entries);
   options.end();
   return compiled;
 }

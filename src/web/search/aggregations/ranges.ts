@@ -1,29 +1,25 @@
 import type { Document } from '../document/document.ts';
-import { findField } from '../document/field.ts';
+import { type Leaf, numberOf } from '../document/values.ts';
 import { type Clause, NO_MATCH } from '../query/clause.ts';
-import { parseDateMath } from '../query/dates.ts';
-import { rangeClause } from '../query/range.ts';
-import { isObject, listOf, Options } from '../request/json-object.ts';
+import { isObject, type JsonObject, listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
+import { noDate } from '../time/date-style.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
+import { doubleText, timeIn, type ValueSource } from './source.ts';
 
 interface Part {
-  readonly clause: Clause;
+  readonly has: (document: Document) => boolean;
+  readonly key: string;
   /** What the answer says about the part besides its documents. */
-  readonly head: Readonly<Record<string, unknown>>;
+  readonly head?: JsonObject;
 }
 
 /** One bucket for each part; a document may be in several. */
-function parted(
-  parts: readonly Part[],
-  buckets: Buckets,
-  finish: (found: readonly object[]) => Readonly<Record<string, unknown>>,
-): Aggregation {
+function parted(parts: readonly Part[], buckets: Buckets, finish: (found: JsonObject[]) => JsonObject): Aggregation {
   return aggregation<Bucket[]>({
     start: () => parts.map(() => buckets.create()),
     add(state, document: Document) {
-      for (let at = 0; at < parts.length; at++)
-        if (parts[at]!.clause.score(document) !== NO_MATCH) buckets.add(state[at]!, document);
+      for (let at = 0; at < parts.length; at++) if (parts[at]!.has(document)) buckets.add(state[at]!, document);
     },
     merge(into, from) {
       for (const [at, bucket] of from.entries()) buckets.merge(into[at]!, bucket);
@@ -33,47 +29,65 @@ function parted(
   });
 }
 
-export function filter(clause: Clause, buckets: Buckets): Aggregation {
-  return parted([{ clause, head: {} }], buckets, ([found]) => ({ ...found }));
+function byKey(parts: readonly Part[], found: readonly JsonObject[]): JsonObject {
+  return Object.fromEntries(found.map((each, at) => [parts[at]!.key, each]));
+}
+
+function single(has: Part['has'], buckets: Buckets): Aggregation {
+  return parted([{ has, key: '' }], buckets, ([found]) => found!);
+}
+
+export function filter({ score }: Clause, buckets: Buckets): Aggregation {
+  return single((document) => score(document) !== NO_MATCH, buckets);
+}
+
+export function missing(_: Options, source: ValueSource, buckets: Buckets): Aggregation {
+  return single((document) => source.leaves(document).length === 0, buckets);
 }
 
 export function filters(options: Options, buckets: Buckets, compile: (query: unknown) => Clause): Aggregation {
   const given = options.any('filters');
-  if (!isObject(given)) throw new SearchError('[filters] needs an object of named queries in [filters]');
-  const names = Object.keys(given);
-  const parts = Object.values(given).map((query) => ({ clause: compile(query), head: {} }));
-  return parted(parts, buckets, (found) => ({
-    buckets: Object.fromEntries(found.map((each, at) => [names[at], each])),
-  }));
-}
-
-export function missing(options: Options, buckets: Buckets): Aggregation {
-  const asked = options.string('field');
-  if (asked === undefined) throw new SearchError('[missing] needs a [field]');
-  const field = findField(asked);
-  const score = (document: Document): number => (field.leaves(document).length === 0 ? 1 : NO_MATCH);
-  return filter({ score, prefilter: { kind: 'all' }, marks: [] }, buckets);
+  if (!isObject(given) && !Array.isArray(given))
+    throw new SearchError('[filters] needs named queries, or a list of queries, in [filters]');
+  const own = Object.entries(given).map(([key, query]): Part => {
+    const { score } = compile(query);
+    return { key, has: (document) => score(document) !== NO_MATCH };
+  });
+  const otherKey = options.string('other_bucket_key');
+  const other: Part = { key: otherKey ?? '_other_', has: (document) => !own.some(({ has }) => has(document)) };
+  const parts = (options.boolean('other_bucket') ?? otherKey !== undefined) ? [...own, other] : own;
+  return parted(parts, buckets, (found) => ({ buckets: Array.isArray(given) ? found : byKey(parts, found) }));
 }
 
 /** From each `from` up to, and without, its `to`. */
-export function ranges(name: 'range' | 'date_range', options: Options, buckets: Buckets, nowMs: number): Aggregation {
-  const asked = options.string('field');
-  if (asked === undefined) throw new SearchError(`[${name}] needs a [field]`);
-  const field = findField(asked);
-  const toMs = (bound: unknown): unknown =>
-    name === 'range' || typeof bound !== 'string' ? bound : parseDateMath(bound, { nowMs });
-  const parts = listOf(options.any('ranges')).map((each): Part => {
+export function ranges(options: Options, source: ValueSource, buckets: Buckets, isOfDates: boolean): Aggregation {
+  const { dates } = source;
+  const isKeyed = options.boolean('keyed') === true;
+  const given = listOf(options.any('ranges')).map((each) => {
     const range = new Options(each, 'ranges');
-    const [from, to] = [toMs(range.any('from') ?? undefined), toMs(range.any('to') ?? undefined)];
-    const key = range.string('key') ?? `${from ?? '*'}-${to ?? '*'}`;
+    const read = { key: range.string('key'), from: range.any('from') ?? undefined, to: range.any('to') ?? undefined };
     range.end();
-    const clause = rangeClause(field, {
-      min: from === undefined ? undefined : { value: from, isIncluded: true },
-      max: to === undefined ? undefined : { value: to, isIncluded: false },
-      nowMs,
-    });
-    return { clause, head: { key, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) } };
+    return read;
   });
-  if (parts.length === 0) throw new SearchError(`[${name}] needs [ranges]`);
-  return parted(parts, buckets, (found) => ({ buckets: found }));
+  if (given.length === 0) throw options.wrong('ranges', 'at least one range');
+  const isNumber = (bound: unknown): boolean => bound === undefined || numberOf(bound as Leaf) !== undefined;
+  const isTime = isOfDates || source.isTime || !given.every(({ from, to }) => isNumber(from) && isNumber(to));
+  const limitOf = (bound: unknown, open: number): number => {
+    if (bound === undefined) return open;
+    const limit = isTime ? dates.read(bound) : Number(bound);
+    if (limit === undefined) throw noDate(bound, dates);
+    return limit;
+  };
+  const textOf = (limit: number): string => (Number.isFinite(limit) ? (isTime ? dates.print : doubleText)(limit) : '*');
+  const headOf = (name: string, limit: number): JsonObject =>
+    Number.isFinite(limit) ? { [name]: limit, ...(isTime && { [`${name}_as_string`]: textOf(limit) }) } : {};
+  const parts = given
+    .map(({ key, from, to }) => ({ key, from: limitOf(from, -Infinity), to: limitOf(to, Infinity) }))
+    .sort((a, b) => a.from - b.from || a.to - b.to || 0)
+    .map(({ from, to, key = `${textOf(from)}-${textOf(to)}` }): Part => {
+      const isWithin = (value: number | undefined): boolean => value !== undefined && value >= from && value < to;
+      const head = { ...(!isKeyed && { key }), ...headOf('from', from), ...headOf('to', to) };
+      return { key, head, has: (document) => source.leaves(document).some((leaf) => isWithin(timeIn(leaf))) };
+    });
+  return parted(parts, buckets, (found) => ({ buckets: isKeyed ? byKey(parts, found) : found }));
 }

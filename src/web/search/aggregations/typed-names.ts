@@ -30,6 +30,6 @@ function bucketsWithTypes(result: JsonObject, within: unknown): JsonObject {
 function typeName(type: string, { buckets }: JsonObject): string {
   if (type !== 'terms' || !Array.isArray(buckets)) return type;
   const keys = buckets.map(({ key }) => key as unknown);
-  if (keys.length === 0 || keys.some((key) => typeof key !== 'number')) return 'sterms';
-  return keys.every(Number.isInteger) ? 'lterms' : 'dterms';
+  if (keys.length === 0 || keys.some((key) => typeof key === 'string')) return 'sterms';
+  return keys.every((key) => typeof key === 'bigint' || Number.isInteger(key)) ? 'lterms' : 'dterms';
 }

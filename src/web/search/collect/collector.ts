@@ -15,6 +15,8 @@ export interface FoundHit extends Ranked {
   readonly source: string | undefined;
   readonly fields: string | undefined;
   readonly highlight: string | undefined;
+  /** Names of the queries that it matches. */
+  readonly matched: readonly string[];
 }
 
 /** What one thread has found. Can be sent to others, and merged. */
@@ -55,8 +57,9 @@ export class Collector {
   /** Returns whether the document matches. */
   add(document: Document): boolean {
     const { clause, minScore } = this.#request;
-    const score = clause.score(document);
-    if (score === NO_MATCH || score < minScore) return false;
+    // Elasticsearch's scores have 32 bits; this also makes sums equal that were added in another order.
+    const score = Math.fround(clause.score(document));
+    if (score === NO_MATCH || score < Math.fround(minScore)) return false;
     this.count(document, score);
     return true;
   }
@@ -110,7 +113,7 @@ export class Collector {
     if (known !== undefined) return known;
     const document = read(found);
     if (document === undefined) return undefined;
-    const { source: filter, fields, highlight } = this.#request;
+    const { source: filter, fields, highlight, named } = this.#request;
     const source = filter(document);
     const single = fields?.(document);
     const marked = highlight?.(document);
@@ -119,6 +122,7 @@ export class Collector {
       source: source === undefined ? undefined : toJson(source),
       fields: single === undefined ? undefined : toJson(single),
       highlight: marked === undefined ? undefined : JSON.stringify(marked),
+      matched: [...named].filter(([, { score }]) => score(document) !== NO_MATCH).map(([name]) => name),
     };
     this.#rendered.set(found, hit);
     return hit;
@@ -177,7 +181,7 @@ function isAfter({ sort, after }: Pick<SearchRequest, 'sort' | 'after'>, entry: 
   const order = compareValues(sort.keys, after!.sort, entry.sort);
   if (order !== 0 || after!.id === undefined) return order < 0;
   const place = placeOf(after!.id);
-  return place !== undefined && comparePlaces(place, entry) < 0;
+  return place !== undefined && comparePlaces(sort, place, entry) < 0;
 }
 
 /** Joins what several threads have found. */

@@ -46,8 +46,16 @@ function document(
   value: Decoded,
 ): Document {
   const hasBytes = !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format);
-  const place = { topic, partition, offset, timestamp };
-  return { ...place, key: key.value, value: value.value, headers: headersOf(headers), hasBytes };
+  return {
+    topic,
+    partition,
+    offset,
+    timestamp,
+    key: key.value,
+    value: value.value,
+    headers: headersOf(headers),
+    hasBytes,
+  };
 }
 
 /** A document that may outlive the buffer it was read from. */

@@ -1,6 +1,6 @@
-import type { Document, Place } from './document.ts';
+import { type Document, idOf, type Place } from './document.ts';
 import { type NameTest, namePattern } from './name-pattern.ts';
-import { eachLeaf, isLeaf, type Leaf } from './values.ts';
+import { dateOf, eachLeaf, isLeaf, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;
@@ -15,6 +15,16 @@ export interface Field {
   readonly isKeyword: boolean;
   /** Set if the field is part of the place of the record. */
   readonly place?: PlaceField;
+  /** Part of key, value or headers, whose words an index has. */
+  readonly isContent: boolean;
+  /** Its numbers are times, in milliseconds. */
+  readonly isTime: boolean;
+  /** See {@link singleField}. */
+  readonly isSingle: boolean;
+  /** Patterns are compared with its words, and not with whole values. */
+  readonly hasOnlyWords: boolean;
+  /** Whether the field with this full name is part of it. */
+  readonly covers: NameTest;
   leaves(document: Document): readonly Leaf[];
 }
 
@@ -27,37 +37,80 @@ const PLACES: ReadonlyMap<string, PlaceField> = new Map([
   ['_offset', 'offset'],
   ['offset', 'offset'],
   ['_timestamp', 'timestamp'],
-  ['@timestamp', 'timestamp'],
   ['timestamp', 'timestamp'],
 ]);
 const ROOT = /^_?(key|value|headers)(?=\.|$)/;
 const KEYWORD = '.keyword';
+/** Longer text has no `.keyword` in Elasticsearch, so a pattern for fields must not score it twice. */
+const KEYWORD_LENGTH_MAX = 256;
 const EVERYTHING = new Set(['', '*', '_all']);
+const EVENT_TIME = '@timestamp';
+const NO_LEAVES: readonly Leaf[] = [];
 
 export function findField(asked: string): Field {
   const place = PLACES.get(asked);
   if (place !== undefined)
-    return { asked, name: place, place, isKeyword: true, leaves: (document) => [document[place]] };
+    return { ...recordField(asked, place, (document) => [document[place]]), place, isTime: place === 'timestamp' };
+  if (asked === '_id') return recordField(asked, asked, (document) => [idOf(document)]);
+  if (asked === EVENT_TIME) return { ...recordField(asked, asked, eventTime), isKeyword: false, isTime: true };
   // As in Elasticsearch's usual mapping, where a text field has a second form for whole values.
   const isKeyword = asked.length > KEYWORD.length && asked.endsWith(KEYWORD);
   const plain = isKeyword ? asked.slice(0, -KEYWORD.length) : asked;
-  if (EVERYTHING.has(plain)) return { asked, name: '*', isKeyword, leaves: allLeaves };
-  const name = ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`;
-  if (name.includes('*')) return { asked, name, isKeyword, leaves: matchingLeaves(namePattern(name, true)) };
+  const name = EVERYTHING.has(plain) ? '*' : ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`;
+  const covers = coverTest(name);
+  const leaves = name === '*' ? allLeaves : name.includes('*') ? matchingLeaves(covers) : leavesBelow(name);
+  return { ...CONTENT, asked, name, isKeyword, covers, leaves };
+}
+
+/** One of the fields that a pattern stands for, without those below it. */
+export function singleField(name: string, isKeyword: boolean): Field {
+  const covers: NameTest = (other) => other === name;
+  const all: Field['leaves'] = (document) => leavesByName(document).get(name) ?? NO_LEAVES;
+  const isShort = (leaf: Leaf): boolean => typeof leaf === 'string' && leaf.length <= KEYWORD_LENGTH_MAX;
+  const leaves: Field['leaves'] = isKeyword ? (document) => all(document).filter(isShort) : all;
+  return { ...CONTENT, asked: name, name, isKeyword, isSingle: true, hasOnlyWords: !isKeyword, covers, leaves };
+}
+
+const CONTENT = { isContent: true, isTime: false, isSingle: false, hasOnlyWords: false } as const;
+
+function recordField(asked: string, name: string, leaves: Field['leaves']): Field {
+  return { ...CONTENT, asked, name, isKeyword: true, isContent: false, covers: () => false, leaves };
+}
+
+const ownEventTime = leavesBelow(`value.${EVENT_TIME}`);
+
+/** Log shippers put the time of the event into the value. Without it, that of the record counts. */
+function eventTime(document: Document): readonly Leaf[] {
+  const own = ownEventTime(document);
+  return own.length === 0 ? [document.timestamp] : own.map((leaf) => dateOf(leaf) ?? leaf);
+}
+
+/** Tests whether a full name is at or below the field with this one. */
+export function coverTest(name: string): NameTest {
+  return name === '*' ? () => true : namePattern(name, true);
+}
+
+function leavesBelow(name: string): Field['leaves'] {
   const parts = name.split('.');
-  const read = (document: Document): readonly Leaf[] => {
+  return (document) => {
     const found: Leaf[] = [];
     descend(document, parts, 0, found);
     return found;
   };
-  return { asked, name, isKeyword, leaves: read };
 }
 
-/** Whether the field named `name` is at or below `field`. */
-export function covers(field: Pick<Field, 'name'>, name: string): boolean {
-  if (field.name === '*') return true;
-  if (field.name.includes('*')) return namePattern(field.name, true)(name);
-  return name === field.name || name.startsWith(`${field.name}.`);
+let groupedDocument: Document | undefined;
+let grouped = new Map<string, Leaf[]>();
+
+/** The leaves of a document by the full names of their fields. All clauses ask for the same document one after the other. */
+export function leavesByName(document: Document): ReadonlyMap<string, readonly Leaf[]> {
+  if (document === groupedDocument) return grouped;
+  groupedDocument = document;
+  grouped = new Map();
+  eachNamedLeaf(document, (name, leaf) => {
+    if (grouped.get(name)?.push(leaf) === undefined) grouped.set(name, [leaf]);
+  });
+  return grouped;
 }
 
 /** A name may itself contain points: `{"a.b": 1}` and `{"a": {"b": 1}}` both have a.b. */

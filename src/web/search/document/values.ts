@@ -1,13 +1,19 @@
 import { Decimal } from '../../decoding/index.ts';
-import { normalText, wordsOf } from '../text/words.ts';
+import { wordsOf } from '../text/words.ts';
+import { parseDate } from '../time/dates.ts';
 
 /** A single value in a document: neither a list nor an object, nor null. */
 export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;
 
-/** What a leaf is in sorting and aggregations: plain data, which can be sent between threads. */
-export type Scalar = string | number | boolean;
+/** What a leaf is in sorting and aggregations: plain data, which can be sent between threads. Only integers beyond 2^53 are bigint. */
+export type Scalar = string | number | bigint | boolean;
 
 const NUMERIC = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+const NO_WORDS: readonly string[] = [];
+
+/** Before numbers and booleans, and before the milliseconds of dates, in the index. No word of a text has these signs. */
+export const VALUE_MARK = '\u00a4';
+export const DATE_MARK = '\u00a7';
 
 /** Calls `visit` for each leaf in a decoded value. Decoders limit the depth. */
 export function eachLeaf(value: unknown, visit: (leaf: Leaf) => void): void {
@@ -20,23 +26,53 @@ export function isLeaf(value: NonNullable<unknown>): value is Leaf {
   return typeof value !== 'object' || value instanceof Uint8Array || value instanceof Decimal;
 }
 
-/** A number is one word, with its sign. */
-export function wordsOfLeaf(leaf: Leaf): readonly string[] {
-  if (typeof leaf === 'string') return wordsOf(leaf);
-  return leaf instanceof Uint8Array ? [] : [String(leaf)];
+/** The time of text that is a date with at least a day. */
+export function dateOf(leaf: Leaf): number | undefined {
+  if (typeof leaf !== 'string' || leaf.length < 10 || leaf.length > 36) return undefined;
+  const sign = leaf.charCodeAt(4);
+  return (sign === 0x2d || sign === 0x2f) && leaf.charCodeAt(7) === sign ? parseDate(leaf) : undefined;
 }
 
-/** The words to look for when a request asks for this text: a number finds numbers. */
-export function askedWords(text: string): readonly string[] {
-  const words = wordsOf(text);
-  if (!NUMERIC.test(text) || words[0] === text) return words;
-  return [String(exactly(text))];
+/** Text has words; dates have none. `2026-01-31 12:00:00` is both, since Elasticsearch takes it for text. */
+export function isText(leaf: Leaf): leaf is string {
+  return typeof leaf === 'string' && (dateOf(leaf) === undefined || (leaf[4] === '-' && leaf[10] === ' '));
+}
+
+export function wordsOfLeaf(leaf: Leaf): readonly string[] {
+  return isText(leaf) ? wordsOf(leaf) : NO_WORDS;
+}
+
+/** The one word that stands for a number or a boolean, the same however it is written. */
+export function valueWord(leaf: Exclude<Leaf, string | Uint8Array>): string {
+  return VALUE_MARK + (leaf instanceof Decimal ? numberText(leaf.text) : String(leaf));
+}
+
+/** The word of the number or boolean that a request writes, if it is one. */
+export function askedValueWord(text: string): string | undefined {
+  if (text === 'true' || text === 'false') return VALUE_MARK + text;
+  return NUMERIC.test(text) ? VALUE_MARK + numberText(text) : undefined;
+}
+
+function numberText(text: string): string {
+  const short = withoutZeros(text);
+  const number = exactly(short);
+  const hasMoreDigits =
+    typeof number === 'number' && short.length > String(number).length && /^[^e]{18,}$/i.test(short);
+  return hasMoreDigits ? short : String(number);
+}
+
+function withoutZeros(text: string): string {
+  if (!/^-?\d+\.\d+$/.test(text)) return text;
+  let end = text.length;
+  while (text[end - 1] === '0') end--;
+  return text.slice(0, text[end - 1] === '.' ? end - 1 : end);
 }
 
 /** The number that a leaf is, or that its text writes. Undefined for anything else. */
 export function numberOf(leaf: Leaf): number | bigint | undefined {
-  if (typeof leaf === 'number' || typeof leaf === 'bigint') return leaf;
-  if (leaf instanceof Decimal) return leaf.valueOf();
+  if (typeof leaf === 'number') return leaf;
+  if (typeof leaf === 'bigint') return Number.isSafeInteger(Number(leaf)) ? Number(leaf) : leaf;
+  if (leaf instanceof Decimal) return exactly(withoutZeros(leaf.text));
   return typeof leaf === 'string' && NUMERIC.test(leaf) ? exactly(leaf) : undefined;
 }
 
@@ -47,21 +83,27 @@ function exactly(text: string): number | bigint {
 
 /** Text for comparisons of whole values; undefined for bytes. */
 export function textOf(leaf: Leaf): string | undefined {
-  if (typeof leaf === 'string') return normalText(leaf);
   return leaf instanceof Uint8Array ? undefined : String(leaf);
 }
 
 export function scalarOf(leaf: Leaf): Scalar | undefined {
-  if (typeof leaf === 'string' || typeof leaf === 'number' || typeof leaf === 'boolean') return leaf;
-  return leaf instanceof Uint8Array ? undefined : Number(leaf);
+  return typeof leaf === 'string' || typeof leaf === 'boolean' ? leaf : numberOf(leaf);
 }
 
 /** Orders numbers before text, and false before true. */
 export function compareScalars(a: Scalar, b: Scalar): number {
-  if (typeof a === typeof b) return a < b ? -1 : a > b ? 1 : 0;
-  return rank(a) - rank(b);
+  if (typeof a === 'string' && typeof b === 'string') return compareTexts(a, b);
+  return rank(a) - rank(b) || (a < b ? -1 : a > b ? 1 : 0);
+}
+
+/** By code points, as the bytes of UTF-8 are ordered. `<` puts emoji before the characters from U+E000 on. */
+export function compareTexts(a: string, b: string): number {
+  if (a === b) return 0;
+  let at = 0;
+  while (a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
 }
 
 function rank(value: Scalar): number {
-  return typeof value === 'number' ? 0 : typeof value === 'boolean' ? 1 : 2;
+  return typeof value === 'string' ? 2 : typeof value === 'boolean' ? 1 : 0;
 }

@@ -1,6 +1,8 @@
+import { toJson } from '../../decoding/index.ts';
 import { withTypes } from '../aggregations/typed-names.ts';
 import type { Findings, FoundHit } from '../collect/collector.ts';
 import { idOf } from '../document/document.ts';
+import type { SearchRequest } from '../request/search-request.ts';
 import type { RunningSearch } from './running-search.ts';
 
 /**
@@ -16,24 +18,29 @@ export function answerOf(
   const { request, failures, partitions, isTimedOut } = search;
   const findings = search.findings();
   const { from, size, hasScores, aggregations } = request;
-  const hits = findings.hits.slice(from, from + size).map((hit) => hitText(hit, hasScores, hasTexts));
+  const hits = findings.hits.slice(from, from + size).map((hit) => hitText(hit, request, hasTexts));
   const parts = [
     `"took":${Math.round(tookMs)}`,
     `"timed_out":${isTimedOut}`,
+    ...(request.countLimit === 'terminate_after' ? [`"terminated_early":${!search.isComplete}`] : []),
     `"_shards":${JSON.stringify(shardsOf(partitions, failures))}`,
-    `"hits":{${request.hasTotal ? `"total":${totalText(search, findings)},` : ''}"max_score":${scoreText(findings.scoreMax, hasScores && findings.total > 0)},"hits":[${hits.join(',')}]}`,
+    `"hits":{${totalText(search, findings)}"max_score":${scoreText(findings.scoreMax, hasScores && findings.total > 0)},"hits":[${hits.join(',')}]}`,
   ];
   if (!aggregations.isEmpty) {
     const finished = withTypes(aggregations.finish(findings.aggregations), request.typedAggregations);
-    parts.push(`"aggregations":${JSON.stringify(finished)}`);
+    parts.push(`"aggregations":${toJson(finished)}`);
   }
   for (const [name, value] of Object.entries(more)) parts.push(`${JSON.stringify(name)}:${JSON.stringify(value)}`);
   return `{${parts.join(',')}}`;
 }
 
 /** The total is exact if everything was searched, and otherwise what was found until then. */
-function totalText({ isComplete }: RunningSearch, { total }: Findings): string {
-  return `{"value":${total},"relation":"${isComplete ? 'eq' : 'gte'}"}`;
+function totalText({ isComplete, request }: RunningSearch, { total }: Findings): string {
+  const { hasTotal, hasPlainTotal, countLimit, countMax } = request;
+  if (hasPlainTotal) return `"total":${hasTotal ? total : -1},`;
+  if (!hasTotal) return '';
+  const value = countLimit === 'track_total_hits' ? Math.min(total, countMax) : total;
+  return `"total":{"value":${value},"relation":"${isComplete && value === total ? 'eq' : 'gte'}"},`;
 }
 
 function scoreText(score: number, isShown: boolean): string {
@@ -41,7 +48,7 @@ function scoreText(score: number, isShown: boolean): string {
 }
 
 /** `sort` ends with the id, so that search_after loses no record that has the same time as others. */
-function hitText(hit: FoundHit, hasScores: boolean, hasTexts: boolean): string {
+function hitText(hit: FoundHit, { hasScores, sort }: SearchRequest, hasTexts: boolean): string {
   const id = idOf(hit);
   const parts = [
     `"_index":${JSON.stringify(hit.topic)}`,
@@ -51,7 +58,8 @@ function hitText(hit: FoundHit, hasScores: boolean, hasTexts: boolean): string {
   if (hit.source !== undefined) parts.push(`"_source":${hasTexts ? JSON.stringify(hit.source) : hit.source}`);
   if (hit.fields !== undefined) parts.push(`"fields":${hit.fields}`);
   if (hit.highlight !== undefined) parts.push(`"highlight":${hit.highlight}`);
-  parts.push(`"sort":${JSON.stringify([...hit.sort, id])}`);
+  if (hit.matched.length > 0) parts.push(`"matched_queries":${JSON.stringify(hit.matched)}`);
+  parts.push(`"sort":${toJson([...sort.keys.map(({ shown }, at) => shown(hit.sort[at]!)), id])}`);
   return `{${parts.join(',')}}`;
 }
 

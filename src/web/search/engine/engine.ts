@@ -3,7 +3,8 @@ import { toJson } from '../../decoding/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
 import { answerOf } from './answer.ts';
-import { RunningSearch, type SearchIndex } from './running-search.ts';
+import { RunningSearch } from './running-search.ts';
+import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, type TopicChoice, withRecords } from './topics.ts';
 
 /** Searches at the same time; more are refused, as Elasticsearch does. */
@@ -72,6 +73,11 @@ export class SearchEngine {
   ): Promise<string> {
     const search = await this.prepare(services, expression, body, choice);
     await this.run(search, signal);
+    const { failures, isTimedOut } = search.running;
+    if (choice?.needsAll === true && (isTimedOut || failures.length > 0)) {
+      const reason = failures[0]?.error.message ?? 'the time is up';
+      throw new SearchError(`the answer would be incomplete: ${reason}`, 'search_phase_execution_exception', 503);
+    }
     return answerOf(search.running, performance.now() - search.startMs);
   }
 }

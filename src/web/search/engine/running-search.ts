@@ -1,40 +1,19 @@
 import { workerFile } from '../../../base/index.ts';
-import { type ClusterAddress, KafkaError } from '../../../client/index.ts';
+import { KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { resolveRange, Scanner, type ScanRange } from '../../scan/index.ts';
+import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
 import { type Findings, mergeFindings, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
+import type { SearchIndex } from './search-index.ts';
+import { topicStatistics } from './topic-statistics.ts';
 
 /** Topics that one search looks through at the same time. */
 const TOPICS_AT_ONCE = 3;
 /** Characters of the best hits of all topics, which are kept until the search ends. */
 const KEPT_LENGTH_MAX = 128 * 1024 * 1024;
-
-/** What an index contributes: findings in the ranges that it knows completely. */
-export interface IndexAnswer {
-  readonly findings: readonly Findings[];
-  /** Offsets that it has not answered for. */
-  readonly rest: readonly ScanRange[];
-  /** Records that it has answered for. */
-  readonly records: number;
-  /** False: there are more matches than were counted. */
-  readonly isComplete: boolean;
-}
-
-/** A search in one topic, by a user who may read it. */
-export interface IndexQuery {
-  readonly task: SearchTask;
-  readonly topicId: string;
-  readonly address: ClusterAddress;
-}
-
-export interface SearchIndex {
-  /** Undefined if there is no index of this topic here. */
-  lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
-}
 
 export interface SearchProgress {
   /** Records that were looked at, or left out because they cannot match, of `totalRecords`. */
@@ -113,7 +92,8 @@ export class RunningSearch {
       clearTimeout(timer);
     }
     this.isComplete = !either.aborted && !this.#isCut && this.failures.length === 0;
-    if (this.failures.length > 0 && this.failures.length === this.#topics.size) throw this.failures[0]!.error;
+    const refused = this.failures.filter(({ error }) => error instanceof KafkaError);
+    if (refused.length > 0 && refused.length === this.#topics.size) throw refused[0]!.error;
   }
 
   /** What was found so far. */
@@ -148,12 +128,13 @@ export class RunningSearch {
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     const ranges = await this.#ranges(topic);
-    const task = { ...this.#task, topic };
     const countOf = (all: readonly ScanRange[]): number => all.reduce((sum, { from, to }) => sum + to - from, 0);
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
     let state: TopicState = { indexed: [], scanned: [], progress, reachedMs: undefined };
     this.#states.set(topic, state);
+    const task = await this.#taskOf(topic, signal);
+    if (signal.aborted) return;
     const search = { task, topicId: this.#topics.get(topic)!, address: this.#services.node.facts.kafka };
     const answer = await this.#index?.lookUp(search, ranges, signal);
     if (answer !== undefined) {
@@ -172,7 +153,8 @@ export class RunningSearch {
         { topic, ranges: round, order, matcher, hitsMax: Number.POSITIVE_INFINITY },
         signal,
       )) {
-        const { scannedRecords, scannedBytes, place } = event.progress;
+        const { scannedRecords, scannedBytes, place, unreadable } = event.progress;
+        if (unreadable !== undefined) this.#noteUnreadable(topic, unreadable);
         state = {
           ...before,
           scanned: [...before.scanned, ...((event.summaries ?? []) as readonly Findings[])],
@@ -188,6 +170,19 @@ export class RunningSearch {
       }
     }
     this.#states.set(topic, { ...state, reachedMs: undefined });
+  }
+
+  /** The other records are searched, but the answer must not look complete. */
+  #noteUnreadable(topic: string, { partition, offset, reason }: NonNullable<ScanProgress['unreadable']>): void {
+    const message = `the batch at offset ${offset} of partition ${partition} cannot be read and was left out: ${reason}`;
+    if (!this.failures.some((failure) => failure.topic === topic))
+      this.failures.push({ topic, error: new Error(message) });
+  }
+
+  async #taskOf(topic: string, signal: AbortSignal): Promise<SearchTask> {
+    const task = { ...this.#task, topic };
+    if (this.request.wanted.isEmpty) return task;
+    return { ...task, statistics: await topicStatistics(this.#services.kafka, this.#scanner, task, signal) };
   }
 
   /** The offsets at which a match can be. */

@@ -15,6 +15,10 @@ import { SearchError } from '../request/search-error.ts';
 export interface TopicChoice {
   /** A name that does not exist is left out instead of refused. */
   readonly ignoresUnavailable?: boolean | undefined;
+  /** It is an error if no topic is left. */
+  readonly needsTopic?: boolean;
+  /** It is an error if a search gets no answer for one of the topics. */
+  readonly needsAll?: boolean;
   /** Patterns leave out topics that the user may not read, and names of such topics are refused. An index has no ACLs. */
   readonly needsRead?: boolean;
 }
@@ -27,6 +31,16 @@ export async function chosenTopics(
   kafka: KafkaClient,
   expression: string,
   choice: TopicChoice = {},
+): Promise<readonly MetadataResponseTopic[]> {
+  const topics = await namedTopics(kafka, expression, choice);
+  if (topics.length === 0 && choice.needsTopic === true) throw unknownIndex(expression);
+  return topics;
+}
+
+async function namedTopics(
+  kafka: KafkaClient,
+  expression: string,
+  choice: TopicChoice,
 ): Promise<readonly MetadataResponseTopic[]> {
   const parts = expression
     .split(',')

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
 /** Raised when the tables or the words in them change: index files of another format are made anew from the log. */
-export const FORMAT = 2;
+export const FORMAT = 3;
 /** An index file whose records name more schemas is not used, because each search would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;
 /** Fields of documents that have a column of their own in an index file. The last column has the words of all others. */

@@ -54,7 +54,8 @@ class IndexSearch {
     this.#damaged = damaged;
     this.#lookUp = lookUp;
     this.#tools = tools;
-    this.#request = compileRequest(parseBody(lookUp.task.body), lookUp.task.nowMs);
+    const { body, nowMs, statistics } = lookUp.task;
+    this.#request = compileRequest(parseBody(body), nowMs, statistics);
     this.#collector = new Collector(this.#request);
     const { clause, sort, aggregations, hasScores } = this.#request;
     this.#needsRecords = hasScores || !aggregations.isPlace || !sort.keys.every(({ isPlace }) => isPlace);

@@ -1,22 +1,40 @@
-import { type Leaf, wordsOfLeaf } from '../document/values.ts';
+import { DATE_MARK, dateOf, isText, type Leaf, valueWord } from '../document/values.ts';
+import { wordsOf } from '../text/words.ts';
 
 /** Between two leaves of a field, so that no phrase goes from one to the other. No word contains it. */
 const BORDER = ' \u00a6 ';
 
 /** SQLite splits other text into the same words as `wordsOf`, without help. */
-const NEEDS_HELP = /[^\0-\x7f]|\w{256}|\d\.\d/;
+const NEEDS_HELP = /[^\0-\x7f]|\w[.:',;]\w|\b_/;
+const LONG_WORD = /\w{256}/;
 
-/** Characters of words that SQLite would split at. It keeps everything that is not ASCII. */
-const ENCODED: Readonly<Record<string, string>> = { '.': '\u00b7', '-': '\u2010', '+': '\u2a01' };
+/** Characters of words that SQLite would split at. It keeps everything that is not ASCII, and no word has these signs. */
+const ENCODED: Readonly<Record<string, string>> = {
+  '.': '\u00a8',
+  ':': '\u00af',
+  "'": '\u00b4',
+  ',': '\u00b8',
+  ';': '\u00ac',
+  '-': '\u00b1',
+  '+': '\u00d7',
+};
 
 export function encodeWord(word: string): string {
-  return word.replace(/[.+-]/g, (character) => ENCODED[character]!);
+  return word.replace(/[.:',;+-]/g, (character) => ENCODED[character]!);
 }
 
 /** The text of a leaf for the index. */
 export function indexText(leaf: Leaf): string {
-  if (typeof leaf === 'string' && !NEEDS_HELP.test(leaf)) return leaf;
-  return wordsOfLeaf(leaf).map(encodeWord).join(' ');
+  if (typeof leaf !== 'string') return leaf instanceof Uint8Array ? '' : encodeWord(valueWord(leaf));
+  const ms = dateOf(leaf);
+  if (ms === undefined) return textWords(leaf);
+  const date = encodeWord(DATE_MARK + ms);
+  return isText(leaf) ? `${textWords(leaf)} ${date}` : date;
+}
+
+function textWords(text: string): string {
+  const isPlain = !NEEDS_HELP.test(text) && (text.length < 256 || !LONG_WORD.test(text));
+  return isPlain ? text : encodeWord(wordsOf(text).join(' '));
 }
 
 export function joinTexts(before: string | null | undefined, text: string): string {

@@ -1,4 +1,4 @@
-import { covers } from '../document/field.ts';
+import { coverTest } from '../document/field.ts';
 import type { Prefilter } from '../query/prefilter.ts';
 import { NAMED_COLUMNS, REST_COLUMN } from './index-file.ts';
 import { encodeWord } from './index-words.ts';
@@ -14,6 +14,9 @@ export interface Expression {
 }
 
 type Partial = { readonly match: string | null | undefined; readonly isExact: boolean };
+
+/** With more brackets within each other FTS5 gives an error, and the file would be taken for damaged. */
+const DEPTH_MAX = 20;
 
 /** Translates a prefilter for an index file with these fields. */
 export function expressionOf(prefilter: Prefilter, names: readonly string[]): Expression {
@@ -38,7 +41,8 @@ export function expressionOf(prefilter: Prefilter, names: readonly string[]): Ex
   return { match, exclude: excluded.length === 0 ? undefined : excluded.join(' OR '), isExact: isExact && areExact };
 }
 
-function translate(prefilter: Prefilter, names: readonly string[]): Partial {
+function translate(prefilter: Prefilter, names: readonly string[], depth = 0): Partial {
+  if (depth > DEPTH_MAX) return { match: null, isExact: false };
   switch (prefilter.kind) {
     case 'all':
       return { match: null, isExact: true };
@@ -50,10 +54,10 @@ function translate(prefilter: Prefilter, names: readonly string[]): Partial {
     case 'or':
       return joined(
         prefilter.kind,
-        prefilter.of.map((each) => translate(each, names)),
+        prefilter.of.map((each) => translate(each, names, depth + 1)),
       );
     case 'maybe':
-      return { ...translate(prefilter.of, names), isExact: false };
+      return { ...translate(prefilter.of, names, depth), isExact: false };
     default:
       return { match: null, isExact: false };
   }
@@ -63,7 +67,8 @@ function translate(prefilter: Prefilter, names: readonly string[]): Partial {
 function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, names: readonly string[]): Partial {
   const phrase = `"${all.map((word) => encodeWord(word).replaceAll('"', '')).join(' ')}"${isPrefix ? ' *' : ''}`;
   if (field === '*') return { match: phrase, isExact: true };
-  const columns = names.flatMap((name, at) => (covers({ name: field }, name) ? [`c${at}`] : []));
+  const covers = coverTest(field);
+  const columns = names.flatMap((name, at) => (covers(name) ? [`c${at}`] : []));
   // Any field can be among those that share the last column.
   const hasRest = names.length >= NAMED_COLUMNS;
   if (hasRest) columns.push(REST_COLUMN);

@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { Channel, workerFile } from '../../../base/index.ts';
 import { type SearchablePartition, schemaMethods, type WebHost } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import type { IndexAnswer, IndexQuery, SearchIndex } from '../engine/running-search.ts';
+import type { IndexAnswer, IndexQuery, SearchIndex } from '../engine/search-index.ts';
 import type {
   FromIndexer,
   HostMethods,

@@ -9,6 +9,8 @@ export const NO_MATCH = -1;
 export interface Mark {
   readonly field: Field;
   readonly isMarked: (word: string) => boolean;
+  /** Whole values to highlight. */
+  readonly isWhole?: (text: string) => boolean;
 }
 
 /** A compiled query, or a part of one. */
@@ -17,6 +19,8 @@ export interface Clause {
   readonly score: (document: Document) => number;
   readonly prefilter: Prefilter;
   readonly marks: readonly Mark[];
+  /** The same with this `minimum_should_match`, if it is a list of clauses. */
+  readonly withMinimum?: (minimum: string) => Clause;
 }
 
 export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, marks: [] };
@@ -41,5 +45,9 @@ export function boosted(clause: Clause, boost: number): Clause {
     const plain = clause.score(document);
     return plain === NO_MATCH ? NO_MATCH : plain * boost;
   };
-  return { ...clause, score };
+  return { score, prefilter: clause.prefilter, marks: clause.marks };
+}
+
+export function withMinimum(clause: Clause, minimum: string | undefined): Clause {
+  return minimum === undefined ? clause : (clause.withMinimum?.(minimum) ?? clause);
 }

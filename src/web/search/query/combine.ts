@@ -3,13 +3,13 @@ import { SearchError } from '../request/search-error.ts';
 import { type Clause, everything, NO_MATCH, NOTHING } from './clause.ts';
 import { ALL, and, maybe, not, or } from './prefilter.ts';
 
-/** All of the clauses must match; scores add up. */
-export function allOf(clauses: readonly Clause[]): Clause {
-  return clauses.length === 1 ? clauses[0]! : atLeast(clauses, clauses.length);
+/** All of the clauses must match, or one of them; scores add up. */
+export function listClause(clauses: readonly Clause[], isAnd: boolean): Clause {
+  return clauses.length === 1 ? clauses[0]! : boolClause(isAnd ? { must: clauses } : { should: clauses });
 }
 
 /** At least `min` of the clauses must match; scores of all that do add up. */
-export function atLeast(clauses: readonly Clause[], min: number): Clause {
+function atLeast(clauses: readonly Clause[], min: number): Clause {
   if (min > clauses.length) return NOTHING;
   if (clauses.length === 1 && min === 1) return clauses[0]!;
   const score = (document: Document): number => {
@@ -53,18 +53,22 @@ export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
 }
 
 export interface BoolParts {
-  readonly must: readonly Clause[];
+  readonly must?: readonly Clause[];
   /** As `must`, without a score. */
-  readonly filter: readonly Clause[];
-  readonly should: readonly Clause[];
-  readonly mustNot: readonly Clause[];
+  readonly filter?: readonly Clause[];
+  readonly should?: readonly Clause[];
+  readonly mustNot?: readonly Clause[];
   /** How many of `should` must match. */
-  readonly shouldMin: number;
+  readonly minimum?: string | undefined;
 }
 
-export function boolClause({ must, filter, should, mustNot, shouldMin }: BoolParts): Clause {
-  const required = [...must, ...filter, ...mustNot];
-  if (required.length + should.length === 0) return everything();
+export function boolClause(parts: BoolParts): Clause {
+  const { must = [], filter = [], should = [], mustNot = [], minimum } = parts;
+  if (must.length + filter.length + should.length + mustNot.length === 0) return everything();
+  // Without anything else that must match, one of `should` has to, whatever the minimum comes to.
+  const least = must.length + filter.length === 0 && should.length > 0 ? 1 : 0;
+  const shouldMin = Math.max(least, minimum === undefined ? 0 : minimumOf(minimum, should.length));
+  if (shouldMin > should.length) return NOTHING;
   const wanted = atLeast(should, shouldMin);
   const score = (document: Document): number => {
     for (const clause of filter) if (clause.score(document) === NO_MATCH) return NO_MATCH;
@@ -85,12 +89,17 @@ export function boolClause({ must, filter, should, mustNot, shouldMin }: BoolPar
     ...mustNot.map(({ prefilter }) => not(prefilter)),
     ...(should.length === 0 ? [] : [wanted.prefilter]),
   ];
-  return { score, prefilter: and(prefilters), marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks) };
+  return {
+    score,
+    prefilter: and(prefilters),
+    marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks),
+    withMinimum: (other) => boolClause({ ...parts, minimum: other }),
+  };
 }
 
 /** Elasticsearch's `minimum_should_match` for this many clauses: 2, -1, 75%, -25%, or conditions such as 2<75%. */
-export function minimumOf(setting: string, count: number): number {
-  const parts = setting.trim().split(/\s+/);
+function minimumOf(setting: string, count: number): number {
+  const parts = setting.trim().split(/\s+/).join(' ').replace(/ ?< ?/g, '<').split(' ');
   let result = count;
   for (const part of parts) {
     const conditional = /^(\d+)<(.+)$/.exec(part);
@@ -107,5 +116,5 @@ function amountOf(text: string, count: number): number {
     throw new SearchError(`[minimum_should_match] cannot be [${text}]: use a form such as 2, -1 or 75%`);
   const number = Number(found[1]);
   const amount = found[2] === '%' ? Math.trunc((count * number) / 100) : number;
-  return amount < 0 ? count + amount : amount;
+  return number < 0 ? count + amount : amount;
 }

@@ -1,84 +1,49 @@
-import { type Field, findField } from '../document/field.ts';
-import { askedWords } from '../document/values.ts';
-import { listOf, type Options } from '../request/json-object.ts';
+import type { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import { boosted, type Clause, everything, NOTHING } from './clause.ts';
-import { allOf, atLeast, bestOf, minimumOf } from './combine.ts';
-import { fuzzinessIn, similarClauses } from './similar.ts';
-import { phraseClause, wordClause, wordClauses } from './text.ts';
-
-export interface BoostedField {
-  readonly field: Field;
-  readonly boost: number;
-}
-
-const FIELDS_MAX = 1_024;
-
-/** Names with an optional boost, as in `title^3`. */
-export function parseFields(names: unknown): readonly BoostedField[] {
-  if (listOf(names).length > FIELDS_MAX)
-    throw new SearchError(`a query may have ${FIELDS_MAX} fields`, 'too_many_clauses');
-  return listOf(names).map((name) => {
-    const [, plain = '', boost = '1'] = /^(.*?)(?:\^(\d+(?:\.\d+)?))?$/s.exec(String(name)) ?? [];
-    return { field: findField(plain), boost: Number(boost) };
-  });
-}
+import { wordsOf } from '../text/words.ts';
+import { type Clause, withMinimum } from './clause.ts';
+import { bestOf, listClause } from './combine.ts';
+import { type FieldChoice, inFields } from './several-fields.ts';
+import { type TextOptions, textClause } from './text.ts';
+import { typedClause } from './whole-values.ts';
 
 const TYPES = ['best_fields', 'most_fields', 'cross_fields', 'phrase', 'phrase_prefix', 'bool_prefix'] as const;
+export type MatchType = (typeof TYPES)[number];
 
-/** Looks for the same text in several fields. `count`: throws if that is too much. */
-export function multiMatch(options: Options, count: (text: string, fields: number) => void): Clause {
-  const text = options.string('query');
-  if (text === undefined) throw options.wrong('query', 'text');
+/** Reads `type` and `tie_breaker`. */
+export function matchTypeIn(options: Options): { readonly type: MatchType; readonly tieBreaker: number } {
   const type = options.choice('type', TYPES) ?? 'best_fields';
-  const isAnd = options.choice('operator', ['or', 'and']) === 'and';
-  const minimum = options.string('minimum_should_match');
-  const tieBreaker = options.number('tie_breaker') ?? 0;
-  const zeroTerms = options.choice('zero_terms_query', ['none', 'all']);
-  if ((options.number('slop') ?? 0) !== 0) throw new SearchError('[multi_match] supports no [slop] but 0');
-  const fuzziness = fuzzinessIn(options);
-  if (fuzziness !== undefined && type !== 'best_fields' && type !== 'most_fields')
+  const isSum = type === 'most_fields' || type === 'bool_prefix';
+  return { type, tieBreaker: options.number('tie_breaker') ?? (isSum ? 1 : 0) };
+}
+
+/** Looks for the same text in several fields. Undefined if there is nothing to look for. */
+export function multiMatch(choice: FieldChoice, type: MatchType, text: string, given: TextOptions): Clause | undefined {
+  const { isAnd = false, minimum, fuzziness } = given;
+  const isPhrase = type === 'phrase' || type === 'phrase_prefix';
+  if (fuzziness !== undefined && (isPhrase || type === 'cross_fields'))
     throw new SearchError(`[multi_match] of the type [${type}] supports no [fuzziness]`);
-  options.accept('lenient', 'auto_generate_synonyms_phrase_query');
-  const fields = parseFields(options.any('fields') ?? ['*']);
-  count(text, fields.length);
-  const words = askedWords(text);
-  if (words.length === 0) return zeroTerms === 'all' ? everything() : NOTHING;
-  const combine = (clauses: readonly Clause[]): Clause => {
-    if (isAnd) return allOf(clauses);
-    return atLeast(clauses, Math.max(1, minimum === undefined ? 1 : minimumOf(minimum, clauses.length)));
-  };
-  const inEach = (make: (field: Field) => Clause): readonly Clause[] =>
-    fields.map(({ field, boost }) => boosted(make(field), boost));
-  if (fuzziness !== undefined) {
-    const clauses = inEach((field) => combine(similarClauses(field, text, fuzziness)));
-    return type === 'best_fields' ? bestOf(clauses, tieBreaker) : atLeast(clauses, 1);
+  const blended = (name: string): boolean => choice.fields.some(({ field }) => !field.isKeyword && field.covers(name));
+  const { scoring } = choice.context;
+  const isBlended = type === 'cross_fields' && scoring !== undefined;
+  const context = isBlended ? { ...choice.context, scoring: { ...scoring, blended } } : choice.context;
+  const options = { ...given, isPhrase, isPrefix: type.endsWith('_prefix') };
+  const words = wordsOf(text);
+  if (type !== 'cross_fields' || words.length < 2) {
+    const needsOneField = words.length > 1 && !isPhrase && (isAnd || minimum !== undefined);
+    return inFields(choice, (field) => textClause(field, text, options, context), needsOneField);
   }
-  switch (type) {
-    case 'phrase':
-    case 'phrase_prefix':
-      return bestOf(
-        inEach((field) => phraseClause(field, words, type === 'phrase_prefix')),
-        tieBreaker,
-      );
-    case 'cross_fields':
-      return combine(
-        [...new Set(words)].map((word) =>
-          bestOf(
-            inEach((field) => wordClause(field, word)),
-            tieBreaker,
-          ),
-        ),
-      );
-    case 'best_fields':
-      return bestOf(
-        inEach((field) => combine(wordClauses(field, text))),
-        tieBreaker,
-      );
-    default:
-      return atLeast(
-        inEach((field) => combine(wordClauses(field, text, type === 'bool_prefix'))),
-        1,
-      );
-  }
+  // Each word may be in another field; whole values are compared with all of the text.
+  const texts = { ...choice, fields: choice.fields.filter(({ field }) => !field.isKeyword) };
+  const inTexts = words.flatMap(
+    (word) =>
+      inFields(texts, (field) =>
+        field.isKeyword ? undefined : textClause(field, word, { hasOnlyWords: true }, context),
+      ) ?? [],
+  );
+  const whole = inFields(choice, (field) =>
+    field.isKeyword ? textClause(field, text, {}, context) : typedClause(field, [text], context),
+  )!;
+  if (inTexts.length === 0) return whole;
+  return bestOf([withMinimum(listClause(inTexts, isAnd), minimum), whole], choice.tieBreaker);
 }

@@ -1,63 +1,67 @@
-import { type Field, findField } from '../document/field.ts';
-import { askedWords } from '../document/values.ts';
+import { findField } from '../document/field.ts';
 import { SearchError } from '../request/search-error.ts';
-import { boosted, type Clause, everything } from './clause.ts';
-import { allOf, atLeast, bestOf, boolClause, minimumOf } from './combine.ts';
-import { existsClause, idsClause, prefixClause, termClause, wildcardClause } from './exact.ts';
-import type { BoostedField } from './multi-match.ts';
+import { wordsOf } from '../text/words.ts';
+import { boosted, type Clause, everything, NOTHING } from './clause.ts';
+import { boolClause } from './combine.ts';
+import { type MatchType, multiMatch } from './multi-match.ts';
+import { wildcardClause } from './patterns.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
-import { AUTO, fixedEdits, similarClauses } from './similar.ts';
-import { phraseClause } from './text.ts';
+import { inFields } from './several-fields.ts';
+import { DEPTH_MAX, type TypedOptions, typedPrefix, typedSimilar, unescaped } from './typed-text.ts';
+import { existsClause } from './whole-values.ts';
 
-export interface QueryStringOptions {
-  readonly fields: readonly BoostedField[];
-  /** Words without an operator between them must all match. */
-  readonly isAnd: boolean;
-  readonly minimum: string | undefined;
-  readonly context: { readonly nowMs: number };
+export interface QueryStringOptions extends TypedOptions {
+  readonly type: MatchType;
+  readonly allowsLeadingWildcard: boolean;
+  /** What is between two spaces is looked for by itself, and as a phrase if it has several words. */
+  readonly makesPhrases: boolean;
 }
 
-const DEPTH_MAX = 32;
 const CLAUSES_MAX = 1_024;
 /** What ends a word, unless a backslash is before it. */
-const WORD = /(?:\\.|[^\s()[\]{}":^~\\])+/suy;
+const WORD = /(?:\\.|[^\s()[\]{}":^~!\\])+/suy;
+const OPERATOR = /(?:AND|OR|&&|\|\|)(?=[\s()"]|$)/suy;
+const SIGN = /NOT(?=[\s("]|$)|[!+-](?=\S)/suy;
+/** A word without a meaning of its own, and without anything after it that takes it for itself. */
+const PLAIN_WORD =
+  /(?![+<>/-]|(?:AND|OR|NOT|&&|\|\|)(?:[\s()"]|$))(?:\\.|[^\s()[\]{}":^~!*?\\])+(?=[\s()"!]|$)(?!\s*(?:[:^~]|(?:AND|OR|&&|\|\||\*)(?:[\s()"]|$)))/suy;
 const QUOTED = /"((?:\\.|[^"\\])*)"/suy;
 const RANGE = /([[{])\s*("[^"]*"|\S+)\s+TO\s+("[^"]*"|[^\s\]}]+)\s*([\]}])/suy;
-const COMPARISON = /(>=|<=|>|<)\s*("[^"]*"|[^\s()]+)/suy;
+const COMPARISON = /(>=|<=|>|<)\s*("[^"]*"|[^\s()^]+)/suy;
 /** After a word: similar ones match too. */
-const SIMILAR = /~([012](?![\w.]))?/suy;
+const SIMILAR = /~([012](?![\w.]))?(?![\w.])/suy;
 const BOOST = /\^(\d+(?:\.\d+)?)/suy;
 
 type Role = 'must' | 'should' | 'mustNot';
 
 /** The language of Lucene: `status:failed AND (berlin OR "new york") -customer.name:a* amount:[10 TO 20]`. Throws SearchError. */
 export function queryString(text: string, options: QueryStringOptions): Clause {
-  return new Parser(text, options).parse();
+  return new Parser(text).parse(options);
 }
 
+/** Its methods return undefined for a piece without words, which counts as not being there. */
 class Parser {
   readonly #text: string;
-  readonly #options: QueryStringOptions;
   #at = 0;
   #depth = 0;
   #count = 0;
 
-  constructor(text: string, options: QueryStringOptions) {
+  constructor(text: string) {
     this.#text = text;
-    this.#options = options;
   }
 
-  parse(): Clause {
-    const clause = this.#list(this.#options.fields, this.#options.minimum);
+  parse(options: QueryStringOptions): Clause {
+    const clause = this.#list(options);
     if (this.#at < this.#text.length) throw this.#wrong('a closing bracket without an opening one');
-    return clause;
+    return clause ?? NOTHING;
   }
 
-  #list(fields: readonly BoostedField[], minimum?: string): Clause {
+  #list(options: QueryStringOptions): Clause | undefined {
     if (++this.#depth > DEPTH_MAX) throw this.#wrong(`more than ${DEPTH_MAX} brackets within each other`);
     const found: { role: Role; readonly clause: Clause }[] = [];
-    for (;;) {
-      const operator = this.#take(/(?:AND|OR|&&|\|\|)(?=[\s("]|$)/suy)?.[0];
+    let first: Clause | undefined;
+    for (let isFirst = true; ; isFirst = false) {
+      const operator = this.#take(OPERATOR)?.[0];
       this.#space();
       if (this.#at >= this.#text.length || this.#text[this.#at] === ')') {
         if (operator !== undefined) throw this.#wrong(`nothing after ${operator}`);
@@ -65,95 +69,118 @@ class Parser {
       }
       const isAnd = operator === 'AND' || operator === '&&';
       const isOr = operator === 'OR' || operator === '||';
-      const sign = this.#take(/(?:NOT(?=[\s("])|[!+-](?=\S))/suy)?.[0];
-      const clause = this.#clause(fields);
+      const sign = this.#take(SIGN)?.[0];
+      const several = operator === undefined && sign === undefined ? this.#plainWords(options) : undefined;
+      const clauses = (several ?? [this.#clause(options)]).filter((clause) => clause !== undefined);
       const before = found.at(-1);
       if (before !== undefined && before.role !== 'mustNot') {
         if (isAnd) before.role = 'must';
-        else if (isOr && this.#options.isAnd) before.role = 'should';
+        else if (isOr && options.isAnd) before.role = 'should';
       }
-      const isRequired = sign === '+' || (this.#options.isAnd ? !isOr : isAnd);
-      const isExcluded = sign !== undefined && sign !== '+';
-      found.push({ role: isExcluded ? 'mustNot' : isRequired ? 'must' : 'should', clause });
+      const isRequired = options.isAnd ? !isOr : isAnd || sign === '+';
+      const role = sign !== undefined && sign !== '+' ? 'mustNot' : isRequired ? 'must' : 'should';
+      for (const clause of clauses) found.push({ role, clause });
+      if (isFirst && sign === undefined) first = clauses[0];
       if (++this.#count > CLAUSES_MAX) throw this.#wrong(`more than ${CLAUSES_MAX} words`);
     }
     this.#depth--;
+    if (found.length === 0 || (found.length === 1 && first !== undefined)) return first;
     const of = (role: Role): readonly Clause[] =>
       found.filter((each) => each.role === role).map(({ clause }) => clause);
-    const [must, should, mustNot] = [of('must'), of('should'), of('mustNot')];
-    const usual = must.length === 0 && should.length > 0 ? 1 : 0;
-    const shouldMin = minimum === undefined ? usual : Math.max(usual, minimumOf(minimum, should.length));
-    return boolClause({ must, filter: [], should, mustNot, shouldMin });
+    return boolClause({ must: of('must'), should: of('should'), mustNot: of('mustNot') });
   }
 
-  #clause(fields: readonly BoostedField[]): Clause {
+  /** Words without operators between them are one text, as in `match`. Undefined if there are not at least two. */
+  #plainWords(options: QueryStringOptions): readonly (Clause | undefined)[] | undefined {
+    if (options.makesPhrases) return undefined;
+    const from = this.#at;
+    const pieces: string[] = [];
+    for (let word = this.#take(PLAIN_WORD); word !== undefined; word = this.#take(PLAIN_WORD))
+      pieces.push(unescaped(word[0]));
+    if (pieces.length < 2) {
+      this.#at = from;
+      return undefined;
+    }
+    const [{ field, boost }, ...others] = options.fields as [QueryStringOptions['fields'][number]];
+    const isOneText =
+      others.length === 0 && boost === 1 && !field.name.includes('*') && !options.type.includes('phrase');
+    if (field.place !== undefined && isOneText) return pieces.map((piece) => this.#match(piece, options));
+    if (field.isKeyword || !isOneText) return [this.#match(pieces.join(' '), options)];
+    // In a single field, each word counts for `minimum_should_match`.
+    return pieces
+      .flatMap((piece) => (/^-?\d[\d.:TZ+-]*$/.test(piece) ? [piece] : wordsOf(piece)))
+      .map((word) => this.#match(word, options));
+  }
+
+  #clause(options: QueryStringOptions): Clause | undefined {
     this.#space();
-    const clause = this.#unboosted(fields);
+    const clause = this.#unboosted(options);
     const boost = this.#take(BOOST, false);
-    if (this.#text[this.#at] === '~') throw this.#wrong('~ after something else than a word');
-    return boost === undefined ? clause : boosted(clause, Number(boost[1]));
+    if (this.#text[this.#at] === '~') throw this.#wrong('~ after something else than a word, or with more than 2');
+    return boost === undefined || clause === undefined ? clause : boosted(clause, Number(boost[1]));
   }
 
-  #unboosted(fields: readonly BoostedField[]): Clause {
+  #unboosted(options: QueryStringOptions): Clause | undefined {
     if (this.#take(/\(/suy) !== undefined) {
-      const clause = this.#list(fields);
+      const clause = this.#list(options);
       if (this.#take(/\)/suy, false) === undefined) throw this.#wrong('a bracket that is not closed');
       return clause;
     }
     const quoted = this.#take(QUOTED, false);
-    if (quoted !== undefined) {
-      const words = askedWords(unescaped(quoted[1]!));
-      return inFields(fields, (field) => phraseClause(field, words));
-    }
-    const from = this.#at;
+    if (quoted !== undefined) return multiMatch(options, 'phrase', unescaped(quoted[1]!), {});
+    const limits = this.#limits();
+    if (limits !== undefined)
+      return inFields(options, (field) => rangeClause(field, { ...limits, dates: options.context.dates }));
+    if (this.#take(/!(?=\s)/suy, false) !== undefined) return undefined;
     const word = this.#take(WORD, false)?.[0];
     if (word === undefined)
-      throw this.#wrong(`${this.#text[this.#at]} where a word should be; put it in quotes to look for it`);
+      throw this.#wrong(`${this.#text[this.#at] ?? 'nothing'} where a word should be; put it in quotes to look for it`);
     const similar = this.#take(SIMILAR, false);
-    if (similar !== undefined) {
-      const fuzziness = similar[1] === undefined ? AUTO : fixedEdits(Number(similar[1]));
-      return inFields(fields, (field) => allOf(similarClauses(field, unescaped(word), fuzziness)));
-    }
-    if (this.#text[this.#at] !== ':') return wordIn(fields, word);
+    if (similar !== undefined)
+      return typedSimilar(options, unescaped(word), similar[1] === undefined ? undefined : Number(similar[1]));
     // An address or a time rather than the name of a field.
-    if (/^\d/.test(word) || this.#text.startsWith('://', this.#at)) {
-      const more = this.#take(/\S*/suy, false)![0];
-      return wordIn(
-        fields,
-        (word + more).replace(/[)]+$/, (end) => this.#back(end)),
-      );
-    }
-    this.#at++;
+    const more =
+      /^\d/.test(word) || this.#text.startsWith('://', this.#at) ? this.#take(/:[^\s)]*/suy, false) : undefined;
+    if (more !== undefined) return this.#word(word + more[0], { ...options, makesPhrases: true });
+    if (this.#take(/:/suy) === undefined) return this.#word(word, options);
     this.#space();
-    if (this.#at >= this.#text.length) throw this.#wrong(`nothing after ${this.#text.slice(from)}`);
-    return this.#inField(unescaped(word));
+    if (this.#at >= this.#text.length) throw this.#wrong(`nothing after ${word}:`);
+    if (++this.#depth > DEPTH_MAX) throw this.#wrong(`more than ${DEPTH_MAX} fields within each other`);
+    const clause = this.#unboosted({ ...options, fields: [{ field: findField(unescaped(word)), boost: 1 }] });
+    this.#depth--;
+    return clause;
   }
 
-  #inField(name: string): Clause {
-    const { context } = this.#options;
-    if (name === '_exists_') return existsClause(findField(unescaped(this.#take(WORD, false)?.[0] ?? '*')));
-    if (name === '_id')
-      return idsClause([unescaped(this.#take(/"([^"]*)"|[^\s()]+/suy, false)?.[0].replaceAll('"', '') ?? '')]);
-    const field = findField(name);
+  #limits(): { readonly min?: RangeLimit | undefined; readonly max?: RangeLimit | undefined } | undefined {
     const range = this.#take(RANGE, false);
     if (range !== undefined) {
       const [, open, low = '*', high = '*', close] = range;
-      const limits = { min: limitOf(low, open === '['), max: limitOf(high, close === ']') };
-      return rangeClause(field, { ...limits, nowMs: context.nowMs });
+      return { min: limitOf(low, open === '['), max: limitOf(high, close === ']') };
     }
-    const comparison = this.#take(COMPARISON, false);
-    if (comparison !== undefined) {
-      const [, operator = '', value = ''] = comparison;
-      const limit = limitOf(value, operator.endsWith('='));
-      return rangeClause(field, { [operator.startsWith('>') ? 'min' : 'max']: limit, nowMs: context.nowMs });
-    }
-    if (/[[{]/.test(this.#text[this.#at]!)) throw this.#wrong('a range that is not of the form [10 TO 20]');
-    return this.#clause([{ field, boost: 1 }]);
+    if (/[[{]/.test(this.#text[this.#at] ?? '')) throw this.#wrong('a range that is not of the form [10 TO 20]');
+    const [, operator, value = ''] = this.#take(COMPARISON, false) ?? [];
+    if (operator === undefined) return undefined;
+    return { [operator.startsWith('>') ? 'min' : 'max']: limitOf(value, operator.endsWith('=')) };
   }
 
-  #back(end: string): string {
-    this.#at -= end.length;
-    return '';
+  #word(word: string, options: QueryStringOptions): Clause | undefined {
+    if (/^\/.+\/$/.test(word))
+      throw new SearchError(
+        `[${word}] is a regular expression, which is not supported: use * and ?, or put it in quotes`,
+      );
+    const signs = word.replace(/\\./gsu, '_');
+    if (word === '*')
+      return options.fields.some(({ field }) => field.name === '*') ? everything() : inFields(options, existsClause);
+    if (!/[*?]/.test(signs) || namesFields(options)) return this.#match(unescaped(word), options);
+    if (/^[^*?]+\*$/.test(signs)) return typedPrefix(options, unescaped(word.slice(0, -1)), true);
+    if (/^[*?]/.test(signs) && !options.allowsLeadingWildcard)
+      throw this.#wrong('a word that begins with * or ?, although [allow_leading_wildcard] is false');
+    return inFields(options, (field) => wildcardClause(field, word, 'words'));
+  }
+
+  #match(text: string, options: QueryStringOptions): Clause | undefined {
+    if (namesFields(options)) return existsClause(findField(text));
+    return multiMatch(options, options.makesPhrases ? 'phrase' : options.type, text, { isAnd: options.isAnd });
   }
 
   #space(): void {
@@ -177,82 +204,11 @@ class Parser {
   }
 }
 
-/** Words between which `+` is and, `|` is or; `-` excludes. Anything that makes no sense is taken as text. */
-export function simpleQueryString(text: string, { fields, isAnd, minimum }: QueryStringOptions): Clause {
-  const tokens = text.match(/"[^"]*"|[()|]|[+-](?=\S)|\+|[^\s()|"]+/gu) ?? [];
-  let at = 0;
-  const list = (depth: number): Clause => {
-    let alternatives: Clause[] = [];
-    const all: Clause[][] = [alternatives];
-    let isOr = !isAnd;
-    let isFirst = true;
-    while (at < tokens.length) {
-      const token = tokens[at++]!;
-      if (token === ')') break;
-      if (token === '|') isOr = true;
-      else if (token === '+') isOr = false;
-      else {
-        const clause = one(token, depth);
-        if (!isOr && !isFirst) {
-          alternatives = [];
-          all.push(alternatives);
-        }
-        alternatives.push(clause);
-        isOr = !isAnd;
-        isFirst = false;
-      }
-    }
-    const groups = all.filter(({ length }) => length > 0);
-    const min = minimum === undefined || groups.length !== 1 ? 1 : Math.max(1, minimumOf(minimum, groups[0]!.length));
-    return boolClause({
-      must: groups.map((group) => atLeast(group, min)),
-      filter: [],
-      should: [],
-      mustNot: [],
-      shouldMin: 0,
-    });
-  };
-  const one = (token: string, depth: number): Clause => {
-    if (token === '-' && at < tokens.length) {
-      const mustNot = [one(tokens[at++]!, depth)];
-      return boolClause({ must: [], filter: [], should: [], mustNot, shouldMin: 0 });
-    }
-    if (token === '(' && depth < DEPTH_MAX) return list(depth + 1);
-    const words = askedWords(token);
-    const isPrefix = token.endsWith('*') && !token.startsWith('"');
-    return inFields(fields, (field) => phraseClause(field, words, isPrefix));
-  };
-  return list(0);
-}
-
-function inFields(fields: readonly BoostedField[], make: (field: Field) => Clause): Clause {
-  return bestOf(fields.map(({ field, boost }) => boosted(make(field), boost)));
-}
-
-function wordIn(fields: readonly BoostedField[], word: string): Clause {
-  if (/^\/.+\/$/.test(word))
-    throw new SearchError(
-      `[${word}] is a regular expression, which is not supported: use * and ?, or put it in quotes`,
-    );
-  const text = unescaped(word);
-  const isPattern = /(?<!\\)[*?]/.test(word);
-  return inFields(fields, (field) => {
-    if (word === '*') return field.name === '*' ? everything() : existsClause(field);
-    if (!isPattern) {
-      const isPlace = field.place !== undefined || (field.name !== '*' && Number.isFinite(Number(text)));
-      return isPlace || field.isKeyword ? termClause(field, [text]) : phraseClause(field, askedWords(text));
-    }
-    const isPrefix = /^[^*?]+\*$/.test(word) && !word.endsWith('\\*');
-    return isPrefix
-      ? prefixClause(field, text.slice(0, -1).toLowerCase(), true)
-      : wildcardClause(field, word.toLowerCase(), true);
-  });
+/** After `_exists_:`, words are names of fields. */
+function namesFields({ fields }: QueryStringOptions): boolean {
+  return fields[0]?.field.asked === '_exists_';
 }
 
 function limitOf(text: string, isIncluded: boolean): RangeLimit | undefined {
   return text === '*' ? undefined : { value: unescaped(text.replace(/^"(.*)"$/s, '$1')), isIncluded };
-}
-
-function unescaped(text: string): string {
-  return text.replace(/\\(.)/gsu, '$1');
 }

@@ -1,3 +1,4 @@
+import { DATE_MARK } from '../document/values.ts';
 import type { Prefilter } from './prefilter.ts';
 
 /** Whether a match can be in these bytes. */
@@ -18,6 +19,8 @@ const HIDDEN_ESCAPE = /\\u(?:00[3-7]|212a|0130)/i;
 const HIDDEN = /\xe2\x84\xaa|\xc4\xb0|\\u(?:00[3-7]|212a|0130)/i;
 /** Numbers in JSON that are written in another way than they are read: 1e3, 0.0000001. */
 const HIDDEN_NUMBER = /\de[+-]?\d+(?:[\s,\]}]|$)|\.0{6}|0{15}\./i;
+/** The index has dates in another form than they are written. */
+const DATE = /\d[-/]\d\d[-/]\d|\\[u/]/;
 
 /**
  * Looks for the words that a match needs in the bytes of text and JSON, without regard to case. Undefined if no word helps. Where a word can
@@ -50,6 +53,7 @@ function everyFilter(all: readonly (RawFilter | undefined)[]): RawFilter | undef
 
 /** Only ASCII counts: other letters can be written in several ways. */
 function wordFilter(word: string): RawFilter | undefined {
+  if (word.startsWith(DATE_MARK)) return (parts) => parts.some((bytes) => finds(DATE, bytes, 10));
   const pieces = word.match(/[a-z0-9_.]+/g) ?? [];
   const longest = pieces.reduce((before, piece) => (piece.length > before.length ? piece : before), '');
   if (longest === '') return undefined;

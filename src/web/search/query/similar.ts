@@ -1,58 +1,53 @@
 import { editDistance } from '../../../base/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { askedWords, wordsOfLeaf } from '../document/values.ts';
+import { isText, wordsOfLeaf } from '../document/values.ts';
 import type { Options } from '../request/json-object.ts';
+import { bestField, rarity, type ScoredText } from '../score/bm25.ts';
 import { type Clause, NO_MATCH } from './clause.ts';
+import type { QueryContext } from './context.ts';
 import { UNKNOWN } from './prefilter.ts';
-import { wordClause } from './text.ts';
 
 /** How many letters of a word may be wrong, missing, too many, or exchanged with their neighbour. */
-interface Fuzziness {
-  readonly editsFor: (word: string) => number;
+export interface Fuzziness {
+  readonly editsFor: (length: number) => number;
   /** Letters at the beginning that must be right. */
   readonly prefixLength: number;
 }
 
 /** Words whose number of edits each clause remembers. */
 const KNOWN_MAX = 10_000;
+/** Longer whole values are only found as they are: comparing costs the square of the length. */
+const LENGTH_MAX = 256;
 
 /** Elasticsearch's AUTO: words of up to 2 letters must be right, those of up to 5 may have one mistake, longer ones two. */
-export const AUTO: Fuzziness = automatic(3, 6);
-
-function automatic(oneFrom: number, twoFrom: number): Fuzziness {
-  return { editsFor: ({ length }) => (length >= twoFrom ? 2 : length >= oneFrom ? 1 : 0), prefixLength: 0 };
+function automatic(oneFrom: number, twoFrom: number): Fuzziness['editsFor'] {
+  return (length) => (length >= twoFrom ? 2 : length >= oneFrom ? 1 : 0);
 }
 
-export function fixedEdits(edits: number): Fuzziness {
-  return { editsFor: () => edits, prefixLength: 0 };
-}
-
-/** Reads `fuzziness` and what belongs to it; undefined if the query has none. */
-export function fuzzinessIn(options: Options): Fuzziness | undefined {
-  const text = options.string('fuzziness')?.toUpperCase();
-  const prefixLength = options.integer('prefix_length', 0, 255) ?? 0;
-  options.accept('max_expansions', 'fuzzy_transpositions', 'fuzzy_rewrite');
-  if (text === undefined) return undefined;
-  const [, low = '3', high = '6'] = /^AUTO(?::(\d{1,3}),(\d{1,3}))?$/.exec(text) ?? [];
-  if (text.startsWith('AUTO') && Number(low) <= Number(high))
-    return { ...automatic(Number(low), Number(high)), prefixLength };
+/** Reads `fuzziness` and what belongs to it; AUTO if the query has none. `prefix`: of the names of two of these options. */
+export function fuzzinessIn(options: Options, prefix = ''): Fuzziness {
+  const text = options.string('fuzziness')?.toUpperCase() ?? 'AUTO';
+  const prefixLength = options.integer(`${prefix}prefix_length`, 0, 255) ?? 0;
+  // It protects Elasticsearch from too many similar words; here all of them match.
+  options.accept(`${prefix}max_expansions`);
+  options.only('fuzzy_transpositions', true);
+  const [isAuto, low = '3', high = '6'] = /^AUTO(?::(\d{1,3}),(\d{1,3}))?$/.exec(text) ?? [];
+  if (isAuto !== undefined && Number(low) <= Number(high))
+    return { editsFor: automatic(Number(low), Number(high)), prefixLength };
   if (!/^[012]$/.test(text)) throw options.wrong('fuzziness', 'AUTO, 0, 1 or 2');
-  return { ...fixedEdits(Number(text)), prefixLength };
+  return { editsFor: () => Number(text), prefixLength };
 }
 
-/** The clauses for the words of a text, one for each. An index does not help here: all records are looked at. */
-export function similarClauses(field: Field, text: string, fuzziness: Fuzziness): readonly Clause[] {
-  return [...new Set(askedWords(text))].map((word) => similarClause(field, word, fuzziness));
-}
-
-function similarClause(field: Field, word: string, { editsFor, prefixLength }: Fuzziness): Clause {
-  const editsMax = editsFor(word);
-  if (editsMax === 0 || field.place !== undefined) return wordClause(field, word);
-  const prefix = word.slice(0, prefixLength);
+/** Words like this one, or with `.keyword` whole values. An index does not help here: all records are looked at. */
+export function similarClause(field: Field, word: string, fuzziness: Fuzziness, { scoring }: QueryContext): Clause {
+  const editsMax = word.length > LENGTH_MAX ? 0 : fuzziness.editsFor([...word].length);
+  const prefix = word.slice(0, fuzziness.prefixLength);
   const known = new Map<string, number>();
   const editsOf = (found: string): number => {
-    if (Math.abs(found.length - word.length) > editsMax || !found.startsWith(prefix)) return editsMax + 1;
+    if (found === word) return 0;
+    if (editsMax === 0 || Math.abs(found.length - word.length) > editsMax || !found.startsWith(prefix))
+      return editsMax + 1;
     const before = known.get(found);
     if (before !== undefined) return before;
     if (known.size >= KNOWN_MAX) known.clear();
@@ -60,14 +55,28 @@ function similarClause(field: Field, word: string, { editsFor, prefixLength }: F
     known.set(found, edits);
     return edits;
   };
-  /** The most similar word counts. */
-  const score = (document: Document): number => {
-    let least = editsMax + 1;
-    for (const leaf of field.leaves(document)) {
-      for (const found of wordsOfLeaf(leaf)) least = Math.min(least, editsOf(found));
-      if (least === 0) break;
-    }
-    return least > editsMax ? NO_MATCH : 1 / (1 + least);
+  const isSimilar = (found: string): boolean => editsOf(found) <= editsMax;
+  const likeness = (found: string): number =>
+    found === word ? 1 : Math.max(0, 1 - editsOf(found) / Math.min(found.length, word.length));
+  const marks = [
+    field.isKeyword ? { field, isMarked: () => false, isWhole: isSimilar } : { field, isMarked: isSimilar },
+  ];
+  if (scoring === undefined || field.isKeyword) {
+    const score = (document: Document): number => {
+      const leaves = field.leaves(document);
+      const found = field.isKeyword ? leaves.filter(isText) : leaves.flatMap(wordsOfLeaf);
+      return found.filter(isSimilar).reduce((best, each) => Math.max(best, likeness(each)), NO_MATCH);
+    };
+    return { score, prefilter: UNKNOWN, marks };
+  }
+  const key = `${word}~${editsMax}~${prefix}`;
+  scoring.wanted.variants(field, key, isSimilar);
+  // All similar words count as being as frequent as the most frequent one, or a rare misspelling would win.
+  const scoreOf = ({ values, statistics, frequency }: ScoredText): number => {
+    const found = Map.groupBy(values.flat().filter(isSimilar), (each) => each);
+    if (found.size === 0) return NO_MATCH;
+    const weight = rarity(statistics, Math.max(1, ...(statistics.variants.get(key)?.values() ?? [])));
+    return [...found].reduce((sum, [each, { length }]) => sum + likeness(each) * weight * frequency(length), 0);
   };
-  return { score, prefilter: UNKNOWN, marks: [{ field, isMarked: (found) => editsOf(found) <= editsMax }] };
+  return { score: bestField(field, scoring, scoreOf), prefilter: UNKNOWN, marks };
 }

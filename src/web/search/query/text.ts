@@ -1,51 +1,108 @@
-import type { Document, Place } from '../document/document.ts';
+import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { askedWords, wordsOfLeaf } from '../document/values.ts';
-import { type Clause, NO_MATCH, NOTHING } from './clause.ts';
-import { type Prefilter, wordsPrefilter } from './prefilter.ts';
-
-/** How much a further occurrence of a word adds: the first counts 1, all together less than 2.2 (BM25's k1 = 1.2). */
-const SATURATION = 1.2;
-
-/**
- * The score of a word with this number of occurrences. It depends on nothing but the document, so that scan and index agree, and a record keeps its
- * score while its topic grows.
- */
-function frequencyScore(count: number): number {
-  return (count * (1 + SATURATION)) / (count + SATURATION);
-}
-
-/** One word anywhere in a field. */
-export function wordClause(field: Field, word: string, isPrefix = false): Clause {
-  return phraseClause(field, [word], isPrefix);
-}
+import { wordsOfLeaf } from '../document/values.ts';
+import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
+import { wordsOf } from '../text/words.ts';
+import { type Clause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
+import { bestOf, listClause } from './combine.ts';
+import type { QueryContext } from './context.ts';
+import { prefixClause } from './patterns.ts';
+import { wordsPrefilter } from './prefilter.ts';
+import { type Fuzziness, similarClause } from './similar.ts';
+import { typedClause, wholeClause } from './whole-values.ts';
 
 /** Words one after the other in one value of the field. With `isPrefix`, the last may go on. */
-export function phraseClause(field: Field, words: readonly string[], isPrefix = false): Clause {
-  if (words.length === 0) return NOTHING;
+export function phraseClause(
+  field: Field,
+  words: readonly string[],
+  { scoring }: QueryContext,
+  isPrefix = false,
+): Clause {
   const last = words.length - 1;
-  const isAt = (found: readonly string[], at: number): boolean => {
-    for (let index = 0; index < last; index++) if (found[at + index] !== words[index]) return false;
-    return isPrefix ? found[at + last]!.startsWith(words[last]!) : found[at + last] === words[last];
-  };
-  const score = (document: Document): number => {
+  const isLast = (word: string): boolean => (isPrefix ? word.startsWith(words[last]!) : word === words[last]);
+  const countIn = (found: readonly string[]): number => {
     let count = 0;
-    for (const leaf of field.leaves(document)) {
-      const found = wordsOfLeaf(leaf);
-      for (let at = 0; at + last < found.length; at++) if (isAt(found, at)) count++;
+    for (let at = 0; at + last < found.length; at++) {
+      let index = 0;
+      while (index < last && found[at + index] === words[index]) index++;
+      if (index === last && isLast(found[at + last]!)) count++;
     }
-    return count === 0 ? NO_MATCH : frequencyScore(count);
+    return count;
   };
-  const isMarked = (word: string): boolean => words.includes(word) || (isPrefix && word.startsWith(words[last]!));
-  const { place } = field;
-  const matches = (at: Place): boolean => score(at as Document) !== NO_MATCH;
-  const prefilter: Prefilter =
-    place === undefined ? wordsPrefilter(field.name, words, isPrefix) : { kind: 'place', field: place, matches };
-  return { score, prefilter, marks: [{ field, isMarked }] };
+  const prefilter = wordsPrefilter(field.name, words, isPrefix);
+  const marks = [{ field, isMarked: (word: string) => words.includes(word) || isLast(word) }];
+  if (scoring === undefined) {
+    const score = (document: Document): number => {
+      for (const leaf of field.leaves(document)) if (countIn(wordsOfLeaf(leaf)) > 0) return 1;
+      return NO_MATCH;
+    };
+    return { score, prefilter, marks };
+  }
+  const complete = isPrefix ? words.slice(0, -1) : words;
+  const key = `${words[last]}*`;
+  scoring.wanted.words(field, complete);
+  if (isPrefix) scoring.wanted.variants(field, key, isLast);
+  const scoreOf = ({ values, statistics, frequency }: ScoredText): number => {
+    const count = values.reduce((sum, found) => sum + countIn(found), 0);
+    if (count === 0) return NO_MATCH;
+    const weight = complete.reduce((sum, word) => sum + weightOf(word, statistics, scoring), 0);
+    if (!isPrefix) return weight * frequency(count);
+    const variants = statistics.variants.get(key);
+    if (last > 0)
+      return (
+        [...(variants?.values() ?? [1])].reduce((sum, each) => sum + rarity(statistics, each), weight) *
+        frequency(count)
+      );
+    // A beginning alone counts as the words that have it.
+    const found = Map.groupBy(values.flat().filter(isLast), (word) => word);
+    return [...found].reduce(
+      (sum, [word, all]) => sum + rarity(statistics, variants?.get(word)) * frequency(all.length),
+      0,
+    );
+  };
+  return { score: bestField(field, scoring, scoreOf), prefilter, marks };
 }
 
-/** The clauses for the words of a text, one for each. */
-export function wordClauses(field: Field, text: string, isLastPrefix = false): readonly Clause[] {
-  const words = [...new Set(askedWords(text))];
-  return words.map((word, index) => wordClause(field, word, isLastPrefix && index === words.length - 1));
+export interface TextOptions {
+  /** All words must match, and not only one. */
+  readonly isAnd?: boolean;
+  readonly minimum?: string | undefined;
+  readonly fuzziness?: Fuzziness | undefined;
+  /** The words must follow each other. */
+  readonly isPhrase?: boolean;
+  /** The last word may go on. */
+  readonly isPrefix?: boolean;
+  /** The text is a piece of a longer one, and no number, date or boolean. */
+  readonly hasOnlyWords?: boolean;
+}
+
+/**
+ * Looks for a text: for its words in text, and for all of it in numbers, dates, booleans and `.keyword`. Undefined if there is nothing to
+ * look for.
+ */
+export function textClause(
+  field: Field,
+  text: string,
+  options: TextOptions,
+  context: QueryContext,
+): Clause | undefined {
+  const { isAnd = false, minimum, fuzziness, isPhrase = false, isPrefix = false } = options;
+  if (field.isKeyword || !field.isContent) {
+    if (isPrefix) return prefixClause(field, text);
+    const isSimilar = fuzziness !== undefined && field.place === undefined;
+    return isSimilar ? similarClause(field, text, fuzziness, context) : wholeClause(field, [text], context);
+  }
+  const words = wordsOf(text);
+  if (words.length === 0) return undefined;
+  const wordClause = (word: string, at: number): Clause => {
+    if (isPrefix && at === words.length - 1) return prefixClause({ ...field, hasOnlyWords: true }, word);
+    return fuzziness === undefined
+      ? phraseClause(field, [word], context)
+      : similarClause(field, word, fuzziness, context);
+  };
+  const inText = isPhrase ? phraseClause(field, words, context, isPrefix) : listClause(words.map(wordClause), isAnd);
+  const typed = isPrefix || options.hasOnlyWords === true ? NOTHING : typedClause(field, [text], context);
+  if (typed === NOTHING) return withMinimum(inText, minimum);
+  const either = (each: string | undefined): Clause => bestOf([withMinimum(inText, each), typed]);
+  return minimum === undefined ? { ...either(undefined), withMinimum: either } : either(minimum);
 }

@@ -1,41 +1,46 @@
 import type { Document } from '../document/document.ts';
-import { eachNamedLeaf, findField } from '../document/field.ts';
+import { findField, leavesByName } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
-import type { Leaf } from '../document/values.ts';
+import { dateOf, isText, type Leaf } from '../document/values.ts';
+import { type DateStyle, dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
+import { SearchError } from './search-error.ts';
 
 /** Values of single fields, each as a list, by the name that the request uses. */
 export type FieldReader = (document: Document) => Readonly<Record<string, readonly Leaf[]>> | undefined;
 
 const FIELDS_MAX = 100;
 
-/** `fields` and `docvalue_fields`: names, or objects with a name in `field`. With `*`, all that match. */
-export function parseFieldList(...lists: readonly unknown[]): FieldReader | undefined {
-  const names = lists.flatMap(listOf).map((entry) => {
-    if (!isObject(entry)) return String(entry);
-    const options = new Options(entry, 'fields');
+/** `docvalue_fields` and `fields`: names, or objects with a name in `field`. With `*`, all that match. Later ones replace earlier ones. */
+export function parseFieldList(nowMs: number, ...lists: readonly unknown[]): FieldReader | undefined {
+  const entries = lists.flatMap(listOf);
+  if (entries.length === 0) return undefined;
+  if (entries.length > FIELDS_MAX) throw new SearchError(`[fields] may have ${FIELDS_MAX} names`);
+  const readers = entries.map((entry) => {
+    const options = new Options(isObject(entry) ? entry : { field: entry }, 'fields');
     const name = options.string('field');
-    options.accept('format');
+    const dates = dateStyle(nowMs, options.string('format'));
+    // No field is mapped, and all are returned.
+    options.accept('include_unmapped');
     options.end();
     if (name === undefined) throw options.wrong('field', 'a name');
-    return name;
+    return readerOf(name, dates);
   });
-  if (names.length === 0) return undefined;
-  if (names.length > FIELDS_MAX) throw new Options({}, 'search').wrong('fields', `at most ${FIELDS_MAX} names`);
-  const single = names.filter((name) => !name.includes('*')).map((name) => ({ name, field: findField(name) }));
-  const patterns = names.filter((name) => name.includes('*')).map((name) => shortNamePattern(name, false));
   return (document) => {
-    const found: Record<string, Leaf[]> = {};
-    for (const { name, field } of single) {
-      const leaves = field.leaves(document);
-      if (leaves.length > 0) found[name] = [...leaves];
-    }
-    if (patterns.length > 0)
-      eachNamedLeaf(document, (name, leaf) => {
-        if (!patterns.some((matches) => matches(name))) return;
-        found[name] ??= [];
-        found[name].push(leaf);
-      });
-    return found;
+    const found = readers.flatMap((read) => read(document)).filter(([, leaves]) => leaves.length > 0);
+    return found.length === 0 ? undefined : Object.fromEntries(found);
   };
+}
+
+function readerOf(name: string, dates: DateStyle): (document: Document) => (readonly [string, readonly Leaf[]])[] {
+  const field = findField(name);
+  const shown = (leaf: Leaf): Leaf => {
+    if (typeof leaf === 'number') return field.isTime || dates.hasFormat ? dates.print(leaf) : leaf;
+    const ms = field.isKeyword || (isText(leaf) && !dates.hasFormat) ? undefined : dateOf(leaf);
+    return ms === undefined ? leaf : dates.print(ms);
+  };
+  if (!name.includes('*')) return (document) => [[name, field.leaves(document).map(shown)]];
+  const matches = shortNamePattern(name, false);
+  return (document) =>
+    [...leavesByName(document)].filter(([each]) => matches(each)).map(([each, leaves]) => [each, leaves.map(shown)]);
 }

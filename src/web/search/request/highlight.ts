@@ -1,5 +1,6 @@
 import type { Document } from '../document/document.ts';
-import { covers, eachNamedLeaf, findField } from '../document/field.ts';
+import { eachNamedLeaf, findField } from '../document/field.ts';
+import { isText, type Leaf, valueWord } from '../document/values.ts';
 import type { Mark } from '../query/clause.ts';
 import { type WordSpan, wordSpans } from '../text/words.ts';
 import { isObject, listOf, Options } from './json-object.ts';
@@ -14,6 +15,8 @@ interface Style {
   /** 0: the whole value. */
   readonly fragmentsMax: number;
   readonly encode: (text: string) => string;
+  /** Words count whatever field they were looked for in. */
+  readonly isAnyField: boolean;
 }
 
 /** Fields with a highlight, for each hit. */
@@ -34,13 +37,10 @@ export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highli
     ? Object.entries(given)
     : listOf(given).flatMap((each) => Object.entries(each as object));
   const style = styleOf(options, undefined);
-  const anyField = options.boolean('require_field_match') === false;
-  options.accept('type', 'order', 'number_of_fragments', 'boundary_scanner', 'max_analyzed_offset');
   options.end();
   const fields = names.map(([name, own]) => {
     const ownOptions = new Options(own ?? {}, 'highlight');
     const ownStyle = styleOf(ownOptions, style);
-    ownOptions.accept('type', 'require_field_match', 'order', 'boundary_scanner');
     ownOptions.end();
     return { field: findField(name), style: ownStyle };
   });
@@ -49,12 +49,11 @@ export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highli
     let count = 0;
     eachNamedLeaf(document, (name, leaf) => {
       if (typeof leaf === 'boolean' || leaf instanceof Uint8Array || count >= FIELDS_MAX) return;
-      const wanted = fields.find(({ field }) => covers(field, name));
-      const relevant = marks.filter(({ field }) => anyField || covers(field, name));
-      if (wanted === undefined || relevant.length === 0) return;
+      const wanted = fields.find(({ field }) => field.covers(name));
+      if (wanted === undefined) return;
+      const relevant = marks.filter(({ field }) => wanted.style.isAnyField || field.covers(name));
       const text = String(leaf);
-      const spans = typeof leaf === 'string' ? wordSpans(text) : [{ word: text, from: 0, to: text.length }];
-      const marked = spans.filter(({ word }) => relevant.some(({ isMarked }) => isMarked(word)));
+      const marked = relevant.length === 0 ? [] : markedIn(leaf, relevant);
       if (marked.length === 0) return;
       found[name] ??= [];
       const left =
@@ -66,16 +65,28 @@ export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highli
   };
 }
 
+function markedIn(leaf: Exclude<Leaf, Uint8Array>, marks: readonly Mark[]): readonly WordSpan[] {
+  const whole = { word: typeof leaf === 'string' ? leaf : valueWord(leaf), from: 0, to: String(leaf).length };
+  if (typeof leaf === 'string' && marks.some(({ isWhole }) => isWhole?.(leaf) === true)) return [whole];
+  const spans = isText(leaf) ? wordSpans(leaf) : [whole];
+  return spans.filter(({ word }) => marks.some(({ isMarked }) => isMarked(word)));
+}
+
 function styleOf(options: Options, general: Style | undefined): Style {
   const tag = (name: string): string | undefined => {
     const [first] = listOf(options.any(name));
     return first === undefined ? undefined : String(first);
   };
   const encoder = options.choice('encoder', ['default', 'html']);
+  const needsField = options.boolean('require_field_match');
+  options.only('order', 'none');
+  // They choose how Elasticsearch finds the words, and how much it reads for that.
+  options.accept('type', 'max_analyzed_offset');
   return {
+    isAnyField: needsField === undefined ? general?.isAnyField === true : !needsField,
     before: tag('pre_tags') ?? general?.before ?? '<em>',
     after: tag('post_tags') ?? general?.after ?? '</em>',
-    fragmentSize: options.integer('fragment_size', 0, 1_000_000) ?? general?.fragmentSize ?? 150,
+    fragmentSize: options.integer('fragment_size', 0, 2 ** 31 - 1) ?? general?.fragmentSize ?? 150,
     fragmentsMax: options.integer('number_of_fragments', 0, 1_000) ?? general?.fragmentsMax ?? 3,
     encode:
       encoder === 'html'

@@ -1,3 +1,4 @@
+import { Decimal } from '../../decoding/index.ts';
 import { SearchError } from './search-error.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -27,14 +28,16 @@ export class Options {
   string(name: string): string | undefined {
     const value = this.any(name);
     if (value === undefined || value === null) return undefined;
-    if (typeof value === 'object') throw this.wrong(name, 'text');
+    if (isObject(value) || Array.isArray(value)) throw this.wrong(name, 'text');
     return String(value);
   }
 
   number(name: string): number | undefined {
     const value = this.any(name);
     if (value === undefined || value === null) return undefined;
-    const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+    const isWritten =
+      typeof value === 'bigint' || value instanceof Decimal || (typeof value === 'string' && value.trim() !== '');
+    const number = isWritten ? Number(value) : value;
     if (typeof number !== 'number' || !Number.isFinite(number)) throw this.wrong(name, 'a number');
     return number;
   }
@@ -68,6 +71,13 @@ export class Options {
     for (const name of names) this.#left.delete(name);
   }
 
+  /** Accepts an option with one of the values that describe what happens anyway: builders of requests write the defaults. */
+  only(name: string, ...values: readonly (string | number | boolean)[]): void {
+    const value = this.string(name);
+    if (value !== undefined && !values.some((each) => String(each) === value))
+      throw new SearchError(`[${this.#place}] supports no [${name}] but ${values.join(', ')}`);
+  }
+
   /** Refuses what is left. */
   end(): void {
     const [name] = this.#left;
@@ -80,7 +90,7 @@ export class Options {
 }
 
 export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Decimal);
 }
 
 /** The only entry of an object such as `{ "match": {…} }`. */

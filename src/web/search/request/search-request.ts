@@ -1,8 +1,11 @@
 import type { Aggregations } from '../aggregations/aggregation.ts';
 import { compileAggregations } from '../aggregations/compile.ts';
-import { durationMs } from '../aggregations/histogram.ts';
+import { placeOf } from '../document/document.ts';
 import type { Clause } from '../query/clause.ts';
 import { compileQuery } from '../query/compile.ts';
+import { type Statistics, Wanted } from '../score/statistics.ts';
+import { durationMs } from '../time/calendar.ts';
+import { dateStyle } from '../time/date-style.ts';
 import { type FieldReader, parseFieldList } from './fields.ts';
 import { type Highlighter, parseHighlight } from './highlight.ts';
 import { Options } from './json-object.ts';
@@ -21,6 +24,10 @@ const TIMEOUT_MS_MAX = 3_600_000;
 /** A request for a search, compiled. Each thread compiles it for itself, with the same `nowMs`. */
 export interface SearchRequest {
   readonly clause: Clause;
+  /** What must be counted in a topic before `clause` can give the right scores. */
+  readonly wanted: Wanted;
+  /** The queries that have a `_name`. */
+  readonly named: ReadonlyMap<string, Clause>;
   readonly sort: Sort;
   readonly from: number;
   readonly size: number;
@@ -30,6 +37,10 @@ export interface SearchRequest {
   readonly countMax: number;
   /** Whether the answer has a total at all. */
   readonly hasTotal: boolean;
+  /** The option that has asked to count no further than `countMax`. */
+  readonly countLimit: 'track_total_hits' | 'terminate_after' | undefined;
+  /** The total is a plain number, as before Elasticsearch 7. */
+  readonly hasPlainTotal: boolean;
   readonly minScore: number;
   readonly hasScores: boolean;
   readonly source: SourceFilter;
@@ -41,14 +52,19 @@ export interface SearchRequest {
   readonly timeoutMs: number;
 }
 
-export function compileRequest(body: unknown, nowMs: number): SearchRequest {
+export function compileRequest(body: unknown, nowMs: number, statistics: Statistics = new Map()): SearchRequest {
   const options = new Options(body ?? {}, 'search');
-  const context = { nowMs };
+  const sort = parseSort(options.any('sort'), nowMs);
+  const trackScores = options.boolean('track_scores') === true;
+  const minScore = options.number('min_score') ?? 0;
+  const hasScores = sort.usesScore || trackScores || minScore > 0;
+  const wanted = new Wanted();
+  const named = new Map<string, Clause>();
+  const context = { nowMs, dates: dateStyle(nowMs), scoring: hasScores ? { wanted, statistics } : undefined, named };
   const clause = compileQuery(options.any('query'), context);
   const filtering = options.any('post_filter');
   if (filtering !== undefined)
     throw new SearchError('[search] does not support [post_filter]: put the filter into the query');
-  const sort = parseSort(options.any('sort'));
   const size = options.integer('size', 0, HITS_MAX) ?? 10;
   const from = options.integer('from', 0, HITS_MAX) ?? 0;
   if (from + size > HITS_MAX)
@@ -58,16 +74,16 @@ export function compileRequest(body: unknown, nowMs: number): SearchRequest {
     );
   const after = parseAfter(options.any('search_after'), sort);
   if (after !== undefined && from > 0) throw new SearchError('[from] must be 0 with [search_after]');
-  const { countMax, hasTotal } = parseTotal(options);
-  const trackScores = options.boolean('track_scores') === true;
-  const minScore = options.number('min_score') ?? 0;
+  const total = parseTotal(options);
   const source = parseSource(options.any('_source'));
-  const fields = parseFieldList(options.any('fields'), options.any('docvalue_fields'));
+  const fields = parseFieldList(nowMs, options.any('docvalue_fields'), options.any('fields'));
   // Some programs always send it, without any script.
   const scripts = options.any('script_fields');
   if (scripts !== undefined && Object.keys(scripts ?? {}).length > 0)
     throw new SearchError('[search] does not support [script_fields]');
   const highlight = parseHighlight(options.any('highlight'), clause.marks);
+  if (options.has('aggs') && options.has('aggregations'))
+    throw new SearchError('[search] cannot have both [aggs] and [aggregations]');
   const aggs = options.any('aggs') ?? options.any('aggregations');
   const aggregations = compileAggregations(aggs, context);
   const typedAggregations = options.boolean('typed_keys') === true ? aggs : undefined;
@@ -78,14 +94,15 @@ export function compileRequest(body: unknown, nowMs: number): SearchRequest {
   options.end();
   return {
     clause,
+    wanted,
+    named,
     sort,
     from,
     size,
     after,
-    countMax,
-    hasTotal,
+    ...total,
     minScore,
-    hasScores: sort.usesScore || trackScores || minScore > 0,
+    hasScores,
     source,
     fields,
     highlight,
@@ -103,22 +120,28 @@ function parseAfter(given: unknown, { keys }: Sort): SearchRequest['after'] {
       `[search_after] must have the [sort] values of the last hit, ${keys.length + 1} here`,
       'illegal_argument_exception',
     );
-  const sort = values
-    .slice(0, keys.length)
-    .map((value) => (typeof value === 'bigint' ? Number(value) : (value as SortValue)));
+  const sort = keys.map((key, at) => key.read(values[at]));
   const id: unknown = values[keys.length];
+  if (id !== undefined && placeOf(String(id)) === undefined)
+    throw new SearchError(
+      `[search_after] ends with [${String(id)}], which is no id: pass the [sort] values of the last hit`,
+    );
   return { sort, id: id === undefined ? undefined : String(id) };
 }
 
-function parseTotal(options: Options): Pick<SearchRequest, 'countMax' | 'hasTotal'> {
-  const setting = options.any('track_total_hits') ?? COUNTED_USUALLY;
-  const terminateAfter = options.integer('terminate_after', 0, Number.MAX_SAFE_INTEGER);
-  if (terminateAfter !== undefined && terminateAfter > 0) return { countMax: terminateAfter, hasTotal: true };
-  if (setting === true || setting === 'true') return { countMax: Number.POSITIVE_INFINITY, hasTotal: true };
-  if (setting === false || setting === 'false') return { countMax: 0, hasTotal: false };
-  const countMax = Number(setting);
-  if (!Number.isInteger(countMax) || countMax < 0) throw options.wrong('track_total_hits', 'true, false or a number');
-  return { countMax, hasTotal: true };
+function parseTotal(options: Options): Pick<SearchRequest, 'countMax' | 'hasTotal' | 'countLimit' | 'hasPlainTotal'> {
+  const hasPlainTotal = options.boolean('rest_total_hits_as_int') === true;
+  const setting = options.string('track_total_hits') ?? (hasPlainTotal ? 'true' : undefined);
+  const terminateAfter = options.integer('terminate_after', 0, Number.MAX_SAFE_INTEGER) ?? 0;
+  const usual = { hasTotal: true, countLimit: undefined, hasPlainTotal };
+  if (terminateAfter > 0) return { ...usual, countMax: terminateAfter, countLimit: 'terminate_after' };
+  if (setting === undefined) return { ...usual, countMax: COUNTED_USUALLY };
+  if (setting === 'true' || setting === '') return { ...usual, countMax: Number.POSITIVE_INFINITY };
+  if (setting === 'false' || setting === '-1') return { ...usual, countMax: 0, hasTotal: false };
+  if (!/^\d+$/.test(setting)) throw options.wrong('track_total_hits', 'true, false or a number');
+  if (hasPlainTotal && Number(setting) < 2 ** 31 - 1)
+    throw new SearchError('[rest_total_hits_as_int] cannot say that there are more matches than [track_total_hits]');
+  return { ...usual, countMax: Number(setting), countLimit: 'track_total_hits' };
 }
 
 /** `-1` and 0 are Elasticsearch's words for no limit; here it is an hour. */

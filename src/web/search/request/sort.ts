@@ -1,16 +1,21 @@
 import type { Document, Place } from '../document/document.ts';
 import { type Field, findField } from '../document/field.ts';
-import { compareScalars, type Scalar, scalarOf } from '../document/values.ts';
-import { isObject, listOf, Options, onlyEntry } from './json-object.ts';
+import { compareScalars, dateOf, isLeaf, type Leaf, numberOf, type Scalar } from '../document/values.ts';
+import { dateStyle } from '../time/date-style.ts';
+import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 
 /** Null: the document has no such value. */
-export type SortValue = Scalar | null;
+export type SortValue = Exclude<Scalar, boolean> | null;
 
 export interface SortKey {
   readonly name: string;
   readonly isDescending: boolean;
   readonly valueOf: (document: Document, score: number) => SortValue;
+  /** A value as the answer has it. */
+  readonly shown: (value: SortValue) => SortValue;
+  /** A value as `search_after` has it. */
+  readonly read: (given: unknown) => SortValue;
   /** Sorts documents without a value first, instead of last. */
   readonly isMissingFirst: boolean;
   /** Needs no more than the place of a record. */
@@ -28,63 +33,83 @@ export interface Sort {
 export type Ranked = Pick<Place, 'topic' | 'partition' | 'offset'> & { readonly sort: readonly SortValue[] };
 
 const KEYS_MAX = 8;
+const MODES = ['min', 'max', 'sum', 'avg', 'median'] as const;
 
 /** Without a sort the newest records come first. */
-export function parseSort(sort: unknown): Sort {
-  const given = listOf(sort);
-  const keys = given.length === 0 ? [sortKey('timestamp', { order: 'desc' })] : given.map(parseKey);
-  if (keys.length > KEYS_MAX) throw new SearchError(`[sort] may have ${KEYS_MAX} fields`);
+export function parseSort(sort: unknown, nowMs: number): Sort {
+  const given = listOf(sort).flatMap(entriesOf);
+  if (given.length > KEYS_MAX) throw new SearchError(`[sort] may have ${KEYS_MAX} fields`);
+  const keys = (given.length === 0 ? entriesOf('timestamp:desc') : given).map(([name, options]) =>
+    sortKey(name, new Options(isObject(options) ? options : { order: options }, 'sort'), nowMs),
+  );
   const [first] = keys;
   const time = keys.length > 1 || first!.name !== 'timestamp' ? undefined : first!.isDescending ? 'newest' : 'oldest';
   return { keys, time, usesScore: keys.some(({ name }) => name === '_score') };
 }
 
-function parseKey(entry: unknown): SortKey {
-  if (typeof entry === 'string') {
-    const [, name = '', order] = /^(.*?)(?::(asc|desc))?$/s.exec(entry)!;
-    return sortKey(name, order === undefined ? {} : { order });
-  }
-  const [name, options] = onlyEntry(entry, 'sort');
-  return sortKey(name, isObject(options) ? options : { order: options });
+function entriesOf(entry: unknown): [name: string, options: unknown][] {
+  if (isObject(entry)) return Object.entries(entry);
+  if (typeof entry !== 'string') throw new SearchError('[sort] needs names of fields, or objects such as {"a":"desc"}');
+  const [, name = '', order] = /^(.*?)(?::(asc|desc))?$/s.exec(entry)!;
+  return [[name, order]];
 }
 
-function sortKey(asked: string, given: unknown): SortKey {
-  const options = new Options(given, 'sort');
+function sortKey(asked: string, options: Options, nowMs: number): SortKey {
+  if (asked === '_script' || asked === '_geo_distance') throw new SearchError(`[sort] does not support [${asked}]`);
   const isScore = asked === '_score';
+  const field = findField(asked === '_doc' || asked === '_shard_doc' ? 'offset' : asked);
   const isDescending = (options.choice('order', ['asc', 'desc']) ?? (isScore ? 'desc' : 'asc')) === 'desc';
-  const missing = options.choice('missing', ['_first', '_last']) ?? '_last';
-  const mode = options.choice('mode', ['min', 'max']) ?? (isDescending ? 'max' : 'min');
-  options.accept('unmapped_type', 'format', 'numeric_type');
+  const missing = options.any('missing') ?? '_last';
+  const mode = options.choice('mode', MODES) ?? (isDescending ? 'max' : 'min');
+  const dates = dateStyle(nowMs, options.string('format'));
+  // No field is mapped, and each value has its own type.
+  options.accept('unmapped_type');
+  options.only('numeric_type', 'long', 'double', 'date');
   options.end();
-  const shared = { isDescending, isMissingFirst: missing === '_first' };
+  const read = (given: unknown): SortValue => {
+    if (given === null || given === undefined) return null;
+    if (!isLeaf(given)) throw new SearchError('[search_after] and [missing] need single values');
+    const isDate = typeof given === 'string' && (dates.hasFormat || field.isTime);
+    return (isDate ? dates.read(given) : undefined) ?? sortValueOf(given, field) ?? null;
+  };
+  const shown = (value: SortValue): SortValue =>
+    dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
+  const shared = { isDescending, isMissingFirst: missing === '_first', read, shown };
   if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score, isPlace: false };
-  if (asked === '_doc' || asked === '_shard_doc')
-    return { ...shared, name: 'offset', valueOf: ({ offset }) => offset, isPlace: true };
-  const field = findField(asked);
-  const { place } = field;
-  if (place !== undefined) return { ...shared, name: place, valueOf: (document) => document[place], isPlace: true };
-  return { ...shared, name: field.name, valueOf: (document) => extreme(field, document, mode), isPlace: false };
+  const { place, name } = field;
+  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], isPlace: true };
+  const instead = missing === '_first' || missing === '_last' ? null : read(missing);
+  return { ...shared, name, valueOf: (document) => chosen(field, document, mode) ?? instead, isPlace: false };
 }
 
-function extreme(field: Field, document: Document, mode: 'min' | 'max'): SortValue {
-  let best: SortValue = null;
-  for (const leaf of field.leaves(document)) {
-    const value = scalarOf(leaf);
-    if (value === undefined) continue;
-    if (best === null || compareScalars(value, best) < 0 === (mode === 'min')) best = value;
-  }
-  return best;
+/** Text that writes a date or a number is sorted as that, unless it is asked for as `.keyword`. `007` stays text. */
+function sortValueOf(leaf: Leaf, { isKeyword, place }: Field): NonNullable<SortValue> | undefined {
+  if (typeof leaf === 'boolean') return Number(leaf);
+  if (typeof leaf !== 'string') return Number.isNaN(leaf) ? undefined : numberOf(leaf);
+  if (isKeyword && (place === undefined || place === 'topic')) return leaf;
+  return dateOf(leaf) ?? (/^-?0\d|e/i.test(leaf) ? undefined : numberOf(leaf)) ?? leaf;
+}
+
+function chosen(field: Field, document: Document, mode: (typeof MODES)[number]): SortValue | undefined {
+  const leaves = field.leaves(document);
+  if (leaves.length === 1) return sortValueOf(leaves[0]!, field);
+  const values = leaves.flatMap((leaf) => sortValueOf(leaf, field) ?? []).sort(compareScalars);
+  if (mode === 'min' || mode === 'max') return values.at(mode === 'min' ? 0 : -1);
+  const all = values.filter((value) => typeof value !== 'string').map(Number);
+  if (all.length === 0) return undefined;
+  const numbers = mode === 'median' ? all.slice((all.length - 1) >> 1, (all.length >> 1) + 1) : all;
+  return numbers.reduce((sum, number) => sum + number, 0) / (mode === 'sum' ? 1 : numbers.length);
 }
 
 /** Negative if `a` comes before `b`. */
-export function compareRanked({ keys }: Sort, a: Ranked, b: Ranked): number {
-  return compareValues(keys, a.sort, b.sort) || comparePlaces(a, b);
+export function compareRanked(sort: Sort, a: Ranked, b: Ranked): number {
+  return compareValues(sort.keys, a.sort, b.sort) || comparePlaces(sort, a, b);
 }
 
-/** `after`: sort values, and perhaps the id of a document as the last one, as each hit has them. */
 export function compareValues(keys: readonly SortKey[], a: readonly SortValue[], b: readonly SortValue[]): number {
   for (let at = 0; at < keys.length; at++) {
-    const [left, right] = [a[at]!, b[at]!];
+    const left = a[at]!;
+    const right = b[at]!;
     if (left === right) continue;
     const { isDescending, isMissingFirst } = keys[at]!;
     if (left === null || right === null) return (left === null) === isMissingFirst ? -1 : 1;
@@ -94,8 +119,8 @@ export function compareValues(keys: readonly SortKey[], a: readonly SortValue[],
   return 0;
 }
 
-/** Of records with equal values, the later ones of a partition come first. */
-export function comparePlaces(a: Omit<Ranked, 'sort'>, b: Omit<Ranked, 'sort'>): number {
+/** Records with equal values are in the order in which they were written; the other way round if the newest come first. */
+export function comparePlaces({ time }: Sort, a: Omit<Ranked, 'sort'>, b: Omit<Ranked, 'sort'>): number {
   if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1;
-  return a.partition - b.partition || b.offset - a.offset;
+  return a.partition - b.partition || (time === 'newest' ? b.offset - a.offset : a.offset - b.offset);
 }

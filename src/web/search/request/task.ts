@@ -1,4 +1,5 @@
 import { parseJson } from '../../decoding/index.ts';
+import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
 
 /** A search as it is sent to threads, each of which compiles it for itself. */
@@ -7,13 +8,15 @@ export interface SearchTask {
   /** The request in JSON: its numbers keep all their digits. */
   readonly body: string;
   readonly nowMs: number;
+  /** Of the topic, if the request has scores. */
+  readonly statistics?: Statistics;
 }
 
 /** Throws SearchError. */
 export function parseBody(text: string): unknown {
   if (text.trim() === '') return {};
   try {
-    return parseJson(text);
+    return parseJson(text.replace(/^\ufeff/, ''));
   } catch (error) {
     throw new SearchError(`the request is no JSON: ${(error as Error).message}`);
   }

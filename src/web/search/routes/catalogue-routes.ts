@@ -3,47 +3,20 @@ import { EARLIEST, type KafkaClient, KafkaError, LATEST, offsetsAt, partitionKey
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { disconnectSignal } from '../../api/index.ts';
-import type { SearchEngine } from '../engine/engine.ts';
 import { chosenTopics } from '../engine/topics.ts';
 import type { IndexStatus } from '../index/status.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
+import { ANSWERS } from './answer-schemas.ts';
 import { arranged, tableText } from './cat-table.ts';
 import { sendJson } from './elastic.ts';
-import { mappingOf } from './mapping.ts';
+import { healthOf } from './health-routes.ts';
 
 const TAGS = ['Search'];
 const CREATE_TIMEOUT_MS = 30_000;
-/** Topics whose fields are looked up at a time. */
-const MAPPINGS_MAX = 50;
 
-/** What there is to search: topics as indices, and their fields. */
-export function catalogueRoutes(
-  app: FastifyInstance,
-  engine: SearchEngine,
-  statusOf: (topic: string) => IndexStatus | undefined,
-): void {
-  const mapping = async (expression: string, reply: FastifyReply): Promise<FastifyReply> => {
-    const signal = disconnectSignal(reply);
-    const { services } = reply.request;
-    const topics = await chosenTopics(services.kafka, expression, { needsRead: true });
-    const entries: [string, unknown][] = [];
-    for (const { name } of topics.slice(0, MAPPINGS_MAX))
-      entries.push([name!, { mappings: await mappingOf(engine, services, name!, signal) }]);
-    return sendJson(reply, JSON.stringify(Object.fromEntries(entries)));
-  };
-  app.get(
-    '/_mapping',
-    { schema: { tags: TAGS, summary: 'Fields of all topics, from their newest records' } },
-    (_, reply) => mapping('', reply),
-  );
-  app.get<{ Params: { topic: string } }>(
-    '/:topic/_mapping',
-    { schema: { tags: TAGS, summary: 'Fields of topics, from their newest records' } },
-    ({ params }, reply) => mapping(params.topic, reply),
-  );
-
+/** What there is to search: topics as indices. */
+export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) => IndexStatus | undefined): void {
   const list = async (
     expression: string,
     query: Readonly<Record<string, string>>,
@@ -54,7 +27,9 @@ export function catalogueRoutes(
     const counts = await recordCounts(kafka, topics);
     const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!) ?? 0, statusOf(topic.name!)));
     const rows = arranged(all, query);
-    if (query['format'] === 'json') return sendJson(reply, JSON.stringify(rows));
+    const acceptsJson = /^application\/(?:vnd\.elasticsearch\+)?json[^,]*$/.test(reply.request.headers.accept ?? '');
+    if (query['format'] === 'json' || (query['format'] === undefined && acceptsJson))
+      return sendJson(reply, JSON.stringify(rows));
     return reply
       .type('text/plain; charset=utf-8')
       .send(tableText(rows, query['v'] !== undefined && query['v'] !== 'false'));
@@ -62,6 +37,7 @@ export function catalogueRoutes(
   const catSchema = {
     tags: TAGS,
     summary: 'Topics with the size and lag of their search index',
+    response: ANSWERS.indices,
     querystring: {
       type: 'object',
       properties: { format: { type: 'string' }, v: { type: 'string', description: 'with names of the columns' } },
@@ -87,7 +63,10 @@ export function catalogueRoutes(
 
   app.put<{ Params: { topic: string } }>(
     '/:topic',
-    { schema: { tags: TAGS, summary: 'Create a searchable topic' }, config: { access: 'change' } },
+    {
+      schema: { tags: TAGS, summary: 'Create a searchable topic', response: ANSWERS.created },
+      config: { access: 'change' },
+    },
     async ({ params: { topic }, body, services: { kafka } }) => {
       const options = new Options(body ?? {}, 'create index');
       const settings = options.any('settings') ?? {};
@@ -159,11 +138,9 @@ function rowOf(
   status: IndexStatus | undefined,
 ): Readonly<Record<string, string>> {
   const { partitions } = topic;
-  const isLed = partitions.every(({ leaderId }) => leaderId >= 0);
-  const isComplete = partitions.every(({ replicaNodes, isrNodes }) => isrNodes.length >= replicaNodes.length);
   const size = `${status?.sizeBytes ?? 0}b`;
   return {
-    health: isLed ? (isComplete ? 'green' : 'yellow') : 'red',
+    health: healthOf(partitions),
     status: 'open',
     index: topic.name!,
     uuid: topic.topicId,

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sendRecords } from '../../../client/index.ts';
 import { partitionForKey } from '../../../protocol/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
@@ -8,7 +8,9 @@ import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { chosenTopics } from '../engine/topics.ts';
 import { SearchError } from '../request/search-error.ts';
+import { ANSWERS } from './answer-schemas.ts';
 import { sendJson } from './elastic.ts';
+import { checkParameters, requestBody } from './search-parameters.ts';
 
 const idParameters = {
   type: 'object',
@@ -19,17 +21,23 @@ const idParameters = {
 export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void {
   const tags = ['Search'];
   const find = async (topic: string, id: string, reply: FastifyReply): Promise<string | undefined> => {
-    const place = placeOf(id);
-    if (place === undefined || place.topic !== topic) return undefined;
-    const body = { query: { ids: { values: [id] } }, size: 1, track_total_hits: 1 };
-    const text = await engine.answer(reply.request.services, topic, body, disconnectSignal(reply));
-    const [, source] = /"_source":(.*),"sort":\[[^[\]]*\]\}\]\}\}$/s.exec(text) ?? [];
-    return source;
+    const { services, query } = reply.request as FastifyRequest<{ Querystring: Readonly<Record<string, string>> }>;
+    checkParameters(query, ['_source', '_source_includes', '_source_excludes', 'realtime', 'refresh']);
+    if (placeOf(id)?.topic !== topic) return undefined;
+    const { realtime: _, refresh: __, ...filter } = query;
+    const search = await engine.prepare(services, topic, requestBody(filter, { query: { ids: { values: [id] } } }));
+    await engine.run(search, disconnectSignal(reply));
+    const { running } = search;
+    const [hit] = running.findings().hits;
+    if (hit !== undefined) return hit.source ?? '{}';
+    if (running.isComplete) return undefined;
+    const reason = running.failures[0]?.error.message ?? 'the time is up';
+    throw new SearchError(`cannot read the record [${id}]: ${reason}`, 'no_shard_available_action_exception', 503);
   };
 
   app.get<{ Params: { topic: string; id: string } }>(
     '/:topic/_doc/:id',
-    { schema: { tags, summary: 'A record as a document', params: idParameters } },
+    { schema: { tags, summary: 'A record as a document', params: idParameters, response: ANSWERS.document } },
     async ({ params: { topic, id } }, reply) => {
       const source = await find(topic, id, reply);
       const head = `"_index":${JSON.stringify(topic)},"_id":${JSON.stringify(id)}`;
@@ -43,7 +51,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
   );
   app.get<{ Params: { topic: string; id: string } }>(
     '/:topic/_source/:id',
-    { schema: { tags, summary: 'The content of a record', params: idParameters } },
+    { schema: { tags, summary: 'The content of a record', params: idParameters, response: ANSWERS.source } },
     async ({ params: { topic, id } }, reply) => {
       const source = await find(topic, id, reply);
       if (source === undefined)
@@ -61,11 +69,14 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
       schema: {
         tags,
         summary: 'Append a record with this JSON as its value',
+        response: ANSWERS.appended,
         querystring: { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } },
       },
       config: { access: 'change' },
     },
     async ({ params, query, body, services: { kafka } }, reply) => {
+      // The record is found as soon as all replicas in sync have it, and the answer waits for that.
+      checkParameters(query, ['refresh', 'timeout', 'op_type', 'wait_for_active_shards']);
       if (body === undefined || body === null) throw new SearchError('a document must be JSON');
       const [topic] = await chosenTopics(kafka, params.topic);
       const key = query.routing === undefined ? null : Buffer.from(query.routing);

@@ -3,20 +3,25 @@ import { KafkaError } from '../../../client/index.ts';
 import { checkJsonLimits, statusOf, type WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
+import { unpacked } from './compressed-bodies.ts';
 
 const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
 const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
+const TAKES_LINES = /\/_(?:msearch|bulk)$/;
 
 /** Makes routes talk as clients of Elasticsearch expect: their content types, the header that they check, and the form of errors. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
   app.removeAllContentTypeParsers();
   // Numbers keep all their digits, which JSON.parse would not do.
   app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (request: FastifyRequest, text: string) => {
+    // The client for Java calls its lines JSON.
+    if (TAKES_LINES.test(request.routeOptions.url ?? '')) return text;
     request.reserveMemory(checkJsonLimits(text));
-    return parseBody(text);
+    return text.trim() === '' ? undefined : parseBody(text);
   });
   app.addContentTypeParser(LINES_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) => text);
   app.addHook('onRequest', async (_, reply) => void reply.header('x-elastic-product', 'Elasticsearch'));
+  app.addHook('preParsing', unpacked);
   app.setErrorHandler((error: Error, request, reply) => {
     const answer = errorAnswer(error);
     if (answer.status === 500) logger.error({ err: error, url: request.url }, 'cannot answer a search');

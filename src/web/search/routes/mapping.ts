@@ -1,4 +1,5 @@
 import type { WebServices } from '../../api/index.ts';
+import { isText } from '../document/values.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { isObject } from '../request/json-object.ts';
 
@@ -6,10 +7,10 @@ import { isObject } from '../request/json-object.ts';
 const RECORDS = 200;
 const FIELDS_MAX = 1_000;
 
-interface Mapping {
+export interface Mapping {
   properties?: Record<string, Mapping>;
   type?: string;
-  fields?: Readonly<Record<string, unknown>>;
+  fields?: Readonly<Record<string, Mapping>>;
 }
 
 const PLACE: Readonly<Record<string, Mapping>> = {
@@ -17,6 +18,7 @@ const PLACE: Readonly<Record<string, Mapping>> = {
   partition: { type: 'integer' },
   offset: { type: 'long' },
   timestamp: { type: 'date' },
+  '@timestamp': { type: 'date' },
 };
 
 /** The fields of a topic, as its newest records have them: there is no other mapping, and each record may have fields of its own. */
@@ -51,8 +53,8 @@ function describe(mapping: Mapping, value: unknown, budget: { left: number }): v
       describe(mapping.properties[name]!, each, budget);
     }
   } else if (mapping.properties === undefined && (mapping.type === undefined || typeOf(value) !== mapping.type)) {
-    const isMixed = mapping.type !== undefined && !(mapping.type === 'long' && typeOf(value) === 'double');
-    const type = isMixed ? 'text' : typeOf(value);
+    const areNumbers = typeof value === 'number' && (mapping.type === 'long' || mapping.type === 'double');
+    const type = mapping.type === undefined ? typeOf(value) : areNumbers ? 'double' : 'text';
     mapping.type = type;
     if (type === 'text') mapping.fields = { keyword: { type: 'keyword' } };
   }
@@ -61,5 +63,5 @@ function describe(mapping: Mapping, value: unknown, budget: { left: number }): v
 function typeOf(value: unknown): string {
   if (typeof value === 'boolean') return 'boolean';
   if (typeof value === 'number') return Number.isInteger(value) ? 'long' : 'double';
-  return /^\d{4}-\d\d-\d\d(T|$)/.test(String(value)) ? 'date' : 'text';
+  return isText(String(value)) ? 'text' : 'date';
 }

@@ -1,4 +1,5 @@
-import { isObject } from '../request/json-object.ts';
+import type { TopicChoice } from '../engine/topics.ts';
+import { isObject, type JsonObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 
@@ -14,13 +15,13 @@ const COPIED = [
   'typed_keys',
   'terminate_after',
   'min_score',
+  'rest_total_hits_as_int',
 ];
 /** Without a meaning for topics, or hints for the speed. */
 const IGNORED = new Set([
   'pretty',
   'human',
   'error_trace',
-  'allow_no_indices',
   'expand_wildcards',
   'ignore_throttled',
   'preference',
@@ -34,9 +35,9 @@ const IGNORED = new Set([
   'search_type',
   'source_content_type',
   'lenient',
-  'analyze_wildcard',
 ]);
-const OWN = new Set([
+const CHOICES = ['ignore_unavailable', 'allow_no_indices', 'allow_partial_search_results'];
+const OWN = [
   ...COPIED,
   'q',
   'df',
@@ -46,10 +47,11 @@ const OWN = new Set([
   '_source',
   '_source_includes',
   '_source_excludes',
-  'ignore_unavailable',
+  'analyze_wildcard',
+  'docvalue_fields',
   'stream',
   'values',
-]);
+];
 
 export const parameterSchema = {
   type: 'object',
@@ -71,20 +73,17 @@ export const parameterSchema = {
 
 /** Joins the parameters in the address with the body. */
 export function requestBody(query: Query, body: unknown): unknown {
-  for (const name of Object.keys(query))
-    if (!OWN.has(name) && !IGNORED.has(name))
-      throw new SearchError(`the parameter [${name}] is not supported`, 'illegal_argument_exception');
+  checkParameters(query, OWN);
   const given = body ?? (query['source'] === undefined ? {} : parseBody(query['source']));
   if (!isObject(given)) throw new SearchError('the request must be a JSON object');
   const joined: Record<string, unknown> = { ...given };
   for (const name of COPIED) if (query[name] !== undefined) joined[name] = query[name];
   const { q, df, sort, _source, _source_includes: includes, _source_excludes: excludes } = query;
   if (q !== undefined) {
-    const operator = query['default_operator'] ?? 'or';
-    joined['query'] = {
-      query_string: { query: q, default_operator: operator, ...(df === undefined ? {} : { default_field: df }) },
-    };
+    const { default_operator, analyze_wildcard } = query;
+    joined['query'] = { query_string: { query: q, default_operator, default_field: df, analyze_wildcard } };
   }
+  if (query['docvalue_fields'] !== undefined) joined['docvalue_fields'] = query['docvalue_fields'].split(',');
   if (sort !== undefined) joined['sort'] = sort.split(',');
   if (_source !== undefined)
     joined['_source'] = _source === 'true' || _source === 'false' ? _source === 'true' : _source.split(',');
@@ -93,6 +92,19 @@ export function requestBody(query: Query, body: unknown): unknown {
   return joined;
 }
 
-export function choiceIn(query: Query): { readonly ignoresUnavailable: boolean } {
-  return { ignoresUnavailable: query['ignore_unavailable'] === 'true' || query['ignore_unavailable'] === '' };
+/** Of the parameters of an address, or of a header in `_msearch`. */
+export function choiceIn(given: JsonObject): TopicChoice {
+  const options = new Options(given, 'search');
+  return {
+    ignoresUnavailable: options.boolean('ignore_unavailable'),
+    needsTopic: options.boolean('allow_no_indices') === false,
+    needsAll: options.boolean('allow_partial_search_results') === false,
+  };
+}
+
+/** Refuses parameters that are neither among `own` nor without a meaning here. */
+export function checkParameters(given: JsonObject, own: readonly string[]): void {
+  for (const name of Object.keys(given))
+    if (!own.includes(name) && !CHOICES.includes(name) && !IGNORED.has(name))
+      throw new SearchError(`the parameter [${name}] is not supported`, 'illegal_argument_exception');
 }

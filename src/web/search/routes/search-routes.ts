@@ -3,11 +3,12 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { streamAnswer } from '../engine/stream.ts';
-import { isObject } from '../request/json-object.ts';
+import { isObject, type JsonObject } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
+import { ANSWERS } from './answer-schemas.ts';
 import { errorAnswer, sendJson } from './elastic.ts';
-import { choiceIn, parameterSchema, requestBody } from './search-parameters.ts';
+import { checkParameters, choiceIn, parameterSchema, requestBody } from './search-parameters.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Query }>;
@@ -63,12 +64,19 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const startMs = performance.now();
     const answers: string[] = [];
     request.reserveMemory(checkJsonLimits(String(request.body ?? '')));
-    for (const { expression, body } of pairs(String(request.body ?? ''), request.params.topic ?? '')) {
+    for (const { expression, header, body } of pairs(String(request.body ?? ''), request.params.topic ?? '')) {
       if (signal.aborted) break;
       try {
-        answers.push(
-          `${(await engine.answer(request.services, expression, requestBody(request.query, body), signal)).slice(0, -1)},"status":200}`,
+        checkParameters(header, ['index']);
+        const choice = choiceIn({ ...request.query, ...header });
+        const text = await engine.answer(
+          request.services,
+          expression,
+          requestBody(request.query, body),
+          signal,
+          choice,
         );
+        answers.push(`${text.slice(0, -1)},"status":200}`);
       } catch (error) {
         answers.push(JSON.stringify(errorAnswer(error as Error)));
       }
@@ -78,21 +86,23 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
 
   const config = { access: 'read' } as const;
   for (const prefix of ['', '/:topic']) {
-    const schema = (summary: string): object => ({
+    const schema = (summary: string, response: object): object => ({
       tags: TAGS,
+      response,
       summary: `${summary} ${prefix === '' ? 'all topics' : 'some topics'}`,
       ...(prefix === '' ? {} : { params: topicParameter }),
     });
-    const found = { ...schema('Search'), querystring: parameterSchema };
+    const found = { ...schema('Search', ANSWERS.search), querystring: parameterSchema };
     app.route({ method: ['GET', 'POST'], url: `${prefix}/_search`, schema: found, config, handler: search });
     app.route({
       method: ['GET', 'POST'],
       url: `${prefix}/_count`,
-      schema: schema('Count matches in'),
+      schema: schema('Count matches in', ANSWERS.count),
       config,
       handler: count,
     });
-    app.post(`${prefix}/_msearch`, { schema: schema('Several searches in'), config }, several);
+    const list = schema('Several searches in', ANSWERS.several);
+    app.route({ method: ['GET', 'POST'], url: `${prefix}/_msearch`, schema: list, config, handler: several });
   }
 }
 
@@ -106,15 +116,19 @@ async function* withErrors(lines: AsyncIterable<string>): AsyncGenerator<string,
 }
 
 /** Lines with a header and a body in turn. */
-function* pairs(text: string, topics: string): Generator<{ expression: string; body: unknown }, void> {
+function* pairs(
+  text: string,
+  topics: string,
+): Generator<{ expression: string; header: JsonObject; body: unknown }, void> {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   if (lines.length % 2 === 1)
     throw new SearchError('[_msearch] needs two lines for each search: a header, which may be {}, and the request');
   if (lines.length > 2 * REQUESTS_MAX) throw new SearchError(`[_msearch] may have ${REQUESTS_MAX} searches`);
   for (let at = 0; at < lines.length; at += 2) {
     const header = parseBody(lines[at]!);
-    const index = isObject(header) ? header['index'] : undefined;
+    if (!isObject(header)) throw new SearchError(`[_msearch] needs an object as the header of search ${at / 2 + 1}`);
+    const index = header['index'] ?? undefined;
     const expression = index === undefined ? topics : [index].flat().join(',');
-    yield { expression, body: parseBody(lines[at + 1]!) };
+    yield { expression, header, body: parseBody(lines[at + 1]!) };
   }
 }

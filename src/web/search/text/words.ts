@@ -1,11 +1,35 @@
 /** Longer words count by their beginning, as long as this. */
 const WORD_LENGTH_MAX = 255;
 
-/** A number keeps its decimal points, so that versions and IP addresses are one word. */
-const ASCII_WORD = /\d+(?:\.\d+)+|\w+/g;
-/** Scripts that are written without spaces: each character is a word, as in Elasticsearch. */
-const WORD = /\d+(?:\.\d+)+|[\p{sc=Han}\p{sc=Hiragana}]\p{M}*|[[\p{L}\p{N}\p{M}_]--[\p{sc=Han}\p{sc=Hiragana}]]+/gv;
+/**
+ * Words end where Unicode says so (UAX #29), as with Elasticsearch's standard analyzer: a point, colon or apostrophe between two letters is
+ * part of the word, and so is a point or comma between two digits.
+ */
+const ASCII_WORD = /\w+(?:(?:(?<=[a-z])[.:'](?=[a-z])|(?<=\d)[.,;'](?=\d))\w+)*/gi;
+
+/** Written without spaces: each character is a word. */
+const SINGLE = String.raw`[\p{sc=Han}\p{sc=Hiragana}]`;
+const KATAKANA = String.raw`[\p{sc=Katakana}\u30fc\uff70]`;
+const SOUTHEAST_ASIAN = String.raw`[[\p{sc=Thai}\p{sc=Lao}\p{sc=Myanmar}\p{sc=Khmer}]&&[\p{L}\p{M}]]`;
+const LETTER = String.raw`[[\p{L}\p{Nl}]--${SINGLE}--${KATAKANA}--${SOUTHEAST_ASIAN}]`;
+const ATTACHED = String.raw`[[\p{M}\p{Cf}]--\u200b]`;
+const START = String.raw`[${LETTER}\p{Nd}\p{Pc}]`;
+const RUN = `${START}[${START}${ATTACHED}]*`;
+const BETWEEN_LETTERS = String.raw`[.:'\u00b7\u2018\u2019\u2027](?<=${LETTER}\p{M}*.)(?=${LETTER})`;
+const BETWEEN_DIGITS = String.raw`[.,;'\u2018\u2019\u066c](?<=\p{Nd}.)(?=\p{Nd})`;
+const PICTURE = String.raw`\p{Extended_Pictographic}[\p{Emoji_Modifier}\ufe0f]*`;
+const WORD = new RegExp(
+  [
+    `${RUN}(?:(?:${BETWEEN_LETTERS}|${BETWEEN_DIGITS})${RUN})*`,
+    `${SINGLE}${ATTACHED}*`,
+    `${KATAKANA}[${KATAKANA}${ATTACHED}]*`,
+    `${SOUTHEAST_ASIAN}+`,
+    String.raw`${PICTURE}(?:\u200d${PICTURE})*|\p{Regional_Indicator}{2}`,
+  ].join('|'),
+  'gv',
+);
 const ASCII = /^[\0-\x7f]*$/;
+const ONLY_CONNECTORS = /^\p{Pc}+$/u;
 
 /** A word with its place in the text. */
 export interface WordSpan {
@@ -16,31 +40,25 @@ export interface WordSpan {
 
 /** The words of a text in lower case. Scan, index and highlighting all get them here, so that they agree. */
 export function wordsOf(text: string): readonly string[] {
-  if (ASCII.test(text)) {
-    const words = text.toLowerCase().match(ASCII_WORD);
-    if (words === null) return [];
-    for (let at = 0; at < words.length; at++)
-      if (words[at]!.length > WORD_LENGTH_MAX) words[at] = words[at]!.slice(0, WORD_LENGTH_MAX);
-    return words;
-  }
-  return (text.match(WORD) ?? []).map(folded);
+  if (!ASCII.test(text)) return (text.match(WORD) ?? []).filter(isWord).map(folded);
+  const words = text.toLowerCase().match(ASCII_WORD);
+  if (words === null) return [];
+  const found = text.includes('_') ? words.filter(isWord) : words;
+  return text.length > WORD_LENGTH_MAX ? found.map((word) => word.slice(0, WORD_LENGTH_MAX)) : found;
 }
 
 export function wordSpans(text: string): readonly WordSpan[] {
   const pattern = ASCII.test(text) ? ASCII_WORD : WORD;
-  return Array.from(text.matchAll(pattern), ({ 0: found, index }) => ({
-    word: folded(found),
-    from: index,
-    to: index + found.length,
-  }));
+  return Array.from(text.matchAll(pattern))
+    .filter(([found]) => isWord(found))
+    .map(({ 0: found, index }) => ({ word: folded(found), from: index, to: index + found.length }));
+}
+
+function isWord(found: string): boolean {
+  return !ONLY_CONNECTORS.test(found);
 }
 
 /** One form for what reads the same: letters with accents can be written in two ways, and a final sigma depends on what follows. */
-function folded(word: string): string {
-  return word.normalize('NFC').toLowerCase().replaceAll('ς', 'σ').slice(0, WORD_LENGTH_MAX);
-}
-
-/** For comparisons of whole values. */
-export function normalText(text: string): string {
-  return ASCII.test(text) ? text : text.normalize('NFC');
+export function folded(word: string): string {
+  return word.normalize('NFC').replaceAll('İ', 'i').toLowerCase().replaceAll('ς', 'σ').slice(0, WORD_LENGTH_MAX);
 }

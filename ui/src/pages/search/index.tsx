@@ -36,7 +36,9 @@ function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
   const [text, from, to] = ['q', 'from', 'to'].map((name) => query.get(name) ?? '');
   if (text === '' && from === '') return undefined;
   const time = { ...(from === '' ? {} : { gte: from }), ...(to === '' ? {} : { lt: to }) };
-  const must = text === '' ? { match_all: {} } : { query_string: { query: text, default_operator: 'and' } };
+  // Each word may be in another field, and one with signs in it, such as order-42, is a phrase.
+  const typed = { query: text, default_operator: 'and', auto_generate_phrase_queries: true };
+  const must = text === '' ? { match_all: {} } : { query_string: typed };
   return {
     query: from === '' && to === '' ? must : { bool: { must, filter: { range: { timestamp: time } } } },
     sort: SORTS[query.get('order') ?? ''] ?? SORTS[''],

@@ -15,10 +15,10 @@ const HEIGHT = 60;
 export function TimeHistogram({ buckets, interval, onZoom }: TimeHistogramProps) {
   const box = useRef<SVGSVGElement>(null);
   const [selected, setSelected] = useState<readonly [number, number]>();
-  const [first, second] = buckets;
-  if (first === undefined) return null;
-  const startMs = Number(first.key);
-  const stepMs = second === undefined ? 1_000 : Number(second.key) - startMs;
+  const starts = buckets.map(({ key }) => Number(key));
+  const [startMs] = starts;
+  if (startMs === undefined) return null;
+  const stepMs = Math.max(1_000, ...starts.slice(1).map((start, at) => start - starts[at]!));
   const count = buckets.length;
   const highest = Math.max(...buckets.map(({ doc_count }) => doc_count));
   const barAt = (event: PointerEvent): number => {
@@ -29,7 +29,8 @@ export function TimeHistogram({ buckets, interval, onZoom }: TimeHistogramProps)
   const finish = (): void => {
     if (selected === undefined) return;
     setSelected(undefined);
-    onZoom(startMs + from * stepMs, startMs + (to + 1) * stepMs);
+    // Months differ in length, and the last bar ends where the longest would.
+    onZoom(starts[from]!, starts[to + 1] ?? starts[to]! + stepMs);
   };
   return (
     <figure class="time-histogram">
@@ -65,7 +66,7 @@ export function TimeHistogram({ buckets, interval, onZoom }: TimeHistogramProps)
       <figcaption>
         <Timestamp ms={startMs} />
         <span>each bar {interval} · drag to zoom</span>
-        <Timestamp ms={startMs + count * stepMs} />
+        <Timestamp ms={starts.at(-1)! + stepMs} />
       </figcaption>
     </figure>
   );

@@ -1,0 +1,63 @@
+import { compareScalars, type Scalar } from '../document/values.ts';
+import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import type { Bucket, Buckets } from './aggregation.ts';
+
+/** `finished` is only worked out for what is in the answer, or sorted by it. */
+export interface Entry<Key extends Scalar = Scalar> {
+  readonly key: Key;
+  readonly count: number;
+  readonly finished: () => JsonObject;
+}
+
+type Compare = (a: Entry, b: Entry) => number;
+
+export function entryOf<Key extends Scalar>(key: Key, bucket: Bucket | undefined, buckets: Buckets): Entry<Key> {
+  let finished: JsonObject | undefined;
+  return {
+    key,
+    count: bucket?.count ?? 0,
+    finished() {
+      finished ??= buckets.finish(bucket);
+      return finished;
+    },
+  };
+}
+
+/** Reads `order`. Buckets that are equal by it are ordered by their keys. */
+export function orderOf(order: unknown, buckets: Buckets, usual: JsonObject): Compare {
+  const given = listOf(order).flatMap((each) => {
+    if (!isObject(each)) throw new SearchError('[order] must be an object such as {"_count":"desc"}');
+    return Object.entries(each);
+  });
+  const all = (given.length === 0 ? Object.entries(usual) : given).map(([name, direction]): Compare => {
+    if (!/^(?:asc|desc)$/i.test(String(direction))) throw new SearchError('[order] needs asc or desc');
+    const sign = String(direction).toLowerCase() === 'asc' ? 1 : -1;
+    if (name === '_key' || name === '_term') return (a, b) => sign * compareScalars(a.key, b.key);
+    return name === '_count' ? (a, b) => sign * (a.count - b.count) : byMetric(name, sign, buckets);
+  });
+  return (a, b) => {
+    for (const compare of all) {
+      const found = compare(a, b);
+      if (found !== 0) return found;
+    }
+    return compareScalars(a.key, b.key);
+  };
+}
+
+/** `average_price`, `price_stats.max` or `price_stats[max]` of the aggregations within. */
+function byMetric(path: string, sign: number, buckets: Buckets): Compare {
+  const [, name = path, written] = /^(.*)[.[](\w+)\]?$/s.exec(path) ?? [];
+  const type = buckets.typeOf(name);
+  const part = written ?? (type === 'filter' || type === 'missing' ? 'doc_count' : 'value');
+  const empty = buckets.finish(undefined)[name];
+  if (!isObject(empty) || !Object.hasOwn(empty, part) || (empty[part] !== null && typeof empty[part] !== 'number'))
+    throw new SearchError(
+      `[order] names [${path}], which is no number among the aggregations directly within this one`,
+    );
+  // Without values, the smallest is larger than all others, the largest is smaller, and anything else comes last.
+  const kind = part === 'value' ? type : part;
+  const withoutValues = (kind === 'min' ? 1 : kind === 'max' ? -1 : sign) * Number.POSITIVE_INFINITY;
+  const metricOf = (entry: Entry): number => Number((entry.finished()[name] as JsonObject)[part] ?? withoutValues);
+  return (a, b) => sign * compareScalars(metricOf(a), metricOf(b));
+}

@@ -1,0 +1,60 @@
+import type { Document } from '../document/document.ts';
+import { type Field, findField } from '../document/field.ts';
+import { dateOf, type Leaf, numberOf } from '../document/values.ts';
+import { isObject, type Options } from '../request/json-object.ts';
+import { type DateStyle, dateStyleIn } from '../time/date-style.ts';
+
+/** The field that an aggregation is about, and what counts for documents without it. */
+export interface ValueSource {
+  readonly field: Field;
+  readonly dates: DateStyle;
+  readonly isPlace: boolean;
+  readonly leaves: (document: Document) => readonly Leaf[];
+  /** The time of a leaf that is a date, unless the field is asked for as `.keyword`. */
+  readonly dateOf: (leaf: Leaf) => number | undefined;
+  /** Its numbers are times, whether or not a date is among its values. */
+  readonly isTime: boolean;
+}
+
+export function valueSource(options: Options, nowMs: number): ValueSource {
+  const asked = options.string('field');
+  if (asked === undefined) throw options.wrong('field', 'a name');
+  const field = findField(asked);
+  const missing = (options.any('missing') ?? undefined) as Leaf | undefined;
+  if (isObject(missing) || Array.isArray(missing)) throw options.wrong('missing', 'a single value');
+  const dates = dateStyleIn(options, nowMs);
+  // A hint for scripts and unmapped fields: here each value has its own type.
+  options.accept('value_type');
+  const leaves = (document: Document): readonly Leaf[] => {
+    const own = field.leaves(document);
+    return own.length > 0 || missing === undefined ? own : [missing];
+  };
+  return {
+    field,
+    dates,
+    leaves,
+    isPlace: field.place !== undefined,
+    dateOf: field.isKeyword ? () => undefined : dateOf,
+    isTime: field.isTime || dates.hasFormat,
+  };
+}
+
+/** What a leaf counts as in calculations: also text that writes a number, and booleans as 0 and 1. */
+export function amountOf(leaf: Leaf): number | undefined {
+  if (typeof leaf === 'number') return Number.isFinite(leaf) ? leaf : undefined;
+  const number = typeof leaf === 'boolean' ? leaf : numberOf(leaf);
+  return number === undefined ? undefined : Number(number);
+}
+
+/** Milliseconds, or a date. */
+export function timeIn(leaf: Leaf): number | undefined {
+  return dateOf(leaf) ?? amountOf(leaf);
+}
+
+/** A number as Java writes doubles, which is how Elasticsearch names buckets. */
+export function doubleText(number: number): string {
+  const size = Math.abs(number);
+  const isPlain = size === 0 || (size >= 1e-3 && size < 1e7);
+  const [digits = '', exponent] = (isPlain ? String(number) : number.toExponential()).split('e');
+  return `${digits}${digits.includes('.') ? '' : '.0'}${exponent === undefined ? '' : `E${Number(exponent)}`}`;
+}

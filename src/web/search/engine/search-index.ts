@@ -1,0 +1,27 @@
+import type { ClusterAddress } from '../../../client/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
+import type { Findings } from '../collect/collector.ts';
+import type { SearchTask } from '../request/task.ts';
+
+/** What an index contributes: findings in the ranges that it knows completely. */
+export interface IndexAnswer {
+  readonly findings: readonly Findings[];
+  /** Offsets that it has not answered for. */
+  readonly rest: readonly ScanRange[];
+  /** Records that it has answered for. */
+  readonly records: number;
+  /** False: there are more matches than were counted. */
+  readonly isComplete: boolean;
+}
+
+/** A search in one topic, by a user who may read it. */
+export interface IndexQuery {
+  readonly task: SearchTask;
+  readonly topicId: string;
+  readonly address: ClusterAddress;
+}
+
+export interface SearchIndex {
+  /** Undefined if there is no index of this topic here. */
+  lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
+}

@@ -1,0 +1,94 @@
+import type { Field } from '../document/field.ts';
+import { DATE_MARK, isText, type Leaf, textOf, VALUE_MARK, wordsOfLeaf } from '../document/values.ts';
+import { folded, wordsOf } from '../text/words.ts';
+import { type Clause, plainClause } from './clause.ts';
+import { maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+
+/** How a pattern is compared: as it is, without regard to case, or in lower case with words and as it is with whole values. */
+export type Casing = 'exact' | 'any' | 'words';
+
+type Test = (text: string) => boolean;
+
+/** `withValues`: numbers, booleans and dates are compared too, as they are written. */
+function patternClause(field: Field, isWhole: Test, isWord: Test, withValues: boolean, prefilter: Prefilter): Clause {
+  const isMatch = (leaf: Leaf): boolean => {
+    if (!field.hasOnlyWords && (withValues || isText(leaf))) {
+      const text = textOf(leaf);
+      if (text !== undefined && isWhole(text)) return true;
+    }
+    return !field.isKeyword && wordsOfLeaf(leaf).some(isWord);
+  };
+  const mark = field.isKeyword ? { field, isMarked: () => false, isWhole } : { field, isMarked: isWord };
+  return plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
+}
+
+/** Among many fields, Elasticsearch leaves out those that are no text. */
+function isNamed({ name, isSingle, hasOnlyWords }: Field): boolean {
+  return !name.includes('*') && !isSingle && !hasOnlyWords;
+}
+
+/** Values that begin with the text, or that have a word which does. */
+export function prefixClause(field: Field, prefix: string, casing: Casing = 'exact'): Clause {
+  // An accent belongs to its letter, as in the words of the index.
+  const fold = (text: string): string => (casing === 'any' ? text.toLowerCase() : text).normalize('NFC');
+  const [whole, start] = [fold(prefix), casing === 'exact' ? prefix : folded(prefix)];
+  const words = wordsOf(prefix);
+  const withValues = isNamed(field) && /^-?\d|^-?$/.test(prefix);
+  const inText = wordsPrefilter(field.name, words, true);
+  const inValues = [VALUE_MARK, DATE_MARK].map((mark) => wordsPrefilter(field.name, [mark], true));
+  const isExact = !field.isKeyword && words[0] === start && words.length === 1 && /^[a-z0-9]+$/.test(start);
+  const prefilter = withValues ? maybe(or([inText, ...inValues])) : isExact ? inText : maybe(inText);
+  return patternClause(
+    field,
+    (text) => fold(text).startsWith(whole),
+    (word) => word.startsWith(start),
+    withValues,
+    field.isContent ? prefilter : UNKNOWN,
+  );
+}
+
+/** `*` stands for any text, `?` for one character. Matches whole values, and words. */
+export function wildcardClause(field: Field, pattern: string, casing: Casing = 'exact'): Clause {
+  const isWord = wildcardTest(casing === 'exact' ? pattern : pattern.toLowerCase(), false);
+  return patternClause(field, wildcardTest(pattern, casing === 'any'), isWord, isNamed(field), UNKNOWN);
+}
+
+const ANY = Symbol('any text');
+const ONE = Symbol('one character');
+
+function wildcardParts(pattern: string): readonly (string | typeof ANY | typeof ONE)[] {
+  return Array.from(pattern.matchAll(/\\?./gsu), ([part]) => {
+    if (part === '*') return ANY;
+    if (part === '?') return ONE;
+    return part.length > 1 && part.startsWith('\\') ? part.slice(1) : part;
+  });
+}
+
+/** The pattern is compared piece by piece, and never goes back further than to its last `*`. */
+export function wildcardTest(pattern: string, ignoreCase: boolean): (text: string) => boolean {
+  const wanted = wildcardParts(ignoreCase ? pattern.toLowerCase() : pattern);
+  return (given) => {
+    const text = ignoreCase ? given.toLowerCase() : given;
+    const sizeAt = (at: number): number => (text.codePointAt(at)! > 0xffff ? 2 : 1);
+    let at = 0;
+    let next = 0;
+    let star = -1;
+    let resume = 0;
+    while (at < text.length) {
+      const part = wanted[next];
+      if (part === ANY) {
+        star = next++;
+        resume = at;
+      } else if (part === ONE || (typeof part === 'string' && text.startsWith(part, at))) {
+        at += sizeAt(at);
+        next++;
+      } else if (star >= 0) {
+        resume += sizeAt(resume);
+        at = resume;
+        next = star + 1;
+      } else return false;
+    }
+    while (wanted[next] === ANY) next++;
+    return next === wanted.length;
+  };
+}

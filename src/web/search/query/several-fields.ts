@@ -1,0 +1,82 @@
+import type { Document } from '../document/document.ts';
+import { type Field, findField, leavesByName, singleField } from '../document/field.ts';
+import { listOf } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import { boosted, type Clause, NO_MATCH } from './clause.ts';
+import { bestOf } from './combine.ts';
+import type { QueryContext } from './context.ts';
+import { maybe } from './prefilter.ts';
+
+export interface BoostedField {
+  readonly field: Field;
+  readonly boost: number;
+}
+
+const FIELDS_MAX = 1_024;
+
+/** Names with an optional boost, as in `title^3`. Without any, all fields. */
+export function parseFields(given: unknown): readonly BoostedField[] {
+  const names = listOf(given);
+  if (names.length > FIELDS_MAX) throw new SearchError(`a query may have ${FIELDS_MAX} fields`, 'too_many_clauses');
+  return (names.length === 0 ? ['*'] : names).map((name) => {
+    const [, plain = '', boost = '1'] = /^(.*?)(?:\^(\d+(?:\.\d+)?))?$/s.exec(String(name)) ?? [];
+    return { field: findField(plain), boost: Number(boost) };
+  });
+}
+
+export interface FieldChoice {
+  readonly fields: readonly BoostedField[];
+  /** The share of the scores of other fields that is added to that of the best one. */
+  readonly tieBreaker: number;
+  readonly context: QueryContext;
+}
+
+/**
+ * The same clause for each field. `needsOneField`: it has several conditions, which one field must meet together. Undefined if no field has
+ * anything to look for.
+ */
+export function inFields(
+  { fields, tieBreaker, context }: FieldChoice,
+  make: (field: Field) => Clause | undefined,
+  needsOneField = false,
+): Clause | undefined {
+  const clauses = fields.flatMap(({ field, boost }) => {
+    const isPattern = field.name.includes('*');
+    // A text without words can still be a whole value.
+    const together = make(field) ?? (isPattern ? make({ ...field, isKeyword: true }) : undefined);
+    if (together === undefined) return [];
+    if (!isPattern) return [boosted(together, boost)];
+    const { score, marks } = together;
+    if (!needsOneField && context.scoring === undefined) return [{ score, marks, prefilter: together.prefilter }];
+    const prefilter = needsOneField ? maybe(together.prefilter) : together.prefilter;
+    return [boosted({ score: eachField(field, make, tieBreaker), prefilter, marks }, boost)];
+  });
+  return clauses.length === 0 ? undefined : bestOf(clauses, tieBreaker);
+}
+
+/** Without a mapping, only the record tells which fields a pattern stands for. Each has a `.keyword` as well. */
+function eachField(pattern: Field, make: (field: Field) => Clause | undefined, tieBreaker: number): Clause['score'] {
+  const known = new Map<string, readonly Clause[]>();
+  const clausesOf = (name: string): readonly Clause[] => {
+    const clauses =
+      known.get(name) ??
+      (pattern.isKeyword ? [true] : [false, true]).flatMap((isKeyword) => make(singleField(name, isKeyword)) ?? []);
+    if (known.size >= FIELDS_MAX) known.clear();
+    known.set(name, clauses);
+    return clauses;
+  };
+  return (document: Document): number => {
+    let best = NO_MATCH;
+    let sum = 0;
+    for (const name of leavesByName(document).keys()) {
+      if (!pattern.covers(name)) continue;
+      for (const clause of clausesOf(name)) {
+        const score = clause.score(document);
+        if (score === NO_MATCH) continue;
+        sum += score;
+        best = Math.max(best, score);
+      }
+    }
+    return best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
+  };
+}

@@ -1,0 +1,56 @@
+import type { Field } from '../document/field.ts';
+import { askedValueWord, wordsOfLeaf } from '../document/values.ts';
+import { folded, wordsOf } from '../text/words.ts';
+import { type Clause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
+import { bestOf } from './combine.ts';
+import type { QueryContext } from './context.ts';
+import { or, wordsPrefilter } from './prefilter.ts';
+import { phraseClause } from './text.ts';
+import { typedClause, wholeClause } from './whole-values.ts';
+
+/**
+ * Elasticsearch's term query compares with whole values or with words, depending on how the field was mapped. Here fields have no mapping:
+ * a term matches if it is the whole value, or one of its words; with `.keyword` only the whole value counts.
+ */
+export function termsClause(
+  field: Field,
+  terms: readonly string[],
+  context: QueryContext,
+  ignoresCase = false,
+): Clause {
+  if (field.isKeyword || !field.isContent) return wholeClause(field, terms, context, ignoresCase);
+  const texts = terms.map((term) => (ignoresCase ? folded(term) : term));
+  const words = new Set(texts.filter(isWord));
+  const inWords = plainClause(
+    (document) => field.leaves(document).some((leaf) => wordsOfLeaf(leaf).some((word) => words.has(word))),
+    or([...words].map((word) => wordsPrefilter(field.name, [word]))),
+    1,
+    [{ field, isMarked: (word) => words.has(word) }],
+  );
+  // A whole value that is one word is found among the words, for which an index is exact.
+  const others = terms.filter((_, at) => !words.has(texts[at]!));
+  const typed = typedClause(field, [...words], context);
+  return bestOf([inWords, typed, wholeClause(field, others, context, ignoresCase)].filter(canMatch));
+}
+
+/** Unlike a list of terms, a single word is scored. */
+export function termClause(field: Field, term: string, context: QueryContext, ignoresCase: boolean): Clause {
+  const plain = termsClause(field, [term], context, ignoresCase);
+  if (context.scoring === undefined || field.isKeyword || !field.isContent || ignoresCase || !isWord(term))
+    return plain;
+  const word = phraseClause(field, [term], context);
+  if (askedValueWord(term) === undefined) return word;
+  const score: Clause['score'] = (document) => {
+    const own = word.score(document);
+    return own === NO_MATCH ? plain.score(document) : own;
+  };
+  return { ...plain, score };
+}
+
+function isWord(text: string): boolean {
+  return wordsOf(text)[0] === text;
+}
+
+function canMatch(clause: Clause): boolean {
+  return clause !== NOTHING && clause.prefilter.kind !== 'none';
+}

@@ -1,0 +1,92 @@
+import { findField } from '../document/field.ts';
+import { isObject, listOf, Options, onlyEntry } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import { dateStyleIn } from '../time/date-style.ts';
+import { type Casing, prefixClause, wildcardClause } from './patterns.ts';
+import { type Compile, fieldOptions, textIn, tooLarge } from './query-options.ts';
+import { type RangeLimit, rangeClause } from './range.ts';
+import { fuzzinessIn, similarClause } from './similar.ts';
+import { termClause, termsClause } from './terms.ts';
+import { existsClause, idsClause } from './whole-values.ts';
+
+const TERMS_MAX = 65_536;
+
+/** Queries that take their value as it is. */
+export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
+  term: (value, compiler) => {
+    const [name, options] = fieldOptions(value, 'term', 'value');
+    const term = String(scalar(options.any('value'), 'term'));
+    const ignoresCase = options.boolean('case_insensitive') === true;
+    return compiler.finish(options, () => termClause(findField(name), term, compiler.context, ignoresCase));
+  },
+  terms: (value, compiler) => {
+    if (!isObject(value)) throw new SearchError('[terms] must be an object');
+    const { boost, _name, ...rest } = value;
+    const [name, terms] = onlyEntry(rest, 'terms');
+    if (!Array.isArray(terms))
+      throw new SearchError('[terms] needs a list of values; it cannot look them up elsewhere');
+    if (terms.length > TERMS_MAX) throw tooLarge(`[terms] may have ${TERMS_MAX} values`);
+    const texts = terms.map((term) => String(scalar(term, 'terms')));
+    const options = new Options({ boost, _name }, 'terms');
+    return compiler.finish(options, () => termsClause(findField(name), texts, compiler.context));
+  },
+  ids: (value, compiler) => {
+    const options = new Options(value, 'ids');
+    const ids = listOf(options.any('values')).map(String);
+    return compiler.finish(options, () => idsClause(ids));
+  },
+  exists: (value, compiler) => {
+    const options = new Options(value, 'exists');
+    const field = textIn(options, 'field');
+    return compiler.finish(options, () => existsClause(findField(field)));
+  },
+  prefix: (value, compiler) => {
+    const [name, options] = fieldOptions(value, 'prefix', 'value');
+    const prefix = textIn(options, 'value');
+    const casing = casingIn(options);
+    return compiler.finish(options, () => prefixClause(findField(name), prefix, casing));
+  },
+  fuzzy: (value, compiler) => {
+    const [name, options] = fieldOptions(value, 'fuzzy', 'value');
+    const text = compiler.counted(textIn(options, 'value'));
+    const fuzziness = fuzzinessIn(options);
+    options.only('transpositions', true);
+    return compiler.finish(options, () => similarClause(findField(name), text, fuzziness, compiler.context));
+  },
+  wildcard: (value, compiler) => {
+    const [name, options] = fieldOptions(value, 'wildcard', 'value');
+    const pattern = compiler.counted(options.string('value') ?? textIn(options, 'wildcard'));
+    const casing = casingIn(options);
+    return compiler.finish(options, () => wildcardClause(findField(name), pattern, casing));
+  },
+  range: (value, compiler) => {
+    const [name, given] = onlyEntry(value, 'range');
+    const options = new Options(given, 'range');
+    const min = limitIn(options, ['gte', 'gt', 'from'], 'include_lower');
+    const max = limitIn(options, ['lte', 'lt', 'to'], 'include_upper');
+    const dates = dateStyleIn(options, compiler.context.nowMs);
+    // It is about fields whose values are ranges themselves.
+    options.choice('relation', ['intersects', 'contains', 'within']);
+    return compiler.finish(options, () => rangeClause(findField(name), { min, max, dates }));
+  },
+};
+
+function casingIn(options: Options): Casing {
+  options.only('rewrite', 'constant_score', 'constant_score_blended', 'constant_score_boolean');
+  return options.boolean('case_insensitive') === true ? 'any' : 'exact';
+}
+
+/** The builders of older clients write `from` with `include_lower` instead of `gte`. */
+function limitIn(options: Options, names: readonly string[], includes: string): RangeLimit | undefined {
+  const isIncluded = options.boolean(includes);
+  const [name, other] = names.filter((each) => (options.any(each) ?? null) !== null);
+  if (other !== undefined) throw new SearchError(`[range] cannot have both [${name}] and [${other}]`);
+  if (name === undefined) return undefined;
+  return { value: scalar(options.any(name), 'range'), isIncluded: isIncluded ?? name !== names[1] };
+}
+
+function scalar(value: unknown, query: string): unknown {
+  if (value === undefined || value === null || isObject(value) || Array.isArray(value))
+    throw new SearchError(`[${query}] needs a single value: text, a number, true or false`);
+  return value;
+}

@@ -1,0 +1,146 @@
+import type { Document, Place } from '../document/document.ts';
+import { idOf, placeOf } from '../document/document.ts';
+import type { Field } from '../document/field.ts';
+import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } from '../document/values.ts';
+import { bestField, weightOf } from '../score/bm25.ts';
+import { wordsOf } from '../text/words.ts';
+import { noDate } from '../time/date-style.ts';
+import { type Clause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
+import { bestOf } from './combine.ts';
+import type { QueryContext } from './context.ts';
+import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+
+/** Text that is compared with dates. Smaller numbers would be times before 1973, and would keep every number from being looked up quickly. */
+const MAY_BE_DATE = /^(?:\d{4}[-/]\d\d|\d{12,13}$|now[+-]\d+[yMwdhHms](?:\/[yMwdhHms])?$|now\/[yMwdhHms]$)/;
+
+/** The first and the last millisecond of a date, which without a time is a whole day. */
+type Span = readonly [fromMs: number, toMs: number];
+
+function spanOf(text: string, { dates }: QueryContext): Span | undefined {
+  const fromMs = dates.read(text);
+  return fromMs === undefined ? undefined : [fromMs, dates.read(text, true)!];
+}
+
+function spanTest(spans: readonly Span[]): (ms: number | undefined) => boolean {
+  const moments = new Set(spans.filter(([from, to]) => from === to).map(([from]) => from));
+  const longer = spans.filter(([from, to]) => from !== to);
+  return (ms) => ms !== undefined && (moments.has(ms) || longer.some(([from, to]) => ms >= from && ms <= to));
+}
+
+/** Numbers, booleans and dates that equal one of the texts. {@link NOTHING} if none of them writes such a value. */
+export function typedClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
+  const words = new Set(texts.flatMap((text) => askedValueWord(text) ?? []));
+  const dates = field.isKeyword ? [] : texts.filter((text) => MAY_BE_DATE.test(text));
+  const spans = dates.map((text) => spanOf(text, context)).filter((span) => span !== undefined);
+  if (words.size + spans.length === 0) return NOTHING;
+  const isInSpan = spanTest(spans);
+  const isMatch = (leaf: Leaf): boolean => {
+    if (typeof leaf === 'string') return spans.length > 0 && isInSpan(dateOf(leaf));
+    return !(leaf instanceof Uint8Array) && words.has(valueWord(leaf));
+  };
+  const prefilter = or([
+    ...[...words].map((word) => wordsPrefilter(field.name, [word])),
+    ...spans.map((span) => datePrefilter(field, span)),
+  ]);
+  const mark = { field, isMarked: (word: string) => words.has(word) };
+  const clause = plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
+  const { scoring } = context;
+  const [word = ''] = words;
+  if (scoring === undefined || texts.length > 1 || !/^(?:true|false)$/.test(texts[0]!)) return clause;
+  scoring.wanted.words(field, [word]);
+  const score = bestField(field, scoring, ({ values, statistics, frequency }) =>
+    values.flat().includes(word) ? weightOf(word, statistics, scoring) * frequency(1) : NO_MATCH,
+  );
+  return { ...clause, score };
+}
+
+/** The index has dates as milliseconds: all of a span begin with the digits that its ends share. */
+function datePrefilter(field: Field, [fromMs, toMs]: Span): Prefilter {
+  const [from, to] = [String(fromMs), String(toMs)];
+  let shared = 0;
+  while (from.length === to.length && shared < from.length && from[shared] === to[shared]) shared++;
+  return maybe(wordsPrefilter(field.name, [DATE_MARK + from.slice(0, shared)], true));
+}
+
+/** Values that are one of the texts as a whole. */
+export function wholeClause(
+  field: Field,
+  texts: readonly string[],
+  context: QueryContext,
+  ignoresCase = false,
+): Clause {
+  if (texts.length === 0) return NOTHING;
+  if (field.name === '_id') return idsClause(texts);
+  if (!field.isContent) return placeClause(field, texts, context);
+  const fold = (text: string): string => (ignoresCase ? text.toLowerCase() : text);
+  const wanted = new Set(texts.map(fold));
+  const isWhole = (text: string): boolean => wanted.has(fold(text));
+  const prefilters = texts.map((text) => {
+    const ms = dateOf(text.toUpperCase());
+    return ms === undefined ? wordsPrefilter(field.name, wordsOf(text)) : datePrefilter(field, [ms, ms]);
+  });
+  const asText = plainClause(
+    (document) => field.leaves(document).some((leaf) => typeof leaf === 'string' && isWhole(leaf)),
+    maybe(or(prefilters)),
+    1,
+    [{ field, isMarked: () => false, isWhole }],
+  );
+  const typed = field.isSingle && field.isKeyword ? NOTHING : typedClause(field, texts, context);
+  return typed === NOTHING ? asText : bestOf([asText, typed]);
+}
+
+/** Without spreading, which overflows the stack for long lists. */
+function extremesOf(numbers: Iterable<number>): { readonly min: number; readonly max: number } {
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
+  for (const number of numbers) {
+    min = Math.min(min, number);
+    max = Math.max(max, number);
+  }
+  return { min, max };
+}
+
+function placeClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
+  const { place } = field;
+  if (place === 'topic') {
+    const names = new Set(texts);
+    const matches = ({ topic }: Place): boolean => names.has(topic);
+    return plainClause(matches, { kind: 'place', field: place, matches }, 1);
+  }
+  const spans = texts.flatMap((text): Span[] => {
+    if (!field.isTime) {
+      const number = Number(askedValueWord(text)?.slice(VALUE_MARK.length));
+      return Number.isInteger(number) ? [[number, number]] : [];
+    }
+    const span = spanOf(text, context);
+    if (span === undefined) throw noDate(text, context.dates);
+    return [span];
+  });
+  if (spans.length === 0) return NOTHING;
+  const isInSpan = spanTest(spans);
+  if (place === undefined)
+    return plainClause((document) => field.leaves(document).some((leaf) => isInSpan(Number(leaf))), UNKNOWN, 1);
+  const matches = (at: Place): boolean => isInSpan(at[place]);
+  const bounds: Bounds = { field: place, ...extremesOf(spans.flat()) };
+  return plainClause(matches, { kind: 'place', field: place, matches, bounds }, 1);
+}
+
+export function idsClause(ids: readonly string[]): Clause {
+  const wanted = new Set(ids);
+  const places = ids.map(placeOf).filter((place) => place !== undefined);
+  if (places.length === 0) return NOTHING;
+  const matches = (place: Place): boolean => wanted.has(idOf(place));
+  const offsets = places.map(({ offset }) => offset);
+  const bounds = { field: 'offset', ...extremesOf(offsets) } as const;
+  const topics = new Set(places.map(({ topic }) => topic));
+  const prefilter = and([
+    { kind: 'place', field: 'topic', matches: ({ topic }) => topics.has(topic) },
+    { kind: 'place', field: 'id', matches, bounds },
+  ]);
+  return plainClause(matches, prefilter, 1);
+}
+
+export function existsClause(field: Field): Clause {
+  const has = (document: Document): boolean => field.leaves(document).length > 0;
+  return plainClause(has, field.place === undefined ? UNKNOWN : ALL, 1);
+}

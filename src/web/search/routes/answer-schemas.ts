@@ -1,0 +1,131 @@
+// What /openapi.json says about the answers. They are only a description: answers are sent as the text that the search has made.
+
+type Schema = Readonly<Record<string, unknown>>;
+
+const text = { type: 'string' } as const;
+const count = { type: 'integer' } as const;
+const flag = { type: 'boolean' } as const;
+const score = { type: ['number', 'null'], description: 'BM25; null unless the request sorts by it or asks for it' };
+
+function object(properties: Readonly<Record<string, Schema>>, optional: readonly string[] = []): Schema {
+  return { type: 'object', properties, required: Object.keys(properties).filter((name) => !optional.includes(name)) };
+}
+
+const listOf = (items: Schema): Schema => ({ type: 'array', items });
+const byName = (each: Schema): Schema => ({ type: 'object', additionalProperties: each });
+
+const cause = { type: text, reason: { ...text, description: 'What happened, and what to do' } };
+const error = object({ error: object({ root_cause: listOf(object(cause)), ...cause }), status: count });
+
+const failures = listOf(object({ shard: count, index: text, reason: object(cause) }));
+const shards = {
+  ...object({ total: count, successful: count, skipped: count, failed: count, failures }, ['skipped', 'failures']),
+  description: 'Partitions. If some have failed, the answer is incomplete',
+};
+
+const sourceFields = {
+  topic: text,
+  partition: count,
+  offset: count,
+  timestamp: { ...count, description: 'Milliseconds since 1970' },
+  key: { description: 'Decoded' },
+  value: { description: 'Decoded; numbers keep all their digits' },
+  headers: byName({ type: ['string', 'array', 'null'] }),
+};
+const source = object(sourceFields, Object.keys(sourceFields));
+const place = {
+  _index: { ...text, description: 'The topic' },
+  _id: { ...text, description: 'topic-partition-offset' },
+};
+const version = { _version: count, _seq_no: { ...count, description: 'The offset' }, _primary_term: count };
+
+const hit = object(
+  {
+    ...place,
+    _score: score,
+    _source: source,
+    fields: byName(listOf({})),
+    highlight: byName(listOf(text)),
+    matched_queries: listOf(text),
+    sort: { ...listOf({ type: ['number', 'string', 'null'] }), description: 'For search_after; the id is the last' },
+  },
+  ['_source', 'fields', 'highlight', 'matched_queries'],
+);
+const total = { anyOf: [object({ value: count, relation: { ...text, enum: ['eq', 'gte'] } }), count] };
+const found = {
+  took: { ...count, description: 'Milliseconds' },
+  timed_out: { ...flag, description: 'The answer has only what was found until then' },
+  terminated_early: flag,
+  _shards: shards,
+  hits: object({ total, max_score: score, hits: listOf(hit) }, ['total']),
+  aggregations: byName({
+    type: 'object',
+    description: 'As in Elasticsearch: value, or buckets with key and doc_count',
+  }),
+};
+const FOUND_OPTIONAL = ['terminated_early', 'aggregations'];
+const streamed = {
+  progress: object({ scanned_records: count, scanned_bytes: count, indexed_records: count, total_records: count }),
+  is_running: { ...flag, description: 'With stream=true: further lines follow' },
+  is_complete: { ...flag, description: 'With stream=true: all records were searched' },
+};
+
+const HEALTH_COUNTS = [
+  ...['nodes', 'data_nodes', 'pending_tasks', 'in_flight_fetch'].map((name) => `number_of_${name}`),
+  ...[
+    'active_primary',
+    'active',
+    'relocating',
+    'initializing',
+    'unassigned',
+    'unassigned_primary',
+    'delayed_unassigned',
+  ].map((name) => `${name}_shards`),
+  'task_max_waiting_in_queue_millis',
+];
+
+function answers(description: string, schema: Schema, status = 200): Schema {
+  const failed = { description: 'The request failed.', ...error };
+  return { [status]: { description, ...schema }, '4XX': failed, '5XX': failed };
+}
+
+export const ANSWERS = {
+  search: answers('The hits.', object({ ...found, ...streamed }, [...FOUND_OPTIONAL, ...Object.keys(streamed)])),
+  count: answers('The number of matches.', object({ count, _shards: shards })),
+  several: answers(
+    'An answer or an error for each search.',
+    object({ took: count, responses: listOf({ anyOf: [object({ ...found, status: count }, FOUND_OPTIONAL), error] }) }),
+  ),
+  document: {
+    ...answers('The record.', object({ ...place, ...version, found: flag, _source: source })),
+    404: { description: 'There is no such record or topic.', anyOf: [object({ ...place, found: flag }), error] },
+  },
+  source: answers('The record.', source),
+  appended: answers('The record was appended.', object({ ...place, ...version, result: text, _shards: shards }), 201),
+  created: answers('The topic was created.', object({ acknowledged: flag, shards_acknowledged: flag, index: text })),
+  mapping: answers(
+    'Fields by topic. Each has a type, or properties of its own.',
+    byName(object({ mappings: object({ properties: byName({ type: 'object' }) }) })),
+  ),
+  capabilities: answers(
+    'Fields by their full name, and then by their type.',
+    object({
+      indices: listOf(text),
+      fields: byName(
+        byName(object({ type: text, searchable: flag, aggregatable: flag, indices: listOf(text) }, ['indices'])),
+      ),
+    }),
+  ),
+  indices: answers('With format=json, a row for each topic; otherwise a table as text.', listOf(byName(text))),
+  health: answers(
+    'The state of the partitions.',
+    object({
+      cluster_name: text,
+      status: { ...text, enum: ['green', 'yellow', 'red'] },
+      timed_out: flag,
+      ...Object.fromEntries(HEALTH_COUNTS.map((name) => [name, count])),
+      active_shards_percent_as_number: { type: 'number' },
+    }),
+  ),
+  refreshed: answers('Nothing had to be done.', object({ _shards: shards })),
+} as const;

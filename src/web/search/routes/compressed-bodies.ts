@@ -1,0 +1,41 @@
+import { type Readable, Transform } from 'node:stream';
+import { createUnzip } from 'node:zlib';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { SearchError } from '../request/search-error.ts';
+
+/** Unpacks a body that a client has compressed. The limits for bodies apply to what comes out. */
+export async function unpacked(request: FastifyRequest, reply: FastifyReply, body: Readable): Promise<Readable> {
+  const { 'content-encoding': encoding = 'identity', 'content-length': length } = request.headers;
+  if (encoding === 'identity' || length === '0') return body;
+  if (encoding !== 'gzip' && encoding !== 'deflate')
+    throw new SearchError(
+      `the content encoding [${encoding}] is not supported: use gzip`,
+      'illegal_argument_exception',
+      415,
+    );
+  const counted = new Transform({
+    transform(chunk: Buffer, _, done) {
+      try {
+        // It is kept as bytes and as text.
+        request.reserveMemory(2 * chunk.length);
+      } catch (error) {
+        return done(error as Error);
+      }
+      done(null, chunk);
+    },
+  });
+  // Fastify compares this with the length that the client has announced.
+  const result = Object.assign(counted, { receivedEncodedLength: 0 });
+  const unzip = createUnzip();
+  const discard = (): void => {
+    body.unpipe(unzip).resume();
+    unzip.destroy();
+  };
+  body.on('data', (chunk: Buffer) => {
+    result.receivedEncodedLength += chunk.length;
+  });
+  body.on('error', (error) => counted.destroy(error));
+  unzip.on('error', ({ message }) => counted.destroy(new SearchError(`the body is no ${encoding}: ${message}`)));
+  reply.raw.once('close', discard);
+  return body.pipe(unzip).pipe(result.on('error', discard));
+}

@@ -1,0 +1,30 @@
+import type { FastifyInstance } from 'fastify';
+import { SearchError } from '../request/search-error.ts';
+
+const PAGES = 'continue behind the last hit with [search_after]';
+const NO_CHANGES = 'records never change';
+
+/** What clients of Elasticsearch often ask for and search does not have, with what to do instead. */
+const REFUSED: readonly (readonly [url: string, advice: string])[] = [
+  ['/_bulk', 'append each document with POST /{topic}/_doc, or use a Kafka producer'],
+  ['/_mget', 'search with the query [ids]'],
+  ['/_pit', PAGES],
+  ['/_search/scroll', PAGES],
+  ['/_update_by_query', NO_CHANGES],
+  ['/_delete_by_query', NO_CHANGES],
+];
+
+/** Refuses them in the form of Elasticsearch: to its clients, the usual 404 would mean that an index is missing. */
+export function refusedRoutes(app: FastifyInstance): void {
+  for (const [url, advice] of REFUSED)
+    for (const prefix of ['', '/:topic'])
+      app.route({
+        method: ['GET', 'POST', 'PUT', 'DELETE'],
+        url: prefix + url,
+        schema: { tags: ['Search'], summary: 'Refused', hide: true },
+        config: { access: 'read' },
+        handler: async () => {
+          throw new SearchError(`[${url.slice(1)}] is not supported: ${advice}`, 'illegal_argument_exception');
+        },
+      });
+}

@@ -1,0 +1,99 @@
+import type { Document } from '../document/document.ts';
+import { type Field, leavesByName } from '../document/field.ts';
+import { type Leaf, valueWord, wordsOfLeaf } from '../document/values.ts';
+
+/** Words that are counted for one beginning or one mistyped word: the first in the alphabet. */
+const VARIANTS_MAX = 50;
+/** Fields that are counted, where names are data. */
+const FIELDS_MAX = 10_000;
+
+/** Numbers of records, by word. */
+export type Counts = Map<string, number>;
+
+export interface FieldStatistics {
+  /** Records with words in this field. */
+  records: number;
+  /** Words in all of them together. */
+  length: number;
+  readonly words: Counts;
+  /** By the key that they were wanted with. */
+  readonly variants: Map<string, Counts>;
+}
+
+/** What scores need to know about the other records of a topic, by the full name of a field. Can be sent between threads. */
+export type Statistics = Map<string, FieldStatistics>;
+
+/** Numbers and dates have no weight, but `true` and `false` count as words. */
+export function scoredWords(leaf: Leaf): readonly string[] {
+  return typeof leaf === 'boolean' ? [valueWord(leaf)] : wordsOfLeaf(leaf);
+}
+
+/** What a query needs to have counted. */
+export class Wanted {
+  readonly #fields = new Map<string, Field>();
+  readonly #words = new Set<string>();
+  readonly #variants = new Map<string, (word: string) => boolean>();
+
+  get isEmpty(): boolean {
+    return this.#fields.size === 0;
+  }
+
+  words(field: Field, words: readonly string[]): void {
+    this.#fields.set(field.name, field);
+    for (const word of words) this.#words.add(word);
+  }
+
+  variants(field: Field, key: string, isVariant: (word: string) => boolean): void {
+    this.#fields.set(field.name, field);
+    this.#variants.set(key, isVariant);
+  }
+
+  count(statistics: Statistics, document: Document): void {
+    const fields = [...this.#fields.values()];
+    for (const [name, leaves] of leavesByName(document)) {
+      if (!fields.some((field) => field.covers(name))) continue;
+      const words = leaves.flatMap(scoredWords);
+      const own = words.length === 0 ? undefined : entryOf(statistics, name);
+      if (own === undefined) continue;
+      own.records++;
+      own.length += words.length;
+      for (const word of new Set(words)) {
+        if (this.#words.has(word)) add(own.words, word, 1);
+        for (const [key, isVariant] of this.#variants) if (isVariant(word)) addVariant(own, key, word, 1);
+      }
+    }
+  }
+}
+
+export function mergeStatistics(all: readonly Statistics[]): Statistics {
+  const merged: Statistics = new Map();
+  for (const [name, { records, length, words, variants }] of all.flatMap((each) => [...each])) {
+    const own = entryOf(merged, name);
+    if (own === undefined) continue;
+    own.records += records;
+    own.length += length;
+    for (const [word, count] of words) add(own.words, word, count);
+    for (const [key, counts] of variants) for (const [word, count] of counts) addVariant(own, key, word, count);
+  }
+  return merged;
+}
+
+function entryOf(statistics: Statistics, name: string): FieldStatistics | undefined {
+  if (!statistics.has(name) && statistics.size < FIELDS_MAX)
+    statistics.set(name, { records: 0, length: 0, words: new Map(), variants: new Map() });
+  return statistics.get(name);
+}
+
+function add(counts: Counts, word: string, count: number): void {
+  counts.set(word, (counts.get(word) ?? 0) + count);
+}
+
+/** Which words are kept does not depend on the order in which they come. */
+function addVariant({ variants }: FieldStatistics, key: string, word: string, count: number): void {
+  const counts = variants.get(key) ?? new Map<string, number>();
+  variants.set(key, counts);
+  const isLater = (other: string): boolean => other >= word;
+  if (counts.size === VARIANTS_MAX && ![...counts.keys()].some(isLater)) return;
+  add(counts, word, count);
+  if (counts.size > VARIANTS_MAX) counts.delete([...counts.keys()].sort().at(-1)!);
+}

@@ -1,0 +1,28 @@
+// Counts words for the scores of a search, in the threads of src/web/scan/, and reports them as the summary of the scan.
+
+import { Decoder } from '../decoding/index.ts';
+import type { MakeMatcher } from '../scan/index.ts';
+import { type Document, toDocument } from './document/document.ts';
+import { compileRequest } from './request/search-request.ts';
+import { parseBody, type SearchTask } from './request/task.ts';
+import type { Statistics } from './score/statistics.ts';
+
+const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
+  const { topic, body, nowMs } = parameter as SearchTask;
+  const { wanted } = compileRequest(parseBody(body), nowMs);
+  const decoder = new Decoder(schemas, { needsRegistry: true });
+  const statistics: Statistics = new Map();
+  const count = (document: Document): false => {
+    wanted.count(statistics, document);
+    return false;
+  };
+  return {
+    match(record, partition) {
+      const document = toDocument(record, topic, partition, decoder);
+      return document instanceof Promise ? document.then(count) : count(document);
+    },
+    summary: () => statistics,
+  };
+};
+
+export default makeMatcher;

@@ -1,0 +1,78 @@
+import { SearchError } from '../request/search-error.ts';
+import { added, calendarGrid, type Unit } from './calendar.ts';
+import { fromLocal, parseOffset, UTC, type Zone } from './zone.ts';
+
+const ISO =
+  /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?)?\s?(Z|[+-]\d\d(?::?\d\d)?)?)?)?)?$/;
+const WITH_SLASHES = /^(\d{4})\/(\d\d)\/(\d\d)(?: (\d\d):(\d\d):(\d\d))?$/;
+const MATH = /([+-]\d*|\/)([yMwdhHms])/y;
+
+/** The parts of a date as they are written. */
+export type DateParts = Partial<
+  Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second' | 'fraction' | 'offset', string | undefined>
+>;
+
+/** Milliseconds since 1970; undefined if the text is no such date. `zone`: of dates without one. `roundsUp`: see {@link timeOf}. */
+export type DateParser = (text: string, zone: Zone, roundsUp: boolean) => number | undefined;
+
+/** With `roundsUp`, what is missing of the time of day counts as 23:59:59.999. A missing month or day is always the first. */
+export function timeOf(parts: DateParts, zone: Zone, roundsUp: boolean): number | undefined {
+  const [month, day] = [Number(parts.month ?? 1) - 1, Number(parts.day ?? 1)];
+  const hour = Number(parts.hour ?? (roundsUp ? 23 : 0));
+  const minute = Number(parts.minute ?? (roundsUp ? 59 : 0));
+  const second = Number(parts.second ?? (roundsUp ? 59 : 0));
+  const ms = Number(parts.fraction?.padEnd(3, '0').slice(0, 3) ?? (roundsUp ? 999 : 0));
+  const date = new Date(0);
+  date.setUTCFullYear(Number(parts.year ?? 1970), month, day);
+  if (date.getUTCMonth() !== month || hour > 23 || minute > 59 || second > 59) return undefined;
+  const localMs = date.getTime() + ((hour * 60 + minute) * 60 + second) * 1_000 + ms;
+  if (parts.offset === undefined) return fromLocal(localMs, zone);
+  const offsetMs = parseOffset(parts.offset);
+  return offsetMs === undefined ? undefined : localMs - offsetMs;
+}
+
+/** ISO 8601, and `2026/01/31 12:00:00`: the forms in which Elasticsearch recognizes dates by itself. */
+export function parseDate(text: string, zone: Zone = UTC, roundsUp = false): number | undefined {
+  const found = ISO.exec(text) ?? WITH_SLASHES.exec(text);
+  if (found === null) return undefined;
+  const [, year, month, day, hour, minute, second, fraction, offset] = found;
+  return timeOf({ year, month, day, hour, minute, second, fraction, offset }, zone, roundsUp);
+}
+
+export interface DateOptions {
+  readonly nowMs: number;
+  readonly zone?: Zone | undefined;
+  readonly parse?: DateParser | undefined;
+  /** Rounding (`now/d`) and a date without a time give the last millisecond instead of the first. */
+  readonly roundsUp?: boolean;
+}
+
+/**
+ * A date, or a calculation with one: `now-1d/d`, `2026-01-31||+1M`. Undefined if the text begins like neither. Throws SearchError for a wrong
+ * calculation.
+ */
+export function parseDateMath(text: string, options: DateOptions): number | undefined {
+  const { nowMs, zone = UTC, parse = parseDate, roundsUp = false } = options;
+  const isNow = /^now(?:$|[+/-])/.test(text);
+  const end = text.indexOf('||');
+  if (!isNow && end === -1) return parse(text, zone, roundsUp);
+  let ms = isNow ? nowMs : parse(text.slice(0, end), zone, false);
+  if (ms === undefined) return undefined;
+  const math = text.slice(isNow ? 3 : end + 2);
+  for (let at = 0; at < math.length; at = MATH.lastIndex) {
+    MATH.lastIndex = at;
+    const [, amount, letter = ''] = MATH.exec(math) ?? [];
+    const unit = (letter === 'H' ? 'h' : letter) as Unit;
+    if (amount === undefined) ms = Number.NaN;
+    else if (amount === '/') ms = rounded(ms, unit, zone, roundsUp);
+    else ms = added(ms, Number(amount.length === 1 ? `${amount}1` : amount), unit, zone);
+    if (Number.isNaN(new Date(ms).getTime()))
+      throw new SearchError(`[${text}] is no date: calculate as in now-7d/d`, 'illegal_argument_exception');
+  }
+  return ms;
+}
+
+function rounded(ms: number, unit: Unit, zone: Zone, up: boolean): number {
+  const start = calendarGrid(unit, zone).startOf(ms);
+  return up ? added(start, 1, unit, zone) - 1 : start;
+}

@@ -1,0 +1,83 @@
+import { SearchError } from '../request/search-error.ts';
+
+export const DAY_MS = 86_400_000;
+/** Days whose offset a zone remembers: asking Intl takes microseconds. */
+const DAYS_MAX = 10_000;
+const ZONES_MAX = 16;
+/** Intl knows no later time. */
+const TIME_MS_MAX = 8.64e15;
+
+/** The offset from UTC at a time, in milliseconds. */
+export type Zone = (ms: number) => number;
+
+export const UTC: Zone = () => 0;
+
+const zones = new Map<string | undefined, Zone>();
+
+/** Of `Z`, `+02:00`, `-0530` or `UTC+2`; undefined for anything else. */
+export function parseOffset(text: string): number | undefined {
+  if (text === 'Z' || text === 'UTC' || text === 'GMT') return 0;
+  const found = /^(?:UTC|GMT)?([+-])(\d\d?)(?::?([0-5]\d))?$/.exec(text);
+  if (found === null || Number(found[2]) > 18) return undefined;
+  const minutes = Number(found[2]) * 60 + Number(found[3] ?? 0);
+  return (found[1] === '-' ? -minutes : minutes) * 60_000;
+}
+
+/** An offset, or a name such as Europe/Berlin. Throws SearchError. */
+export function parseZone(name: string | undefined): Zone {
+  const fixedMs = parseOffset(name ?? 'Z');
+  if (fixedMs !== undefined) return fixedMs === 0 ? UTC : () => fixedMs;
+  try {
+    const zone =
+      zones.get(name) ?? namedZone(new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' }));
+    if (zones.size >= ZONES_MAX) zones.clear();
+    zones.set(name, zone);
+    return zone;
+  } catch {
+    throw new SearchError(
+      `there is no time zone [${name}]: write it as Europe/Berlin or +02:00`,
+      'illegal_argument_exception',
+    );
+  }
+}
+
+function namedZone(format: Intl.DateTimeFormat): Zone {
+  const ask: Zone = (ms) => {
+    const text = format.format(Math.max(-TIME_MS_MAX, Math.min(TIME_MS_MAX, ms)));
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
+    return (sign === '-' ? -1_000 : 1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
+  };
+  const days = new Map<number, readonly [before: number, changeMs: number, after: number]>();
+  return (ms) => {
+    const start = Math.floor(ms / DAY_MS) * DAY_MS;
+    let day = days.get(start);
+    if (day === undefined) {
+      const [before, after] = [ask(start), ask(start + DAY_MS)];
+      day = [before, before === after ? start : changeBetween(ask, start, start + DAY_MS), after];
+      if (days.size >= DAYS_MAX) days.clear();
+      days.set(start, day);
+    }
+    return ms < day[1] ? day[0] : day[2];
+  };
+}
+
+/** The first time that has the offset of `toMs`, which differs from that of `fromMs`. */
+export function changeBetween(zone: Zone, fromMs: number, toMs: number): number {
+  const offset = zone(toMs);
+  let [low, high] = [fromMs, toMs];
+  while (high - low > 1) {
+    const middle = low + Math.floor((high - low) / 2);
+    if (middle <= low || middle >= high) break;
+    if (zone(middle) === offset) high = middle;
+    else low = middle;
+  }
+  return high;
+}
+
+/** When the clocks of a zone show this time. If they do so twice, the earlier time, or the one with the `preferred` offset. */
+export function fromLocal(localMs: number, zone: Zone, preferred?: number): number {
+  if (preferred !== undefined && zone(localMs - preferred) === preferred) return localMs - preferred;
+  const [before, after] = [zone(localMs - DAY_MS), zone(localMs + DAY_MS)];
+  // A time that the clocks skip is read with the offset before the change.
+  return localMs - (zone(localMs - before) === before || zone(localMs - after) !== after ? before : after);
+}
