@@ -18,6 +18,16 @@ import {
 import type { Documents, Node } from './document.ts';
 import { compareItems, compareProperties, type Inclusion } from './structure.ts';
 
+const A_NUMBER = { type: 'number' };
+const ONLY: Readonly<Record<Kind, JsonObject>> = {
+  array: { type: 'array' },
+  boolean: { type: 'boolean' },
+  fraction: A_NUMBER,
+  integer: A_NUMBER,
+  null: { type: 'null' },
+  object: { type: 'object' },
+  string: { type: 'string' },
+};
 const LIMITS: readonly (readonly [Kind, string, string])[] = [
   ['string', 'maxLength', 'MAX_LENGTH'],
   ['string', 'minLength', 'MIN_LENGTH'],
@@ -36,6 +46,7 @@ export class JsonInclusion implements Inclusion {
   readonly #writing: Conjunctions;
   readonly #assumptions = new Assumptions();
   readonly #numbers = new Numbering();
+  readonly #nextBranches = new Map<readonly Node[], number>();
   #reverse: JsonInclusion | undefined;
   readonly #documents: readonly [reading: Documents, writing: Documents];
 
@@ -96,11 +107,20 @@ export class JsonInclusion implements Inclusion {
   /** One of the alternatives must accept everything. Otherwise, the problems with the most similar one are told. */
   #choose(branches: readonly Node[], writer: readonly JsonObject[], path: string, found: Comparison): void {
     let closest: Comparison | undefined;
-    for (const [index, branch] of branches.entries()) {
+    // Alternatives mostly keep their order, so a long list needs few attempts after the last one that fitted.
+    const start = this.#nextBranches.get(branches) ?? 0;
+    for (let step = 0; step < branches.length; step++) {
+      const index = (start + step) % branches.length;
       const attempt = found.nested();
-      this.check(branch, writer, `${path}/${index}`, attempt);
-      if (attempt.count === 0) return;
+      this.check(branches[index]!, writer, `${path}/${index}`, attempt);
+      if (attempt.count === 0) return void this.#nextBranches.set(branches, index + 1);
       if (closest === undefined || attempt.count < closest.count) closest = attempt;
+    }
+    // Each type of the writer may have an alternative of its own.
+    const types = new Set(kindsOfAll(writer).map((kind) => ONLY[kind]));
+    if (types.size !== 1) {
+      for (const type of types) this.#choose(branches, [...writer, type], path, found);
+      return;
     }
     found.add(
       'SUM_TYPE_NARROWED',

@@ -126,6 +126,14 @@ export const jsonCases: readonly Case[] = [
     'TYPE_CHANGED',
   ],
   ['an exception', string, { ...string, not: { const: 'a' } }, 'NOT_TYPE_EXTENDED', true],
+  ['types to alternatives', { type: ['string', 'null'] }, { anyOf: [{ type: 'null' }, string] }, true, true],
+  [
+    'one more of many alternatives',
+    { oneOf: Array.from({ length: 500 }, (_, index) => object({ kind: { const: index } })) },
+    { oneOf: Array.from({ length: 501 }, (_, index) => object({ kind: { const: index } })) },
+    true,
+    'SUM_TYPE_NARROWED',
+  ],
   // References.
   ['a recursive schema', tree({}), tree({ more: string }), true, REMOVED_CLOSED],
   ['a definition in another place', { $ref: '#/$defs/a', $defs: { a: string } }, string, true, true],
