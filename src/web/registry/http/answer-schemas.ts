@@ -18,8 +18,9 @@ const object = (required: Properties, optional: Properties = {}) => ({
 
 const metadata = object({}, { tags: byName(list(string)), properties: byName(string), sensitive: list(string) });
 const rule = object(
-  { name: string },
+  {},
   {
+    name: string,
     doc: string,
     kind: string,
     mode: string,

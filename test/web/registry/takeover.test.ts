@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { test } from 'node:test';
+import { produceApi } from '../../../src/protocol/generated/produce.ts';
+import { buildBatch } from '../../../src/protocol/index.ts';
+import { record, startRegistry } from './support.ts';
+
+type Registry = Awaited<ReturnType<typeof startRegistry>>;
+type Entry = readonly [key: object, value: object | null];
+
+/** The producer id that Chronik's registries write with. */
+const OWN = { producerId: 0x52_45_47_49_53_54, producerEpoch: 1, baseSequence: 0 };
+
+async function write({ web, send }: Registry, entries: readonly Entry[], producer = {}): Promise<void> {
+  // Creates the topic.
+  await send('PUT', '/mode', { mode: 'READWRITE' });
+  const json = (value: object | null) => value && Buffer.from(JSON.stringify(value));
+  const records = buildBatch(
+    entries.map(([key, value]) => ({ key: json(key), value: json(value), timestamp: 1_000 })),
+    producer,
+  );
+  const topicData = [{ name: '_schemas', partitionData: [{ index: 0, records }] }];
+  const { responses } = await (await web.services.kafka.controller()).ask(
+    produceApi,
+    { acks: -1, timeoutMs: 5_000, topicData },
+    12,
+  );
+  assert.equal(responses[0]!.partitionResponses[0]!.errorCode, 0);
+}
+
+const version = (subject: string, id: number, schema: string, more = {}): Entry => [
+  { keytype: 'SCHEMA', subject, version: 1, magic: 1 },
+  { subject, version: 1, id, schema, deleted: false, ...more },
+];
+const md5 = (text: string): string =>
+  createHash('md5')
+    .update(text)
+    .digest('hex')
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+const earlierGuid = (schema: string): string => md5(`["AVRO",[],null,null]${schema}`);
+
+test("a topic of Confluent's keeps its GUIDs, contexts, settings and old schemas", async () => {
+  await using registry = await startRegistry();
+  const { get, register, send, lookUp, web } = registry;
+  const odd = record('a-b.User', ['name', 'string', { default: null }]);
+  const unresolved = 'syntax = "proto3";\n\nimport "gone.proto";\n\nmessage M {\n  Gone gone = 1;\n}\n';
+  await write(registry, [
+    [{ keytype: 'NOOP', magic: 0 }, null],
+    version('users', 7, odd, { references: null }),
+    version('secret', 8, '"int"', { md5: Buffer.alloc(16, 0xab).toString('base64') }),
+    version('proto', 9, unresolved, { schemaType: 'PROTOBUF' }),
+    version('json', 10, '{"type":"any"}', { schemaType: 'JSON' }),
+    version('broken', 11, '{"type":"record"}'),
+    version('cleared', 12, '"long"', { deleted: true }),
+    [{ keytype: 'CLEAR_SUBJECT', subject: null, magic: 0 }, { subject: null }],
+    [
+      { keytype: 'CONTEXT', tenant: 'default', context: '.empty', magic: 0 },
+      { tenant: 'default', context: '.empty' },
+    ],
+    [
+      { keytype: 'CONFIG', subject: 'users', magic: 0 },
+      { subject: 'users', compatibilityLevel: 'FULL', alias: null },
+    ],
+  ]);
+  assert.deepEqual(await get('/subjects?deleted=true'), ['broken', 'json', 'proto', 'secret', 'users']);
+  assert.deepEqual(
+    [await get('/contexts'), await get('/config/users')],
+    [['.', '.empty'], { compatibilityLevel: 'FULL' }],
+  );
+  assert.equal((await get('/schemas/ids/7')).guid, md5(odd));
+  for (const guid of [md5(odd), earlierGuid(odd)]) assert.equal((await web.services.schemas.byGuid!(guid))?.id, 7);
+  assert.equal((await get(`/schemas/guids/${'AB'.repeat(16)}`)).schema, '"int"');
+  assert.equal((await register('users', ` ${odd}`)).id, 7);
+  assert.equal((await lookUp('proto', unresolved, { schemaType: 'PROTOBUF' })).id, 9);
+  assert.equal((await register('json', '{"type": "any"}', { schemaType: 'JSON' })).id, 10);
+  assert.equal((await register('broken', '{"type":"record"}')).id, 11);
+  assert.equal(await register('broken', '"int"'), 40901);
+  await send('DELETE', '/subjects/users/versions/1');
+  assert.equal((await get('/subjects/users/versions/1?deleted=true')).guid, md5(odd));
+  const added = await register('new', '"bytes"');
+  assert.deepEqual([added.id, added.guid], [13, md5('"bytes"')]);
+});
+
+test('what Chronik 0.2 wrote keeps its GUIDs and the meaning of its references', async () => {
+  await using registry = await startRegistry();
+  const { get, register, send } = registry;
+  const wheel = record('Wheel');
+  const references = [{ name: 'Wheel', subject: 'wheel', version: 1 }];
+  await write(
+    registry,
+    [
+      version('wheel', 1, wheel),
+      version(':.eu:bike', 1, record('Bike', ['wheel', 'Wheel']), { references }),
+      version('odd', 2, '"int"', { metadata: 'text', ruleSet: { domainRules: [1] } }),
+    ],
+    OWN,
+  );
+  assert.equal((await get('/schemas/ids/1')).guid, earlierGuid(wheel));
+  for (const guid of [earlierGuid(wheel), md5(wheel)])
+    assert.equal((await get(`/schemas/guids/${guid}`)).schema, wheel);
+  const copy = await register('copy', wheel);
+  assert.deepEqual([copy.id, copy.guid], [1, earlierGuid(wheel)]);
+  assert.equal((await register('odd', '"long"')).version, 2);
+  await register(':.eu:bike', undefined, { metadata: { properties: { a: 'b' } } });
+  await send('DELETE', '/subjects/:.eu:bike/versions/1');
+  for (const number of [1, 2])
+    assert.match(
+      (await get(`/subjects/:.eu:bike/versions/${number}?deleted=true&format=resolved`)).schema,
+      /"name":"Wheel"/,
+    );
+});
+
+test('equal texts of two types get different ids and GUIDs', async () => {
+  await using registry = await startRegistry();
+  const text = '{"type":"string","title":"x"}';
+  const [avro, json] = [await registry.register('a', text), await registry.register('b', text, { schemaType: 'JSON' })];
+  assert.notEqual(avro.id, json.id);
+  assert.equal((await registry.get(`/schemas/guids/${avro.guid}`)).schemaType, undefined);
+  assert.equal((await registry.get(`/schemas/guids/${json.guid}`)).schemaType, 'JSON');
+});
