@@ -7,7 +7,7 @@ import type { SchemaSource, StoredSchema } from '../api/index.ts';
 import { type ParsedSchema, parseSchema } from '../schemas/index.ts';
 import { RegistryError } from './errors.ts';
 import { resolveReferences, toStored } from './references.ts';
-import { aliased, findById, inAnyContext } from './state/contexts.ts';
+import { aliased, findById } from './state/contexts.ts';
 import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
 import { type Change, decodeChange } from './storage/records.ts';
 import { SchemaLog } from './storage/schema-log.ts';
@@ -152,9 +152,7 @@ export class SchemaStore implements SchemaSource {
 
   async latest(subject: string): Promise<StoredSchema | undefined> {
     const state = await this.read();
-    const latest = inAnyContext(state, aliased(state, subject))
-      .map((each) => state.latest(each))
-      .find(Boolean);
+    const latest = state.latest(subject);
     return latest === undefined ? undefined : this.#toStored(latest);
   }
 

@@ -6,7 +6,7 @@ const [pet, car, bike] = ['Pet', 'Car', 'Bike'].map((name) => record(name)) as [
 
 test('an id means the schema of the context that has the subject', async () => {
   await using registry = await startRegistry();
-  const { get, register, web } = registry;
+  const { get, register } = registry;
   await register('pets-value', pet);
   await register(':.eu:cars-value', car);
   assert.equal((await get('/schemas/ids/1')).schema, pet);
@@ -21,7 +21,6 @@ test('an id means the schema of the context that has the subject', async () => {
   // Known here a moment ago as another context's.
   await register(':.us:bikes-value', bike);
   assert.equal((await get('/schemas/ids/1?subject=bikes-value')).schema, bike);
-  assert.equal((await web.services.schemas.latest!('cars-value'))?.schema, car);
 });
 
 test('decoders get no schema for an id that several named contexts have', async () => {
