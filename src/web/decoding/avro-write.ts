@@ -169,6 +169,8 @@ class Encoding {
     const named = isDefault ? -1 : namedMember(members, value);
     const ofNamed = named < 0 ? undefined : this.#try(named, members, Object.values(value as object)[0], place);
     if (named >= 0 && ofNamed === undefined) return;
+    // Or a mistake in the named member would be stored as a map with this name as its key.
+    if (ofNamed !== undefined && members.filter(({ kind }) => kind !== 'null').length > 1) throw ofNamed;
     const failures: EncodeError[] = [];
     for (const index of isDefault ? members.keys() : membersToTry(members, value)) {
       const error = this.#try(index, members, value, place);

@@ -22,8 +22,40 @@ export interface ProtobufSchema {
   rulesOf(type: MessageType): ReadonlyMap<number, FieldRules>;
 }
 
-/** The fields that were read, by number. A single message stays in this form until the end, as it may come in several parts. */
-type Found = Map<number, unknown>;
+/** A field of a message type with all that reading needs. */
+interface Slot {
+  readonly field: MessageField;
+  readonly rules: FieldRules | undefined;
+  readonly wire: number;
+  /** Its place in `Found`, and those of the other fields of its oneof. */
+  readonly index: number;
+  readonly rivals: readonly number[];
+}
+
+interface Layout {
+  readonly slots: readonly Slot[];
+  readonly byId: ReadonlyMap<number, Slot>;
+  readonly known: ReturnType<typeof wellKnown>;
+}
+
+/** The fields that were read. A single message stays in this form until the end, as it may come in several parts. */
+type Found = unknown[];
+
+const layouts = new WeakMap<MessageType, Layout>();
+
+function layoutOf(schema: ProtobufSchema, type: MessageType): Layout {
+  const made = layouts.get(type);
+  if (made !== undefined) return made;
+  const indexes = new Map(type.fields.map(({ id }, index) => [id, index]));
+  const slots = type.fields.map((field, index): Slot => {
+    const rules = schema.rulesOf(type).get(field.id);
+    const wire = field.isDelimited ? Wire.Start : wireType(field.type);
+    return { field, rules, wire, index, rivals: rules?.rivals.map((id) => indexes.get(id)!) ?? [] };
+  });
+  const layout = { slots, byId: new Map(slots.map((slot) => [slot.field.id, slot])), known: wellKnown(type.name) };
+  layouts.set(type, layout);
+  return layout;
+}
 
 /**
  * Reads a message up to the end of the reader. Fields have the names of the schema. Those that cannot be absent have their default value,
@@ -45,13 +77,13 @@ class Reading {
   }
 
   message(type: MessageType): unknown {
-    return this.#finish(type, this.#fields(type, new Map()));
+    return this.#finish(type, this.#fields(type, []));
   }
 
   /** Up to the end of the reader, or to the end tag of `group`. */
   #fields(type: MessageType, found: Found, group?: number): Found {
     const reader = this.#reader;
-    const rules = this.#schema.rulesOf(type);
+    const { byId } = layoutOf(this.#schema, type);
     reader.enter();
     reader.count(1 + type.fields.length);
     while (group !== undefined || reader.position < reader.end) {
@@ -59,8 +91,8 @@ class Reading {
       const id = Math.floor(tag / 8);
       const wire = tag % 8;
       if (wire === Wire.End && id === group) break;
-      const field = type.byId.get(id);
-      if (field !== undefined && this.#field(field, rules.get(id), wire, found)) continue;
+      const slot = byId.get(id);
+      if (slot !== undefined && this.#field(slot, wire, found)) continue;
       if (this.#isStrict) throw new DecodeError(`${type.name} has no such field ${id}`);
       skip(reader, id, wire);
     }
@@ -69,16 +101,17 @@ class Reading {
   }
 
   #finish(type: MessageType, found: Found): unknown {
-    const rules = this.#schema.rulesOf(type);
+    const { slots, known } = layoutOf(this.#schema, type);
     const fields: Record<string, unknown> = {};
     this.#reader.enter();
-    for (const field of type.fields) {
-      const value = found.get(field.id);
-      if (value instanceof Map) setField(fields, field.name, this.#finish(field.message(), value));
+    for (const { field, rules, index } of slots) {
+      const value = found[index];
+      if (value !== undefined && field.type === 'message' && field.hasPresence)
+        setField(fields, field.name, this.#finish(field.message(), value as Found));
       else if (value !== undefined) setField(fields, field.name, value);
-      else if (!field.hasPresence) setField(fields, field.name, defaultOf(field, rules.get(field.id)));
+      else if (!field.hasPresence) setField(fields, field.name, defaultOf(field, rules));
     }
-    const value = type.name === ANY ? this.#any(fields) : wellKnown(type.name)?.fromMessage(fields);
+    const value = type.name === ANY ? this.#any(fields) : known?.fromMessage(fields);
     this.#reader.leave();
     return value === undefined ? fields : value;
   }
@@ -101,25 +134,23 @@ class Reading {
   }
 
   /** False if the field is not written as its type demands. */
-  #field(field: MessageField, rules: FieldRules | undefined, wire: number, found: Found): boolean {
+  #field({ field, rules, wire: expected, index, rivals }: Slot, wire: number, found: Found): boolean {
     const reader = this.#reader;
-    const { id } = field;
     if (field.keyType !== undefined) {
       if (wire !== Wire.Length) return false;
-      if (!found.has(id)) found.set(id, {});
-      this.#entry(field, rules, found.get(id) as Record<string, unknown>);
+      found[index] ??= {};
+      this.#entry(field, rules, found[index] as Record<string, unknown>);
       return true;
     }
-    const expected = field.isDelimited ? Wire.Start : wireType(field.type);
     const isPacked = field.isRepeated && wire === Wire.Length && expected !== Wire.Length && expected !== Wire.Start;
     if (wire !== expected && !isPacked) return false;
     if (!field.isRepeated) {
-      if (rules !== undefined) for (const rival of rules.rivals) found.delete(rival);
-      found.set(id, field.type === 'message' ? this.#part(field, found.get(id)) : this.#scalar(field, rules));
+      for (const rival of rivals) found[rival] = undefined;
+      found[index] = field.type === 'message' ? this.#part(field, found[index]) : this.#scalar(field, rules);
       return true;
     }
-    if (!found.has(id)) found.set(id, []);
-    const values = found.get(id) as unknown[];
+    found[index] ??= [];
+    const values = found[index] as unknown[];
     if (field.type === 'message') values.push(this.#finish(field.message(), this.#part(field)));
     else if (!isPacked) values.push(this.#scalar(field, rules));
     else {
@@ -135,7 +166,7 @@ class Reading {
     const keyType = field.keyType!;
     const isMessage = field.type === 'message';
     let key: unknown = keyType === 'string' ? '' : keyType === 'bool' ? false : 0;
-    let value = isMessage ? new Map() : scalarDefault(field, rules);
+    let value = isMessage ? [] : scalarDefault(field, rules);
     const end = this.#narrow();
     while (reader.left > 0) {
       const tag = Number(reader.varint());
@@ -149,7 +180,7 @@ class Reading {
   }
 
   /** Adds to what was read of this message before. */
-  #part(field: MessageField, before: unknown = new Map()): Found {
+  #part(field: MessageField, before: unknown = []): Found {
     if (field.isDelimited) return this.#fields(field.message(), before as Found, field.id);
     const end = this.#narrow();
     const found = this.#fields(field.message(), before as Found);

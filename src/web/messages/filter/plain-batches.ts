@@ -15,35 +15,37 @@ export function isPlainText(first: number | undefined): boolean {
 
 /** Whether all keys and values are plain text and no header has `header` in it. The batches have no compression. */
 export function hasOnlyText(batches: Buffer, header: Buffer): boolean {
-  let at = 0;
   let hasHeaders = false;
-  const length = (): number => {
-    let value = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = batches[at++] ?? 0;
-      value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return (value >>> 1) ^ -(value & 1);
-    }
-  };
   for (let start = 0, end = 0; start + RECORDS_AT <= batches.length; start = end) {
     end = start + LENGTH_END + batches.readUInt32BE(start + LENGTH_AT);
-    for (at = start + RECORDS_AT; at < end; ) {
-      const size = length();
-      const next = at + size;
-      if (size <= 0) return false;
+    for (let at = start + RECORDS_AT, next = 0; at < end; at = next) {
+      const size = lengthAt(batches, at);
+      while (batches[at++]! >= 0x80);
+      next = at + size;
       // Attributes, and the differences of time and offset.
       at++;
-      length();
-      length();
+      while (batches[at++]! >= 0x80);
+      while (batches[at++]! >= 0x80);
       for (let side = 0; side < 2; side++) {
-        const bytes = length();
-        if (bytes <= 0) continue;
-        if (!isPlainText(batches[at])) return false;
-        at += bytes;
+        const length = lengthAt(batches, at);
+        while (batches[at++]! >= 0x80);
+        if (length > 0 && !isPlainText(batches[at])) return false;
+        at += length;
       }
-      hasHeaders ||= batches[at] !== 0;
-      at = next;
+      if (at >= next) return false;
+      hasHeaders ||= at + 1 < next;
     }
   }
   return !hasHeaders || !batches.includes(header);
+}
+
+/** A varint in zigzag encoding; 0 for null. */
+function lengthAt(bytes: Buffer, from: number): number {
+  let byte = bytes[from]!;
+  let value = byte & 0x7f;
+  for (let at = from + 1, shift = 7; byte >= 0x80; at++, shift += 7) {
+    byte = bytes[at]!;
+    value |= (byte & 0x7f) << shift;
+  }
+  return (value & 1) === 0 ? value >>> 1 : 0;
 }
