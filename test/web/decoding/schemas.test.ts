@@ -104,6 +104,27 @@ describe('Avro', () => {
     );
   });
 
+  it('chooses the member of a union that keeps the value, or the one that is named', async () => {
+    const members = ['int', 'float', 'double', 'bytes', 'string', { type: 'map', values: 'string' }];
+    const encoder = new Encoder(schemas('AVRO', JSON.stringify(members)));
+    const chosen = async (value: unknown) => members[(await encoder.encode(value, { schemaId: 7 }))![5]! / 2];
+    const values = ['123', 'NaN', 'AQI=', 1, 0.5, 0.1 + 0.2, { bytes: 'AQI=' }, { map: { int: 'x' } }];
+    const expected = ['string', 'string', 'string', 'int', 'float', 'double', 'bytes', members[5]];
+    assert.deepEqual(await Promise.all(values.map(chosen)), expected);
+    await assert.rejects(chosen({ int: 'x' }), /must be an integer/);
+  });
+
+  it('has durations, and no length before bytes that are the whole value', async () => {
+    const duration = schemas('AVRO', '{"type":"fixed","name":"D","size":12,"logicalType":"duration"}');
+    const encode = (value: unknown, source = duration) => new Encoder(source).encode(value, { schemaId: 7 });
+    const value = { months: 1, days: 2, millis: 2 ** 32 - 1 };
+    assert.deepEqual((await new Decoder(duration).decode(await encode(value))).value, value);
+    for (const wrong of [{ days: -1 }, { weeks: 1 }]) await assert.rejects(encode(wrong), /months, days and millis/);
+    const [source, bytes] = [schemas('AVRO', '"bytes"'), Buffer.from([2, 65])];
+    assert.deepEqual(await encode('AkE=', source), Buffer.concat([MARK, bytes]));
+    assert.deepEqual((await decode(source, bytes)).value, bytes);
+  });
+
   it('finds types in references', async () => {
     const references = [
       { name: 'a.One', schema: '{"type":"enum","name":"One","namespace":"a","symbols":["X"]}' },
@@ -183,6 +204,26 @@ describe('Protobuf', () => {
     const record = { key: null, value: Buffer.from([8, 5]), headers: [{ key: '__value_schema_id', value: guid }] };
     const decoded = await new Decoder(source).value(record);
     assert.deepEqual([decoded.schemaId, decoded.value], [7, { a: 5 }]);
+  });
+
+  it('takes the first message if there are no indexes and all fields are known', async () => {
+    assert.deepEqual((await decode(source, Buffer.from([8, 5]))).value, { a: 5 });
+    assert.equal((await decode(source, Buffer.from([8, 5, 16, 1]))).format, 'binary');
+  });
+
+  it('knows the rules of imported messages, groups and extensions', async () => {
+    const inner = `syntax = "proto2"; package in; import "common/money.proto";
+      message Pay { required int32 id = 1; oneof how { string card = 2; common.Money cash = 3; } extensions 9;
+        optional group Note = 4 { required string text = 1; } }`;
+    const proto =
+      'syntax = "proto2"; import "in.proto"; message M { repeated in.Pay pays = 1; } extend in.Pay { optional int32 tip = 9; }';
+    const own = schemas('PROTOBUF', proto, [MONEY, { name: 'in.proto', schema: inner }]);
+    const encode = (pay: object) => new Encoder(own).encode({ pays: [pay] }, { schemaId: 7 });
+    await assert.rejects(encode({}), /pays\[0\].id is missing/);
+    await assert.rejects(encode({ id: 1, note: {} }), /pays\[0\].note.text is missing/);
+    await assert.rejects(encode({ id: 1, card: 'a', cash: {} }), /pays\[0\] has both card and cash/);
+    const { value } = await new Decoder(own).decode(await encode({ id: 1, note: { text: 'a' }, '[tip]': 2 }));
+    assert.deepEqual(value, { pays: [{ id: 1, note: { text: 'a' }, '.tip': 2 }] });
   });
 
   it('decodes the types of google.type that the registry knows', async () => {

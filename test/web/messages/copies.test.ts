@@ -35,11 +35,12 @@ before(async () => {
   await register('orders-value', { schemaType: 'PROTOBUF', schema: ORDER, references });
   await register('ids-value', { schemaType: 'JSON', schema: '{"required":["id"]}' });
   await register('notes-value', { schema: '["null","string"]' });
+  const { guid } = (await web.request('/subjects/events-value/versions/1')).body;
   const records = [
     { keyBase64: hex('0000000001312d00'), valueBase64: hex('0000000001 02 046137 8280808080808020') },
     { key: '{"sku": 17}', value: '{\n "price": 10.50,\n "city": "M\\u00FCNCHEN \\"Ost\\"",\n "url": "a\\/b" }\n' },
     { key: '"quoted"', valueBase64: hex('0000000003 0202 0a03 08b960 7801') },
-    { key: '', valueBase64: hex('02 046138 02'), ...header('__value_schema_id', hex('0000000001')) },
+    { key: '', valueBase64: hex('02 046138 02'), ...header('__value_schema_id', hex(`01${guid.replaceAll('-', '')}`)) },
     { valueBase64: '', ...header('__value_schema_id', hex('0000000003 0202')) },
     { valueBase64: hex('0000000003 0202 0a0201'), headers: { empty: '', none: null } },
     { valueBase64: Buffer.concat([Buffer.from('0000000004', 'hex'), Buffer.from('{"invalid":1}')]).toString('base64') },

@@ -78,23 +78,25 @@ export function addSchemaCommands(program: Command, input: Readable = process.st
 async function list(subject: string | undefined, options: Options): Promise<void> {
   const registry = new Registry(options);
   const query = options.deleted === true ? '?deleted=true' : '';
-  const paths =
+  const versionsOf = (name: string) => registry.ask<number[]>(`${subjectPath(name)}/versions${query}`);
+  const wanted: (readonly [string, number?])[] =
     subject === undefined
-      ? (await registry.ask<string[]>(`/subjects${query}`)).map((each) => `${subjectPath(each)}/versions/latest`)
-      : (await registry.ask<number[]>(`${subjectPath(subject)}/versions${query}`)).map(
-          (each) => `${subjectPath(subject)}/versions/${each}`,
-        );
-  const describe = async (path: string) => {
-    const live = await registry.find<RegisteredSchema>(path);
-    const found = live ?? (query === '' ? undefined : await registry.ask<RegisteredSchema>(path + query));
+      ? (await registry.ask<string[]>(`/subjects${query}`)).map((each) => [each])
+      : (await versionsOf(subject)).map((each) => [subject, each]);
+  const describe = async ([name, number]: (typeof wanted)[number]) => {
+    const path = `${subjectPath(name)}/versions`;
+    const live = await registry.find<RegisteredSchema>(`${path}/${number ?? 'latest'}`);
     // It was deleted meanwhile.
-    if (found === undefined) return [];
-    const { subject: name, version, id, schemaType: type = 'AVRO' } = found;
+    if (live === undefined && query === '') return [];
+    // A deleted subject has no latest version.
+    const found =
+      live ?? (await registry.ask<RegisteredSchema>(`${path}/${number ?? (await versionsOf(name)).at(-1)}${query}`));
+    const { version, id, schemaType: type = 'AVRO' } = found;
     return [{ subject: name, version, id, type, deleted: live === undefined }];
   };
   const rows = [];
-  for (let at = 0; at < paths.length; at += REQUESTS_MAX)
-    rows.push(...(await Promise.all(paths.slice(at, at + REQUESTS_MAX).map(describe))).flat());
+  for (let at = 0; at < wanted.length; at += REQUESTS_MAX)
+    rows.push(...(await Promise.all(wanted.slice(at, at + REQUESTS_MAX).map(describe))).flat());
   printRecords(options.output, rows, [
     'subject',
     'version',
