@@ -68,6 +68,10 @@ test('commands work on a server with --secure, for the administrator and for a u
     await succeeding(admin, 'produce orders --value-format schema', '904711\n');
     assert.match(await succeeding(admin, 'schema list'), /orders-value/);
     assert.match(await succeeding(admin, 'consume orders --decode'), /904711/);
+    const undecoded = await runInProcess(['--command-config', alice, 'consume', 'orders', '--decode']);
+    assert.deepEqual([undecoded.code, /_schemas/.test(undecoded.stderr)], [1, true], undecoded.stderr);
+    await succeeding(admin, 'acl add --principal User:alice --operation Read --topic _schemas');
+    assert.match(await succeeding(alice, 'consume orders --decode'), /904711/);
     const forbidden = await runInProcess(['--command-config', alice, 'schema', 'delete', 'orders-value']);
     assert.deepEqual([forbidden.code, /_schemas/.test(forbidden.stderr)], [1, true], forbidden.stderr);
     const refused = await runInProcess(['--command-config', alice, 'sql', 'select * from secret']);

@@ -54,7 +54,9 @@ const FORMATS: Readonly<Record<string, DraftFormat>> = {
 export function draftOf(record: RecordRow): Draft {
   const side = (name: 'key' | 'value'): DraftSide => {
     const format = FORMATS[record[`${name}Format`]] ?? 'text';
-    const text = record[`${name}WithMembers`] ?? record[name] ?? '';
+    const shown = record[`${name}WithMembers`] ?? record[name] ?? '';
+    // A text with a schema, as many keys are, is shown without its quotes.
+    const text = faultOf({ text: shown, format }) === undefined ? shown : JSON.stringify(shown);
     return {
       // What is sent as typed stays as it was written.
       text: isJson(format) ? jsonPieces(text).reduce((all, piece) => all + piece.text, '') : text,
