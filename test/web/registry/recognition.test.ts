@@ -59,6 +59,7 @@ test('everyday requests for first and deleted versions', async () => {
   assert.deepEqual(await get('/subjects/s/versions?deletedOnly=true'), [2, 3]);
   assert.deepEqual(await get('/subjects/s/versions?deletedAsNegative=true'), [1, -2, -3]);
   assert.equal((await get('/subjects/s/versions/latest?deleted=true')).version, 1);
+  assert.equal((await get('/subjects/gone/versions/latest?deleted=true')).deleted, true);
 });
 
 test('an import takes old schemas as they are, in the place of deleted ones', async () => {

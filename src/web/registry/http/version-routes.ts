@@ -6,7 +6,7 @@ import type { SchemaState } from '../state/schema-state.ts';
 import { answers } from './answer-schemas.ts';
 import { formatOf, textOf, versionAnswer } from './answers.ts';
 import { retaggedOf, schemaOf } from './bodies.ts';
-import { flag, page, queryOf, readSubject, registryOf, versionOf } from './requests.ts';
+import { flag, page, queryOf, readSubject, registryOf, versionNumberOf, versionOf } from './requests.ts';
 import { deleted, describe, details, format, paging, permanent, schemaBody, text } from './route-schemas.ts';
 
 const VERSION = '/subjects/:subject/versions/:version';
@@ -22,7 +22,10 @@ const TAGS_BODY = {
 
 async function readVersion(request: FastifyRequest, withDeleted = flag(queryOf(request), 'deleted')) {
   const { state, subject } = await readSubject(request);
-  return { state, subject, found: versionOf(request, state, inAnyContext(state, subject), withDeleted) };
+  // The only way to ask for the last version of a deleted subject.
+  const isLastAsked = withDeleted && versionNumberOf(request) === undefined && state.latest(subject) === undefined;
+  const last = isLastAsked ? state.versions(subject).at(-1) : undefined;
+  return { state, subject, found: last ?? versionOf(request, state, inAnyContext(state, subject), withDeleted) };
 }
 
 /** Single versions of a subject. */
