@@ -134,6 +134,7 @@ test('the defaults that builders of requests write are accepted, and other value
   for (const [body, name] of [
     [{ query: { fuzzy: { a: { value: 'b', transpositions: false } } } }, 'transpositions'],
     [{ query: { query_string: { query: '*a', allow_leading_wildcard: false } } }, 'allow_leading_wildcard'],
+    [{ query: { query_string: { query: 'NOT NOT a' } } }, 'NOT NOT a'],
     [{ query: { simple_query_string: { query: 'a', flags: 'OR' } } }, 'flags'],
     [{ query: { range: { a: { gte: '2026-02-30' } } } }, '2026-02-30'],
     [{ query: { range: { a: { gte: '2026-W01', format: 'week_date' } } } }, 'week_date'],
@@ -149,6 +150,8 @@ test('the defaults that builders of requests write are accepted, and other value
 test('values count as what they write, and lists are sorted by their sum or middle', async () => {
   assert.equal((await search({ aggs: { all: { sum: { field: 'took' } } } })).aggregations.all.value, 9);
   assert.deepEqual(offsetsOf(await search({ sort: [{ took: 'desc' }], search_after: ['4'] })), [1, 0]);
+  const largest = await fetch(`${web.url}/logs/_search?source={"aggs":{"a":{"max":{"field":"id"}}}}`);
+  assert.match(await largest.text(), /"a":\{"value":1\.3531437885575672E18\}/);
   for (const [mode, value] of Object.entries({ sum: 12, avg: 4, median: 2 }))
     assert.equal((await search({ sort: [{ sizes: { mode } }] })).hits.hits[0].sort[0], value);
 });

@@ -51,12 +51,15 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
   return aggregation<State>({
     start: () => ({ level: firstLevel, buckets: new Map(), minMs: Infinity, maxMs: -Infinity }),
     add(state, document) {
+      let isWider = false;
       for (const key of keysOf(source, document, grids[state.level]!.startOf)) {
         buckets.addTo(state.buckets, key, document);
-        if (key < state.minMs) state.minMs = key;
-        if (key > state.maxMs) state.maxMs = key;
+        if (key >= state.minMs && key <= state.maxMs) continue;
+        state.minMs = Math.min(state.minMs, key);
+        state.maxMs = Math.max(state.maxMs, key);
+        isWider = true;
       }
-      fit(state);
+      if (isWider) fit(state);
     },
     merge(into, from) {
       if (from.level > into.level) coarsen(into, from.level);

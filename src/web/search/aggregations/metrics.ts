@@ -1,6 +1,7 @@
+import { Decimal } from '../../decoding/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
-import { amountOf, type ValueSource } from './source.ts';
+import { amountOf, doubleText, type ValueSource } from './source.ts';
 
 interface Stats {
   count: number;
@@ -49,13 +50,19 @@ function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject
     },
     finish(stats) {
       const found = finish({ ...stats, sum: stats.sum + (stats.lost || 0) });
-      if (stats.count === 0 || !(stats.hasDates || source.isTime)) return found;
+      const shown = Object.fromEntries(Object.entries(found).map(([name, value]) => [name, withExponent(value)]));
+      if (stats.count === 0 || !(stats.hasDates || source.isTime)) return shown;
       const times = ['value', 'min', 'max', 'avg', 'sum'].filter((name) => name in found);
       const texts = times.map((name) => [`${name}_as_string`, source.dates.print(found[name] as number)]);
-      return { ...found, ...Object.fromEntries(texts) };
+      return { ...shown, ...Object.fromEntries(texts) };
     },
     isPlace: source.isPlace,
   });
+}
+
+/** Results are doubles. Written out, a large one would look like an exact integer with wrong last digits. */
+function withExponent(value: unknown): unknown {
+  return Number.isInteger(value) && !Number.isSafeInteger(value) ? new Decimal(doubleText(value as number)) : value;
 }
 
 function basicStats({ count, min, max, sum }: Stats): Readonly<Record<string, number | null>> {

@@ -1,6 +1,6 @@
 import { type Document, idOf, type Place } from './document.ts';
 import { type NameTest, namePattern } from './name-pattern.ts';
-import { dateOf, eachLeaf, isLeaf, type Leaf } from './values.ts';
+import { dateOf, eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;
@@ -66,7 +66,7 @@ export function findField(asked: string): Field {
 export function singleField(name: string, isKeyword: boolean): Field {
   const covers: NameTest = (other) => other === name;
   const all: Field['leaves'] = (document) => leavesByName(document).get(name) ?? NO_LEAVES;
-  const isShort = (leaf: Leaf): boolean => typeof leaf === 'string' && leaf.length <= KEYWORD_LENGTH_MAX;
+  const isShort = (leaf: Leaf): boolean => isText(leaf) && leaf.length <= KEYWORD_LENGTH_MAX;
   const leaves: Field['leaves'] = isKeyword ? (document) => all(document).filter(isShort) : all;
   return { ...CONTENT, asked: name, name, isKeyword, isSingle: true, hasOnlyWords: !isKeyword, covers, leaves };
 }

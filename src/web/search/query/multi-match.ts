@@ -29,7 +29,7 @@ export function multiMatch(choice: FieldChoice, type: MatchType, text: string, g
   const context = isBlended ? { ...choice.context, scoring: { ...scoring, blended } } : choice.context;
   const options = { ...given, isPhrase, isPrefix: type.endsWith('_prefix') };
   const words = wordsOf(text);
-  if (type !== 'cross_fields' || words.length < 2) {
+  if (type !== 'cross_fields' || words.length === 0) {
     const needsOneField = words.length > 1 && !isPhrase && (isAnd || minimum !== undefined);
     return inFields(choice, (field) => textClause(field, text, options, context), needsOneField);
   }

@@ -67,6 +67,7 @@ class Parser {
         if (operator !== undefined) throw this.#wrong(`nothing after ${operator}`);
         break;
       }
+      if (isFirst && operator !== undefined) throw this.#wrong(`nothing before ${operator}`);
       const isAnd = operator === 'AND' || operator === '&&';
       const isOr = operator === 'OR' || operator === '||';
       const sign = this.#take(SIGN)?.[0];
@@ -133,8 +134,10 @@ class Parser {
       return inFields(options, (field) => rangeClause(field, { ...limits, dates: options.context.dates }));
     if (this.#take(/!(?=\s)/suy, false) !== undefined) return undefined;
     const word = this.#take(WORD, false)?.[0];
-    if (word === undefined)
-      throw this.#wrong(`${this.#text[this.#at] ?? 'nothing'} where a word should be; put it in quotes to look for it`);
+    if (word === undefined || (/^(?:AND|OR|NOT)$/.test(word) && !/[:~]/.test(this.#text[this.#at] ?? '')))
+      throw this.#wrong(
+        `${word ?? this.#text[this.#at] ?? 'nothing'} where a word should be; put it in quotes to look for it`,
+      );
     const similar = this.#take(SIMILAR, false);
     if (similar !== undefined)
       return typedSimilar(options, unescaped(word), similar[1] === undefined ? undefined : Number(similar[1]));

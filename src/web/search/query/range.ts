@@ -42,7 +42,8 @@ export function rangeClause(field: Field, options: RangeOptions): Clause {
 function limitOf(field: Field, { value, isIncluded }: RangeLimit, dates: DateStyle, roundsUp: boolean): Limit {
   const text = String(value);
   const number = numberOf(typeof value === 'string' ? value.trim() : (value as Leaf));
-  const timeMs = field.isKeyword && !field.isTime ? undefined : dates.read(value, roundsUp);
+  // For dates in a value, 2026 is a year.
+  const timeMs = field.isKeyword && !field.isTime ? undefined : dates.read(field.isTime ? value : text, roundsUp);
   // Such as 30 February, which would otherwise be compared as text.
   const looksLikeDate = !field.isKeyword && /^\d{4}-\d\d-\d\d(?:$|T\d)/.test(text);
   if (timeMs === undefined && (field.isTime || looksLikeDate || (dates.hasFormat && number === undefined)))

@@ -1,6 +1,7 @@
 import type { Document, Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
+import { namePattern } from '../document/name-pattern.ts';
 import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } from '../document/values.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
 import { wordsOf } from '../text/words.ts';
@@ -104,7 +105,8 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
   const { place } = field;
   if (place === 'topic') {
     const names = new Set(texts);
-    const matches = ({ topic }: Place): boolean => names.has(topic);
+    const patterns = texts.filter((text) => text.includes('*')).map((text) => namePattern(text, false));
+    const matches = ({ topic }: Place): boolean => names.has(topic) || patterns.some((has) => has(topic));
     return plainClause(matches, { kind: 'place', field: place, matches }, 1);
   }
   const spans = texts.flatMap((text): Span[] => {

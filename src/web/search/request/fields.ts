@@ -1,7 +1,7 @@
 import type { Document } from '../document/document.ts';
 import { findField, leavesByName } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
-import { dateOf, isText, type Leaf } from '../document/values.ts';
+import { compareScalars, dateOf, isText, type Leaf, type Scalar, scalarOf } from '../document/values.ts';
 import { type DateStyle, dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
@@ -12,11 +12,11 @@ export type FieldReader = (document: Document) => Readonly<Record<string, readon
 const FIELDS_MAX = 100;
 
 /** `docvalue_fields` and `fields`: names, or objects with a name in `field`. With `*`, all that match. Later ones replace earlier ones. */
-export function parseFieldList(nowMs: number, ...lists: readonly unknown[]): FieldReader | undefined {
-  const entries = lists.flatMap(listOf);
+export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): FieldReader | undefined {
+  const entries = [sorted, plain].flatMap(listOf);
   if (entries.length === 0) return undefined;
   if (entries.length > FIELDS_MAX) throw new SearchError(`[fields] may have ${FIELDS_MAX} names`);
-  const readers = entries.map((entry) => {
+  const readers = entries.map((entry, at) => {
     const options = new Options(isObject(entry) ? entry : { field: entry }, 'fields');
     const name = options.string('field');
     const dates = dateStyle(nowMs, options.string('format'));
@@ -24,7 +24,7 @@ export function parseFieldList(nowMs: number, ...lists: readonly unknown[]): Fie
     options.accept('include_unmapped');
     options.end();
     if (name === undefined) throw options.wrong('field', 'a name');
-    return readerOf(name, dates);
+    return readerOf(name, dates, at < listOf(sorted).length);
   });
   return (document) => {
     const found = readers.flatMap((read) => read(document)).filter(([, leaves]) => leaves.length > 0);
@@ -32,15 +32,26 @@ export function parseFieldList(nowMs: number, ...lists: readonly unknown[]): Fie
   };
 }
 
-function readerOf(name: string, dates: DateStyle): (document: Document) => (readonly [string, readonly Leaf[]])[] {
+/** `isSorted`: as Elasticsearch has them in `docvalue_fields`, in order and each text once. */
+function readerOf(
+  name: string,
+  dates: DateStyle,
+  isSorted: boolean,
+): (document: Document) => (readonly [string, readonly Leaf[]])[] {
   const field = findField(name);
   const shown = (leaf: Leaf): Leaf => {
     if (typeof leaf === 'number') return field.isTime || dates.hasFormat ? dates.print(leaf) : leaf;
     const ms = field.isKeyword || (isText(leaf) && !dates.hasFormat) ? undefined : dateOf(leaf);
     return ms === undefined ? leaf : dates.print(ms);
   };
-  if (!name.includes('*')) return (document) => [[name, field.leaves(document).map(shown)]];
+  const keyOf = (leaf: Leaf): Scalar => (field.isKeyword ? undefined : dateOf(leaf)) ?? scalarOf(leaf) ?? '';
+  const all = (leaves: readonly Leaf[]): readonly Leaf[] => {
+    if (!isSorted) return leaves.map(shown);
+    const inOrder = leaves.toSorted((a, b) => compareScalars(keyOf(a), keyOf(b)));
+    return inOrder.filter((leaf, at) => leaf !== inOrder[at - 1] || !isText(leaf)).map(shown);
+  };
+  if (!name.includes('*')) return (document) => [[name, all(field.leaves(document))]];
   const matches = shortNamePattern(name, false);
   return (document) =>
-    [...leavesByName(document)].filter(([each]) => matches(each)).map(([each, leaves]) => [each, leaves.map(shown)]);
+    [...leavesByName(document)].filter(([each]) => matches(each)).map(([each, leaves]) => [each, all(leaves)]);
 }

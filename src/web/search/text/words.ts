@@ -29,7 +29,7 @@ const WORD = new RegExp(
   'gv',
 );
 const ASCII = /^[\0-\x7f]*$/;
-const ONLY_CONNECTORS = /^\p{Pc}+$/u;
+const ONLY_CONNECTORS = /^\p{Pc}[\p{Pc}\p{M}\p{Cf}]*$/u;
 
 /** A word with its place in the text. */
 export interface WordSpan {

@@ -184,6 +184,6 @@ export function randomSearch(dice: Dice): Record<string, unknown> {
     sort: keys.map(([key]) => key),
     size: 8,
     ...page,
-    ...some(dice, { fields }, 15),
+    ...some(dice, dice.pick([{ fields }, { docvalue_fields: ['tags.keyword', 'items.count', 'placed'] }]), 20),
   };
 }
