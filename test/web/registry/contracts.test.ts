@@ -39,6 +39,7 @@ test('defaults and overrides of the configuration reach each new version', async
   // A producer that sends only the text must get the version with the rules.
   assert.equal((await register('users', user)).version, 2);
   assert.equal((await lookUp('users', user, own)).version, 2);
+  assert.equal((await get('/subjects/users/metadata?key=owner&value=shop&key=tier&value=low')).version, 2);
   assert.equal((await get('/schemas?ruleType=ENCRYPT')).length, 1);
   assert.deepEqual(Object.keys(await get('/config/users')).length, 5);
 });

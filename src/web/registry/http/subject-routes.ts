@@ -83,14 +83,18 @@ export function subjectRoutes(app: FastifyInstance): void {
 
   app.get(
     '/subjects/:subject/metadata',
-    describe('Read the latest version with given metadata', answers.version, {
-      query: {
-        key: { description: 'Name of a property; once for each.' },
-        value: { description: 'Its value.' },
-        ...deleted,
-        ...format,
-      },
-    }),
+    {
+      ...describe('Read the latest version with given metadata', answers.version, {
+        query: {
+          key: text('Name of a property; once for each.'),
+          value: text('Its value.'),
+          ...deleted,
+          ...format,
+        },
+      }),
+      // A parameter that is given several times is a list, which its schema would refuse.
+      attachValidation: true,
+    },
     async (request) => {
       const query = queryOf(request);
       const { state, subject } = await readSubject(request);
