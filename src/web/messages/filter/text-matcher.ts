@@ -55,7 +55,8 @@ export class TextMatcher implements Matcher {
   canSkip(batches: Buffer): boolean {
     const { keyFormat, valueFormat } = this.#formats;
     if (keyFormat !== undefined || valueFormat !== undefined) return false;
-    return hasOnlyText(batches, SCHEMA_HEADER) && !this.#mayBeIn(batches);
+    // In this order: the search brings the bytes into the processor's cache, for which the walk would wait at each record.
+    return !this.#mayBeIn(batches) && hasOnlyText(batches, SCHEMA_HEADER);
   }
 
   match(record: KafkaRecord): boolean | Promise<boolean> {
