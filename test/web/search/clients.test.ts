@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { sendRecords } from '../../../src/client/index.ts';
+import { type ScanEvent, Scanner } from '../../../src/web/scan/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';
@@ -174,6 +175,19 @@ test('bodies may be compressed, within the same limit', async () => {
   assert.equal(((await (await send(gzipSync('{"query":{"term":{"level":"info"}}}'))).json()) as Json).count, 2);
   assert.equal((await send(Buffer.from('{}'))).status, 400);
   assert.equal((await send(gzipSync(Buffer.alloc(64 * 1024 * 1024, ' ')))).status, 413);
+});
+
+test('an answer without a batch that cannot be read does not look complete', async (t) => {
+  const unreadable = { count: 1, partition: 0, offset: 2, reason: 'the CRC of the batch is wrong' };
+  t.mock.method(Scanner.prototype, 'scan', async function* (): AsyncGenerator<ScanEvent, void> {
+    const progress = { scannedRecords: 3, scannedBytes: 0, totalRecords: 3, hits: 0, place: null, unreadable };
+    yield { hits: [], progress, isComplete: true };
+  });
+  const { _shards, hits } = await search({});
+  assert.deepEqual([_shards.failed, hits.total.relation], [1, 'gte']);
+  assert.match(_shards.failures[0].reason.reason, /offset 2 of partition 0 .* CRC/);
+  assert.equal((await search({}, '?allow_partial_search_results=false')).status, 503);
+  assert.equal((await web.request('/logs/_doc/logs-0-2')).status, 503);
 });
 
 /** The names in a value that its schema lacks, and those that the schema needs and the value lacks. */

@@ -47,7 +47,10 @@ describe('index and scan agree', () => {
 
   async function search(index: SearchIndexes | undefined, topic: string, query: string) {
     const engine = new SearchEngine(index);
-    const prepared = await engine.prepare(disk.services, topic, { query: { query_string: { query } } });
+    const prepared = await engine.prepare(disk.services, topic, {
+      query: { query_string: { query } },
+      track_scores: true,
+    });
     await engine.run(prepared, new AbortController().signal);
     const { indexedRecords, totalRecords } = prepared.running.progress();
     return { hits: JSON.parse(answerOf(prepared.running, 0)).hits, isIndexed: indexedRecords === totalRecords };

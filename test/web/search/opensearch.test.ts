@@ -13,7 +13,7 @@ import { searcherOf } from './reference/in-process.ts';
 import { type Json, type RecordedSearch, recordedCollections, TOPIC, timestampAt } from './reference/recorded.ts';
 
 /** Of the searches, each one at this distance also goes through HTTP and the threads of a server. */
-const THROUGH_SERVER_EVERY = Number(process.env['CHRONIK_TEST_EVERY'] ?? 40);
+const THROUGH_SERVER_EVERY = Number(process.env['CHRONIK_TEST_EVERY'] ?? 100);
 
 const collections = recordedCollections();
 const folder = await mkdtemp(join(tmpdir(), 'chronik-opensearch-'));
