@@ -1,11 +1,16 @@
-# The server and its command line. Build from the root of the repository: docker build -f deploy/Dockerfile -t chronik .
+# The server with its console, SQL and command line. Build from the root of the repository: docker build -f deploy/Dockerfile -t chronik .
 FROM node:24-slim AS build
 WORKDIR /build
 COPY . .
-RUN npm ci --ignore-scripts && npm run build && npm ci --omit=dev --ignore-scripts
+# The engine for SQL is optional in the package, and a part of the image.
+RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build \
+  && npm pkg set "dependencies.@duckdb/node-api=$(node -p "require('@duckdb/node-api/package.json').version")" \
+  && npm pkg delete devDependencies peerDependencies peerDependenciesMeta \
+  && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 
 FROM node:24-slim
-ENV NODE_ENV=production CHRONIK_DATA_DIR=/data
+# CHRONIK_CONTAINER: data is in /data, and the variables and volumes of Kafka's images work.
+ENV NODE_ENV=production CHRONIK_CONTAINER=true
 WORKDIR /opt/chronik
 COPY --from=build /build/package.json ./
 COPY --from=build /build/bin bin
@@ -13,14 +18,16 @@ COPY --from=build /build/bundle bundle
 COPY --from=build /build/dist dist
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/tools/warm-compile-cache.mjs tools/
+# A new volume gets the rights of its folder in the image, and the container may run as any user.
 RUN ln -s /opt/chronik/bin/chronik-server /opt/chronik/bin/chronik /usr/local/bin/ \
-  && install -d -o node -g node /data node_modules/.cache
+  && install -d -o node -g node node_modules/.cache \
+  && install -d -o node -g node -m 1777 /data /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /bitnami/kafka/data
 USER node
 # The compiled code is kept in the image, so that a container starts as fast the first time as later. Node keeps it for each user apart.
 RUN node tools/warm-compile-cache.mjs
 VOLUME /data
-# Kafka clients, other nodes and the cluster commands, metrics and health.
-EXPOSE 9092 9093 10092
+# Kafka clients; other nodes and the cluster commands; metrics and health; console, SQL, search and schema registry.
+EXPOSE 9092 9093 10092 11092
 # Node itself is process 1 and takes SIGTERM: it hands over leadership, syncs and exits.
 ENTRYPOINT ["chronik-server"]
 CMD ["standalone"]

@@ -1,5 +1,6 @@
 # Three nodes on one machine: docker compose -f deploy/compose.yaml up --build
 # Clients on this machine use localhost:9092,localhost:9192,localhost:9292. For clients elsewhere set CHRONIK_HOST to this machine's name.
+# The console is at http://localhost:11092.
 x-node: &node
   build:
     context: ..
@@ -29,6 +30,8 @@ x-environment: &environment
   CHRONIK_ADVERTISED_ADDR: ${CHRONIK_HOST:-localhost}
   # A write with acks=all is answered when two nodes have it on disk, and refused while there is only one.
   CHRONIK_MIN_INSYNC_REPLICAS: "2"
+  # The console is published on this machine only, so its browsers may make changes.
+  CHRONIK_CONSOLE_CHANGES: all
 
 services:
   node1:
@@ -37,7 +40,7 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "1"
       CHRONIK_KAFKA_PORT: "9092"
-    ports: ["9092:9092", "9093:9093", "10092:10092"]
+    ports: ["9092:9092", "9093:9093", "10092:10092", "127.0.0.1:11092:11092"]
     volumes: ["node1:/data"]
   node2:
     <<: *node
@@ -45,7 +48,7 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "2"
       CHRONIK_KAFKA_PORT: "9192"
-    ports: ["9192:9192", "9193:9193", "10192:10192"]
+    ports: ["9192:9192", "9193:9193", "10192:10192", "127.0.0.1:11192:11192"]
     volumes: ["node2:/data"]
   node3:
     <<: *node
@@ -53,7 +56,7 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "3"
       CHRONIK_KAFKA_PORT: "9292"
-    ports: ["9292:9292", "9293:9293", "10292:10292"]
+    ports: ["9292:9292", "9293:9293", "10292:10292", "127.0.0.1:11292:11292"]
     volumes: ["node3:/data"]
 
 volumes:

@@ -1,5 +1,5 @@
 // Run by `npm ci` and when the package is installed from a git URL: compiles src/ to dist/, which `import
-// 'chronik-stream'` loads, with its types. Does not check types; `npm run build` does. Succeeds if the compiler is not
+// 'chronik-stream'` loads, with its types. Checks types only with --check. Succeeds if the compiler is not
 // installed (--omit=dev), since the commands work without dist/.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -14,7 +14,8 @@ const dist = join(root, 'dist');
 if (existsSync(compiler)) {
   // Others may load the old files meanwhile, so the folder is only replaced when the new one is complete.
   const made = `${dist}.${process.pid}`;
-  const args = [compiler, '-p', join(root, 'tsconfig.build.json'), '--noCheck', '--outDir', made];
+  const args = [compiler, '-p', join(root, 'tsconfig.build.json'), '--outDir', made];
+  if (!process.argv.includes('--check')) args.push('--noCheck');
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
   if (status === 0) {
     await rm(dist, { recursive: true, force: true });

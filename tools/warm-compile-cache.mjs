@@ -20,8 +20,8 @@ async function chronik(args, input) {
 }
 
 function start(name, args, stdio) {
-  const path = fileURLToPath(new URL(`../bin/${name}`, import.meta.url));
-  return spawn(path, args, { stdio, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
+  const path = fileURLToPath(new URL(`../bin/${name}.cjs`, import.meta.url));
+  return spawn(process.execPath, [path, ...args], { stdio, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
 }
 
 /**
@@ -40,7 +40,7 @@ async function started(server) {
 async function warm(dataDir) {
   const server = start(
     'chronik-server',
-    ['--kafka-port', '0', '--metrics-port', '0', '--data-dir', dataDir, 'standalone'],
+    ['--bind-addr', '127.0.0.1', '--kafka-port', '0', '--metrics-port', '0', '--data-dir', dataDir, 'standalone'],
     ['ignore', 'ignore', 'pipe'],
   );
   const exit = once(server, 'exit');
@@ -48,8 +48,8 @@ async function warm(dataDir) {
   if (facts !== undefined) {
     await chronik(['-b', facts.bootstrap, 'produce', 'warm-up'], 'one\n');
     await chronik(['-b', facts.bootstrap, 'consume', 'warm-up'], '');
-    await (await fetch(`http://localhost:${facts.httpPort}/metrics`)).text();
-    await (await fetch(`http://localhost:${facts.webPort}/`, { headers: { accept: 'text/html' } })).text();
+    await (await fetch(`http://127.0.0.1:${facts.httpPort}/metrics`)).text();
+    await (await fetch(`http://127.0.0.1:${facts.webPort}/`, { headers: { accept: 'text/html' } })).text();
     server.kill('SIGTERM');
   }
   await exit;
@@ -61,5 +61,5 @@ try {
 } catch (error) {
   process.stderr.write(`the first start will be slower than the next ones: ${error.message}\n`);
 } finally {
-  await rm(dataDir, { recursive: true, force: true });
+  await rm(dataDir, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -9,8 +9,8 @@ import { unquoted } from './values.ts';
  * Variables of other programs with our prefix, which are ignored: those of the clients, and those that Kubernetes and
  * Docker set for a service or a linked container named "chronik" or "chronik-…".
  */
-const FOREIGN =
-  /^CHRONIK_(BOOTSTRAP_SERVERS|COMMAND_CONFIG|CONTEXT|TEST_.*|CLI_.*|ENV_.*|(.*_)?SERVICE_(HOST|PORT.*)|(.*_)?PORT_\d+_(TCP|UDP|SCTP).*)$/;
+const FOREIGN = /^CHRONIK_(BOOTSTRAP_SERVERS|COMMAND_CONFIG|CONTEXT|TEST_.*|CLI_.*)$/;
+const OF_SERVICE = /^[A-Z]+_(ENV_.*|(.*_)?SERVICE_(HOST|PORT.*)|(.*_)?PORT_\d+_(TCP|UDP|SCTP).*)$/;
 /**
  * Values of NAME_PORT=tcp://… and NAME_NAME=/container/alias, which Kubernetes and Docker set too. For a service named
  * chronik-kafka, the first variable has the name of our own CHRONIK_KAFKA_PORT.
@@ -37,8 +37,7 @@ export function readEnvironment(environment: Environment, readFile: ReadFile): E
   const warnings = [...java.warnings];
   for (const [given, value = ''] of Object.entries(environment)) {
     const [variable, text, file] = contentOfFile(given, value, environment, readFile);
-    if (!variable.startsWith('CHRONIK_') || FOREIGN.test(variable)) continue;
-    if (/_(PORT|NAME)$/.test(variable) && FOREIGN_VALUE.test(text)) continue;
+    if (!variable.startsWith('CHRONIK_') || FOREIGN.test(variable) || isForeignVariable(variable, text)) continue;
     if (file !== undefined && text === '') warnings.push(`${given} has no effect: the file ${file} is empty.`);
     if (unquoted(text) === '') continue;
     const assignment = readVariable(variable, text);
@@ -49,7 +48,12 @@ export function readEnvironment(environment: Environment, readFile: ReadFile): E
       );
     }
   }
-  return { assignments, warnings: [...warnings, ...variablesOfKafka(environment)] };
+  return { assignments, warnings };
+}
+
+/** Whether Kubernetes or Docker has made the variable, for a service or a linked container. */
+export function isForeignVariable(variable: string, value: string): boolean {
+  return OF_SERVICE.test(variable) || (/_(PORT|NAME)$/.test(variable) && FOREIGN_VALUE.test(value));
 }
 
 /** For a variable with _FILE: its name without that, what the file contains, and the file. Other variables as they are. */
@@ -80,7 +84,7 @@ function readVariable(variable: string, text: string): Assignment {
 }
 
 /** Warns about variables of Kafka's container images, which often remain when this server replaces Kafka. */
-function variablesOfKafka(environment: Environment): readonly string[] {
+export function variablesOfKafka(environment: Environment): readonly string[] {
   const found = Object.entries(environment).flatMap(([variable, value = '']) => {
     const [, name] = /^KAFKA_(?:CFG_)?(\w+)$/.exec(variable) ?? [];
     if (name === undefined || value === '' || FOREIGN_VALUE.test(value) || findSetting(name) === undefined) return [];

@@ -1,6 +1,6 @@
 import type { Given } from './given.ts';
 import { ConfigError, findSetting, hintFor } from './names.ts';
-import { type Property, readProperties } from './properties.ts';
+import { readProperties } from './properties.ts';
 import { type Assignment, assign, plainValue } from './sources.ts';
 
 /**
@@ -11,24 +11,53 @@ export function readKafkaProperties(
   text: string,
   file: string,
 ): { readonly assignments: readonly Assignment[]; readonly warnings: readonly string[] } {
-  const assignments: Assignment[] = [];
   const warnings: string[] = [];
-  for (const property of readProperties(text.replace(/^\ufeff/, ''))) {
-    const label = `${property.name} in ${file}, line ${property.line}`;
-    const value = plainValue(property.value, label);
-    refuseMisleading(property, value, label);
+  const properties = readProperties(text.replace(/^\ufeff/, '')).flatMap(({ name, value, line }) => {
+    const label = `${name} in ${file}, line ${line}`;
+    if (!/^[A-Za-z0-9+/]{24,}$/.test(name)) return [{ name, value: plainValue(value, label), label }];
+    warnings.push(
+      `Line ${line} of ${file} has no effect. If it continues a key, end the line before it with a backslash.`,
+    );
+    return [];
+  });
+  const read = readKafkaSettings(properties);
+  return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
+}
+
+/** A setting for Kafka. `label` is how and where the user wrote it. */
+export interface KafkaProperty {
+  readonly name: string;
+  readonly value: string;
+  readonly label: string;
+}
+
+/** The same for settings from any source that was written for Kafka. */
+export function readKafkaSettings(properties: readonly KafkaProperty[]): {
+  readonly assignments: readonly Assignment[];
+  readonly warnings: readonly string[];
+} {
+  const assignments = new Map<Assignment, string>();
+  const warnings: string[] = [];
+  for (const property of properties) {
+    const { name, value, label } = property;
+    refuseMisleading(property);
     // In Kafka, -1 requests a generated id.
-    if (property.name === 'broker.id' && value === '-1') continue;
-    if (property.name === 'zookeeper.connect') warnings.push(`${label}, has no effect. ${ALONE}`);
-    else if (/^[A-Za-z0-9+/]{24,}$/.test(property.name))
-      warnings.push(
-        `Line ${property.line} of ${file} has no effect. If it continues a key, end the line before it with a backslash.`,
+    if (name === 'broker.id' && value === '-1') continue;
+    if (name === 'zookeeper.connect') warnings.push(`${subject(label)} has no effect. ${ALONE}`);
+    else if (findSetting(name) === undefined)
+      warnings.push(`${subject(label)} is not a setting of this server and has no effect.${similar(name)}`);
+    else
+      assignments.set(
+        assign(name, value, label, (spelled) => spelled),
+        name,
       );
-    else if (findSetting(property.name) === undefined)
-      warnings.push(`${label}, is not a setting of this server and has no effect.${similar(property.name)}`);
-    else assignments.push(assign(property.name, value, label, (spelled) => spelled));
   }
   return { assignments: withoutOldNames(assignments, warnings), warnings };
+}
+
+/** A place in a file ends with a comma. */
+function subject(label: string): string {
+  return label.includes(',') ? `${label},` : label;
 }
 
 const ALONE = 'This node runs alone unless cluster.peers names the members of its cluster.';
@@ -39,11 +68,13 @@ const OLD_NAMES: Readonly<Record<string, readonly string[]>> = {
   'advertised.listeners': ['advertised.port', 'advertised.host.name'],
 };
 
-function withoutOldNames(assignments: readonly Assignment[], warnings: string[]): readonly Assignment[] {
-  return assignments.filter(({ label }) => {
-    const name = label.split(' ')[0]!;
+function withoutOldNames(names: ReadonlyMap<Assignment, string>, warnings: string[]): readonly Assignment[] {
+  const assignments = [...names.keys()];
+  return assignments.filter((assignment) => {
+    const name = names.get(assignment)!;
     const winner = assignments.find(({ setting, value }) => value !== '' && OLD_NAMES[setting.name]?.includes(name));
-    if (winner !== undefined) warnings.push(`${label}, is not used: ${winner.setting.name} is set and wins.`);
+    if (winner !== undefined)
+      warnings.push(`${subject(assignment.label)} is not used: ${winner.setting.name} is set and wins.`);
     return winner === undefined;
   });
 }
@@ -54,7 +85,7 @@ function similar(name: string): string {
   return hint.startsWith('docs/') ? '' : ` ${hint}`;
 }
 
-function refuseMisleading({ name }: Property, value: string, label: string): void {
+function refuseMisleading({ name, value, label }: KafkaProperty): void {
   if (value === '') return;
   if (name === 'config.providers' || /\$\{\w+:[^}]*\}/.test(value)) {
     throw new ConfigError(

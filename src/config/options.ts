@@ -2,10 +2,12 @@ import { formatAddress } from '../base/index.ts';
 import { type Address, isWildcard, type Peer, parseHost } from './addresses.ts';
 import { contradictions } from './contradictions.ts';
 import { dataFolder, doubtfulFolder } from './data-folder.ts';
-import { readEnvironment } from './environment.ts';
+import { readEnvironment, variablesOfKafka } from './environment.ts';
 import { type FileSettings, readFileSettings } from './file.ts';
 import { Given } from './given.ts';
 import { helpText, settingsHelpText } from './help.ts';
+import { withImageDefaults } from './image-defaults.ts';
+import { readImageVariables } from './image-variables.ts';
 import { quorumMembers, USED_FROM_KAFKA } from './kafka-properties.ts';
 import {
   advertisedListener,
@@ -60,7 +62,7 @@ export type ParsedCommand =
   | { readonly kind: 'version' };
 
 /**
- * Parses the command line and resolves the options. In order of precedence: flags, CHRONIK_* variables, the
+ * Parses the command line and resolves the options. In order of precedence: flags, CHRONIK_* variables, in a container KAFKA_*, the
  * configuration file, defaults. Does no I/O itself: `readFile` returns the configuration file as bytes or text, and
  * `hostName` is the name of the machine. `defaults` replace those of the schema. Throws ConfigError with one line for the user.
  */
@@ -79,6 +81,8 @@ export function parseServerOptions(
   const given = new Given();
   given.addBelow('flags', line.assignments);
   given.addBelow('variables', variables.assignments);
+  const image = given.flag('container') ? readImageVariables(environment, readFile, hostName) : undefined;
+  if (image !== undefined) given.addBelow('variables', withImageDefaults(image.assignments, given, readFile));
   const configFile = given.text('config');
   let file: FileSettings | undefined;
   if (configFile !== null) {
@@ -89,7 +93,8 @@ export function parseServerOptions(
   }
   // Only a Kafka configuration has a listener for controllers. Its quorum settings then name the members, whichever
   // source they come from.
-  const isKafka = file?.isKafka === true || controllerListener(given) !== undefined;
+  const isKafka =
+    file?.isKafka === true || (image?.assignments.length ?? 0) > 0 || controllerListener(given) !== undefined;
   if (isKafka) given.addBelow('file', quorumMembers(given));
   const labels = new Map(
     [...given.all()].flatMap(({ setting, value, label }) => (value === '' ? [] : [[setting.name, label] as const])),
@@ -101,7 +106,12 @@ export function parseServerOptions(
     'defaults',
     [...defaults].map(([name, value]) => assign(name, value, name, (each) => each)),
   );
-  const warnings = [...variables.warnings, ...(file?.warnings ?? []), ...given.unused];
+  const warnings = [
+    ...variables.warnings,
+    ...(image?.warnings ?? variablesOfKafka(environment)),
+    ...(file?.warnings ?? []),
+    ...given.unused,
+  ];
   const options = { ...resolveOptions(given, line.command, { isKafka, warnings }, hostName), labels };
   return line.check === undefined ? { kind: 'run', options } : { kind: 'check', options, format: line.check };
 }

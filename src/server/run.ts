@@ -60,6 +60,11 @@ export async function runServer(options: ServerOptions): Promise<void> {
   }
   if (options.mode === 'cluster') setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`);
   const dataDir = resolve(options.dataDir);
+  if (server.webPort !== undefined && isConsoleReadOnly(options))
+    logger.info(
+      { webPort: server.webPort },
+      'through a published port the console can only read: start the container with CHRONIK_CONSOLE_CHANGES=all to allow changes',
+    );
   if (person) {
     const color = process.stdout.isTTY === true;
     standardOutput(1).write(
@@ -74,6 +79,12 @@ export async function runServer(options: ServerOptions): Promise<void> {
   } else {
     logger.info({ ...facts(server, dataDir), access: accessSummary(options) }, 'started');
   }
+}
+
+/** A browser on the host of a container is not on the server's machine. With logins, ACLs decide instead. */
+function isConsoleReadOnly({ settings, listeners }: ServerOptions): boolean {
+  const hasLogins = listeners.some(({ protocol }) => protocol.startsWith('SASL'));
+  return settings.get('container') === 'true' && !hasLogins && (settings.get('console.changes') || 'local') === 'local';
 }
 
 function droppedLines(output: LogOutput): MetricFamily {

@@ -60,12 +60,12 @@ describe('deploy/compose.yaml', () => {
 
   it('compose.yaml publishes the ports of each member, and members find each other by service name', () => {
     for (const [name, { environment, ports }] of services) {
-      const { kafka, raft, metricsPort, peers, nodeId } = optionsOf(['standalone'], {
+      const { kafka, raft, metricsPort, searchPort, peers, nodeId } = optionsOf(['standalone'], {
         ...environment,
         CHRONIK_ADVERTISED_ADDR: 'localhost',
       });
       const listened = [kafka.port, raft!.port, metricsPort].map((port) => `${port}:${port}`);
-      assert.deepEqual(ports, listened);
+      assert.deepEqual(ports, [...listened, `127.0.0.1:${searchPort}:${searchPort}`]);
       assert.equal(peers.find((peer) => peer.nodeId === nodeId)!.host, name);
     }
   });
@@ -90,7 +90,8 @@ describe('deploy/Dockerfile', () => {
   });
 
   it('the default command of the Dockerfile has valid options', () => {
-    assert.equal(optionsOf(['standalone'], { CHRONIK_DATA_DIR: '/data' }).dataDir, '/data');
+    assert.match(text('deploy/Dockerfile'), /^ENV .*CHRONIK_CONTAINER=true/m);
+    assert.equal(optionsOf(['standalone'], { CHRONIK_CONTAINER: 'true' }).dataDir, '/data');
   });
 });
 

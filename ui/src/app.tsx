@@ -7,6 +7,7 @@ import { href, place } from './navigation.ts';
 import { pages } from './pages/index.ts';
 import { Palette } from './palette.tsx';
 import { theme, timeZone } from './preferences.ts';
+import { ReadOnlyNote } from './read-only-note.tsx';
 import { pending } from './request.ts';
 
 const THEMES = { system: 'automatic', light: 'light', dark: 'dark' } as const;
@@ -63,6 +64,7 @@ export function App() {
       </header>
       <main id="main" tabIndex={-1}>
         {pending.value > 0 && <div class="loading" aria-hidden="true" />}
+        <ReadOnlyNote />
         {View === undefined ? (
           <p class="empty">
             There is no page with this address. <a href={href([])}>Go to the overview</a>

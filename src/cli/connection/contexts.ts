@@ -27,12 +27,21 @@ const NAME = /^[\p{L}\p{N}][\p{L}\p{N}._-]{0,99}$/u;
 /** `contexts.json` in the user's configuration folder. */
 export function contextsPath(): string {
   const { environment } = terminal();
-  const home = environment['HOME'] || homedir();
+  const home = environment['HOME'] || homeFolder();
   const folder =
     environment['XDG_CONFIG_HOME'] ||
     (process.platform === 'win32' ? environment['APPDATA'] : undefined) ||
     join(home, '.config');
   return join(folder, 'chronik', 'contexts.json');
+}
+
+/** A container can run as a user whom the system does not know. */
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }
 
 /** The contexts that the user has. Throws {@link CommandError} for a file that is none. */

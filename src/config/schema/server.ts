@@ -30,6 +30,11 @@ export const serverSettings: readonly Setting[] = [
     'Processor cores that the node uses. Each runs an event loop with a share of the partitions, and is a broker for clients with ports of its own: kafka.port + 3000, + 3010 and so on.',
     { min: 1, max: 64, importance: 'medium', placeholder: 'N' },
   ),
+  boolean(
+    'container',
+    false,
+    'Set by the container image: the KAFKA_ variables of the images of Apache, Confluent and Bitnami are settings, and data is in their volume or in /data.',
+  ),
   int('advertised.port', null, 'Port that clients connect to, if it is not kafka.port.', {
     ...port,
     min: 1,

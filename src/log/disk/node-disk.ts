@@ -4,9 +4,10 @@ import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import { type Disk, DiskError, type DiskFile, type DiskLock, LostDiskError, type OpenOptions } from './disk.ts';
 import { NodeFile, reasonOf, toDiskError } from './node-file.ts';
 import { FolderInUse, LockedFolder } from './node-lock.ts';
+import { WindowsRenames } from './windows-renames.ts';
 
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
-/** Errors of file systems that cannot sync a folder, such as shared folders of virtual machines, and of Windows. */
+/** Errors of file systems that cannot sync a folder, such as shared folders of virtual machines. */
 const NO_FOLDER_SYNC_CODES: ReadonlySet<string> = new Set([
   'EINVAL',
   'EPERM',
@@ -28,7 +29,9 @@ class NodeDisk implements Disk {
   readonly #root: string;
   readonly #warn: (message: string) => void;
   #locked: LockedFolder | undefined;
-  #syncsFolders = true;
+  readonly #windows = process.platform === 'win32' ? new WindowsRenames() : undefined;
+  /** Windows cannot sync a folder; NTFS has a journal for names. */
+  #syncsFolders = this.#windows === undefined;
   readonly #memory = new AlignedMemory();
 
   constructor(root: string, warn: (message: string) => void) {
@@ -56,8 +59,9 @@ class NodeDisk implements Disk {
     const name = join(this.#root, path);
     let flags = options.write === true || options.create === true ? O_RDWR : O_RDONLY;
     if (options.create === true) flags |= O_CREAT;
-    if (options.dataSync === true) flags |= O_DSYNC ?? 0;
-    const syncsWrites = options.dataSync === true && O_DSYNC === undefined;
+    // On macOS, O_DSYNC leaves the data in the cache of the drive. Node's fdatasync empties that, with F_FULLFSYNC.
+    const syncsWrites = options.dataSync === true && (O_DSYNC === undefined || process.platform === 'darwin');
+    if (options.dataSync === true && !syncsWrites) flags |= O_DSYNC;
     if (options.direct === true && O_DIRECT !== undefined) {
       try {
         return new NodeFile(await openDescriptor(full, flags | O_DIRECT), name, { isDirect: true, syncsWrites });
@@ -65,11 +69,10 @@ class NodeDisk implements Disk {
         if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw await this.#errorOf(error, 'open', path);
       }
     }
-    return this.#try(
-      'open',
-      path,
-      async () => new NodeFile(await openDescriptor(full, flags), name, { isDirect: false, syncsWrites }),
-    );
+    return this.#try('open', path, async () => {
+      const descriptor = await openDescriptor(full, flags);
+      return new NodeFile(descriptor, name, { isDirect: false, syncsWrites, onClosed: this.#windows?.opened(full) });
+    });
   }
 
   async list(folder: string): Promise<readonly string[]> {
@@ -92,7 +95,7 @@ class NodeDisk implements Disk {
   }
 
   async rename(from: string, to: string): Promise<void> {
-    await this.#try('rename', from, (full) => fs.promises.rename(full, this.#at(to)));
+    await this.#try('rename', from, (full) => (this.#windows ?? fs.promises).rename(full, this.#at(to)));
   }
 
   async remove(path: string): Promise<void> {

@@ -23,8 +23,9 @@ export function reasonOf(error: Error): string {
 
 interface FileTraits {
   readonly isDirect: boolean;
-  /** The operating system has no O_DSYNC, so each write is followed by a sync. */
+  /** The operating system has no O_DSYNC that reaches the medium, so each write is followed by a sync. */
   readonly syncsWrites: boolean;
+  readonly onClosed?: (() => void) | undefined;
 }
 
 /** An open file of the operating system. */
@@ -33,8 +34,10 @@ export class NodeFile implements DiskFile {
   readonly #path: string;
   readonly #isDirect: boolean;
   readonly #syncsWrites: boolean;
+  readonly #onClosed: (() => void) | undefined;
 
-  constructor(descriptor: number, path: string, { isDirect, syncsWrites }: FileTraits) {
+  constructor(descriptor: number, path: string, { isDirect, syncsWrites, onClosed }: FileTraits) {
+    this.#onClosed = onClosed;
     this.#syncsWrites = syncsWrites;
     this.#descriptor = descriptor;
     this.#path = path;
@@ -106,7 +109,7 @@ export class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
-    return this.#call('close', (done) => fs.close(this.#descriptor, done));
+    return this.#call('close', (done) => fs.close(this.#descriptor, done)).finally(this.#onClosed);
   }
 
   #call(operation: string, start: (done: (error: NodeJS.ErrnoException | null) => void) => void): Promise<void> {

@@ -13,6 +13,7 @@ export interface AccessRules {
   readonly changes: string;
   /** Names by which browsers may know this server, besides IP addresses and localhost. */
   readonly hostNames: readonly string[];
+  readonly isContainer?: boolean;
 }
 
 const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
@@ -31,6 +32,8 @@ export function refusalOf(requester: Requester, access: RouteAccess, rules: Acce
   if (access === 'program' || rules.changes === 'all') return undefined;
   if (rules.changes === 'none') return 'the console may not change anything here: console.changes is none';
   if (isLocal(requester)) return undefined;
+  if (rules.isContainer === true)
+    return 'the console may change things only from inside the container: start it with CHRONIK_CONSOLE_CHANGES=all to allow it through a published port';
   return 'the console may change things only from the machine that the server runs on: set console.changes = all to allow it from everywhere';
 }
 

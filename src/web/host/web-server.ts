@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import type { Server as TlsServer } from 'node:tls';
-import { type FastifyInstance, fastify } from 'fastify';
+import { type FastifyInstance, type FastifyRequest, fastify } from 'fastify';
 import {
   type MakeWebModule,
   type RouteAccess,
@@ -11,6 +11,7 @@ import {
   type WebServices,
 } from '../api/index.ts';
 import { refusalOf } from './access.ts';
+import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';
 import { answerClientError } from './client-error.ts';
 import { httpsOptions, renewCertificate } from './login/certificate.ts';
@@ -77,13 +78,14 @@ export class WebServer {
       clientErrorHandler: answerClientError,
     });
     const users = identifyUsers(app, anonymous);
-    guard(app, host);
+    const refusalOfChange = guard(app, host);
     limitRequests(app);
     convertRequests(app);
     answerErrors(app, host);
     const description = new ApiDescription(login !== undefined);
     description.follow(app);
     nodeRoutes(app, description, new Assets());
+    addAccessRoute(app, refusalOfChange);
     const modules = makers.map((make) => make(host));
     // Each in a context of its own, so that its hooks and parsers don't affect others.
     for (const module of modules) await app.register(async (scope) => module.routes(scope));
@@ -141,8 +143,8 @@ function identifyUsers(app: FastifyInstance, anonymous: WebServices): Part {
   };
 }
 
-/** Checks every request before its body is read. */
-function guard(app: FastifyInstance, { config, facts }: WebHost): void {
+/** Checks every request before its body is read. Returns what tells why a change would be refused. */
+function guard(app: FastifyInstance, { config, facts }: WebHost): (request: FastifyRequest) => string | undefined {
   app.addHook('onRoute', ({ method, url, config: route }) => {
     const isReading = [method].flat().every((each) => READING.has(each));
     if (!isReading && route?.access === undefined)
@@ -151,13 +153,16 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): void {
   const setting = config.string('console.changes');
   // For users who have logged in, the ACLs decide, wherever they connect from.
   const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
-  app.addHook('onRequest', async (request, reply) => {
-    const access: RouteAccess = request.routeOptions.config.access ?? 'read';
+  const refusalFor = (request: FastifyRequest, access: RouteAccess): string | undefined => {
     const requester = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
     const hostNames = [hostname(), facts.advertisedHost, ...config.list('console.host.names')];
-    const refusal = refusalOf(requester, access, { changes, hostNames });
+    return refusalOf(requester, access, { changes, hostNames, isContainer: config.boolean('container') });
+  };
+  app.addHook('onRequest', async (request, reply) => {
+    const refusal = refusalFor(request, request.routeOptions.config.access ?? 'read');
     if (refusal !== undefined) return reply.code(403).send({ error: refusal, status: 403 });
   });
+  return (request) => refusalFor(request, 'change');
 }
 
 function answerErrors(app: FastifyInstance, { logger }: WebHost): void {

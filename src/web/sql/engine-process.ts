@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -45,7 +45,7 @@ export class EngineProcess {
   }
 
   static async start(services: WebServices, limits: EngineLimits): Promise<EngineProcess> {
-    const folder = await mkdtemp(join(tmpdir(), 'chronik-sql-'));
+    const folder = await ownFolder(services.node.facts.dataDir);
     const child = fork(fileURLToPath(workerFile('web/sql/engine')), [], {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
@@ -162,6 +162,17 @@ export class EngineProcess {
     this.#hasEnded = true;
     this.#onEvent();
     this.onFree();
+  }
+}
+
+/** In a container with a read-only root, only the data folder can be written. */
+async function ownFolder(dataDir: string | null): Promise<string> {
+  try {
+    return await mkdtemp(join(tmpdir(), 'chronik-sql-'));
+  } catch (error) {
+    if (dataDir === null) throw error;
+    await mkdir(join(dataDir, 'tmp'), { recursive: true });
+    return mkdtemp(join(dataDir, 'tmp', 'sql.'));
   }
 }
 

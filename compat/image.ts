@@ -1,0 +1,136 @@
+// Builds the container image and uses it, with a read-only root and a user that it does not know. Needs root, and runs the containers in a
+// network namespace of their own. `node compat/image.ts [FOLDER]` keeps the build in FOLDER, and uses it again.
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { Container } from './image/container.ts';
+
+/** Not loopback, as the address from which a published port is reached. */
+const OUTSIDE = '192.0.2.1';
+const USER = '12345:54321';
+const [kept, stage] = process.argv.slice(2);
+
+if (stage === 'inside') useImage(kept!);
+else {
+  const work = kept ?? mkdtempSync(join(tmpdir(), 'chronik-image-'));
+  try {
+    mkdirSync(work, { recursive: true });
+    if (!existsSync(join(work, 'root')))
+      execFileSync('bash', [join(import.meta.dirname, 'image/build.sh'), work], { stdio: 'inherit' });
+    rmSync(join(work, 'volumes'), { recursive: true, force: true });
+    const inside = spawnSync('unshare', ['--net', process.execPath, import.meta.filename, work, 'inside'], {
+      stdio: 'inherit',
+    });
+    process.exitCode = inside.status ?? 1;
+  } finally {
+    if (kept === undefined) rmSync(work, { recursive: true, force: true });
+  }
+}
+
+async function ask(url: string, body?: object): Promise<{ status: number; text: string }> {
+  const headers = { 'content-type': 'application/json', accept: body === undefined ? 'text/html' : '*/*' };
+  const response = await fetch(url, {
+    headers,
+    ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
+  });
+  return { status: response.status, text: await response.text() };
+}
+
+function servicesOf(path: string): [string, { environment: Record<string, string>; volumes: string[] }][] {
+  const text = readFileSync(join(import.meta.dirname, '..', path), 'utf8').replaceAll(/\$\{\w+:-(\w+)\}/g, '$1');
+  return Object.entries(parse(text, { merge: true }).services);
+}
+
+function useImage(work: string): void {
+  execFileSync('ip', ['link', 'set', 'lo', 'up']);
+  execFileSync('ip', ['address', 'add', `${OUTSIDE}/32`, 'dev', 'lo']);
+  writeFileSync(join(work, 'hosts'), `127.0.0.1 localhost\n${OUTSIDE} one broker kafka node1 node2 node3\n`);
+  writeFileSync(join(work, 'root/etc/hosts'), '');
+  const chronik = (words: string, input?: string): string =>
+    Container.run(work, ['chronik', ...words.split(' ')], input);
+  const timeout = 120_000;
+
+  test('the image serves records, console, SQL and registry, stops by a signal and keeps its data', {
+    timeout,
+  }, async () => {
+    assert.ok('11092/tcp' in Container.config(work).ExposedPorts);
+    const options = { name: 'one', user: USER, volumes: { '/data': 'single' } };
+    const web = `http://${OUTSIDE}:11092`;
+    const record = { records: [{ value: { n: 100 } }] };
+    {
+      await using first = new Container(work, options);
+      await first.started;
+      chronik('produce orders', '{"n":9}\n{"n":10}\n');
+      assert.match((await ask(`${web}/`)).text, /<div id="app">/);
+      assert.match(
+        (await ask(`${web}/_sql`, { query: 'select max(n) as n from orders' })).text,
+        /"rows":\[\{"n":10\}\]/,
+      );
+      assert.match((await ask(`${web}/subjects/s/versions`, { schema: '"string"' })).text, /"id":1/);
+      assert.match((await ask(`${web}/orders/_search`, { query: { term: { n: 9 } } })).text, /"total":\{"value":1,/);
+      assert.match(first.log, /CHRONIK_CONSOLE_CHANGES=all/);
+      assert.match((await ask(`${web}/_api/access`)).text, /"mayChange":false.*CHRONIK_CONSOLE_CHANGES=all/);
+      assert.equal((await ask(`${web}/_api/topics/orders/records`, record)).status, 403);
+      assert.deepEqual(
+        first.lines.filter(({ level }) => !(Number(level) < 40)),
+        [],
+      );
+      assert.equal(await first.stop(), 0);
+    }
+    await using second = new Container(work, { ...options, environment: { CHRONIK_CONSOLE_CHANGES: 'all' } });
+    await second.started;
+    assert.equal((await ask(`${web}/_api/topics/orders/records`, record)).status, 200);
+    assert.equal(chronik('consume orders'), '{"n":9}\n{"n":10}\n{"n":100}\n');
+    assert.equal(await second.stop(), 0);
+  });
+
+  for (const image of ['apache', 'confluent', 'bitnami']) {
+    test(`the image replaces that of ${image} in a compose file`, { timeout }, async () => {
+      const [name, { environment, volumes }] = servicesOf(`test/deploy/compose/${image}.yaml`)[0]!;
+      const path = volumes[0]!.split(':')[1]!;
+      await using server = new Container(work, {
+        name,
+        user: USER,
+        environment,
+        volumes: { '/data': `${image}-unnamed`, [path]: image },
+      });
+      await server.started;
+      const [inside, outside] = {
+        apache: ['broker:19092', 9092],
+        confluent: ['broker:29092', 9092],
+        bitnami: ['kafka:9092', 9094],
+      }[image]!;
+      chronik(`-b ${inside} produce swapped`, 'one\n');
+      assert.equal(chronik(`-b localhost:${outside} consume swapped`), 'one\n');
+      assert.match((await ask(`http://${OUTSIDE}:11092/_sql`, { query: 'select _value from swapped' })).text, /"one"/);
+      assert.equal(await server.stop(), 0);
+      assert.deepEqual(readdirSync(join(work, 'volumes', `${image}-unnamed`)), []);
+    });
+  }
+
+  for (const [path, bootstrap] of [
+    ['deploy/compose.yaml', 'localhost:9192'],
+    ['test/deploy/compose/three-nodes.yaml', 'localhost:39092'],
+  ] as const) {
+    test(`the three nodes of ${path} form a cluster`, { timeout }, async () => {
+      await using nodes = new AsyncDisposableStack();
+      const all = servicesOf(path).map(([name, { environment }], index) => {
+        // Containers would each have these ports for themselves.
+        const ports = path.startsWith('deploy')
+          ? {}
+          : { CHRONIK_METRICS_PORT: '-1', CHRONIK_SEARCH_PORT: `${11_092 + index}` };
+        const volumes = { '/data': `${bootstrap}-${name}` };
+        return nodes.use(new Container(work, { name, user: USER, environment: { ...environment, ...ports }, volumes }));
+      });
+      await Promise.all(all.map(({ started }) => started));
+      chronik(`-b ${bootstrap} topic create replicated --replication-factor 3`);
+      chronik(`-b ${bootstrap} produce replicated`, 'kept\n');
+      assert.equal(await all[0]!.stop(), 0);
+      assert.equal(chronik(`-b ${bootstrap} consume replicated`), 'kept\n');
+    });
+  }
+}

@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
+
+function optionsOf(environment: Record<string, unknown>, files: Record<string, string> = {}): ServerOptions {
+  const texts = Object.entries({ CHRONIK_CONTAINER: true, ...environment }).map(([name, value]) => [
+    name,
+    String(value),
+  ]);
+  const readFile = (path: string) => files[path] ?? assert.fail(`no file ${path}`);
+  const parsed = parseServerOptions(['standalone'], Object.fromEntries(texts), readFile, 'box');
+  return (parsed as { options: ServerOptions }).options;
+}
+
+function composed(name: string): Record<string, unknown> {
+  const { services } = parse(readFileSync(new URL(`compose/${name}.yaml`, import.meta.url), 'utf8'), { merge: true });
+  return (Object.values(services)[0] as { environment: Record<string, unknown> }).environment;
+}
+
+const listenersOf = ({ listeners }: ServerOptions) =>
+  listeners.map(
+    ({ name, address, advertised }) => `${name} ${address.host}:${address.port} ${advertised.host}:${advertised.port}`,
+  );
+const mounts = (path: string) => ({ '/proc/self/mounts': `/dev/a /data ext4 rw\n/dev/a ${path} ext4 rw\n` });
+
+test('typical compose files give the listeners that Kafka would have', () => {
+  assert.deepEqual(listenersOf(optionsOf(composed('apache'))), [
+    'OUTSIDE *:9092 localhost:9092',
+    'INSIDE *:19092 broker:19092',
+  ]);
+  assert.deepEqual(listenersOf(optionsOf(composed('confluent'))), [
+    'PLAINTEXT *:29092 broker:29092',
+    'PLAINTEXT_HOST *:9092 localhost:9092',
+  ]);
+  assert.deepEqual(listenersOf(optionsOf(composed('bitnami'))), [
+    'PLAINTEXT *:9092 box:9092',
+    'EXTERNAL *:9094 localhost:9094',
+  ]);
+  assert.deepEqual(listenersOf(optionsOf({ KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092' })), ['PLAINTEXT *:9092 box:9092']);
+  assert.deepEqual(listenersOf(optionsOf({})), ['PLAINTEXT *:9092 localhost:9092']);
+  assert.deepEqual(
+    optionsOf(composed('three-nodes')).peers.map(({ nodeId }) => nodeId),
+    [1, 2, 3],
+  );
+});
+
+test('the HTTP ports are the exposed ones, unless a listener has them', () => {
+  const { metricsPort, searchPort } = optionsOf(composed('confluent'));
+  assert.deepEqual([metricsPort, searchPort], [10_092, 11_092]);
+  assert.equal(optionsOf({ KAFKA_LISTENERS: 'PLAINTEXT://:11092' }).searchPort, 13_092);
+});
+
+test('each variable without an effect is named', () => {
+  const text = optionsOf(composed('confluent')).warnings.join('\n');
+  for (const name of ['ZOOKEEPER_CONNECT', 'CONFLUENT_LICENSE_TOPIC_REPLICATION_FACTOR', 'JMX_PORT', 'HEAP_OPTS'])
+    assert.match(text, new RegExp(`KAFKA_${name}`));
+});
+
+test('CHRONIK_ wins over KAFKA_CFG_, and that over KAFKA_; outside the image both have no effect', () => {
+  const partitions = (environment: Record<string, unknown>) => optionsOf(environment).settings.get('num.partitions');
+  assert.equal(partitions({ KAFKA_CFG_NUM_PARTITIONS: 2, KAFKA_NUM_PARTITIONS: 3 }), '2');
+  assert.equal(partitions({ KAFKA_CFG_NUM_PARTITIONS: 2, CHRONIK_NUM_PARTITIONS: 4 }), '4');
+  assert.equal(partitions({ KAFKA_NUM_PARTITIONS: 3, CHRONIK_CONTAINER: false }), undefined);
+  assert.equal(optionsOf({ ...composed('confluent'), CHRONIK_ADVERTISED_ADDR: 'far' }).advertised.host, 'far');
+});
+
+test('the variables that Kubernetes makes for a service named kafka are no settings', () => {
+  const { warnings, kafka } = optionsOf({
+    KAFKA_PORT: 'tcp://10.0.0.7:9092',
+    KAFKA_SERVICE_HOST: '10.0.0.7',
+    KAFKA_SERVICE_PORT_CLIENT: 9092,
+    KAFKA_PORT_9092_TCP_PORT: 9092,
+    KAFKA_HEADLESS_PORT: 'tcp://10.0.0.8:9092',
+  });
+  assert.deepEqual([warnings, kafka.port], [[], 9092]);
+});
+
+test('data goes to the volume of Kafka, unless /data is in use', () => {
+  assert.equal(optionsOf({}, mounts('/etc/hosts')).dataDir, '/data');
+  assert.equal(optionsOf({}, mounts('/var/lib/kafka/data')).dataDir, '/var/lib/kafka/data');
+  assert.equal(optionsOf({}, mounts('/bitnami')).dataDir, '/bitnami/kafka/data');
+  assert.equal(optionsOf({ KAFKA_LOG_DIRS: '/logs' }, mounts('/bitnami')).dataDir, '/logs');
+  assert.equal(optionsOf({ KAFKA_LOG_DIRS: '/logs', CHRONIK_DATA_DIR: '/own' }).dataDir, '/own');
+  assert.equal(optionsOf({ KAFKA_LOG_DIRS: '/logs' }, { '/data/format': '2' }).dataDir, '/data');
+});
+
+test('key stores, their passwords and users are found as the images find them', () => {
+  const { settings } = optionsOf(
+    {
+      KAFKA_SSL_KEYSTORE_FILENAME: 'keys.jks',
+      KAFKA_SSL_KEYSTORE_CREDENTIALS: 'password',
+      KAFKA_CLIENT_USERS: 'ann,bo',
+      KAFKA_CLIENT_PASSWORDS: 'a"1,b2',
+      KAFKA_LISTENER_NAME_SASL__HOST_PLAIN_SASL_JAAS_CONFIG: 'x',
+    },
+    { '/etc/kafka/secrets/password': 'secret\n' },
+  );
+  assert.equal(settings.get('ssl.keystore.location'), '/etc/kafka/secrets/keys.jks');
+  assert.equal(settings.get('ssl.keystore.password'), 'secret');
+  assert.match(settings.get('sasl.jaas.config')!, / user_ann="a\\"1" user_bo="b2";$/);
+  assert.equal(settings.get('listener.name.sasl.host.plain.sasl.jaas.config'), 'x');
+});
+
+test('what would give several lonely nodes is refused', () => {
+  assert.throws(
+    () => optionsOf({ ...composed('confluent'), KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3 }),
+    /CHRONIK_CLUSTER_PEERS/,
+  );
+  assert.throws(() => optionsOf({ ...composed('apache'), KAFKA_PROCESS_ROLES: 'controller' }), /KAFKA_PROCESS_ROLES/);
+  assert.throws(() => optionsOf({ ...composed('apache'), KAFKA_PROCESS_ROLES: 'broker' }), /KAFKA_PROCESS_ROLES/);
+});

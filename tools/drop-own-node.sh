@@ -1,0 +1,6 @@
+#!/bin/sh
+# Run by `npm ci` if `node` does not start: the one that the checkout brings along needs glibc, which Alpine does not have.
+set -e
+cd "$(dirname "$0")/.."
+rm -f node_modules/.bin/node node_modules/node/bin/node
+echo "The Node.js of this checkout cannot run here, so that of the system is used: $(node --version). Chronik needs 24 or newer." >&2
