@@ -48,18 +48,19 @@ export class RecordDecoder {
   /** The record with text in the place of what could be decoded. Rejects if the registry does not answer. */
   async decode(record: ConsumedRecord): Promise<ConsumedRecord> {
     const stored = { ...record, headers: headerList(record.headers) };
+    const sides = this.#sides.forTopic(record.topic);
     const texts = { key: record.key, value: record.value };
     const fields: string[] = [];
     for (const side of SIDES) {
-      const decoded = await this.#sides.decoder[side](stored, this.#formats[side]);
+      const decoded = await sides.decoder[side](stored, this.#formats[side]);
       if (decoded.reason !== undefined && !this.#warned.has(side)) {
         this.#warned.add(side);
         const { topic, partition, offset } = record;
         this.#warn(`the ${side} of ${topic}-${partition}@${offset} stays bytes, as others may: ${decoded.reason}`);
       }
-      if (this.#isJson) fields.push(await this.#sides.write(stored, side, decoded));
+      if (this.#isJson) fields.push(await sides.write(stored, side, decoded));
       if (!isStoredAsShown(decoded))
-        texts[side] = Buffer.from((await this.#sides.withMembers(stored, side, decoded)) ?? jsonOf(decoded));
+        texts[side] = Buffer.from((await sides.withMembers(stored, side, decoded)) ?? jsonOf(decoded));
     }
     return { ...record, ...texts, ...(this.#isJson ? { sidesJson: fields.join(',') } : {}) };
   }
@@ -75,7 +76,7 @@ export class RecordEncoder {
   readonly #options: Readonly<Record<Side, EncodeOptions>>;
 
   constructor(topic: string, options: CodingOptions) {
-    this.#sides = new RecordSides(new RegistrySchemas(new Registry(options)), { needsRegistry: true });
+    this.#sides = new RecordSides(new RegistrySchemas(new Registry(options)), { needsRegistry: true, topic });
     this.#options = { key: encodeOptions(topic, 'key', options), value: encodeOptions(topic, 'value', options) };
   }
 

@@ -10,8 +10,9 @@ export class RegistrySchemas implements SchemaSource {
     this.#registry = registry;
   }
 
-  byId(id: number): Promise<StoredSchema | undefined> {
-    return this.#read(`/schemas/ids/${id}`, id);
+  byId(id: number, topic?: string): Promise<StoredSchema | undefined> {
+    const query = topic === undefined ? '' : `?subject=${encodeURIComponent(`${topic}-value`)}`;
+    return this.#read(`/schemas/ids/${id}${query}`, id);
   }
 
   byGuid(guid: string): Promise<StoredSchema | undefined> {
@@ -24,7 +25,7 @@ export class RegistrySchemas implements SchemaSource {
 
   async #read(path: string, id?: number): Promise<StoredSchema | undefined> {
     if (this.#known.has(path)) return this.#known.get(path);
-    const found = await this.#registry.find<RegisteredSchema>(path);
+    const found = await this.#registry.find<RegisteredSchema>(qualified(path));
     if (found === undefined) return undefined;
     const references: StoredSchema['references'][number][] = [];
     await this.#addReferences(found, references, new Set());
@@ -34,7 +35,7 @@ export class RegistrySchemas implements SchemaSource {
       schema: found.schema,
       references,
     };
-    this.#known.set(path, stored).set(`/schemas/ids/${stored.id}`, stored);
+    this.#known.set(path, stored);
     return stored;
   }
 
@@ -54,9 +55,14 @@ export class RegistrySchemas implements SchemaSource {
       if (seen.has(name)) continue;
       seen.add(name);
       const path = `${subjectPath(subject)}/versions/${version}?deleted=true`;
-      const referenced = await this.#registry.ask<RegisteredSchema>(path);
+      const referenced = await this.#registry.ask<RegisteredSchema>(qualified(path));
       await this.#addReferences(referenced, all, seen);
       all.push({ name, schema: referenced.schema });
     }
   }
+}
+
+/** Asks for references with their context. */
+function qualified(path: string): string {
+  return `${path}${path.includes('?') ? '&' : '?'}referenceFormat=qualified`;
 }

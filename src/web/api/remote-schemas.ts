@@ -3,14 +3,24 @@ import type { SchemaSource, StoredSchema } from './services.ts';
 
 /** How worker threads and SQL engines reach the schema registry. */
 export interface SchemaMethods {
-  /** By id or GUID. */
-  readonly schema: (key: number | string) => Promise<StoredSchema | undefined>;
+  readonly schema: (asked: SchemaAsked) => Promise<StoredSchema | undefined>;
+}
+
+interface SchemaAsked {
+  /** An id or a GUID. */
+  readonly key: number | string;
+  readonly topic?: string | undefined;
 }
 
 export function schemaMethods(schemas: SchemaSource): SchemaMethods {
-  return { schema: async (key) => (typeof key === 'number' ? schemas.byId(key) : schemas.byGuid?.(key)) };
+  return {
+    schema: async ({ key, topic }) => (typeof key === 'number' ? schemas.byId(key, topic) : schemas.byGuid?.(key)),
+  };
 }
 
 export function remoteSchemas(channel: Pick<Channel<SchemaMethods>, 'call'>): SchemaSource {
-  return { byId: (id) => channel.call('schema', id), byGuid: (guid) => channel.call('schema', guid) };
+  return {
+    byId: (key, topic) => channel.call('schema', { key, topic }),
+    byGuid: (key) => channel.call('schema', { key }),
+  };
 }

@@ -69,8 +69,8 @@ export interface StoredSchema {
 
 /** The schema registry, as the decoders of values need it. */
 export interface SchemaSource {
-  /** Resolves to undefined if there is no schema with this id. */
-  byId(id: number): Promise<StoredSchema | undefined>;
+  /** Resolves to undefined if there is no schema with this id. Each context counts ids anew; the subjects of `topic` tell which is meant. */
+  byId(id: number, topic?: string): Promise<StoredSchema | undefined>;
   /** The same for a GUID, which newer serializers write into a header of the record. */
   byGuid?(guid: string): Promise<StoredSchema | undefined>;
   /** The newest version of a subject, such as `orders-value`, which a record written in the console gets. */

@@ -1,4 +1,5 @@
 import type { SchemaSource } from '../api/index.ts';
+import { ByTopic } from './by-topic.ts';
 import { isNumberFormat, readNumber, recognizeInteger } from './kafka-numbers.ts';
 import { decodeAll, recognize } from './plain.ts';
 import { readJson, type SchemaCodec } from './schema-codec.ts';
@@ -19,18 +20,33 @@ export interface RecordLike {
 export class Decoder {
   readonly #codecs: SchemaCodecs;
   readonly #needsRegistry: boolean;
+  readonly #byTopic: ByTopic<Decoder>;
   /** Called for each key or value that names a schema, with the `schemaFingerprint` of what it was decoded with. */
   onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
   /** `needsRegistry`: for queries, which would silently miss the values that cannot be decoded while it does not answer. */
-  constructor(schemas: SchemaSource, { needsRegistry = false } = {}) {
+  constructor(
+    schemas: SchemaSource,
+    { needsRegistry = false, topic }: { needsRegistry?: boolean; topic?: string } = {},
+  ) {
     this.#needsRegistry = needsRegistry;
-    this.#codecs = new SchemaCodecs(schemas);
+    this.#codecs = new SchemaCodecs(schemas, topic);
+    this.#byTopic = new ByTopic((each) => {
+      const decoder = new Decoder(schemas, { needsRegistry, topic: each });
+      decoder.onSchema = (key, fingerprint) => this.onSchema?.(key, fingerprint);
+      return decoder;
+    });
+  }
+
+  /** For the records of a topic, whose subjects tell the context of their ids. */
+  forTopic(topic: string): Decoder {
+    return this.#byTopic.get(topic);
   }
 
   /** Each schema is looked up again at its next use. */
   expireSchemas(): void {
     this.#codecs.expire();
+    for (const decoder of this.#byTopic.values()) decoder.expireSchemas();
   }
 
   /** Unlike a value, a key of 4 or 8 bytes that is nothing else is taken for an integer. */

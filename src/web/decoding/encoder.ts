@@ -33,9 +33,9 @@ export class Encoder {
   readonly #schemas: SchemaSource;
   readonly #codecs: SchemaCodecs;
 
-  constructor(schemas: SchemaSource) {
+  constructor(schemas: SchemaSource, topic?: string) {
     this.#schemas = schemas;
-    this.#codecs = new SchemaCodecs(schemas);
+    this.#codecs = new SchemaCodecs(schemas, topic);
   }
 
   /** Null stays null. Throws EncodeError. */

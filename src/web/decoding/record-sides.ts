@@ -1,5 +1,6 @@
 // The key and the value of a record in JSON, as exports have them and imports take them. Reading what was written gives the same bytes.
 import type { SchemaSource } from '../api/index.ts';
+import { ByTopic } from './by-topic.ts';
 import { EncodeError } from './byte-writer.ts';
 import { Decoder, type RecordLike } from './decoder.ts';
 import { ENCODINGS, type EncodeOptions, Encoder, usesSchema } from './encoder.ts';
@@ -21,10 +22,17 @@ export function jsonOf({ value, source }: Decoded): string {
 export class RecordSides {
   readonly decoder: Decoder;
   readonly encoder: Encoder;
+  readonly #byTopic: ByTopic<RecordSides>;
 
   constructor(schemas: SchemaSource, options?: ConstructorParameters<typeof Decoder>[1]) {
     this.decoder = new Decoder(schemas, options);
-    this.encoder = new Encoder(schemas);
+    this.encoder = new Encoder(schemas, options?.topic);
+    this.#byTopic = new ByTopic((topic) => new RecordSides(schemas, { ...options, topic }));
+  }
+
+  /** For the records of a topic, whose subjects tell the context of their ids. */
+  forTopic(topic: string): RecordSides {
+    return this.#byTopic.get(topic);
   }
 
   /**

@@ -34,11 +34,13 @@ export function schemaFingerprint(schema: StoredSchema | undefined): string {
 /** The codecs of the schemas that were used lately. */
 export class SchemaCodecs {
   readonly #source: SchemaSource;
+  readonly #topic: string | undefined;
   readonly #entries = new Map<number | string, Entry>();
   /** A timer instead of a look at the clock for each record. */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(source: SchemaSource) {
+  constructor(source: SchemaSource, topic?: string) {
+    this.#topic = topic;
     this.#source = source;
   }
 
@@ -69,7 +71,7 @@ export class SchemaCodecs {
     const before = await previous;
     let schema: StoredSchema | undefined;
     try {
-      schema = await schemaMethods(this.#source).schema(key);
+      schema = await schemaMethods(this.#source).schema({ key, topic: this.#topic });
     } catch (error) {
       const reason = `schema ${key} cannot be read from the registry: ${(error as Error).message}`;
       return before ?? { reason, isUnavailable: true, fingerprint: '' };

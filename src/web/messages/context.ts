@@ -1,18 +1,16 @@
 import { Limiter } from '../../base/index.ts';
 import type { WebHost } from '../api/index.ts';
-import { type Decoder, RecordSides } from '../decoding/index.ts';
+import { RecordSides } from '../decoding/index.ts';
 
 /** Of searches at the same time; others wait. */
 const SEARCHES_MAX = 4;
 
 /** What the routes for records share, for all users. */
 export interface MessagesContext {
-  readonly decoder: Decoder;
   readonly sides: RecordSides;
   readonly searches: Limiter;
 }
 
 export function createContext({ schemas }: WebHost): MessagesContext {
-  const sides = new RecordSides(schemas);
-  return { decoder: sides.decoder, sides, searches: new Limiter(SEARCHES_MAX) };
+  return { sides: new RecordSides(schemas), searches: new Limiter(SEARCHES_MAX) };
 }

@@ -7,7 +7,7 @@ import type { SchemaSource, StoredSchema } from '../api/index.ts';
 import { type ParsedSchema, parseSchema } from '../schemas/index.ts';
 import { RegistryError } from './errors.ts';
 import { resolveReferences, toStored } from './references.ts';
-import { aliased, findById } from './state/contexts.ts';
+import { aliased, findById, findInSubject, inAnyContext } from './state/contexts.ts';
 import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
 import { type Change, decodeChange } from './storage/records.ts';
 import { SchemaLog } from './storage/schema-log.ts';
@@ -141,9 +141,14 @@ export class SchemaStore implements SchemaSource {
     return parsing;
   }
 
-  /** `subject`, such as `orders-value`, tells the context. */
-  byId(id: number, subject = ''): Promise<StoredSchema | undefined> {
-    return this.#look((state) => findById(state, id, aliased(state, subject)) ?? findInOnlyContext(state, id));
+  byId(id: number, topic?: string): Promise<StoredSchema | undefined> {
+    const subjects = topic === undefined ? [] : [`${topic}-value`, `${topic}-key`];
+    return this.#look(
+      (state) =>
+        subjects.map((subject) => findInSubject(state, id, aliased(state, subject))).find(Boolean) ??
+        findById(state, id, '') ??
+        findInOnlyContext(state, id),
+    );
   }
 
   byGuid(guid: string): Promise<StoredSchema | undefined> {
@@ -152,7 +157,9 @@ export class SchemaStore implements SchemaSource {
 
   async latest(subject: string): Promise<StoredSchema | undefined> {
     const state = await this.read();
-    const latest = state.latest(subject);
+    const latest = inAnyContext(state, aliased(state, subject))
+      .map((each) => state.latest(each))
+      .find(Boolean);
     return latest === undefined ? undefined : this.#toStored(latest);
   }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordSides } from '../../../src/web/decoding/index.ts';
 import { record, startRegistry } from './support.ts';
 
 const [pet, car, bike] = ['Pet', 'Car', 'Bike'].map((name) => record(name)) as [string, string, string];
@@ -21,6 +22,18 @@ test('an id means the schema of the context that has the subject', async () => {
   // Known here a moment ago as another context's.
   await register(':.us:bikes-value', bike);
   assert.equal((await get('/schemas/ids/1?subject=bikes-value')).schema, bike);
+});
+
+test('records are decoded and encoded in the context of their topic', async () => {
+  await using registry = await startRegistry();
+  await registry.register('refunds-value', record('Refund', ['cents', 'int']));
+  await registry.register(':.eu:visits-value', record('Visit', ['minutes', 'int']));
+  const sides = new RecordSides(registry.web.services.schemas);
+  const bytes = await sides
+    .forTopic('visits')
+    .encoder.encode({ minutes: 7 }, { format: 'schema', subject: 'visits-value' });
+  const decoded = async (topic: string) => JSON.stringify((await sides.forTopic(topic).decoder.decode(bytes)).value);
+  assert.deepEqual([await decoded('visits'), await decoded('refunds')], ['{"minutes":7}', '{"cents":7}']);
 });
 
 test('decoders get no schema for an id that several named contexts have', async () => {

@@ -20,7 +20,8 @@ export async function recordAt(
 ): Promise<RecordPreview | null> {
   const record = await firstRecord(client, { ...partition, offset }).catch(() => undefined);
   if (record === undefined) return null;
-  const [key, value] = await Promise.all([decoder.key(record), decoder.value(record)]);
+  const own = decoder.forTopic(partition.topic);
+  const [key, value] = await Promise.all([own.key(record), own.value(record)]);
   const { offset: at, timestamp } = record;
   return { offset: at, timestampMs: timestamp, key: textOf(key.value), value: textOf(value.value) };
 }

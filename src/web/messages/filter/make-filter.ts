@@ -13,7 +13,8 @@ export interface FilterMatcher extends Matcher {
 
 /** Throws FilterError if the script is no JavaScript. */
 export async function makeFilter(filter: Filter, decoder: Decoder): Promise<FilterMatcher> {
+  const own = decoder.forTopic(filter.topic);
   return 'text' in filter
-    ? new TextMatcher(filter.text, decoder, filter)
-    : ScriptMatcher.create(filter.script, filter.topic, decoder, filter);
+    ? new TextMatcher(filter.text, own, filter)
+    : ScriptMatcher.create(filter.script, filter.topic, own, filter);
 }

@@ -12,13 +12,13 @@ import type { Formats } from './preview.ts';
 export async function readFilter(
   topic: string,
   { filter, search, keyFormat, valueFormat }: Formats & { readonly filter?: string; readonly search?: string },
-  { decoder }: MessagesContext,
+  { sides }: MessagesContext,
 ): Promise<Filter | undefined> {
   if (filter === undefined || filter.trim() === '')
     return search === undefined || search === '' ? undefined : { topic, keyFormat, valueFormat, text: search };
   const found = { topic, keyFormat, valueFormat, script: filter };
   try {
-    await makeFilter(found, decoder);
+    await makeFilter(found, sides.decoder);
   } catch (error) {
     if (error instanceof FilterError) throw new HttpError(400, error.message);
     throw error;

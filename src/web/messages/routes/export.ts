@@ -83,7 +83,11 @@ export function exportRoutes(app: FastifyInstance, context: MessagesContext): vo
         for await (const record of found()) {
           chunk +=
             (count === 0 ? '' : format.between) +
-            (await format.write(await decodeRecord(context.decoder, record, query, false), topic, context.sides));
+            (await format.write(
+              await decodeRecord(context.sides.forTopic(topic).decoder, record, query, false),
+              topic,
+              context.sides.forTopic(topic),
+            ));
           if (++count === limit) break;
           if (chunk.length < CHUNK_LENGTH) continue;
           yield chunk;

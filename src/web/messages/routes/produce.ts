@@ -82,7 +82,7 @@ export function produceRoutes(app: FastifyInstance, { sides }: MessagesContext):
       let count = 0;
       let turnMs = performance.now();
       for (const { json, place } of inputsOf(body)) {
-        const record = await readInputRecord(json, topic, sides, place);
+        const record = await readInputRecord(json, topic, sides.forTopic(topic), place);
         if (outbox !== undefined) reserveMemory(outbox.add(record, place));
         count++;
         if (performance.now() - turnMs < TURN_MS) continue;

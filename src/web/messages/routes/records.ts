@@ -19,8 +19,6 @@ const LENGTH_MAX = 200_000_000;
 
 /** Pages of records, and single ones. */
 export function recordRoutes(app: FastifyInstance, context: MessagesContext): void {
-  const { decoder } = context;
-
   app.get<{ Params: { topic: string }; Querystring: RecordQuery }>(
     '/_api/topics/:topic/records',
     {
@@ -49,7 +47,9 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const records: string[] = [];
       for (const found of page.records)
-        records.push(recordJson(await decodeRecord(decoder, found, query, true), options));
+        records.push(
+          recordJson(await decodeRecord(context.sides.forTopic(topic).decoder, found, query, true), options),
+        );
       const cursors = `"older":${JSON.stringify(page.older)},"newer":${JSON.stringify(page.newer)}`;
       return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${cursors}}`);
     },
@@ -107,10 +107,10 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         reply.headers({ 'x-content-type-options': 'nosniff', 'content-disposition': `attachment; filename="${name}"` });
         return reply.type('application/octet-stream').send(bytes);
       }
-      const decoded = await decodeRecord(decoder, { partition, record }, query, false);
+      const decoded = await decodeRecord(context.sides.forTopic(topic).decoder, { partition, record }, query, false);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: LENGTH_MAX } as const;
-      const members = await memberFields(decoded, options, context.sides);
+      const members = await memberFields(decoded, options, context.sides.forTopic(topic));
       return reply.type('application/json; charset=utf-8').send(recordJson(decoded, options, members));
     },
   );

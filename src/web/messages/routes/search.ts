@@ -45,7 +45,12 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
             const records: string[] = [];
             for (const hit of event.hits) {
               found.push({ partition: hit.partition, record: { offset: hit.offset } });
-              records.push(recordJson(await decodeRecord(context.decoder, foundHit(hit), query, true), options));
+              records.push(
+                recordJson(
+                  await decodeRecord(context.sides.forTopic(topic).decoder, foundHit(hit), query, true),
+                  options,
+                ),
+              );
             }
             const isEnd = event.isComplete && found.length < query.limit;
             const rest = {

@@ -57,10 +57,18 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         const client = new KafkaClient([services.node.facts.kafka], 'chronik-console-tail');
         const chosen = query.partitions === undefined ? undefined : [...positions.keys()];
         const reader = new TailReader(client, topic, positions, chosen);
-        const matcher = filter && (await makeFilter(filter, context.decoder));
+        const matcher = filter && (await makeFilter(filter, context.sides.decoder));
         try {
           const mark = (): string => formatCursor('oldest', reader.topicId ?? topicId, reader.positions);
-          yield* tailEvents({ reader, topic, decoder: context.decoder, matcher, query, signal, mark });
+          yield* tailEvents({
+            reader,
+            topic,
+            decoder: context.sides.forTopic(topic).decoder,
+            matcher,
+            query,
+            signal,
+            mark,
+          });
         } finally {
           client.close();
         }

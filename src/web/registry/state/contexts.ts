@@ -20,10 +20,13 @@ export function aliased(state: SchemaState, subject: string): string {
 export function findById(state: SchemaState, id: number, subject: string): SchemaVersion | undefined {
   const context = contextOf(subject);
   if (plainName(subject) === '') return state.withId(context, id)[0];
-  for (const name of inAnyContext(state, subject)) {
-    const found = state.withId(contextOf(name), id).findLast((each) => each.subject === name);
-    if (found !== undefined) return found;
-  }
   // Other strategies for names lead to subjects that the reader of a topic cannot know.
-  return context === DEFAULT_CONTEXT ? state.withId(context, id)[0] : undefined;
+  return findInSubject(state, id, subject) ?? (context === DEFAULT_CONTEXT ? state.withId(context, id)[0] : undefined);
+}
+
+/** The version of a subject with an id, in the first context that has one. */
+export function findInSubject(state: SchemaState, id: number, subject: string): SchemaVersion | undefined {
+  return inAnyContext(state, subject)
+    .map((name) => state.withId(contextOf(name), id).findLast((each) => each.subject === name))
+    .find(Boolean);
 }

@@ -31,8 +31,9 @@ export function toDocument(
   partition: number,
   decoder: Decoder,
 ): Document | Promise<Document> {
-  const key = decoder.key(record);
-  const value = decoder.value(record);
+  const own = decoder.forTopic(topic);
+  const key = own.key(record);
+  const value = own.value(record);
   if (key instanceof Promise || value instanceof Promise)
     return Promise.all([key, value]).then((decoded) => document(record, topic, partition, decoded[0], decoded[1]));
   return document(record, topic, partition, key, value);

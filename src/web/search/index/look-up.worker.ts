@@ -44,7 +44,8 @@ setInterval(() => {
 function search(lookUp: LookUp): Promise<LookUpResult> {
   // A scan starts with the current schemas too.
   decoder.expireSchemas();
-  const fingerprintOf = async (key: number | string) => schemaFingerprint(await channel.call('schema', key));
+  const fingerprintOf = async (key: number | string) =>
+    schemaFingerprint(await channel.call('schema', { key, topic: lookUp.task.topic }));
   return clients.use(lookUp.address, (kafka) =>
     searchIndexes(lookUp, { records: new RecordFetcher(kafka, lookUp.topicId, decoder), open, close, fingerprintOf }),
   );

@@ -97,7 +97,14 @@ export class Feeds {
       const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
       if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
     };
-    const needs = { columns: new Set(columns), keyType, valueType, exact, onUndecoded, decoder: this.#decoder };
+    const needs = {
+      columns: new Set(columns),
+      keyType,
+      valueType,
+      exact,
+      onUndecoded,
+      decoder: this.#decoder.forTopic(topic),
+    };
     this.#totalRecords += ranges.reduce((sum, range) => sum + range.to - range.from, 0);
     const sources = ranges.map(
       ({ partition, from, to }) =>

@@ -65,7 +65,7 @@ export class TopicTable {
   constructor(topic: string, topicId: string, decoder: Decoder, schemas: SchemaSource) {
     this.topic = topic;
     this.topicId = topicId;
-    this.#decoder = decoder;
+    this.#decoder = decoder.forTopic(topic);
     this.#schemas = schemas;
   }
 
@@ -147,7 +147,7 @@ export class TopicTable {
   async #newDeclaration(root: string, { schemaId, type }: Decoded): Promise<FieldType> {
     const name = `${root} ${schemaId} ${type}`;
     if (schemaId === null || this.#declared.has(name)) return NULL;
-    const schema = await this.#schemas.byId(schemaId);
+    const schema = await this.#schemas.byId(schemaId, this.topic);
     this.#declared.add(name);
     return schema === undefined ? NULL : declaredType(schema, type);
   }
