@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Document } from '../../../src/web/search/document/document.ts';
+import { findField } from '../../../src/web/search/document/field.ts';
 import { namePattern } from '../../../src/web/search/document/name-pattern.ts';
 import { wildcardTest } from '../../../src/web/search/query/patterns.ts';
 import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
@@ -26,6 +28,13 @@ for (const [text, words] of texts) {
     );
   });
 }
+
+test('a name with points is below its first part, as it is for the index', () => {
+  const document = { value: { a: { b: 1 }, 'a.b': 2, 'a.b.c': 3, ab: 4 } } as unknown as Document;
+  assert.deepEqual(findField('a').leaves(document), [1, 2, 3]);
+  assert.deepEqual(findField('a.b').leaves(document), [1, 2, 3]);
+  assert.deepEqual(findField('a.b.c').leaves(document), [3]);
+});
 
 test('calculates with dates', () => {
   const nowMs = Date.UTC(2026, 2, 31, 10, 20, 30);

@@ -127,9 +127,13 @@ function descend(value: unknown, parts: readonly string[], at: number, found: Le
   let name = parts[at]!;
   for (let next = at + 1; ; next++) {
     if (Object.hasOwn(value, name)) descend((value as Record<string, unknown>)[name], parts, next, found);
-    if (next >= parts.length) return;
+    if (next >= parts.length) break;
     name += `.${parts[next]}`;
   }
+  // And a.b is below a, however it is written.
+  for (const other in value)
+    if (other[name.length] === '.' && other.startsWith(name))
+      descend((value as Record<string, unknown>)[other], parts, parts.length, found);
 }
 
 function allLeaves({ key, value, headers }: Document): readonly Leaf[] {
