@@ -1,50 +1,169 @@
-/** Renders the Helm chart in several ways with Helm's own code, and holds the result against the schemas of Kubernetes. */
-import { execFileSync, spawnSync } from 'node:child_process';
+// Installs and upgrades the Helm chart on a real API server, and runs its pods from the built image, in network namespaces. Needs root and
+// `compat/setup.sh kubernetes java`. `node compat/chart.ts [FOLDER]` keeps the image in FOLDER, and uses it again.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { after, before, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { cacheRoot, repositoryRoot } from './lib/paths.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { createAuthority, issueCertificate } from '../src/security/setup/certificates.ts';
+import { ApiServer, NAMESPACE, type Resource } from './chart/api-server.ts';
+import { connectPods, HOST_ADDRESS, Pod, podAddress } from './chart/pod.ts';
+import type { Container } from './image/container.ts';
+import { withImage } from './image/with-image.ts';
+import { kafkaJars, repositoryRoot } from './lib/paths.ts';
 
-const chart = join(repositoryRoot, 'deploy', 'helm', 'chronik');
-const KUBERNETES = ['1.30', '1.34'];
-/** What is installed, and which values lead there. */
-const WAYS: Readonly<Record<string, readonly string[]>> = {
-  'as it is': [],
-  'without security': ['security.enabled=false', 'networkPolicy.enabled=false'],
-  'with secrets of its own': [
-    'security.secret=own',
-    'security.users=apps',
-    'replicas=5',
-    'persistence.storageClass=fast',
-  ],
-};
+const CHART = join(repositoryRoot, 'deploy/helm/chronik');
+const NODES = [0, 1, 2];
+const ADMIN = '/etc/chronik/bin/admin';
+const timeout = 240_000;
 
-const directory = temporaryDirectory('chart');
-let failed = 0;
-for (const [way, values] of Object.entries(WAYS)) {
-  const { status, stdout, stderr } = spawnSync(join(cacheRoot, 'bin', 'helmcheck'), [chart, 'kafka', ...values], {
-    encoding: 'utf8',
+withImage(import.meta.filename, (work) => {
+  let api: ApiServer;
+  before(async () => {
+    connectPods(NODES.length + 1);
+    const names = (release: string, id: number): string => `${release}-${id}.${release}-nodes.${NAMESPACE}.svc`;
+    const hosts = NODES.map(
+      (id) => `${podAddress(id)} ${names('events', id)} ${names('managed', id)} out-${id}.example`,
+    );
+    const services = `${podAddress(1)} events.kafka.svc events.kafka.svc.cluster.local managed.kafka.svc`;
+    writeFileSync(join(work, 'hosts'), ['127.0.0.1 localhost', ...hosts, services, ''].join('\n'));
+    execFileSync('mount', ['--bind', join(work, 'hosts'), '/etc/hosts']);
+    api = await ApiServer.start(join(work, 'volumes', 'kubernetes'), HOST_ADDRESS);
+    for (const id of NODES)
+      api.apply({
+        kind: 'Node',
+        metadata: { name: `machine-${id}`, labels: { 'topology.kubernetes.io/zone': `zone-${id}` } },
+      });
   });
-  // An icon would be the only thing that Helm misses.
-  const complaints = stderr.split('\n').filter((line) => line !== '' && !line.includes('icon is recommended'));
-  const file = join(directory.path, 'chart.yaml');
-  const resources = parseAllDocuments(stdout).filter(
-    (document) => (document.toJS() as { readonly kind?: string } | null)?.kind !== undefined,
-  );
-  writeFileSync(file, resources.map(String).join('---\n'));
-  for (const version of KUBERNETES) {
-    const validator = join(cacheRoot, 'venv', 'bin', 'kubernetes-validate');
-    try {
-      execFileSync(validator, ['--strict', '-k', version, file], { encoding: 'utf8', stdio: 'pipe' });
-    } catch (error) {
-      complaints.push(`Kubernetes ${version}: ${(error as { stdout?: string }).stdout ?? String(error)}`);
+  after(() => api?.stop());
+
+  const helm = (words: string, values: object = {}): string =>
+    api.run('helm', [...words.split(' '), CHART, '--values', '-'], JSON.stringify(values));
+  const secret = (name: string, stringData: object): void =>
+    api.apply({ kind: 'Secret', metadata: { name }, stringData });
+  const podOf = (release: string, id: number): Pod => {
+    const { template, volumeClaimTemplates } = api.get('statefulset', release).spec;
+    return new Pod(api, work, `${release}-${id}`, id, template, volumeClaimTemplates);
+  };
+  const admin = (pod: Pod, words: string, input?: string): string => pod.run([ADMIN, ...words.split(' ')], input);
+  const resourcesOf = (text: string): Resource[] =>
+    parseAllDocuments(text, { version: '1.1' }).map((each) => each.toJS());
+  const kafkaTopics = (bootstrap: string, properties: string): string => {
+    writeFileSync(join(work, 'client.properties'), properties);
+    const args = ['--bootstrap-server', bootstrap, '--command-config', join(work, 'client.properties'), '--list'];
+    const java = ['-XX:TieredStopAtLevel=1', '-cp', `${kafkaJars}/*`, 'org.apache.kafka.tools.TopicCommand'];
+    return execFileSync('java', [...java, ...args], { encoding: 'utf8', stdio: 'pipe' });
+  };
+  /** The hook of the chart would wait for a kubelet, so it is run from here. */
+  const setUsers = (release: string): void => {
+    const [job] = resourcesOf(api.run('helm', ['get', 'hooks', release]));
+    api.apply(job, '--dry-run=server');
+    new Pod(api, work, `${release}-users`, NODES.length, job.spec.template).run();
+  };
+
+  test('without a cluster, rendering is repeatable or refused', () => {
+    assert.throws(() => helm('template events'), /Set security.secret or security.certManager/);
+    const own = { security: { secret: 'own' } };
+    assert.equal(helm('template events', own), helm('template events', own));
+    assert.throws(() => helm('template events', { ...own, zone: { enabled: true } }), /zone/);
+    assert.throws(
+      () => helm('template events', { ...own, settings: { 'node.id': 7 } }),
+      /settings.node.id cannot be set/,
+    );
+    assert.throws(
+      () => helm('template events', { ...own, external: { addresses: ['a:1'] } }),
+      /each of the 3 replicas/,
+    );
+    helm('install open --dry-run=server', { security: { enabled: false }, settings: { cores: 2 } });
+  });
+
+  test('a cluster is installed, and upgraded to zones and outside clients with the same secrets', {
+    timeout,
+  }, async () => {
+    const rule = 'RULE:^CN=(.*?),OU="a&b"\\d$(POD_NAME)$/$1/,DEFAULT';
+    secret('more', { CHRONIK_NUM_PARTITIONS: '3' });
+    secret('apps', { alice: 'a secret' });
+    const values = {
+      settings: { 'ssl.principal.mapping.rules': rule, log: { retention: { ms: 604_800_000 } } },
+      envFrom: [{ secretRef: { name: 'more' } }],
+      serviceAccount: { annotations: { 'eks.amazonaws.com/role-arn': 'role' } },
+      security: { users: 'apps' },
+    };
+    helm('install events --no-hooks', values);
+    const first = api.secret('events-security');
+    helm('upgrade events --no-hooks', values);
+    assert.deepEqual(api.secret('events-security'), first);
+    assert.equal(api.get('serviceaccount', 'events').metadata.annotations['eks.amazonaws.com/role-arn'], 'role');
+
+    await using running = new AsyncDisposableStack();
+    const pods = NODES.map((id) => podOf('events', id));
+    const nodes: Container[] = pods.map((pod) => running.use(pod.start()));
+    await Promise.all(nodes.map(({ started }) => started));
+    assert.equal(pods[0]!.environment['CHRONIK_SSL_PRINCIPAL_MAPPING_RULES'], rule);
+    assert.equal(pods[0]!.environment['CHRONIK_LOG_RETENTION_MS'], '604800000');
+    assert.deepEqual(pods[0]!.probes(), ['200', '200']);
+    setUsers('events');
+    assert.match(admin(pods[0]!, 'user list'), /alice/);
+    admin(pods[0]!, 'topic create kept');
+    assert.match(admin(pods[0]!, 'topic list'), /^kept +3 /m);
+    admin(pods[0]!, 'produce kept', 'before\n');
+    assert.match(kafkaTopics('events.kafka.svc.cluster.local:9092', first['admin.properties']!), /^kept$/m);
+
+    const addresses = NODES.map((id) => `out-${id}.example:9094`);
+    helm('upgrade events --no-hooks', { ...values, zones: { enabled: true }, external: { addresses } });
+    assert.equal(
+      api.get('service', 'events-2-external').spec.selector['statefulset.kubernetes.io/pod-name'],
+      'events-2',
+    );
+    for (const id of NODES.toReversed()) {
+      assert.equal(await nodes[id]!.stop(), 0);
+      pods[id] = podOf('events', id);
+      await running.use(pods[id].start()).started;
     }
-  }
-  const isRight = status === 0 && complaints.length === 0 && resources.length >= 4;
-  if (!isRight) failed++;
-  console.log(`${isRight ? 'pass' : 'FAIL'}  ${way}: ${resources.length} resources`);
-  for (const complaint of complaints) console.log(`      ${complaint}`);
-}
-directory.remove();
-process.exitCode = failed === 0 ? 0 : 1;
+    assert.equal(admin(pods[0]!, 'consume kept'), 'before\n');
+    assert.match(admin(pods[0]!, 'cluster status'), /events-2/);
+    const outside = admin(pods[0]!, `--bootstrap ${addresses[0]} cluster info`);
+    for (const id of NODES) assert.match(outside, new RegExp(`out-${id}.example.*zone-${id}`));
+    assert.match(kafkaTopics(addresses[2]!, first['admin.properties']!), /^kept$/m);
+  });
+
+  test('a secret of the first chart keeps its authority and password, and gets what it lacked', () => {
+    helm('install old');
+    const before = api.secret('old-security');
+    api.run('kubectl', ['annotate', 'secret', 'old-security', 'chronik.io/hosts-', 'chronik.io/renew-at-']);
+    helm('upgrade old');
+    const now = api.secret('old-security');
+    const password = (files: Record<string, string>) => /password="\w+"/.exec(files['admin.properties']!)![0];
+    assert.deepEqual([now['authority.pem'], password(now)], [before['authority.pem'], password(before)]);
+    assert.notEqual(now['server.pem'], before['server.pem']);
+    assert.ok(new X509Certificate(now['server.pem']!).checkIssued(new X509Certificate(now['authority.pem']!)));
+  });
+
+  test('a cluster runs with a secret in the form of cert-manager', { timeout }, async () => {
+    const certManager = { issuerRef: { name: 'internal' }, adminSecret: 'admin' };
+    const { spec } = resourcesOf(helm('template managed', { security: { certManager } })).find(
+      ({ kind }) => kind === 'Certificate',
+    );
+    const authority = await createAuthority('Company');
+    const { key, certificate } = await issueCertificate(authority, spec.commonName, [
+      ...spec.dnsNames,
+      ...spec.ipAddresses,
+    ]);
+    secret(spec.secretName, { 'tls.key': key, 'tls.crt': certificate, 'ca.crt': authority.certificate });
+    secret('admin', { password: 'a$b&c d' });
+    secret('more-apps', { bob: 'another' });
+    helm('install managed --no-hooks', {
+      security: { users: 'more-apps', certManager: { secret: spec.secretName, adminSecret: 'admin' } },
+    });
+    await using running = new AsyncDisposableStack();
+    const pods = NODES.map((id) => podOf('managed', id));
+    const nodes = pods.map((pod) => running.use(pod.start()));
+    await Promise.all(nodes.map(({ started }) => started));
+    assert.deepEqual(pods[2]!.probes(), ['200', '200']);
+    setUsers('managed');
+    assert.match(admin(pods[0]!, 'user list'), /bob/);
+    assert.match(admin(pods[0]!, 'cluster status'), /managed-2/);
+  });
+});

@@ -1,35 +1,19 @@
 // Builds the container image and uses it, with a read-only root and a user that it does not know. Needs root, and runs the containers in a
 // network namespace of their own. `node compat/image.ts [FOLDER]` keeps the build in FOLDER, and uses it again.
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { Container } from './image/container.ts';
+import { withImage } from './image/with-image.ts';
 
 /** Not loopback, as the address from which a published port is reached. */
 const OUTSIDE = '192.0.2.1';
 const USER = '12345:54321';
-const [kept, stage] = process.argv.slice(2);
 
-if (stage === 'inside') useImage(kept!);
-else {
-  const work = kept ?? mkdtempSync(join(tmpdir(), 'chronik-image-'));
-  try {
-    mkdirSync(work, { recursive: true });
-    if (!existsSync(join(work, 'root')))
-      execFileSync('bash', [join(import.meta.dirname, 'image/build.sh'), work], { stdio: 'inherit' });
-    rmSync(join(work, 'volumes'), { recursive: true, force: true });
-    const inside = spawnSync('unshare', ['--net', process.execPath, import.meta.filename, work, 'inside'], {
-      stdio: 'inherit',
-    });
-    process.exitCode = inside.status ?? 1;
-  } finally {
-    if (kept === undefined) rmSync(work, { recursive: true, force: true });
-  }
-}
+withImage(import.meta.filename, useImage);
 
 async function ask(url: string, body?: object): Promise<{ status: number; text: string }> {
   const headers = { 'content-type': 'application/json', accept: body === undefined ? 'text/html' : '*/*' };
@@ -49,7 +33,6 @@ function useImage(work: string): void {
   execFileSync('ip', ['link', 'set', 'lo', 'up']);
   execFileSync('ip', ['address', 'add', `${OUTSIDE}/32`, 'dev', 'lo']);
   writeFileSync(join(work, 'hosts'), `127.0.0.1 localhost\n${OUTSIDE} one broker kafka node1 node2 node3\n`);
-  writeFileSync(join(work, 'root/etc/hosts'), '');
   const chronik = (words: string, input?: string): string =>
     Container.run(work, ['chronik', ...words.split(' ')], input);
   const timeout = 120_000;

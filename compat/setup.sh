@@ -28,7 +28,7 @@ as_root() {
 }
 
 debian() {
-  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 nftables util-linux e2fsprogs buildah) missing=() package
+  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 nftables util-linux e2fsprogs buildah curl) missing=() package
   for package in "${packages[@]}"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
@@ -73,11 +73,14 @@ s3_server() {
   done_with s3 "$version"
 }
 
-# Helm's own code, to render the chart; only when it is asked for, because the first build takes minutes.
-helm_chart() {
-  need go 'install Go 1.26 or newer'
-  (cd "$here/helm" && go build -o "$cache/bin/helmcheck" .)
-  "$cache/venv/bin/pip" install --quiet --disable-pip-version-check kubernetes-validate==1.37.0
+# Helm and an API server of Kubernetes, for the chart.
+kubernetes() {
+  need micromamba 'install it from conda-forge'
+  local packages=(kubernetes-helm=4.2 kubernetes-server=1.34 kubernetes-client=1.34 etcd=3.4)
+  fresh kubernetes "${packages[*]}" && return 0
+  rm -rf "$cache/kubernetes"
+  micromamba create --yes --quiet --prefix "$cache/kubernetes" --channel conda-forge "${packages[@]}"
+  done_with kubernetes "${packages[*]}"
 }
 
 java_clients() {
@@ -156,18 +159,17 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes) "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
-    helm) helm_chart ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus helm newest-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes newest-kafka)" >&2; return 2 ;;
   esac
 }
 
 steps=("$@")
-[ ${#steps[@]} -gt 0 ] || steps=(debian python javascript go s3 java native corpus)
+[ ${#steps[@]} -gt 0 ] || steps=(debian python javascript go s3 java native corpus kubernetes)
 
 declare -A pids=()
 failed=()

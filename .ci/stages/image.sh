@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
-# The real Dockerfile, built with buildah and run as a container would run it.
+# The real Dockerfile, built with Buildah and run as containers; then the Helm chart on a real API server, with that image as its pods.
 set -euo pipefail
-node compat/image.ts
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+node compat/image.ts "$work"
+node compat/chart.ts "$work"

@@ -19,7 +19,11 @@ export interface RunOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Names of volumes, by the paths in the container. */
   readonly volumes: Readonly<Record<string, string>>;
+  /** A network namespace; by default that of this process. */
+  readonly network?: string;
 }
+
+const TOOL: RunOptions = { name: 'tool', user: '4711:4711', volumes: {} };
 
 /** Mounts a read-only root with its volumes, then becomes the program as process 1. Arguments: root, name, user, mounts, --, command. */
 const ENTER = `set -e
@@ -29,7 +33,7 @@ mount -t proc proc "$root/proc"; mount --rbind /dev "$root/dev"
 while [ "$1" != -- ]; do mount --bind "$1" "$root$2"; shift 2; done; shift
 exec chroot --userspec="$user" "$root" "$@"`;
 
-/** The built image in `work`, run as a container engine does it. All containers share the network of this process. */
+/** The built image in `work`, run as a container engine does it. */
 export class Container {
   readonly lines: Record<string, unknown>[] = [];
   readonly #child: ChildProcess;
@@ -40,9 +44,9 @@ export class Container {
     return JSON.parse(readFileSync(join(work, 'image.json'), 'utf8')).Docker.config;
   }
 
-  constructor(work: string, options: RunOptions) {
-    const { Entrypoint, Cmd } = Container.config(work);
-    this.#child = spawn('unshare', argumentsOf(work, options, [...Entrypoint, ...Cmd]), {
+  constructor(work: string, options: RunOptions, args = Container.config(work).Cmd) {
+    const { Entrypoint } = Container.config(work);
+    this.#child = spawn('unshare', argumentsOf(work, options, [...Entrypoint, ...args]), {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     this.#exit = once(this.#child, 'close');
@@ -55,8 +59,7 @@ export class Container {
   }
 
   /** Runs a command in a container of its own, and returns its output. */
-  static run(work: string, command: readonly string[], input = ''): string {
-    const options = { name: 'tool', user: '4711:4711', volumes: {} };
+  static run(work: string, command: readonly string[], input = '', options = TOOL): string {
     return execFileSync('unshare', argumentsOf(work, options, command), { input, encoding: 'utf8', timeout: 60_000 });
   }
 
@@ -89,7 +92,7 @@ export class Container {
 
 function argumentsOf(
   work: string,
-  { name, user, environment = {}, volumes }: RunOptions,
+  { name, user, environment = {}, volumes, network }: RunOptions,
   command: readonly string[],
 ): string[] {
   const root = realpathSync(join(work, 'root'));
@@ -99,6 +102,7 @@ function argumentsOf(
     // A new volume has the rights of its folder in the image.
     if (mkdirSync(folder, { recursive: true }) !== undefined)
       execFileSync('chmod', [(statSync(root + path).mode & 0o7777).toString(8), folder]);
+    mkdirSync(root + path, { recursive: true });
     return [folder, path];
   });
   const variables = [...Env, ...Object.entries(environment).map(([variable, value]) => `${variable}=${value}`)];
@@ -106,6 +110,7 @@ function argumentsOf(
   const program = ['/usr/bin/env', '-i', '-C', WorkingDir, ...variables, ...command];
   return [
     ...namespaces,
+    ...(network === undefined ? [] : ['nsenter', `--net=/run/netns/${network}`]),
     'sh',
     '-c',
     ENTER,

@@ -13,14 +13,50 @@ image:
 settings:
   min.insync.replicas: 2
 
+# More variables for the nodes, as in a pod: for settings from secrets, such as the keys of an object store.
+env: []
+envFrom: []
+
+serviceAccount:
+  create: true
+  # Default: the name of the release.
+  name: ""
+  # For example the role for an object store: eks.amazonaws.com/role-arn.
+  annotations: {}
+
 security:
   # Clients encrypt and log in, nodes encrypt among each other, and ACLs decide what users may do.
   enabled: true
-  # A secret with the files of `chronik secure`: server.pem, authority.pem and admin.properties. The certificate has to be valid for
-  # *.RELEASE-nodes.NAMESPACE.svc and localhost. Default: the chart creates it at the first installation, and keeps it.
+  # A secret with the files of `chronik secure`: server.pem, authority.pem and admin.properties. Default: the chart creates it at the first
+  # installation, and keeps it. That needs access to the cluster, which helm template and Argo CD do not have.
   secret: ""
   # A secret with a password for each user, by name. Each installation and upgrade sets them.
   users: ""
+  # The certificate comes from cert-manager if issuerRef or secret is set.
+  certManager:
+    # The chart requests a certificate from this issuer: { name: internal, kind: ClusterIssuer }.
+    issuerRef: {}
+    # The secret with tls.crt, tls.key and ca.crt, if you request the certificate yourself.
+    secret: ""
+    # The whole subject of that certificate. Everyone who gets this name from the issuer counts as a node.
+    commonName: chronik-node
+    # A secret with the key `password`, for the user admin. The password must not contain quotes or backslashes.
+    adminSecret: ""
+
+# Spreads the nodes over zones and sets broker.rack, so that each partition has its replicas in different zones.
+zones:
+  enabled: false
+  label: topology.kubernetes.io/zone
+
+# For clients outside of Kubernetes. Each node gets a service.
+external:
+  # The host:port at which clients reach each node, in the order of the pods. With NodePort, the port is the node port.
+  addresses: []
+  type: LoadBalancer
+  # For each service; {host} stands for its host.
+  annotations: {}
+
+clusterDomain: cluster.local
 
 persistence:
   size: 100Gi

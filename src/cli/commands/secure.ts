@@ -21,6 +21,7 @@ A single server needs no preparation: chronik-server --secure secure standalone`
 interface SecureOptions extends GlobalOptions {
   readonly dir: string;
   readonly port: number;
+  readonly also?: readonly string[];
 }
 
 /** `chronik secure …` */
@@ -35,15 +36,16 @@ export function addSecureCommand(program: Command): void {
       wholeNumber(1, 65_535),
       9092,
     )
+    .option('--also <name...>', 'more names or addresses in each certificate, such as that of a load balancer')
     .addHelpText('after', HELP)
     .action((hosts: readonly string[], _: unknown, command: Command) => secure(hosts, command.optsWithGlobals()));
 }
 
-async function secure(hosts: readonly string[], { dir, port, output }: SecureOptions): Promise<void> {
+async function secure(hosts: readonly string[], { dir, port, also = [], output }: SecureOptions): Promise<void> {
   const folders = hosts.map((host) => join(dir, host));
   const known = folders.find((folder) => existsSync(folder));
   if (known !== undefined) throw new CommandError(`${known} is there already: delete it to create it again`);
-  for (const [index, host] of hosts.entries()) await secureNode(folders[index]!, dir, [host, 'localhost']);
+  for (const [index, host] of hosts.entries()) await secureNode(folders[index]!, dir, [host, 'localhost', ...also]);
   const bootstrap = hosts.map((host) => formatAddress(host, port)).join(',');
   for (const folder of [dir, ...folders]) await noteBootstrap(folder, bootstrap, false);
   const client = join(dir, 'admin.properties');

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { freePort } from '../../free-port.ts';
@@ -32,6 +34,11 @@ test('the folders for the nodes of a cluster are created once', async () => {
     );
     const again = await runInProcess(['secure', 'kafka-2', '--dir', dir], { environment });
     assert.deepEqual([again.code, /is there already: delete it/.test(again.stderr)], [1, true]);
-    assert.equal((await runInProcess(['secure', 'kafka-3', '--dir', dir], { environment })).code, 0);
+    assert.equal(
+      (await runInProcess(['secure', 'kafka-3', '--dir', dir, '--also', '*.nodes.svc'], { environment })).code,
+      0,
+    );
+    const certificate = new X509Certificate(readFileSync(join(dir, 'kafka-3', 'server.pem')));
+    assert.equal(certificate.checkHost('a.nodes.svc'), '*.nodes.svc');
   });
 });

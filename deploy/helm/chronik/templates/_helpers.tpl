@@ -23,8 +23,19 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end -}}
 
-{{- define "chronik.secret" -}}
-{{ .Values.security.secret | default (printf "%s-security" (include "chronik.name" .)) }}
+{{- define "chronik.bootstrap" -}}
+{{ include "chronik.name" . }}.{{ .Release.Namespace }}.svc:9092
+{{- end -}}
+
+{{- define "chronik.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "chronik.name" .) "default" .Values.serviceAccount.create) }}
+{{- end -}}
+
+{{- define "chronik.podIndex" -}}
+- name: POD_INDEX
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
 {{- end -}}
 
 {{/* Every node with its id, which is the number of its pod. */}}

@@ -18,6 +18,18 @@ spec:
       ports:
         - { port: 9092 }
         - { port: 11092 }
+        {{- range $loop := until (sub (int ($.Values.settings.cores | default 1)) 1 | int) }}
+        - { port: {{ add 12092 (mul 10 $loop) }} }
+        {{- end }}
+    {{- end }}
+    {{- if and .Values.security.enabled .Values.security.users }}
+    - from:
+        - podSelector:
+            matchLabels: { app.kubernetes.io/instance: {{ .Release.Name | quote }}, app.kubernetes.io/component: users }
+    {{- end }}
+    {{- if .Values.external.addresses }}
+    - ports:
+        - { port: 9094 }
     {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{- toYaml . | nindent 8 }}

@@ -23,6 +23,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      serviceAccountName: {{ include "chronik.serviceAccount" . }}
       automountServiceAccountToken: false
       # Kubernetes would add variables that look like settings.
       enableServiceLinks: false
@@ -38,13 +39,42 @@ spec:
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       topologySpreadConstraints:
-        {{- range $key := list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+        {{- range $key := list "kubernetes.io/hostname" .Values.zones.label | uniq }}
         - maxSkew: 1
           topologyKey: {{ $key }}
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: {{ and $.Values.zones.enabled (eq $key $.Values.zones.label) | ternary "DoNotSchedule" "ScheduleAnyway" }}
           labelSelector:
             matchLabels: {{- include "chronik.selector" $ | nindent 14 }}
         {{- end }}
+      {{- if or .Values.zones.enabled .Values.external.addresses }}
+      initContainers:
+        - name: prepare
+          image: {{ include "chronik.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [node, /etc/chronik/bin/prepare.mjs]
+          env:
+            {{- include "chronik.podIndex" . | nindent 12 }}
+            - name: EXTERNAL_ADDRESSES
+              value: {{ join "," .Values.external.addresses | quote }}
+            {{- if .Values.zones.enabled }}
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            - name: ZONE_LABEL
+              value: {{ .Values.zones.label | quote }}
+            - name: NODE_EXTRA_CA_CERTS
+              value: /api/ca.crt
+            {{- end }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext: {{- include "chronik.containerSecurity" . | nindent 12 }}
+          volumeMounts:
+            - { name: scripts, mountPath: /etc/chronik/bin }
+            - { name: pod, mountPath: /pod }
+            {{- if .Values.zones.enabled }}
+            - { name: api, mountPath: /api }
+            {{- end }}
+      {{- end }}
       containers:
         - name: chronik
           image: {{ include "chronik.image" . }}
@@ -55,30 +85,23 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: CHRONIK_NODE_ID
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
-            - name: CHRONIK_CLUSTER_ENABLED
-              value: "true"
-            - name: CHRONIK_CLUSTER_PEERS
-              value: {{ include "chronik.peers" . | quote }}
-            - name: CHRONIK_ADVERTISED_ADDR
-              value: $(POD_NAME).{{ include "chronik.nodes" . }}.{{ .Release.Namespace }}.svc
-            {{- if .Values.security.enabled }}
-            - name: CHRONIK_SECURE
-              value: /etc/chronik/secure
+            {{- include "chronik.podIndex" . | nindent 12 }}
+            {{- include "chronik.adminVariables" . | nindent 12 }}
+            {{- include "chronik.settings" . | trim | nindent 12 }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
-            # Large numbers would be written as 6e+08 otherwise.
-            {{- range $setting, $value := .Values.settings }}
-            - name: CHRONIK_{{ $setting | upper | replace "." "_" }}
-              value: {{ $value | toJson | trimAll "\"" | quote }}
-            {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - { name: kafka, containerPort: 9092 }
             - { name: raft, containerPort: 9093 }
             - { name: metrics, containerPort: 10092 }
             - { name: console, containerPort: 11092 }
+            {{- if .Values.external.addresses }}
+            - { name: external, containerPort: 9094 }
+            {{- end }}
           # Answers from early in the start on; recovery of a large log takes its time.
           livenessProbe:
             httpGet: { path: /health/live, port: metrics, scheme: {{ $scheme }} }
@@ -95,6 +118,8 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: temporary, mountPath: /tmp }
+            - { name: scripts, mountPath: /etc/chronik/bin }
+            - { name: pod, mountPath: /pod, readOnly: true }
             {{- if .Values.security.enabled }}
             - { name: secure, mountPath: /etc/chronik/secure, readOnly: true }
             {{- end }}
@@ -102,6 +127,18 @@ spec:
         # SQL queries write here what does not fit into memory.
         - name: temporary
           emptyDir: {}
+        - name: pod
+          emptyDir: {}
+        - name: scripts
+          configMap: { name: {{ $name }}-scripts, defaultMode: 0555 }
+        {{- if .Values.zones.enabled }}
+        # Only the init container has the token.
+        - name: api
+          projected:
+            sources:
+              - serviceAccountToken: { path: token }
+              - configMap: { name: kube-root-ca.crt }
+        {{- end }}
         {{- if .Values.security.enabled }}
         - name: secure
           secret:

@@ -32,19 +32,22 @@ spec:
           args:
             - |
               for file in /users/*; do
-                chronik --command-config /secure/admin.properties --bootstrap {{ include "chronik.name" . }}:9092 \
-                  user set "$(basename "$file")" --keep-jaas < "$file"
+                /etc/chronik/bin/admin user set "${file##*/}" --keep-jaas < "$file"
               done
+          env: {{- include "chronik.adminVariables" . | nindent 12 }}
           securityContext: {{- include "chronik.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: users, mountPath: /users, readOnly: true }
-            - { name: secure, mountPath: /secure, readOnly: true }
+            - { name: secure, mountPath: /etc/chronik/secure, readOnly: true }
+            - { name: scripts, mountPath: /etc/chronik/bin }
             - { name: temporary, mountPath: /tmp }
       volumes:
         - name: users
           secret: { secretName: {{ .Values.security.users }}, defaultMode: 0440 }
         - name: secure
           secret: { secretName: {{ include "chronik.secret" . }}, defaultMode: 0440 }
+        - name: scripts
+          configMap: { name: {{ include "chronik.name" . }}-scripts, defaultMode: 0555 }
         - name: temporary
           emptyDir: {}
 {{- end }}
