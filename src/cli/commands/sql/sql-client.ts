@@ -1,11 +1,7 @@
-import { formatAddress } from '../../../base/index.ts';
-import type { ConnectionSecurity, KafkaClient } from '../../../client/index.ts';
-import { askNode, httpPortOf } from '../../connection/node-http.ts';
+import type { ConnectionSecurity } from '../../../client/index.ts';
+import { askNode } from '../../connection/node-http.ts';
 import { CommandError, InterruptedError } from '../../failure.ts';
 import { terminal } from '../../output/terminal.ts';
-
-/** The first request starts the web process of a node, which takes long on a busy machine. */
-const START_MS_MAX = 30_000;
 
 export interface SqlColumn {
   readonly name: string;
@@ -36,33 +32,6 @@ export interface SqlRequest {
   readonly query: string;
   readonly limit?: number | undefined;
   readonly timeout_secs?: number | undefined;
-}
-
-/** Where the brokers have their console, which answers queries. Throws CommandError if none has one. */
-export async function sqlAddress(client: KafkaClient, { tls }: ConnectionSecurity = {}): Promise<string> {
-  const { brokers } = await client.metadata([]);
-  const reasons = new Set<string>();
-  for (const broker of brokers) {
-    const { port, protocols } = await httpPortOf(client, broker, 'search.port');
-    if (port <= 0) reasons.add(`node ${broker.nodeId} has no search.port`);
-    // The console follows one listener, which need not be that of this client.
-    for (const scheme of port <= 0 ? [] : tls === undefined ? ['http'] : ['https', 'http']) {
-      const url = `${scheme}://${formatAddress(broker.host, port)}`;
-      try {
-        await (
-          await askNode(`${url}/health`, tls === undefined ? {} : { tls }, {
-            signal: AbortSignal.timeout(START_MS_MAX),
-          })
-        ).body?.cancel();
-        return url;
-      } catch (error) {
-        reasons.add((error as Error).message);
-      }
-    }
-    if (protocols === undefined)
-      reasons.add('another port than the usual one needs --url, or DescribeConfigs on the cluster');
-  }
-  throw new CommandError(`SQL needs the console of a Chronik node: ${[...reasons].join('; ')}`);
 }
 
 /** Runs a query and returns the answer in a format of the server. Throws CommandError. */

@@ -3,11 +3,11 @@ import type { Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../../arguments.ts';
+import { consoleAddress } from '../../connection/node-http.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { terminal } from '../../output/terminal.ts';
 import { watch, watchable } from '../../output/watch.ts';
-import { sqlAddress } from './sql-client.ts';
 import { type SqlOptions, showQuery } from './sql-output.ts';
 
 export const SQL_OUTPUTS = ['table', 'json', 'csv', 'parquet'];
@@ -53,7 +53,7 @@ export function addSqlCommand(
       const text = await readQuery(query, options, input);
       const url =
         options.url?.replace(/\/$/, '') ??
-        (await withKafka(options as never, (client) => sqlAddress(client, options.security)));
+        (await withKafka(options as never, (client) => consoleAddress(client, options.security, 'SQL', '--url')));
       if (text === undefined) return (await import('./sql-prompt.ts')).promptQueries(url, options);
       return watch({ ...options, output: options.output === 'table' ? 'table' : 'json' }, () =>
         showQuery(url, text, options, output),
