@@ -45,6 +45,8 @@ export class Encoder {
     // Bytes that do not fit their schema are exported with its id.
     if (options.schemaId !== undefined && !usesSchema(format) && format !== 'binary')
       throw new EncodeError(`a schema does not go with the format ${format}`);
+    if (options.type !== undefined && !usesSchema(format))
+      throw new EncodeError(`the type ${options.type} needs a schema: name one, or the format schema`);
     switch (format) {
       case undefined:
       case 'text':

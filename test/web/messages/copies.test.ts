@@ -116,6 +116,7 @@ it('refuses fields that contradict each other or would be ignored', async () => 
     [{ value: 'a', valueBase64: 'Yg==' }, /differ/],
     [{ value, valueSchemaId: '1' }, /valueSchemaId must be a whole number/],
     [{ value, valueSchemaId: 1, valueFormat: 'json' }, /does not go with the format json/],
+    [{ value, valueType: 'Event' }, /the type Event needs a schema/],
     [{ value, valueSchemaId: 1, valueFormat: 'protobuf' }, /is for avro/],
     [{ value, valueSchemaId: 1, valueType: 'Order' }, /is Event, not Order/],
     [{ value, valueSchemaId: 1, ...header('__value_schema_id', hex('0000000004')) }, /names schema 4, not 1/],
