@@ -12,10 +12,17 @@ const GROWTH = 4;
 const SEARCHED_RECORDS = 1_000_000;
 const MISTYPED_RECORDS = 20_000;
 const NO_FIELD = /^(Could not find key|Cannot extract field)/;
+const TIME_AS_TEXT =
+  /^(No function matches .*\((TIMESTAMP|DATE)|invalid (timestamp|date) field format|(timestamp|date) field value out of range)/;
 
 /** Learns from the failures of a query's attempts. */
 export class Adaptation {
-  readonly concessions: Concessions = { hasAllColumns: false, hasAbsentFields: false, hasNoNanos: false };
+  readonly concessions: Concessions = {
+    hasAllColumns: false,
+    hasAbsentFields: false,
+    hasNoNanos: false,
+    hasTextTimes: false,
+  };
   /** How many records were searched for a missing field, if these were not all. */
   searchedRecords: number | undefined;
   readonly #parts: EngineParts;
@@ -46,6 +53,7 @@ export class Adaptation {
       for (const table of this.#guessed) table.isDecoded = true;
       return this.#guessed.length > 0;
     }
+    if (TIME_AS_TEXT.test(failure.message) && topics.length > 0 && this.#concede('hasTextTimes')) return true;
     if (failure.type !== 'Binder' || topics.length === 0) return false;
     const isMissing = failure.subtype === 'COLUMN_NOT_FOUND' || failure.message.includes('does not have a column');
     const isAbsent = NO_FIELD.test(failure.message);

@@ -179,13 +179,21 @@ export class PageBuilder {
       const { format, value, source } = decoded;
       try {
         if (format === 'binary' || format === 'null' || (format === 'empty' && part === 'value')) json.addNull(row);
-        else json.addText(row, type === undefined ? (source ?? toJson(value)) : exactJson(value, type));
+        else json.addText(row, wellFormed(type === undefined ? (source ?? toJson(value)) : exactJson(value, type)));
       } catch (error) {
         throw error instanceof MisfitError ? new NoDecimalError(this.#partition, draft.offsets[row]!) : error;
       }
     }
     return json.column();
   }
+}
+
+/** The engine refuses half of a surrogate pair, which programs write when they cut a text in an emoji. It becomes U+FFFD. */
+function wellFormed(json: string): string {
+  if (!json.includes('\\u')) return json;
+  return json.replace(/\\ud[89ab]..\\ud[c-f]..|\\(ud[89a-f]..)|\\\\/gi, (all, half) =>
+    half === undefined ? all : '\\ufffd',
+  );
 }
 
 function whyUndecoded({ format, value, reason }: Decoded): string | undefined {

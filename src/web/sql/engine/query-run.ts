@@ -13,7 +13,7 @@ import { type Lengthened, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
 import { Uses } from './uses.ts';
-import { timestampNames } from './view-columns.ts';
+import { ColumnChoice, timestampNames } from './view-columns.ts';
 import { findTopics, type NamedTopic, Views } from './views.ts';
 import { withTimesInUtc } from './zoned-times.ts';
 
@@ -89,17 +89,17 @@ export class QueryRun {
   async #settle(format: DuckRun['format'], target: RowTarget): Promise<Result | 'too large'> {
     for (let count = 1; ; count++) {
       this.#signal.throwIfAborted();
-      await this.#convertTimes();
-      const syntax = this.#syntax;
+      const uses = new Uses(this.#syntax.statement, this.#syntax.hasHiddenUses, format === 'parquet');
+      const { sql, parameters } = this.#withTimesInUtc(uses);
+      const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
+      const topics = syntax === this.#syntax ? this.#topics : await findTopics(syntax, this.#parts, this.#signal);
       const views = new Views(this.#parts, this.#ranges);
       try {
-        const uses = new Uses(syntax.statement, syntax.hasHiddenUses, format === 'parquet');
-        await views.create(this.#topics, syntax, uses, this.#adaptation.concessions);
-        const { sql, parameters } = this.#query;
+        await views.create(topics, syntax, uses, this.#adaptation.concessions);
         const run = { sql, parameters, format, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);
         if (outcome === 'too large' || !('type' in outcome)) return outcome;
-        const lengthened = 'outbox' in target ? undefined : withFullName(sql, syntax.statement, outcome);
+        const lengthened = 'outbox' in target ? undefined : withFullName(this.#query.sql, syntax.statement, outcome);
         if (lengthened !== undefined && count < ATTEMPTS_MAX) {
           this.#insertions.unshift(lengthened);
           await this.#rewrite(lengthened.sql);
@@ -113,18 +113,19 @@ export class QueryRun {
     }
   }
 
-  #parse(): Promise<Syntax> {
+  #parse(sql = this.#query.sql): Promise<Syntax> {
     return parseQuery(
       this.#parts.duck,
-      this.#query.sql.replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length)),
+      sql.replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length)),
     );
   }
 
-  async #convertTimes(): Promise<void> {
-    const names = new Set(['_timestamp', ...[...this.#topics.values()].flatMap(({ table }) => timestampNames(table))]);
-    const { sql, parameters } = withTimesInUtc(this.#query, this.#syntax.statement, names);
-    this.#query = { ...this.#query, parameters };
-    if (sql !== this.#query.sql) await this.#rewrite(sql);
+  /** The query for one attempt. Its own text stays, since a column of times may turn out to be text. */
+  #withTimesInUtc(uses: Uses): Pick<EngineQuery, 'sql' | 'parameters'> {
+    const names = [...this.#topics.values()].flatMap(({ table }) =>
+      timestampNames(new ColumnChoice(table, this.#syntax, uses, this.#adaptation.concessions)),
+    );
+    return withTimesInUtc(this.#query, this.#syntax.statement, new Set(['_timestamp', ...names]));
   }
 
   async #rewrite(sql: string): Promise<void> {

@@ -1,81 +1,160 @@
+import {
+  castTarget,
+  childrenOf,
+  constantText,
+  functionName,
+  isSubscript,
+  originOf,
+  originsIn,
+  sidesOf,
+} from './origins.ts';
 import { isFilled, type SyntaxNode, visit } from './syntax.ts';
 
-const JSON_FUNCTION = /^(->>|from_json\w*|json_(?!group_|object$|array$)\w+)$/;
+const JSON_FUNCTION = /^(->>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
   /^(!?~~[*~]?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
+/** They make a text of an object, but take a time or list as it is. */
+const PRINTING_FUNCTION =
+  /^(\|\||concat|concat_ws|string_agg|group_concat|listagg|md5|sha1|sha256|lower|upper|trim|strlen|strpos|instr|position)$/;
+/** They tell a field that is missing from one that is null. */
+const SHAPE_FUNCTION = /^json_(keys|exists|each|tree|type|contains|structure|pretty)$/;
+/** The texts that the engine can take for a time. */
+const TIME_TEXT = /^\s*(-?\d+[-/ ]\d+[-/ ]\d|-?infinity|epoch)/i;
+const EQUALITY = /^(COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)|OPERATOR_COALESCE)$/;
+
+type Use =
+  /** Not only a field of it is taken. */
+  | 'whole'
+  /** It is before a dot. */
+  | 'entered'
+  | 'computed'
+  | 'json'
+  | 'text'
+  | 'printed'
+  | 'shape'
+  /** It is compared with, or replaced by, a text that is no time. */
+  | 'beside text'
+  /** It has a subscript that is no constant. */
+  | 'looked up';
 
 /**
- * How a query uses names. They are only compared, not resolved, so a name in doubt counts as one whose values are computed with. All are in
- * small letters.
+ * How a query uses names. They are only compared, not resolved, so a name in doubt counts as one whose values are computed with. The uses of
+ * an alias count for its origin too. All are in small letters.
  */
 export class Uses {
-  /** Columns and fields that are used as a whole. */
-  readonly #whole = new Set<string>();
-  /** Those before a dot. */
-  readonly #entered = new Set<string>();
-  readonly #computed = new Set<string>();
-  readonly #asText = new Set<string>();
+  readonly #uses = new Map<string, Set<Use>>();
+  /** By name, the fields that are taken of it, as they are written. */
+  readonly #fields = new Map<string, Set<string>>();
+  readonly #originsOf: (name: string) => ReadonlySet<string>;
   /** Whole rows go into more than the result. */
   #computesRows: boolean;
-  /** The names with dots between them. */
-  readonly paths: (readonly string[])[] = [];
 
   /** `hasHiddenUses`: the query uses columns without a name or a star. `needsTypes`: the result keeps them, as Parquet does. */
   constructor(statement: SyntaxNode, hasHiddenUses: boolean, needsTypes: boolean) {
-    const passed = new Set(needsTypes ? [] : passedColumns(statement));
-    const arguments_ = new Map<unknown, 'json' | 'text'>();
+    const passed = new Set([...(needsTypes ? [] : [statement]), ...innerTables(statement)].flatMap(passedColumns));
     this.#computesRows = hasHiddenUses;
+    this.#originsOf = originsIn(statement);
     visit(statement, (node) => {
-      const name = String(node['function_name']).toLowerCase();
-      const first = (node['children'] as readonly SyntaxNode[] | undefined)?.[0];
-      if (JSON_FUNCTION.test(name)) arguments_.set(first, 'json');
-      else if (TEXT_FUNCTION.test(name)) arguments_.set(first, 'text');
-      else if (node.class === 'LAMBDA' && (node['expr'] as SyntaxNode).class === 'CONSTANT')
-        arguments_.set(node['lhs'], 'json');
+      for (const [argument, ...uses] of untypedArguments(node)) {
+        passed.add(argument);
+        this.#use(originOf(argument), ...uses);
+      }
+      const sides = EQUALITY.test(String(node.type)) ? sidesOf(node) : [];
+      if (sides.some((each) => !TIME_TEXT.test(constantText(each) ?? 'epoch')))
+        for (const each of sides) this.#use(originOf(each), 'beside text');
       // `name.upper()` and `using (name)`.
       const others = [node['schema'], node['catalog'], ...((node['using_columns'] ?? []) as readonly string[])];
-      for (const each of others) if (typeof each === 'string') this.#use(each.toLowerCase(), true);
-      if (node.class === 'STAR' && !passed.has(node)) this.#computesRows = true;
+      for (const each of others) if (typeof each === 'string') this.#use(each, 'whole', 'computed');
+      if (node.class === 'STAR') {
+        this.#computesRows ||= !passed.has(node);
+        this.#use(node['relation_name'] as string, 'whole', 'computed');
+      }
+      if (isSubscript(node)) {
+        const [value, subscript] = childrenOf(node);
+        const field = constantText(subscript);
+        if (field !== undefined) this.#take(originOf(value), field);
+        else if (subscript?.class !== 'CONSTANT') this.#use(originOf(value), 'looked up');
+        this.#use(field, 'whole', 'computed');
+      }
       if (node.type !== 'COLUMN_REF') return;
       const names = node['column_names'] as readonly string[];
-      if (names.length > 1) this.paths.push(names);
-      for (const each of names.slice(0, -1)) {
-        this.#entered.add(each.toLowerCase());
-        this.#computed.add(each.toLowerCase());
+      for (const [index, each] of names.slice(0, -1).entries()) {
+        this.#use(each, 'entered', 'computed');
+        this.#take(each, names[index + 1]!);
       }
-      const last = names.at(-1)!.toLowerCase();
-      if (arguments_.get(node) === 'text') this.#asText.add(last);
-      this.#use(last, !passed.has(node) && !arguments_.has(node));
+      this.#use(names.at(-1), 'whole');
+      if (!passed.has(node)) this.#use(names.at(-1), 'computed');
+    });
+    // The name of an inner query stands for its whole rows.
+    visit(statement, (node) => {
+      if (isInFrom(node) && this.has(String(node['alias']).toLowerCase(), 'whole')) this.#computesRows = true;
     });
   }
 
-  #use(name: string, isComputed: boolean): void {
-    this.#whole.add(name);
-    if (isComputed) this.#computed.add(name);
+  #use(name: string | undefined, ...uses: Use[]): void {
+    for (const each of name ? this.#originsOf(name.toLowerCase()) : [])
+      this.#uses.set(each, new Set([...(this.#uses.get(each) ?? []), ...uses]));
   }
 
-  /** The column only goes into the result, or to functions for JSON. */
-  isOnlyJson(name: string): boolean {
-    return !this.#computesRows && !this.#computed.has(name) && !this.#asText.has(name);
+  #take(name: string | undefined, field: string): void {
+    for (const each of name ? this.#originsOf(name.toLowerCase()) : [])
+      this.#fields.set(each, (this.#fields.get(each) ?? new Set<string>()).add(field));
   }
 
-  /** The column goes to functions for text, and at most into the result besides. */
-  isOnlyText(name: string): boolean {
-    return !this.#computesRows && !this.#computed.has(name) && this.#asText.has(name);
+  /** Whether the query makes one of these uses of the name. */
+  has(name: string, ...uses: Use[]): boolean {
+    return uses.some((each) => this.#uses.get(name)?.has(each));
   }
 
-  /** The query names the column or field for more than showing it. */
-  isComputed(name: string): boolean {
-    return this.#computed.has(name);
+  /** The column or field only goes into the result, or to functions for JSON and text. */
+  isUntyped(name: string): boolean {
+    return !this.#computesRows && !this.has(name, 'computed');
   }
 
   /** Only fields behind a dot are taken of it. */
   isOnlyEntered(name: string): boolean {
-    return this.#entered.has(name) && !this.#whole.has(name);
+    return this.has(name, 'entered') && !this.has(name, 'whole');
+  }
+
+  /** The fields that the query takes of it, or of its items. */
+  fieldsOf(name: string): Iterable<string> {
+    return this.#fields.get(name) ?? [];
   }
 }
 
-/** The columns and stars of the outermost list that nothing sorts, groups or compares. */
+/** The arguments of a node that it takes as JSON or text. */
+function untypedArguments(node: SyntaxNode): (readonly [SyntaxNode, ...Use[]])[] {
+  const name = functionName(node);
+  const children = childrenOf(node);
+  const first = children.slice(0, 1);
+  if (SHAPE_FUNCTION.test(name)) return first.map((each) => [each, 'json', 'shape']);
+  if (JSON_FUNCTION.test(name)) return first.map((each) => [each, 'json']);
+  if (TEXT_FUNCTION.test(name)) return first.map((each) => [each, 'text']);
+  if (PRINTING_FUNCTION.test(name)) return children.map((each) => [each, 'printed', 'shape']);
+  if (castTarget(node) === 'JSON') return [[node['child'] as SyntaxNode, 'json']];
+  if (castTarget(node) === 'VARCHAR') return [[node['child'] as SyntaxNode, 'json', 'shape']];
+  if (node.class === 'LAMBDA' && (node['expr'] as SyntaxNode).class === 'CONSTANT')
+    return [[node['lhs'] as SyntaxNode, 'json']];
+  return [];
+}
+
+function isInFrom(node: SyntaxNode): boolean {
+  return node.type === 'SUBQUERY' && node.class === undefined;
+}
+
+/** The queries in FROM and WITH whose columns keep their names. */
+function innerTables(statement: SyntaxNode): SyntaxNode[] {
+  const found: SyntaxNode[] = [];
+  visit(statement, (node) => {
+    const keepsNames = isInFrom(node) && !isFilled(node['column_name_alias']);
+    const isInWith = Array.isArray(node['aliases']) && !isFilled(node['aliases']);
+    const query = (keepsNames ? node['subquery'] : isInWith ? node['query'] : undefined) as SyntaxNode | undefined;
+    if (query != null) found.push(query['node'] as SyntaxNode);
+  });
+  return found;
+}
+
+/** The columns and stars of a list that nothing sorts, groups or compares. */
 function passedColumns(statement: SyntaxNode): SyntaxNode[] {
   if (statement.type !== 'SELECT_NODE' || statement['aggregate_handling'] !== 'STANDARD_HANDLING') return [];
   if ((statement['group_expressions'] as readonly unknown[]).length > 0) return [];

@@ -3,6 +3,7 @@ import {
   type FieldPath,
   type FieldType,
   hasDecimals,
+  isNested,
   JSON_TEXT,
   MIXED,
   NULL,
@@ -23,6 +24,8 @@ export interface Concessions {
   hasAbsentFields: boolean;
   /** The engine can't compare nanoseconds with a time that has a zone, such as `now()`. */
   hasNoNanos: boolean;
+  /** A time that is used both as a time and as text is text. */
+  hasTextTimes: boolean;
 }
 
 const LIST_OF_JSON: FieldType = { kind: 'list', item: MIXED };
@@ -52,7 +55,7 @@ export class ColumnChoice implements ViewColumns {
     this.names = table.columnNames();
     for (const [field, name] of this.names) {
       if (hasStar || concessions.hasAllColumns || words.has(name.toLowerCase()))
-        this.fields.set(field, this.#column(name, table.fields.get(field)!));
+        this.fields.set(field, this.#used([name], table.fields.get(field)!));
     }
     if (words.has(DECODED_KEY) || (hasStar && table.hasEncodedKeys))
       this.decodedKey = this.#used([DECODED_KEY], table.key);
@@ -68,20 +71,31 @@ export class ColumnChoice implements ViewColumns {
       );
   }
 
-  #column(name: string, type: FieldType): FieldType {
-    const lower = name.toLowerCase();
-    if (this.#uses.isOnlyText(lower) && (type.kind === 'timestamp' || type.kind === 'date')) return TEXT;
-    // JSON shows a value as it was written, without nulls for the fields of other records.
-    if (this.#uses.isOnlyJson(lower) && !hasDecimals(type)) {
-      if (type.kind === 'list') return LIST_OF_JSON;
-      if (type.kind === 'struct' || type.kind === 'map' || type.kind === 'json') return JSON_TEXT;
+  /** The type for a column or field that the query takes as it was written; undefined if it needs its own. */
+  #asWritten(path: FieldPath, name: string, type: FieldType, isInWhole: boolean): FieldType | undefined {
+    const uses = this.#uses;
+    if (type.kind === 'timestamp' || type.kind === 'date') {
+      if (uses.isUntyped(name) && uses.has(name, 'text')) return TEXT;
+      if (!this.#concessions.hasTextTimes || !uses.has(name, 'text', 'beside text')) return undefined;
+      this.warnings.add(`${pathText(path)} in ${this.#topic} is used as text, so its times are also compared as text`);
+      return TEXT;
     }
-    return this.#used([name], type);
+    if (!isNested(type) || path.at(-1) === null || hasDecimals(type)) return undefined;
+    // A struct takes only constant names.
+    if (type.kind === 'struct' && uses.has(name, 'looked up')) return this.#scalar(path, name, JSON_TEXT);
+    // A field without a use of its own is computed with when its object is.
+    const hasOwnUse = path.length === 1 || !isInWhole || uses.has(name, 'json', 'text', 'printed');
+    if (!hasOwnUse || !uses.isUntyped(name)) return undefined;
+    // JSON shows a value as it was written, without nulls for the fields of other records.
+    if (type.kind !== 'list') return JSON_TEXT;
+    return uses.has(name, 'text', 'printed') ? undefined : LIST_OF_JSON;
   }
 
   #used(path: FieldPath, type: FieldType, isInWhole = this.#syntax.hasStar): FieldType {
     const name = path.findLast((each) => each !== null)!.toLowerCase();
     const isWhole = isInWhole || !this.#uses.isOnlyEntered(name);
+    const written = this.#asWritten(path, name, type, isInWhole);
+    if (written !== undefined) return written;
     if ('item' in type) return { kind: type.kind, item: this.#used([...path, null], type.item, true) };
     const absent = this.#absentFields(name, type);
     if (type.kind !== 'struct' && absent.length === 0) return this.#scalar(path, name, type);
@@ -91,9 +105,15 @@ export class ColumnChoice implements ViewColumns {
     const isPart = !isWhole && [...names].every(([field, its]) => field === its);
     const fields = new Map<string, FieldType>();
     for (const [field, its] of names) {
-      if (!isPart || this.#syntax.words.has(its.toLowerCase()))
-        fields.set(field, this.#used([...path, its], known.get(field)!, !isPart));
+      if (isPart && !this.#syntax.words.has(its.toLowerCase())) continue;
+      const own = known.get(field)!;
+      const isOnlyInJson = this.#uses.has(name, 'json') && !this.#uses.has(its.toLowerCase(), 'whole', 'entered');
+      fields.set(field, isOnlyInJson && changesInJson(own) ? JSON_TEXT : this.#used([...path, its], own, !isPart));
     }
+    if (this.#uses.has(name, 'shape'))
+      this.warnings.add(
+        `${pathText(path)} in ${this.#topic} is a STRUCT here, with another text than its JSON and NULL for missing fields; ${DECODED_VALUE} has it as it was written`,
+      );
     for (const field of absent) {
       fields.set(field, this.#used([...path, field], NULL, true));
       this.warnings.add(`no record of ${this.#topic} that was read has ${pathText([...path, field])}, so it is NULL`);
@@ -114,9 +134,7 @@ export class ColumnChoice implements ViewColumns {
     if (!this.#concessions.hasAbsentFields || (type.kind !== 'struct' && type.kind !== 'null')) return [];
     const known = type.kind === 'struct' ? [...sqlNames(type.fields.keys()).values()] : [];
     const found = new Map<string, string>();
-    for (const names of this.#uses.paths)
-      for (const [index, each] of names.slice(1).entries())
-        if (names[index]!.toLowerCase() === name && each.toLowerCase() !== name) found.set(each.toLowerCase(), each);
+    for (const each of this.#uses.fieldsOf(name)) if (each.toLowerCase() !== name) found.set(each.toLowerCase(), each);
     for (const each of known) found.delete(each.toLowerCase());
     return [...found.values()];
   }
@@ -127,9 +145,9 @@ export class ColumnChoice implements ViewColumns {
     if (type.kind === 'null' && isNamed) this.hasUnknownTypes = true;
     if (type.kind === 'double' && type.isRounded === true)
       warn('has numbers of more than 38 digits, which are rounded');
-    if (this.#uses.isComputed(name) && type.kind === 'text' && type.isMixed === true)
+    if (this.#uses.has(name, 'computed') && type.kind === 'text' && type.isMixed === true)
       warn('has values of several types, so they are compared as text; try_cast gives those of one type');
-    if (this.#uses.isComputed(name) && type.kind === 'json')
+    if (this.#uses.has(name, 'computed') && type.kind === 'json')
       warn('is JSON, whose values are compared as text; a cast gives them a type');
     if (type.kind !== 'timestamp' || !type.hasNanos || !(type.isFar || this.#concessions.hasNoNanos)) return type;
     warn('has nanoseconds, but microseconds are used here');
@@ -137,13 +155,20 @@ export class ColumnChoice implements ViewColumns {
   }
 }
 
+/** The engine would write such a value in JSON otherwise than it was written. */
+function changesInJson(type: FieldType): boolean {
+  return (type.kind === 'timestamp' || type.kind === 'double' || isNested(type)) && !hasDecimals(type);
+}
+
 function pathText(path: FieldPath): string {
   return path.map((name, index) => (name === null ? '[]' : index === 0 ? name : `.${name}`)).join('');
 }
 
-/** The names, in small letters, of all columns and fields that are timestamps. */
-export function timestampNames({ fields }: TopicTable): string[] {
-  return [...partsOf({ kind: 'struct', fields })].flatMap(([path, { kind }]) =>
-    kind === 'timestamp' ? (path.at(-1)?.toLowerCase() ?? []) : [],
+/** The names, in small letters, of all columns and fields that a query has as timestamps. */
+export function timestampNames({ fields, names, decodedKey = NULL, decodedValue = NULL }: ViewColumns): string[] {
+  const columns = new Map([...fields].map(([field, type]) => [names.get(field)!, type]));
+  columns.set(DECODED_KEY, decodedKey).set(DECODED_VALUE, decodedValue);
+  return [...partsOf({ kind: 'struct', fields: columns })].flatMap(([path, { kind }]) =>
+    kind === 'timestamp' ? path.findLast((each) => each !== null)!.toLowerCase() : [],
   );
 }

@@ -1,7 +1,15 @@
 import type { Parameter, Parameters } from '../messages.ts';
 import { parseTime } from '../types/times.ts';
 import { positionIn } from './failures.ts';
+import { aliasesOf, castTarget, childrenOf, functionName, originOf, sidesOf } from './origins.ts';
 import { type SyntaxNode, visit } from './syntax.ts';
+
+const COMPARING = /^(greatest|least|nullif|date_?diff|date_?sub|age|list_contains)$/;
+/** Their result is a timestamp if their first argument is one. */
+const KEEPING_FIRST =
+  /^(arg_?(min|max)|(min|max)(_by)?|first|last|(any|first|last|nth)_value|lag|lead|median|mode|quantile\w*|list_(min|max))$/;
+/** The same for any of their arguments. */
+const KEEPING_ANY = /^(date_?trunc|time_bucket|date_add|greatest|least|nullif|[+-])$/;
 
 interface Statement {
   readonly sql: string;
@@ -10,19 +18,22 @@ interface Statement {
 
 /**
  * The engine drops the offset of a text such as '2026-03-10T18:30:00+01:00' when it compares that with a timestamp. So texts and parameters
- * that are compared with one of `timestamps` are given in UTC. Everything keeps its position in the query.
+ * that are compared with one of `timestamps`, or with a time computed from it, are given in UTC. Everything keeps its position in the query.
  */
 export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestamps: ReadonlySet<string>): Statement {
   let { sql } = query;
   const parameters = structuredClone(query.parameters) as Record<string, Parameter>;
+  const names = new Set(timestamps);
+  const aliases = aliasesOf(statement);
+  // An alias may stand for another one.
+  for (let size = -1; size < names.size; ) {
+    size = names.size;
+    for (const [name, node] of aliases) if (isTimestamp(node, names)) names.add(name);
+  }
   visit(statement, (node) => {
-    if (!String(node.type).startsWith('COMPARE_')) return;
-    const sides = ['left', 'right', 'input', 'lower', 'upper', 'children'].flatMap(
-      (name) => (node[name] ?? []) as SyntaxNode[],
-    );
-    const isTimestamp = (side: SyntaxNode): boolean =>
-      side.type === 'COLUMN_REF' && timestamps.has((side['column_names'] as string[]).at(-1)!.toLowerCase());
-    for (const side of sides.some(isTimestamp) ? sides : []) {
+    const isComparison = /^(COMPARE_|OPERATOR_COALESCE)/.test(String(node.type)) || COMPARING.test(functionName(node));
+    const sides = isComparison ? sidesOf(node) : [];
+    for (const side of sides.some((each) => isTimestamp(each, names)) ? sides : []) {
       if (side.class === 'PARAMETER') {
         const name = String(side['identifier']);
         const key = Array.isArray(parameters) ? Number(name) - 1 : name;
@@ -37,6 +48,19 @@ export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestam
     }
   });
   return { sql, parameters };
+}
+
+function isTimestamp(node: SyntaxNode, names: ReadonlySet<string>): boolean {
+  const isOneOf = (nodes: readonly unknown[]): boolean => nodes.some((each) => isTimestamp(each as SyntaxNode, names));
+  const origin = originOf(node);
+  if (origin !== undefined) return names.has(origin);
+  if (node.class === 'CAST') return /^TIMESTAMP(_\w+)?$/.test(castTarget(node)!);
+  if (node.class === 'CASE')
+    return isOneOf([node['else_expr'], ...(node['case_checks'] as SyntaxNode[]).map((each) => each['then_expr'])]);
+  if (node.class === 'SUBQUERY')
+    return isOneOf((((node['subquery'] as SyntaxNode)['node'] as SyntaxNode)['select_list'] ?? []) as SyntaxNode[]);
+  if (KEEPING_FIRST.test(functionName(node))) return isOneOf(childrenOf(node).slice(0, 1));
+  return (node.type === 'OPERATOR_COALESCE' || KEEPING_ANY.test(functionName(node))) && isOneOf(childrenOf(node));
 }
 
 /** Undefined for all but times with an offset. */

@@ -1,0 +1,77 @@
+// Follows expressions and aliases back to the column or field that their value comes from. All names are in small letters.
+import { type SyntaxNode, visit } from './syntax.ts';
+
+/** Their result is their first argument, or an item of it. */
+const PASSING_FUNCTION = /^(unnest|list_extract|list_filter|to_json|map_values)$/;
+
+export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
+  return (node['children'] ?? []) as readonly SyntaxNode[];
+}
+
+/** The operands of a comparison, or the arguments of a function. */
+export function sidesOf(node: SyntaxNode): SyntaxNode[] {
+  return ['left', 'right', 'input', 'lower', 'upper', 'children'].flatMap((name) => (node[name] ?? []) as SyntaxNode[]);
+}
+
+export function functionName(node: SyntaxNode): string {
+  return String(node['function_name'] ?? '').toLowerCase();
+}
+
+export function constantText(node: SyntaxNode | undefined): string | undefined {
+  const value = node?.class === 'CONSTANT' ? (node['value'] as SyntaxNode)['value'] : undefined;
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** The name of the type that a node casts to, in capitals. */
+export function castTarget(node: SyntaxNode): string | undefined {
+  if (node.class !== 'CAST') return undefined;
+  const { id, type_info } = node['cast_type'] as { readonly id: string; readonly type_info?: { name?: string } };
+  return (id === 'UNBOUND' ? type_info?.name : id)?.toUpperCase();
+}
+
+/** `value['name']`, `value[1]` and `(value).name`. */
+export function isSubscript({ type }: SyntaxNode): boolean {
+  return type === 'ARRAY_EXTRACT' || type === 'STRUCT_EXTRACT';
+}
+
+/** The column or field that an expression is, or is an item of. */
+export function originOf(node: SyntaxNode | undefined): string | undefined {
+  if (node === undefined) return undefined;
+  if (node.type === 'COLUMN_REF') return (node['column_names'] as readonly string[]).at(-1)!.toLowerCase();
+  if (castTarget(node) === 'JSON') return originOf(node['child'] as SyntaxNode);
+  const [first, second] = childrenOf(node);
+  if (isSubscript(node)) return constantText(second)?.toLowerCase() ?? originOf(first);
+  return PASSING_FUNCTION.test(functionName(node)) ? originOf(first) : undefined;
+}
+
+/** The names that a query gives, each with its expression. That of a lambda's parameter is the list. */
+export function aliasesOf(statement: SyntaxNode): (readonly [string, SyntaxNode])[] {
+  const aliases: (readonly [string, SyntaxNode])[] = [];
+  const add = (name: string | undefined, node: SyntaxNode | undefined): void => {
+    if (name && node !== undefined) aliases.push([name.toLowerCase(), node]);
+  };
+  const addColumns = (names: unknown, query: unknown): void => {
+    const columns = ((query as SyntaxNode)['node'] as SyntaxNode)['select_list'] as readonly SyntaxNode[] | undefined;
+    for (const [index, name] of (names as readonly string[]).entries()) add(name, columns?.[index]);
+  };
+  visit(statement, (node) => {
+    if (node.class !== undefined) add(node['alias'] as string, node);
+    else if (node.type === 'TABLE_FUNCTION')
+      add((node['column_name_alias'] as readonly string[])[0], node['function'] as SyntaxNode);
+    else if (node.type === 'SUBQUERY') addColumns(node['column_name_alias'], node['subquery']);
+    else if (Array.isArray(node['aliases']) && node['query'] != null) addColumns(node['aliases'], node['query']);
+    const [list, lambda] = childrenOf(node);
+    if (lambda?.class === 'LAMBDA') add(originOf(lambda['lhs'] as SyntaxNode), list);
+  });
+  return aliases;
+}
+
+/** Gives a name and all those that it is an alias of. */
+export function originsIn(statement: SyntaxNode): (name: string) => ReadonlySet<string> {
+  const byName = Map.groupBy(aliasesOf(statement), ([name]) => name);
+  return (name) => {
+    const found = new Set([name]);
+    for (const each of found) for (const [, node] of byName.get(each) ?? []) found.add(originOf(node) ?? each);
+    return found;
+  };
+}
