@@ -65,7 +65,7 @@ describe('changes of the cluster', () => {
     assert.equal(stdout, '');
     const lines = stderr.trim().split('\n');
     assert.deepEqual(lines.slice(0, 4), ['remove: 0 of 3', 'remove: 1 of 3', 'remove: 2 of 3', 'remove: 3 of 3']);
-    assert.match(lines[4]!, /node 3 is removed: stop its process/);
+    assert.match(lines[4]!, /node 3 is removed and exits by itself: disable its service/);
     assert.deepEqual(JSON.parse((await chronik('add-node 4 --output json')).stdout), { nodeId: 4, added: true });
     assert.deepEqual(cluster.asked.slice(-2), [
       ['remove', 3],

@@ -32,7 +32,7 @@ export async function removeNode(nodeId: number, options: ClusterOptions & { can
     report(options.output, { nodeId, canceled: true }, `node ${nodeId} stays in the cluster`);
     return;
   }
-  const text = `node ${nodeId} is removed: stop its process; its data folder is of no more use`;
+  const text = `node ${nodeId} is removed and exits by itself: disable its service; its data folder is no longer needed`;
   await follow(options, { nodeId, removed: true }, text, async function* (client, signal) {
     // A node that has left hears no more of the cluster, not even that it is removed: others tell it better.
     const { members } = await client.status();
