@@ -1,10 +1,10 @@
-import type { SchemaSource } from '../api/index.ts';
+import type { SchemaSource, StoredSchema } from '../api/index.ts';
 import { DecodeError } from './byte-reader.ts';
 import { bytesOf, EncodeError, mismatch, ROOT, utf8Of } from './byte-writer.ts';
 import { toJson } from './json.ts';
 import { isNumberFormat, writeNumber } from './kafka-numbers.ts';
 import type { SchemaCodec } from './schema-codec.ts';
-import { SchemaCodecs } from './schema-codecs.ts';
+import { SchemaCodecs, schemaFingerprint } from './schema-codecs.ts';
 import { markInHeader } from './schema-mark.ts';
 import { writeCbor, writeMessagePack } from './schemaless-write.ts';
 import { FORMATS } from './types.ts';
@@ -32,6 +32,8 @@ export function usesSchema(format: EncodeOptions['format']): boolean {
 export class Encoder {
   readonly #schemas: SchemaSource;
   readonly #codecs: SchemaCodecs;
+  /** Newest schemas of subjects whose id means the same schema in the topic. */
+  readonly #checked = new WeakSet<StoredSchema>();
 
   constructor(schemas: SchemaSource, topic?: string) {
     this.#schemas = schemas;
@@ -95,9 +97,19 @@ export class Encoder {
   }
 
   async #latest(subject: string | undefined): Promise<number> {
-    const id = subject === undefined ? undefined : (await this.#schemas.latest?.(subject))?.id;
-    if (id !== undefined) return id;
-    throw new EncodeError(subject === undefined ? 'there is no schema' : `the registry has no subject ${subject}`);
+    if (subject === undefined) throw new EncodeError('there is no schema');
+    const schema = await this.#schemas.latest?.(subject);
+    if (schema === undefined) throw new EncodeError(`the registry has no subject ${subject}`);
+    if (this.#checked.has(schema)) return schema.id;
+    // What is known may be from before the subject was registered.
+    this.#codecs.expire();
+    const found = await this.#codecs.find(schema.id);
+    if (!('reason' in found) && found.fingerprint !== schemaFingerprint(schema))
+      throw new EncodeError(
+        `the id ${schema.id} of ${subject} means a schema of another context in this topic: register the schema under a subject of the topic`,
+      );
+    this.#checked.add(schema);
+    return schema.id;
   }
 
   async #codec(key: number | string): Promise<SchemaCodec> {

@@ -34,6 +34,10 @@ test('records are decoded and encoded in the context of their topic', async () =
     .encoder.encode({ minutes: 7 }, { format: 'schema', subject: 'visits-value' });
   const decoded = async (topic: string) => JSON.stringify((await sides.forTopic(topic).decoder.decode(bytes)).value);
   assert.deepEqual([await decoded('visits'), await decoded('refunds')], ['{"minutes":7}', '{"cents":7}']);
+  await assert.rejects(
+    sides.forTopic('refunds').encoder.encode({ cents: 7 }, { format: 'schema', subject: 'visits-value' }),
+    /means a schema of another context/,
+  );
 });
 
 test('decoders get no schema for an id that several named contexts have', async () => {
