@@ -36,6 +36,10 @@ async function fails(line: string, input: string, code: number, reason: RegExp):
 }
 
 test('schemas are checked, registered, listed, shown and deleted', async () => {
+  assert.match(
+    (await chronik('schema check a/b', order())).stderr,
+    /there is no subject a\/b, so nothing was compared/,
+  );
   await output('schema check a/b', order());
   assert.deepEqual(JSON.parse(await output('schema register a/b --json', order())), {
     subject: 'a/b',

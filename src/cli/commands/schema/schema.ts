@@ -152,7 +152,8 @@ async function check(subject: string, file: string, input: Readable, options: Op
   const json = await readSchemaFile(file, input, options);
   const version = options.schemaVersion === undefined ? '' : `/${options.schemaVersion}`;
   const query = `?verbose=true${options.normalize === true ? '&normalize=true' : ''}`;
-  const { is_compatible: compatible, messages = [] } = await new Registry(options).ask<{
+  const registry = new Registry(options);
+  const { is_compatible: compatible, messages = [] } = await registry.ask<{
     readonly is_compatible: boolean;
     readonly messages?: readonly string[];
   }>(`/compatibility${subjectPath(subject)}/versions${version}${query}`, { json });
@@ -160,7 +161,10 @@ async function check(subject: string, file: string, input: Readable, options: Op
   // The last messages repeat the old schema and the settings.
   const reasons = messages.filter((each) => !/^\{(oldSchema|validateFields|compatibility):/.test(each));
   if (!compatible) throw new CommandError([`the schema is not compatible with ${subject}`, ...reasons].join('\n  '));
-  if (options.output === 'table') note(`the schema is compatible with ${subject}`);
+  // Everything is compatible with a subject whose name is mistyped.
+  if ((await registry.find(`${subjectPath(subject)}/versions`)) === undefined)
+    note(`there is no subject ${subject}, so nothing was compared: the schema would be its first version`);
+  else if (options.output === 'table') note(`the schema is compatible with ${subject}`);
 }
 
 async function remove(subject: string, options: Options): Promise<void> {
