@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { deleteTopics } from '../../../src/client/index.ts';
 import { TestSql } from './support/sql.ts';
 
 const AT = '2026-03-10T18:30:00+01:00';
@@ -8,7 +9,7 @@ const BOB = '{"name":"Bob","age":9,"home":{"zip":"1"}}';
 
 let sql: TestSql;
 before(async () => {
-  sql = await TestSql.start(['orders', 'late', 'cut']);
+  sql = await TestSql.start(['orders', 'late', 'cut', 'prices', 'again']);
   await sql.send('orders', [
     `{"id":1,"buyer":${ANN},"placed":"${AT}","times":["${AT}"],"items":[{"price":2,"due":"${AT}"},{"price":1.5}],"none":[]}`,
     `{"id":2,"buyer":${BOB},"placed":"2026-03-10T18:30:00Z"}`,
@@ -92,4 +93,23 @@ test('a time in a condition stays as it was written when its column turns out to
 test('a text that was cut in an emoji does not fail the queries of its topic', async () => {
   await sql.send('cut', [String.raw`{"n":1,"text":"a\ud83d"}`, String.raw`{"n":2,"text":"\ud83d\ude00\\ud83d\uDE00"}`]);
   await check('select n, text from cut order by n', [1, 'a\ufffd', 2, '😀\\ud83d\ufffd']);
+});
+
+test('decimals are numbers in the JSON of a value or of an object', async () => {
+  const amount = { type: 'bytes', logicalType: 'decimal', precision: 6, scale: 2 };
+  const price = { type: 'record', name: 'Price', fields: [{ name: 'amount', type: amount }] };
+  const schema = JSON.stringify({ type: 'record', name: 'Offer', fields: [{ name: 'price', type: price }] });
+  await sql.send('prices', [Buffer.concat([await sql.register('prices-value', { schema }), Buffer.of(2, 125)])]);
+  await check('select _decoded_value from prices', [{ price: { amount: 1.25 } }]);
+  await check("select price::varchar from prices where price like '%1.25%'", ['{"amount":1.25}']);
+  await check("select typeof(price.amount), _decoded_value->>'$.price.amount' from prices", ['DECIMAL(6,2)', '1.25']);
+});
+
+test('a topic that was just created again has none of the old columns and types', async () => {
+  await sql.send('again', [{ id: 'a', old: true }]);
+  await check('select id from again', ['a']);
+  await deleteTopics(sql.web.services.kafka, ['again']);
+  await sql.createTopic('again');
+  await sql.send('again', [{ id: 9 }, { id: 10 }]);
+  await check('select max(id) from again', [10]);
 });

@@ -57,11 +57,15 @@ export class Catalog {
     return this.#topics.map(({ name }) => name);
   }
 
-  /** Asks for the topics again unless it knows all of these, which may be new. */
+  /** Asks for the topics again unless it knows all of these, which may be new, or deleted and created again. */
   async expect(names: readonly string[]): Promise<void> {
-    const known = new Set(this.#topics.map(({ name }) => name));
-    if (!names.every((name) => known.has(name))) this.#askedMs = Number.NEGATIVE_INFINITY;
-    if (names.length > 0) await this.topicNames();
+    if (names.length === 0) return;
+    const ids = new Map(this.#topics.map(({ name, id }) => [name, id]));
+    const isKnown =
+      names.every((name) => ids.has(name)) &&
+      (await this.#kafka.metadata(names)).topics.every(({ name, topicId }) => ids.get(name ?? '') === topicId);
+    if (!isKnown) this.#askedMs = Number.NEGATIVE_INFINITY;
+    await this.topicNames();
   }
 
   /**

@@ -101,7 +101,7 @@ function adviceFor(message: string, rest: readonly string[]): string | undefined
   if (message.startsWith('Malformed JSON'))
     return "a text is taken for JSON here: ->> gives the text of a JSON value, as in item->>'name' = 'cup'";
   if (/^No function matches .*'[^(]+\(STRUCT/.test(message))
-    return "an object is a STRUCT if the query takes fields of it with a dot; _decoded_value->>'name' is its text";
+    return "an object is a STRUCT if the query takes fields of it with a dot, or if it has long decimals; _decoded_value->>'name' is its text";
   if (message.startsWith('No function matches')) return 'a cast may help, as in total::double or note::varchar';
   const text = rest.join('\n').trim();
   return text === '' ? undefined : text;

@@ -28,6 +28,7 @@ export interface Concessions {
   hasTextTimes: boolean;
 }
 
+const DOUBLE_EXACT_DIGITS = 15;
 const LIST_OF_JSON: FieldType = { kind: 'list', item: MIXED };
 
 /** Chooses the columns of a topic for one query, and their types. */
@@ -80,7 +81,10 @@ export class ColumnChoice implements ViewColumns {
       this.warnings.add(`${pathText(path)} in ${this.#topic} is used as text, so its times are also compared as text`);
       return TEXT;
     }
-    if (!isNested(type) || path.at(-1) === null || hasDecimals(type)) return undefined;
+    if (!isNested(type) || path.at(-1) === null) return undefined;
+    // The engine reads the numbers in JSON as doubles.
+    if (hasDecimals(type, uses.has(name, 'text', 'shape', 'looked up') ? DOUBLE_EXACT_DIGITS : undefined))
+      return undefined;
     // A struct takes only constant names.
     if (type.kind === 'struct' && uses.has(name, 'looked up')) return this.#scalar(path, name, JSON_TEXT);
     // A field without a use of its own is computed with when its object is.

@@ -1,12 +1,12 @@
 import type { ScanRange } from '../../scan/index.ts';
 import type { ScanTable } from '../duck/types.ts';
 import { queryError } from '../sql-error.ts';
-import { type FieldType, hasDecimals } from '../types/field-type.ts';
+import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
 import { type Bounds, boundsOf, NO_BOUNDS } from './bounds.ts';
 import type { FeedSource } from './feeds.ts';
 import type { EngineParts } from './parts.ts';
 import type { Syntax, TableReference } from './syntax.ts';
-import type { TopicTable } from './topic-table.ts';
+import { DECODED_VALUE, type TopicTable } from './topic-table.ts';
 import { topicView } from './topic-view.ts';
 import { type Check, identifier, TypedValues } from './typed-values.ts';
 import type { Uses } from './uses.ts';
@@ -83,9 +83,14 @@ export class Views {
       this.#ranges.set(key, ranges);
       const id = this.byId.size + 1;
       const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
-      const exact = { key: exactType(table.key), value: exactType(value) };
-      table.isDecoded ||= exact.value !== undefined;
+      table.isDecoded ||= hasDecimals(value);
       const columns = new ColumnChoice(table, syntax, uses, concessions);
+      // Exact decimals are strings in the JSON that the engine reads, so only those that it would compute with are made so.
+      const isShownOnly = table.fields.size > 0 && !uses.has(DECODED_VALUE, 'json', 'computed');
+      const exact = {
+        key: exactType(columns.decodedKey ?? NULL),
+        value: exactType(isShownOnly ? { kind: 'struct', fields: columns.fields } : valueWith(value, columns)),
+      };
       const typed = new TypedValues(id);
       const { schema, name } = references[0]!;
       if (schema !== '') statements.push(`create schema if not exists ${identifier(schema)}`);
@@ -114,6 +119,12 @@ export class Views {
   async drop(): Promise<void> {
     for (const name of this.#names) await this.#parts.duck.ask(`drop view if exists ${name}`);
   }
+}
+
+/** The type of whole values, with the types that the query has chosen for them or their fields. */
+function valueWith(value: FieldType, { fields, decodedValue = NULL }: ColumnChoice): FieldType {
+  if (value.kind !== 'struct' || hasDecimals(decodedValue)) return decodedValue;
+  return { kind: 'struct', fields: new Map([...value.fields, ...fields]) };
 }
 
 function exactType(type: FieldType): FieldType | undefined {

@@ -130,8 +130,9 @@ export function* partsOf(type: FieldType, path: FieldPath = []): Generator<reado
   else if (type.kind === 'struct') for (const [name, each] of type.fields) yield* partsOf(each, [...path, name]);
 }
 
-export function hasDecimals(type: FieldType): boolean {
-  return [...partsOf(type)].some(([, { kind }]) => kind === 'decimal');
+/** `beyondDigits`: only those with more digits count. */
+export function hasDecimals(type: FieldType, beyondDigits = -1): boolean {
+  return [...partsOf(type)].some(([, each]) => each.kind === 'decimal' && each.whole + each.scale > beyondDigits);
 }
 
 /** The type with another one at `path`. */
