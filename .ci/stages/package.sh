@@ -15,7 +15,8 @@ npm run --silent test:unit -- 'test/package/*.long.ts'
 npm pack --silent --pack-destination "$work" > /dev/null
 tarball=$(ls "$work"/*.tgz)
 tar -tzf "$tarball" | sed 's|^package/||' | sort > "$work/content"
-for file in package.json README.md CHANGELOG.md LICENSE bin/chronik bin/chronik-server dist/main.js \
+for file in package.json README.md CHANGELOG.md LICENSE bin/chronik bin/chronik-server bin/chronik.cjs bin/chronik-server.cjs \
+  bin/portable.cjs bin/launch.mjs bundle/main.js bundle/cli.js bundle/web.js bundle/ui/index.html docs/README.md dist/main.js \
   dist/server/index.js dist/server/index.d.ts dist/protocol/index.d.ts dist/server/testing.d.ts; do
   grep -qx "$file" "$work/content" || { echo "the package has no $file"; exit 1; }
 done
@@ -39,6 +40,12 @@ done
 chronik topic create packed --partitions 2
 seq 1 1000 | chronik produce packed -z zstd
 [ "$(chronik consume packed | sort -n | sha256sum)" = "$(seq 1 1000 | sha256sum)" ] || { echo "the records have changed"; exit 1; }
+# The console: its page, and every script and style sheet of the build.
+console="http://localhost:$((port + 2000))"
+curl -fsS -H 'accept: text/html' "$console/" | grep '<script' > /dev/null || { echo "the console has no page"; exit 1; }
+for path in "$root"/bundle/ui/*.js "$root"/bundle/ui/*.css; do
+  curl -fsS "$console/assets/${path##*/}" | cmp - "$path" || { echo "the console lacks ${path##*/}"; exit 1; }
+done
 kill -TERM "$server"
 code=0
 wait "$server" || code=$?

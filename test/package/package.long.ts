@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const NODE_NEEDED = 24;
 const PERMITTED =
-  /^(package\.json|README\.md|CHANGELOG\.md|LICENSE|bin\/(chronik|chronik-server|launch\.mjs)|docs\/.+|bundle\/([^/]+\.js|LICENSES\.txt|ui\/[^/]+\.(js|css|html)(\.br|\.gz)?)|dist\/.+\.(js|d\.ts))$/;
+  /^(package\.json|README\.md|CHANGELOG\.md|LICENSE|bin\/((chronik|chronik-server)(\.cjs)?|portable\.cjs|launch\.mjs)|docs\/.+|bundle\/([^/]+\.js|LICENSES\.txt|ui\/[^/]+\.(js|css|html)(\.br|\.gz)?)|dist\/.+\.(js|d\.ts))$/;
 
 const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly name: string;
@@ -145,10 +145,13 @@ test('without Node on the PATH, the commands say what they need', async () => {
   await mkdir(tools);
   for (const tool of ['sh', 'readlink']) await symlink(findOnPath(tool) ?? assert.fail(tool), join(tools, tool));
   for (const name of Object.keys(manifest.bin)) {
-    const { status, stderr } = spawnSync(join(folder, 'node_modules/.bin', name), {
-      env: { PATH: tools },
-      encoding: 'utf8',
-    });
+    const start = (...path: string[]) =>
+      spawnSync(join(folder, 'node_modules', ...path), { env: { PATH: tools }, encoding: 'utf8' });
+    // npm's links lead to Node programs, so that they work on Windows too. Their message comes from `env`.
+    const linked = start('.bin', name);
+    assert.equal(linked.status, 127);
+    assert.match(linked.stderr, /\bnode\b/);
+    const { status, stderr } = start(manifest.name, 'bin', name);
     assert.equal(status, 1);
     assert.equal(stderr, `${name}: needs Node.js ${NODE_NEEDED} or newer, and there is no 'node' on the PATH\n`);
   }
