@@ -73,7 +73,7 @@ CHRONIK_CLUSTER_PEERS, the context in use (chronik context use), and localhost s
 
 Exit codes: 0 done, 1 the broker, the cluster or the system refused, 2 the command line makes no sense, 130 interrupted.`;
 
-async function createProgram(args: readonly string[]): Promise<Command> {
+export async function createProgram(args: readonly string[]): Promise<Command> {
   const { stdout, stderr, recordInput, recordOutput } = terminal();
   const program = new Command('chronik')
     .configureOutput({
