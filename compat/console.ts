@@ -6,6 +6,7 @@ import type { Check } from './console/check.ts';
 import { access } from './console/checks/access.ts';
 import { beginner } from './console/checks/beginner.ts';
 import { failover } from './console/checks/failover.ts';
+import { fewRights } from './console/checks/few-rights.ts';
 import { firstView } from './console/checks/first-view.ts';
 import { offsets } from './console/checks/offsets.ts';
 import { pages } from './console/checks/pages.ts';
@@ -21,6 +22,7 @@ import { temporaryDirectory } from './lib/temporary.ts';
 const CONSOLE_DISTANCE = 2_000;
 const checks: Readonly<Record<string, Check>> = {
   access,
+  'few-rights': fewRights,
   beginner,
   size,
   'first-view': firstView,

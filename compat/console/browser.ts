@@ -4,6 +4,7 @@ import { type Browser, type BrowserContext, chromium, type Page, type Request } 
 export type Theme = 'light' | 'dark';
 
 interface ViewOptions {
+  readonly login?: { readonly username: string; readonly password: string };
   readonly theme?: Theme;
   readonly width?: number;
   readonly height?: number;
@@ -70,6 +71,7 @@ export class View {
     const context = await browser.newContext({
       viewport: { width, height },
       colorScheme: theme,
+      ...(options.login === undefined ? {} : { httpCredentials: options.login }),
       reducedMotion: 'reduce',
       permissions: ['clipboard-read', 'clipboard-write'],
     });

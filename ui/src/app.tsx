@@ -1,5 +1,7 @@
 import { useComputed } from '@preact/signals';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
+import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
+import { ErrorNotice } from './components/notice.tsx';
 import { Toasts } from './components/toast.tsx';
 import { Icon } from './icons.tsx';
 import { lazy } from './lazy.tsx';
@@ -70,13 +72,22 @@ export function App() {
             There is no page with this address. <a href={href([])}>Go to the overview</a>
           </p>
         ) : (
-          <View key={current} />
+          <Guarded key={current}>
+            <View key={current} />
+          </Guarded>
         )}
       </main>
       {isJumping && <Palette onClose={() => setJumping(false)} />}
       <Toasts />
     </>
   );
+}
+
+/** A page that fails while it is drawn would fail again with each answer of the server. */
+function Guarded({ children }: { children: ComponentChildren }) {
+  const [error, retry] = useErrorBoundary((failure) => reportError(failure));
+  useEffect(() => retry(), [place.value]);
+  return error === undefined ? children : <ErrorNotice error={error} onRetry={retry} />;
 }
 
 /** Shows each new view from its beginning, also to screen readers, as a browser does with a new page. */

@@ -6,11 +6,11 @@ export function formatCount(value: number | null | undefined): string {
   return value === null || value === undefined ? '–' : count.format(value);
 }
 
-/** 1536 is 1.5 KB. */
+/** In powers of 1000, as in the commands; 999,600 is 1.0 MB. */
 export function formatBytes(bytes: number | null | undefined): string {
   if (bytes === null || bytes === undefined) return '–';
-  const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  const value = bytes / 1024 ** power;
+  const power = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, bytes + bytes / 2_000)) / 3));
+  const value = bytes / 1_000 ** power;
   return `${value < 10 && power > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[power]}`;
 }
 

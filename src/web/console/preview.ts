@@ -48,10 +48,10 @@ export function counted(value: number, noun: string, plural = `${noun}s`): strin
   return `${count.format(value)} ${value === 1 ? noun : plural}`;
 }
 
-/** 1536 is 1.5 KB. */
+/** In powers of 1000, as in the commands; 999,600 is 1.0 MB. */
 export function sized(bytes: number): string {
-  const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  const value = bytes / 1024 ** power;
+  const power = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, bytes + bytes / 2_000)) / 3));
+  const value = bytes / 1_000 ** power;
   return `${value < 10 && power > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[power]}`;
 }
 

@@ -77,7 +77,7 @@ describe('changes of the cluster', () => {
     const { stdout, stderr } = await chronik('rebalance --dry-run');
     assert.match(stdout, /^orders +0 +1,2 +3,2$/m);
     assert.match(stdout, /^ +1 +2 +1 +2 +0$/m);
-    assert.match(stderr, /1 replicas to copy, 2 leaders to move/);
+    assert.match(stderr, /replicas to copy: 1, leaders to move: 2/);
   });
 
   it('reassign reports which partitions were rejected', async () => {

@@ -23,7 +23,6 @@ interface ChartProps {
 const COLOURS = ['--series-1', '--series-2', '--series-3', '--series-4', '--series-5', '--series-6'];
 const AXIS_WIDTH = 58;
 const SPAN_MS = 600_000;
-const BINARY_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 /** Lines over time from zero on. Its legend has the latest values, or those under the mouse. */
 export function Chart({ label, times, series, format, height = 160, spanMs = SPAN_MS }: ChartProps) {
@@ -66,8 +65,6 @@ export function Chart({ label, times, series, format, height = 160, spanMs = SPA
             ...axis,
             size: AXIS_WIDTH,
             values: (_, values) => values.map(format),
-            // Sizes are round in the units of computers.
-            ...(format(1_024).includes('KB') ? { incrs: BINARY_STEPS } : {}),
           },
         ],
         series: [

@@ -176,5 +176,7 @@ function printPlan(plan: RebalancePlan): void {
       plan.after.get(nodeId)?.leaders ?? 0,
     ]),
   );
-  note(`\n${plan.replicasMoved} replicas to copy, ${plan.leadersMoved} leaders to move; without --dry-run it is done`);
+  note(
+    `\nreplicas to copy: ${plan.replicasMoved}, leaders to move: ${plan.leadersMoved}; without --dry-run it is done`,
+  );
 }

@@ -2,6 +2,8 @@ import {
   describeSettings,
   EARLIEST,
   existingTopics,
+  type KafkaClient,
+  KafkaError,
   LATEST,
   type OffsetOrError,
   offsetsAt,
@@ -13,6 +15,7 @@ import {
   type TopicPartition,
 } from '../../../client/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { note, printJson, printLine, printTable } from '../../output/output.ts';
@@ -32,13 +35,27 @@ export function describeTopics(names: readonly string[], options: GlobalOptions 
         offsetsAt(client, partitions, EARLIEST),
         offsetsAt(client, partitions, LATEST),
         partitionSizes(client, partitions),
-        describeSettings(client, resources),
+        Promise.all(resources.map((resource) => settingsOf(client, resource))),
       ]);
-      const described = topics.map((topic, index) => describe(topic, { starts, ends, sizes }, settings[index]!));
+      const described = topics.map((topic, index) => describe(topic, { starts, ends, sizes }, settings[index]));
       if (options.output === 'json') printJson(described.map(({ isCompacted: _, ...topic }) => topic));
       else for (const each of described) printTopic(each, each !== described[0]);
     }),
   );
+}
+
+/** Undefined for a user who may see the topic, but not its settings. */
+async function settingsOf(
+  client: KafkaClient,
+  resource: Parameters<typeof describeSettings>[1][number],
+): Promise<readonly Setting[] | undefined> {
+  try {
+    return (await describeSettings(client, [resource]))[0];
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED))) throw error;
+    note(`the settings of ${resource.resourceName} are not shown: that needs DescribeConfigs on the topic`);
+    return undefined;
+  }
 }
 
 export function partitionsOf({ name, partitions }: MetadataResponseTopic): TopicPartition[] {
@@ -53,7 +70,11 @@ interface Measured {
   readonly sizes: ReadonlyMap<string, PartitionSize>;
 }
 
-function describe(topic: MetadataResponseTopic, { starts, ends, sizes }: Measured, settings: readonly Setting[]) {
+function describe(
+  topic: MetadataResponseTopic,
+  { starts, ends, sizes }: Measured,
+  settings: readonly Setting[] | undefined,
+) {
   const partitions = topic.partitions
     .map((each) => {
       const key = partitionKey({ topic: topic.name!, partition: each.partitionIndex });
@@ -71,12 +92,12 @@ function describe(topic: MetadataResponseTopic, { starts, ends, sizes }: Measure
       };
     })
     .sort((a, b) => a.partition - b.partition);
-  const own = settings.filter(({ configSource }) => configSource === SOURCE_TOPIC);
-  const cleanupPolicy = settings.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
+  const own = settings?.filter(({ configSource }) => configSource === SOURCE_TOPIC);
+  const cleanupPolicy = settings?.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
   return {
     topic: topic.name!,
     id: topic.topicId,
-    configs: Object.fromEntries(own.map(({ name, value }) => [name, value ?? ''])),
+    configs: own === undefined ? null : Object.fromEntries(own.map(({ name, value }) => [name, value ?? ''])),
     records: partitions.reduce((total, { records }) => total + (records ?? 0), 0),
     sizeBytes: partitions.reduce((total, { sizeBytes }) => total + (sizeBytes ?? 0), 0),
     remoteSizeBytes: sumOrNull(partitions.map(({ remoteSizeBytes }) => remoteSizeBytes)),
@@ -100,7 +121,7 @@ type Described = ReturnType<typeof describe>;
 function printTopic(topic: Described, gapBefore: boolean): void {
   if (gapBefore) printLine();
   printLine(`${topic.topic}  ${topic.id}`);
-  for (const [name, value] of Object.entries(topic.configs)) printLine(`  ${name}=${value}`);
+  for (const [name, value] of Object.entries(topic.configs ?? {})) printLine(`  ${name}=${value}`);
   const isTiered = topic.remoteSizeBytes !== null;
   printTable(
     [
@@ -128,7 +149,9 @@ function printTopic(topic: Described, gapBefore: boolean): void {
   );
   const atMost = topic.isCompacted ? 'at most ' : '';
   const inStore = topic.remoteSizeBytes === null ? '' : `, ${bytesText(topic.remoteSizeBytes)} in the object store`;
-  printLine(`${atMost}${topic.records} records, ${bytesText(topic.sizeBytes)} on the leaders' disks${inStore}`);
+  const hasSize = topic.partitions.some(({ sizeBytes }) => sizeBytes !== null);
+  const size = hasSize ? `, ${bytesText(topic.sizeBytes)} on the leaders' disks` : '';
+  printLine(`${atMost}${topic.records} ${topic.records === 1 ? 'record' : 'records'}${size}${inStore}`);
   const leaderless = topic.partitions.filter(({ leader }) => leader === -1).length;
   if (leaderless > 0) note(`${leaderless} of the partitions of ${topic.topic} have no leader now`);
 }

@@ -8,6 +8,7 @@ import { streamsGroupHeartbeatApi } from '../../../protocol/generated/streams-gr
 import { ErrorCode } from '../../../protocol/index.ts';
 import { HttpError, type WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed } from '../preview.ts';
+import { isBookkeeping, KEEP_BOOKKEEPING } from './bookkeeping.ts';
 import { howToStop } from './change-offsets.ts';
 import { memberName } from './findings.ts';
 import { type GroupReading, readGroup } from './read-group.ts';
@@ -36,6 +37,7 @@ export async function removeGroup({ kafka: client, node }: WebServices, group: s
         ? []
         : ['Consumers that start with this name later begin where auto.offset.reset says']),
     ],
+    ...(isBookkeeping(group, members.length) ? { warnings: [KEEP_BOOKKEEPING] } : {}),
     ...(members.length === 0 ? {} : { refusal: howToStop(group, type, members) }),
     command: chronikCommand(node.facts, type === 'share' ? 'share-group' : 'group', 'delete', group),
     confirm: group,
@@ -61,6 +63,7 @@ export async function removeOffsets(client: KafkaClient, group: string, topic: s
       `${group} forgets its offsets in ${counted(committed.length, 'partition')} of ${topic}`,
       'If it reads the topic again, it begins where auto.offset.reset says',
     ],
+    ...(isBookkeeping(group, description.members.length) ? { warnings: [KEEP_BOOKKEEPING] } : {}),
     ...(isActive ? { refusal } : {}),
   };
 }

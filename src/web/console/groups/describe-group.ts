@@ -8,6 +8,7 @@ import {
 } from '../../../client/index.ts';
 import type { ShareDeliveries, WebServices } from '../../api/index.ts';
 import { counted } from '../preview.ts';
+import { isBookkeeping } from './bookkeeping.ts';
 import { type Finding, findingsOf, type GroupPartition } from './findings.ts';
 import type { LagHistory, LagRates } from './lag-history.ts';
 import { type GroupReading, readGroup } from './read-group.ts';
@@ -33,11 +34,17 @@ export async function describeGroup(
     description.type === 'share' ? shareFacts(kafka, node, group) : undefined,
     description.streams === undefined ? undefined : topologyOf(kafka, description.streams),
   ]);
-  const rates = history.rates(group);
+  const rates = history.rates(group, description.members.length > 0);
   const oldestMs = await ages.oldest(partitions);
   const { state, type, protocol, protocolType, members } = description;
   const totalLag = partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0);
-  const findings = findingsOf({ nowMs: takenMs, group: description, partitions, rates });
+  const findings = findingsOf({
+    nowMs: takenMs,
+    group: description,
+    partitions,
+    rates,
+    isBookkeeping: isBookkeeping(group, members.length),
+  });
   if (share !== undefined) findings.push(...shareFindings(share));
   const lagOf = Map.groupBy(partitions, ({ member }) => member);
   return {

@@ -1,6 +1,7 @@
 import { type GroupMember, type GroupState, topicsOf } from '../../../client/index.ts';
 import { counted, listed } from '../preview.ts';
 import { roughly } from '../words.ts';
+import { BOOKKEEPING, KEEP_BOOKKEEPING } from './bookkeeping.ts';
 import type { LagRates } from './lag-history.ts';
 
 /** What is known about a partition that a group reads. */
@@ -31,7 +32,7 @@ export interface Finding {
 }
 
 /** A consumer commits every 5 s unless told otherwise; one that has not for this long is busy, stuck or reads nothing. */
-const SILENT_MS = 60_000;
+export const SILENT_MS = 60_000;
 /** One partition with at least this part of the lag is the problem, not the whole group. */
 const UNEVEN_SHARE = 0.8;
 const UNEVEN_LAG_MIN = 1_000;
@@ -41,11 +42,13 @@ interface Situation {
   readonly group: GroupState;
   readonly partitions: readonly GroupPartition[];
   readonly rates: LagRates;
+  readonly isBookkeeping?: boolean;
 }
 
 /** What an operator should know about a group, the cause of a growing lag first. */
 export function findingsOf(situation: Situation): Finding[] {
   const { group, partitions } = situation;
+  if (situation.isBookkeeping === true) return [{ tone: 'plain', text: BOOKKEEPING, advice: KEEP_BOOKKEEPING }];
   const behind = partitions.filter(({ lag }) => (lag ?? 0) > 0);
   const total = behind.reduce((sum, { lag }) => sum + lag!, 0);
   const findings = [
@@ -57,9 +60,10 @@ export function findingsOf(situation: Situation): Finding[] {
     ...(group.type === 'share' ? silentGroup(situation, behind) : []),
     ...(group.type === 'share' ? [] : deleted(partitions)),
     ...uneven(behind, total),
-    ...tooSlow(situation, total),
     ...idleMembers(group, partitions),
   ];
+  // More consumers do not help one that is stuck.
+  if (findings.every(({ tone }) => tone !== 'bad')) findings.push(...tooSlow(situation, total));
   const order = { bad: 0, warn: 1, plain: 2 };
   return findings
     .sort((a, b) => order[a.tone] - order[b.tone])
@@ -246,11 +250,12 @@ function tooSlow({ group, partitions, rates }: Situation, total: number): Findin
   if (read === null || written === null || lagPerSecond === null || group.members.length === 0) return [];
   // A group that reads nothing has another problem.
   if (total < UNEVEN_LAG_MIN || read === 0 || lagPerSecond <= 0 || written <= read * 1.05) return [];
+  const digits = read >= 20 ? 0 : read >= 2 ? 1 : 2;
   const spare = partitions.length - group.members.length;
   return [
     {
       tone: 'warn',
-      text: `Records arrive faster than they are read: ${Math.round(written)} against ${Math.round(read)} a second`,
+      text: `Records arrive faster than they are read: ${written.toFixed(digits)} against ${read.toFixed(digits)} a second`,
       advice:
         spare > 0
           ? `Up to ${counted(spare, 'more consumer')} would have partitions to read.`

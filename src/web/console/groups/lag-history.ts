@@ -93,12 +93,16 @@ export class LagHistory {
     return this.#groups.get(group)?.still.get(partitionKey(partition))?.sinceMs;
   }
 
-  rates(group: string): LagRates {
+  /** Without members, a single jump of the offsets is a move and no reading. Consumers that assign themselves are no members either. */
+  rates(group: string, hasMembers = true): LagRates {
     const samples = this.#groups.get(group)?.samples ?? [];
     const last = samples.at(-1);
     const first = samples.find(({ ms }) => last !== undefined && last.ms - ms <= RATE_MS);
     if (last === undefined || first === undefined || last.ms - first.ms < RATE_MS_MIN) return UNKNOWN;
-    return ratesBetween(first, last);
+    const recent = samples.slice(samples.indexOf(first));
+    const jumps = recent.filter(({ committed }, at) => at > 0 && committed !== recent[at - 1]!.committed).length;
+    const rates = ratesBetween(first, last);
+    return hasMembers || jumps !== 1 ? rates : { ...rates, readPerSecond: 0, lagPerSecond: rates.writtenPerSecond };
   }
 
   /** Times and values for a chart. `partitions` has the lag of those that are furthest behind now. */

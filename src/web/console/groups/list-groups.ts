@@ -1,4 +1,3 @@
-import type { KafkaClient } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
 import type { ClusterSnapshot, ClusterSnapshots } from '../snapshot/index.ts';
@@ -6,6 +5,7 @@ import { snapshotsOf } from '../snapshot/index.ts';
 import { LagTrends } from './lag-trends.ts';
 import { type ListProblem, problemOf } from './list-problems.ts';
 import { Memberships } from './memberships.ts';
+import { Stalls } from './stalls.ts';
 import { type GroupSummary, summariesOf } from './summaries.ts';
 
 export interface GroupsQuery extends ListQuery {
@@ -25,12 +25,14 @@ const TOPICS_MAX = 3;
 export class GroupList {
   readonly #snapshots: ClusterSnapshots;
   readonly #memberships: Memberships;
+  readonly #stalls: Stalls;
   readonly #trends = new LagTrends();
   readonly #summaries = new WeakMap<ClusterSnapshot, Promise<readonly ListedGroup[]>>();
 
-  constructor(client: KafkaClient, snapshots: ClusterSnapshots) {
-    this.#snapshots = snapshots;
-    this.#memberships = new Memberships(client);
+  constructor(services: WebServices) {
+    this.#snapshots = snapshotsOf(services);
+    this.#memberships = new Memberships(services.kafka);
+    this.#stalls = new Stalls(services);
   }
 
   async page(query: GroupsQuery) {
@@ -87,10 +89,14 @@ export class GroupList {
   #summariesOf(snapshot: ClusterSnapshot): Promise<readonly ListedGroup[]> {
     let summaries = this.#summaries.get(snapshot);
     if (summaries === undefined) {
-      summaries = this.#memberships.of(snapshot).then((described) => {
+      summaries = this.#memberships.of(snapshot).then(async (described) => {
+        const stalls = await this.#stalls.of(snapshot, described);
         const all = summariesOf(snapshot, described);
         this.#trends.note(snapshot.takenMs, all);
-        return all.map((each) => ({ ...each, ...problemOf(each, this.#trends, snapshot.takenMs) }));
+        return all.map((each) => ({
+          ...each,
+          ...problemOf(each, this.#trends, snapshot.takenMs, stalls.get(each.group)),
+        }));
       });
       this.#summaries.set(snapshot, summaries);
     }
@@ -98,7 +104,7 @@ export class GroupList {
   }
 }
 
-const createList = (services: WebServices): GroupList => new GroupList(services.kafka, snapshotsOf(services));
+const createList = (services: WebServices): GroupList => new GroupList(services);
 
 export function groupListOf(services: WebServices): GroupList {
   return services.own.get(createList);

@@ -1,4 +1,5 @@
 import { roughly } from '../words.ts';
+import { isBookkeeping } from './bookkeeping.ts';
 import type { LagTrends } from './lag-trends.ts';
 import type { GroupSummary } from './summaries.ts';
 
@@ -11,11 +12,12 @@ export interface ListProblem {
 
 const NONE: ListProblem = { problem: null, isUrgent: false };
 
-export function problemOf(group: GroupSummary, trends: LagTrends, nowMs: number): ListProblem {
+/** `stall` says where the group has stopped, if it has. */
+export function problemOf(group: GroupSummary, trends: LagTrends, nowMs: number, stall?: string): ListProblem {
   const { state, members, orphan } = group;
   const urgent = (problem: string): ListProblem => ({ problem, isUrgent: true });
   if (state === 'NOT_READY') return urgent('waits for its topics');
-  if ((group.lag ?? 0) === 0) return NONE;
+  if ((group.lag ?? 0) === 0 || isBookkeeping(group.group, members)) return NONE;
   if (members === 0) {
     const seenMs = trends.membersSeenMs(group.group);
     if (seenMs !== undefined) return urgent(`consumers left ${roughly(nowMs - seenMs)} ago`);
@@ -25,5 +27,6 @@ export function problemOf(group: GroupSummary, trends: LagTrends, nowMs: number)
   if (state.endsWith('REBALANCE'))
     return isStill ? urgent('does not stop rebalancing') : { problem: 'is rebalancing', isUrgent: false };
   if (state === 'STABLE' && orphan !== null) return urgent(`${orphan} has no consumer`);
+  if (stall !== undefined) return urgent(stall);
   return isStill ? urgent('reads nothing') : NONE;
 }

@@ -37,6 +37,27 @@ export function problemsOf(
   return problems.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
 }
 
+/** Of groups that have stopped reading; `total` counts also those that are not given. */
+export function groupProblems(
+  groups: readonly { readonly group: string; readonly problem: string | null }[],
+  total: number,
+): Problem[] {
+  const [first] = groups;
+  if (first === undefined) return [];
+  const advice = 'The page of a group names the cause.';
+  if (total === 1)
+    return [{ tone: 'warn', text: `Group ${first.group}: ${first.problem}`, advice, path: ['groups', first.group] }];
+  return [
+    {
+      tone: 'warn',
+      text: `${counted(total, 'group')} do not read all their records`,
+      advice,
+      path: ['groups'],
+      query: { problems: true },
+    },
+  ];
+}
+
 function securityProblem(advice: string): Problem {
   return { tone: 'bad', text: 'This node is less protected than it seems', advice, path: ['nodes'] };
 }

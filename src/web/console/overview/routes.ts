@@ -1,8 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { groupListOf } from '../groups/list-groups.ts';
 import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
-import { problemsOf } from './problems.ts';
+import { groupProblems, problemsOf } from './problems.ts';
 
 const tags = ['node'];
+const GROUPS_MS_MAX = 2_000;
 
 /** What the first page of the console shows. */
 export function overviewRoutes(app: FastifyInstance): void {
@@ -16,10 +19,15 @@ export function overviewRoutes(app: FastifyInstance): void {
     '/_api/overview',
     { schema: { tags, summary: 'The cluster in figures, and what is wrong' } },
     async ({ services }) => {
-      const [cluster, histories, snapshot] = await Promise.all([
+      const [cluster, histories, snapshot, stopped] = await Promise.all([
         services.node.ask('clusterStatus', null),
         services.node.ask('history', null),
         snapshotsOf(services).latest(),
+        // The problems of the cluster are shown also while coordinators do not answer.
+        Promise.race([
+          groupListOf(services).page({ problems: true, offset: 0, limit: 1 }),
+          sleep(GROUPS_MS_MAX, undefined, { ref: false }),
+        ]).catch(() => undefined),
       ]);
       return {
         clusterId: cluster.clusterId,
@@ -34,7 +42,10 @@ export function overviewRoutes(app: FastifyInstance): void {
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
-        problems: problemsOf(cluster, snapshot.brokers, histories, services.node.facts.alerts),
+        problems: [
+          ...problemsOf(cluster, snapshot.brokers, histories, services.node.facts.alerts),
+          ...groupProblems(stopped?.groups ?? [], stopped?.total ?? 0),
+        ],
       };
     },
   );

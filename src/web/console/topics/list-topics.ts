@@ -1,7 +1,7 @@
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
 import type { ClusterSnapshot, TopicSnapshot } from '../snapshot/index.ts';
 import type { LastWrites } from './last-writes.ts';
-import type { Retentions } from './retention.ts';
+import { type Retentions, UNKNOWN_RETENTION } from './retention.ts';
 
 export interface TopicsQuery extends ListQuery {
   /** Internal topics too. */
@@ -43,7 +43,7 @@ export async function listTopics(
       ...summaryOf(topic, snapshot),
       /** Null if it is empty, or its leaders don't answer. */
       lastWriteMs: writes.get(topic.name) ?? null,
-      ...(kept.get(topic.name) ?? { retentionMs: null, retentionBytes: null, cleanupPolicy: null }),
+      ...(kept.get(topic.name) ?? UNKNOWN_RETENTION),
     })),
   };
 }
@@ -58,7 +58,7 @@ export function summaryOf(topic: TopicSnapshot, snapshot: ClusterSnapshot) {
     replicas: replicasOf(topic),
     messagesPerSecond: snapshot.rateOf(topic.name) ?? null,
     bytesPerSecond: bytesPerSecond(topic, snapshot) ?? null,
-    sizeBytes: topic.sizeBytes,
+    sizeBytes: hasSize(topic) ? topic.sizeBytes : null,
     remoteSizeBytes: topic.remoteSizeBytes,
     records: topic.records,
     groups: readers.length,
@@ -68,6 +68,11 @@ export function summaryOf(topic: TopicSnapshot, snapshot: ClusterSnapshot) {
     underReplicated: topic.underReplicated,
     leaderless: topic.leaderless,
   };
+}
+
+/** Sizes need Describe on the cluster. */
+function hasSize({ partitions }: TopicSnapshot): boolean {
+  return partitions.some(({ sizeBytes }) => sizeBytes !== null);
 }
 
 function replicasOf({ partitions }: TopicSnapshot): number {
@@ -80,7 +85,7 @@ function bytesPerSecond(topic: TopicSnapshot, snapshot: ClusterSnapshot): number
   if (rate === undefined || rate === 0) return rate;
   // The larger part has most records: the two may overlap, or have no more than their edge in common.
   const sizeBytes = Math.max(topic.sizeBytes, topic.remoteSizeBytes ?? 0);
-  return topic.records === 0 ? undefined : (rate * sizeBytes) / topic.records;
+  return topic.records === 0 || !hasSize(topic) ? undefined : (rate * sizeBytes) / topic.records;
 }
 
 function columnsOf(snapshot: ClusterSnapshot): SortColumns<TopicSnapshot> {

@@ -10,6 +10,9 @@ export interface Retention {
   readonly cleanupPolicy: string;
 }
 
+/** For a user without DescribeConfigs. */
+export const UNKNOWN_RETENTION = { retentionMs: null, retentionBytes: null, cleanupPolicy: null };
+
 const NAMES = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 /** Settings change rarely, and a list is loaded every few seconds. */
 const KEPT_MS = 15_000;

@@ -1,15 +1,17 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
-import type { WebServices } from '../../api/index.ts';
+import { AclOperation } from '../../../api/index.ts';
+import { HttpError, type WebServices } from '../../api/index.ts';
 import { listQuery } from '../list.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { Activities } from './activity.ts';
 import { consumersOf } from './consumers.ts';
 import { findTopic } from './find-topic.ts';
+import { heldRecords } from './held-records.ts';
 import { LastWrites } from './last-writes.ts';
 import { listTopics, summaryOf, type TopicsQuery } from './list-topics.ts';
 import { producersOf } from './producers.ts';
 import { partitionsWithReplicas } from './replicas.ts';
-import { Retentions } from './retention.ts';
+import { Retentions, UNKNOWN_RETENTION } from './retention.ts';
 
 interface TopicRoute {
   Params: { topic: string };
@@ -61,7 +63,37 @@ export function topicRoutes(app: FastifyInstance): void {
       const { retentions, lastWrites } = cachesOf(services);
       const [kept, writes] = await Promise.all([retentions.of([topic.name]), lastWrites.of([topic], snapshot)]);
       const lastWriteMs = writes.get(topic.name) ?? null;
-      return { ...summaryOf(topic, snapshot), id: topic.id, lastWriteMs, ...kept.get(topic.name) };
+      return {
+        ...summaryOf(topic, snapshot),
+        id: topic.id,
+        lastWriteMs,
+        ...(kept.get(topic.name) ?? UNKNOWN_RETENTION),
+      };
+    },
+  );
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/held',
+    { schema: schemaOf('Partitions in which an open transaction holds records back') },
+    async ({ params, services }) => ({
+      partitions: await heldRecords(services.kafka, (await find(services, params.topic)).topic),
+    }),
+  );
+
+  app.get<TopicRoute>(
+    '/_api/topics/:topic/samples',
+    { schema: schemaOf('A sample key and value as JSON text, for those that have a schema') },
+    async ({ params, services }) => {
+      const { topic } = await find(services, params.topic);
+      const [described] = (await services.kafka.metadata([topic.name], true)).topics;
+      if (((described?.topicAuthorizedOperations ?? 0) & (1 << AclOperation.Write)) === 0)
+        throw new HttpError(403, `sending a record needs Write on the topic ${topic.name}`);
+      const sample = async (side: string): Promise<string | undefined> => {
+        const schema = await services.schemas.latest?.(`${topic.name}-${side}`);
+        // Loaded here, with the parsers of schemas.
+        return schema && JSON.stringify(await (await import('./sample-value.ts')).sampleValue(schema), null, 2);
+      };
+      return { key: await sample('key'), value: await sample('value') };
     },
   );
 

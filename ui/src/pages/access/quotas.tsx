@@ -34,7 +34,7 @@ export function Quotas() {
   return (
     <>
       <div class="bar">
-        <p class="hint">Each node counts by itself. The quota that says most about a client counts.</p>
+        <p class="hint">Each node applies the limits separately. The most specific quota applies to a client.</p>
         <Button kind="primary" onClick={() => setEdited('new')}>
           Create quota
         </Button>

@@ -34,7 +34,7 @@ export function LagStats({ group }: { group: GroupDetails }) {
 
 function catchUpText(ms: number | null): string {
   if (ms === null) return 'measuring…';
-  if (ms === 0) return 'it is';
+  if (ms === 0) return 'no lag';
   return ms < 0 ? 'not at this rate' : formatDuration(ms);
 }
 

@@ -1,8 +1,9 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import { Button, Empty, ErrorNotice } from '../../components/index.ts';
 import { setQuery } from '../../navigation.ts';
-import { type Draft, draftOf, EMPTY_DRAFT } from './messages/draft.ts';
+import { type Draft, draftOf, newDraft } from './messages/draft.ts';
 import { ExportDialog, ImportDialog } from './messages/file-dialogs.tsx';
+import { HeldNote } from './messages/held-note.tsx';
 import { RecordDetail } from './messages/record-detail.tsx';
 import { RecordTable } from './messages/record-table.tsx';
 import { isDeadLetter, RedriveDialog } from './messages/redrive-dialog.tsx';
@@ -57,11 +58,12 @@ export function Messages({ topic }: { topic: string }) {
           {records.some(isDeadLetter) && <Button onClick={() => setDialog('redrive')}>Send dead letters back</Button>}
           <Button onClick={() => setDialog('import')}>Import</Button>
           <Button onClick={() => setDialog('export')}>Export</Button>
-          <Button kind="primary" onClick={() => setDialog(EMPTY_DRAFT)}>
+          <Button kind="primary" onClick={() => void newDraft(topic).then(setDialog)}>
             Send a record
           </Button>
         </div>
       </div>
+      <HeldNote key={round} topic={topic} />
       {error !== undefined && <ErrorNotice error={error} onRetry={reload} />}
       <div class={open === undefined ? 'messages' : 'messages open'}>
         {records.length > 0 ? (
@@ -104,7 +106,12 @@ const nothing = (): void => {};
 
 function NoRecords({ isLive, isSearch, isLoading }: { isLive: boolean; isSearch: boolean; isLoading: boolean }) {
   if (isLive) return <Empty>Records appear here as they arrive.</Empty>;
-  if (isLoading) return <div class="message-list" aria-busy="true" />;
+  if (isLoading)
+    return (
+      <div class="message-list" aria-busy="true">
+        <p class="empty">Loading records…</p>
+      </div>
+    );
   if (isSearch) return <Empty>No record matches.</Empty>;
   return (
     <Empty>

@@ -1,4 +1,4 @@
-import { send } from '../../../request.ts';
+import { request, send } from '../../../request.ts';
 import { jsonPieces } from './json-text.ts';
 import { type Header, headersOf, NUMBER_FORMATS, type RecordRow, topicPath } from './types.ts';
 
@@ -30,14 +30,28 @@ export interface Draft {
   readonly originalHeaders?: ReadonlyMap<string, Header>;
   /** Chosen by the key if empty. */
   readonly partition: string;
+  /** What the user should know before sending it. */
+  readonly note?: string;
 }
 
-export const EMPTY_DRAFT: Draft = {
+const EMPTY_DRAFT: Draft = {
   key: { text: '', format: 'null' },
   value: { text: '', format: 'text' },
   headers: '',
   partition: '',
 };
+
+/** A record to fill in. Consumers of a topic with a schema could not read one that is sent as typed. */
+export async function newDraft(topic: string): Promise<Draft> {
+  try {
+    const { key, value } = await request<{ key?: string; value?: string }>(`${topicPath(topic)}/samples`);
+    const side = (text: string | undefined, otherwise: DraftSide): DraftSide =>
+      text === undefined ? otherwise : { text, format: 'schema' };
+    return { ...EMPTY_DRAFT, key: side(key, EMPTY_DRAFT.key), value: side(value, EMPTY_DRAFT.value) };
+  } catch (error) {
+    return { ...EMPTY_DRAFT, note: `It is not known whether ${topic} has a schema: ${(error as Error).message}` };
+  }
+}
 
 const FORMATS: Readonly<Record<string, DraftFormat>> = {
   avro: 'schema',

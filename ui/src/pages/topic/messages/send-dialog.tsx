@@ -44,6 +44,7 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
           if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) void submit();
         }}
       >
+        {draft.note !== undefined && <Notice tone="warn">{draft.note}</Notice>}
         <Side name="key" topic={topic} side={draft.key} rows={1} onChange={(key) => change({ key })} />
         <Side name="value" topic={topic} side={draft.value} rows={12} onChange={(value) => change({ value })} />
         <div class="columns">

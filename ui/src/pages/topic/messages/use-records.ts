@@ -15,7 +15,7 @@ interface Records {
   readonly stop: () => void;
 }
 
-/** The records of a view; null loads nothing. Those of the view before stay until the first ones are there. */
+/** The records of a view; null loads nothing. Unless it is a search, those of the view before stay until the first ones are there. */
 export function useRecords(topic: string, view: View | null, round: number): Records {
   const [state, setState] = useState({ loaded: NOTHING, isStale: false });
   const loader = useRef<Loader>(undefined);
@@ -23,7 +23,8 @@ export function useRecords(topic: string, view: View | null, round: number): Rec
     if (view === null) return;
     const mine = new Loader(topic, view, (loaded) => {
       if (loader.current !== mine) return;
-      const isEmpty = loaded.isLoading && loaded.records.length === 0;
+      // In a search they would look like matches.
+      const isEmpty = view.search === '' && view.filter === '' && loaded.isLoading && loaded.records.length === 0;
       setState((before) =>
         isEmpty && before.loaded.records.length > 0
           ? { loaded: { ...loaded, records: before.loaded.records }, isStale: true }

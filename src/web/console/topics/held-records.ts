@@ -1,0 +1,15 @@
+import { type KafkaClient, LATEST, offsetsAt, partitionKey } from '../../../client/index.ts';
+import type { TopicSnapshot } from '../snapshot/index.ts';
+
+/** The partitions in which an open transaction hides records from consumers of committed ones: from `offset` on, this many. */
+export async function heldRecords(client: KafkaClient, { name: topic, partitions }: TopicSnapshot) {
+  const asked = partitions.map(({ partition }) => ({ topic, partition }));
+  // The ends first, or records that come in between would count.
+  const ends = await offsetsAt(client, asked, LATEST);
+  const stable = await offsetsAt(client, asked, LATEST, { isStable: true });
+  return asked.flatMap((each) => {
+    const [end, offset] = [ends.get(partitionKey(each)), stable.get(partitionKey(each))];
+    const isHeld = typeof end === 'number' && typeof offset === 'number' && offset < end;
+    return isHeld ? [{ partition: each.partition, offset, records: end - offset }] : [];
+  });
+}

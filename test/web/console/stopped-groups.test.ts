@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { commitOffsets, sendRecords } from '../../../src/client/index.ts';
+import { LagHistory } from '../../../src/web/console/groups/lag-history.ts';
+import { groupsModule, topicsModule } from '../../../src/web/console/index.ts';
+import { groupProblems } from '../../../src/web/console/overview/problems.ts';
+import { WireClient } from '../../broker/support/wire-client.ts';
+import { TransactionalClient } from '../../server/transactional-client.ts';
+import { startWeb } from '../host/support/web.ts';
+import { joinAsConsumer } from './support/groups.ts';
+
+const TOPICS = ['old', 'quiet', 'open'];
+
+test('the first look at the list finds groups that are stuck, and no others', async (context) => {
+  const longAgo = Date.now() - 710_000;
+  const commitTimes = () => TOPICS.map((topic) => ({ topic, partition: 0, committedMs: longAgo }));
+  await using web = await startWeb([groupsModule, topicsModule], { topics: TOPICS }, {}, { commitTimes });
+  const { kafka } = web.services;
+  const wire = await WireClient.connect(web.chronik.port);
+  const producer = await TransactionalClient.start(web.chronik.port, 'payments', 2);
+  await producer.produce('open', 0, 'not committed');
+  for (const topic of TOPICS) {
+    const timestamp = topic === 'old' ? longAgo : Date.now();
+    await sendRecords(kafka, { topic, partition: 0 }, [{ timestamp, value: Buffer.from('x') }]);
+    await commitOffsets(kafka, topic, topic, [{ partition: 0, after: 0 }]);
+    await joinAsConsumer(wire, topic, topic, [0]);
+  }
+  await commitOffsets(kafka, 'mailers.redrive', 'old', [{ partition: 0, after: 0 }]);
+
+  const { now } = Date;
+  context.mock.method(Date, 'now', () => now() + 15_000);
+  const { groups } = (await web.request('/_api/groups?sort=group')).body;
+  assert.deepEqual(
+    groups.map(({ group, problem }: Record<string, string>) => `${group}: ${problem}`),
+    ['mailers.redrive: null', 'old: stuck in old-0 for 12 min', 'open: a transaction holds back open-0', 'quiet: null'],
+  );
+  assert.equal(groupProblems([groups[1]], 1)[0]!.text, 'Group old: stuck in old-0 for 12 min');
+  assert.deepEqual((await web.request('/_api/topics/open/held')).body.partitions, [
+    { partition: 0, offset: 0, records: 2 },
+  ]);
+  assert.deepEqual((await web.request('/_api/topics/old/held')).body.partitions, []);
+
+  const { findings } = (await web.request('/_api/groups/mailers.redrive')).body;
+  assert.deepEqual(
+    findings.map(({ tone }: { tone: string }) => tone),
+    ['plain'],
+  );
+  const preview = await web.request('/_api/groups/mailers.redrive?dryRun=true', { method: 'DELETE' });
+  assert.match(preview.body.warnings[0], /sends all dead letters back again/);
+  producer.close();
+  wire.close();
+});
+
+test('one jump of the offsets of a group without members is no reading', () => {
+  const history = new LagHistory();
+  const note = (ms: number, committed: number) =>
+    history.note(
+      'g',
+      ms,
+      [
+        {
+          topic: 't',
+          partition: 0,
+          committed,
+          logStartOffset: 0,
+          endOffset: 9_000,
+          lag: 9_000 - committed,
+          member: null,
+        },
+      ],
+      true,
+    );
+  note(0, 0);
+  note(10_000, 8_400);
+  note(20_000, 8_400);
+  assert.deepEqual(history.rates('g', false), { readPerSecond: 0, writtenPerSecond: 0, lagPerSecond: 0 });
+  note(30_000, 8_700);
+  assert.equal(history.rates('g', false).readPerSecond, 290);
+});
