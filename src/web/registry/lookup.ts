@@ -17,7 +17,7 @@ import type { SchemaStore } from './schema-store.ts';
 import { inAnyContext } from './state/contexts.ts';
 import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
 import { type EffectiveConfig, effectiveConfig, effectiveMode } from './state/settings.ts';
-import { subjectFrom } from './state/subject-names.ts';
+import { canonicalSubject, subjectFrom } from './state/subject-names.ts';
 import type { Reference } from './storage/records.ts';
 
 /** A schema as a client sends it. */
@@ -196,6 +196,9 @@ export async function findAsSent(
   versions: readonly SchemaVersion[],
   request: SchemaRequest,
 ): Promise<SchemaVersion | undefined> {
+  const earlier = withEarlierReferences(target.subject, versions, request);
+  const unchanged = earlier && (await findAsSent(target, earlier.versions, earlier.request).catch(() => undefined));
+  if (unchanged !== undefined) return unchanged;
   try {
     return await findSame(target, versions, await toCandidate(target, request, false));
   } catch (error) {
@@ -209,6 +212,17 @@ export async function findAsSent(
     if (found === undefined) throw error;
     return found;
   }
+}
+
+/** For the versions that Chronik 0.2 stored, a reference without a context is in the default one. Undefined if that changes nothing. */
+function withEarlierReferences(subject: string, all: readonly SchemaVersion[], sent: SchemaRequest) {
+  const isMoved = (name: string): boolean => subjectFrom(subject, name) !== canonicalSubject(name);
+  const versions = all.filter(({ value }) => value.guid === undefined);
+  if (versions.length === 0 || !sent.references.some((each) => isMoved(each.subject))) return undefined;
+  const references = sent.references.map((each) =>
+    isMoved(each.subject) ? { ...each, subject: `:.:${each.subject}` } : each,
+  );
+  return { versions, request: { ...sent, references } };
 }
 
 /** Throws unless a subject has versions. */

@@ -1,6 +1,7 @@
 import { compareWith } from './compatibility.ts';
 import { contractOf, isSameContract, VERSION_PROPERTY, withVersion } from './contract.ts';
 import { checkWritable, removals } from './deletion.ts';
+import { inEarlierLayout } from './earlier-layout.ts';
 import { errors, INCOMPATIBLE, InvalidSchemaError, RegistryError } from './errors.ts';
 import {
   type Candidate,
@@ -75,7 +76,7 @@ export async function decideRegistration(
     throw new InvalidSchemaError(
       `Version is not one more than previous version: the next one of '${subject}' is ${next}`,
     );
-  return decideRecords(target, candidate, version, request.id);
+  return decideRecords(target, await inEarlierLayout(target, candidate), version, request.id);
 }
 
 /** The version that a request asks for, if nothing would be added to it. */

@@ -69,7 +69,11 @@ export function setConfig(
       ([, each]) => each !== null,
     );
     const value = Object.fromEntries(kept) as ConfigValue;
-    return { changes: [{ keytype: 'CONFIG', subject, value: kept.length === 0 ? null : value }], result: value };
+    const isShared = state.isShared('CONFIG');
+    return {
+      changes: [{ keytype: 'CONFIG', subject, value: kept.length === 0 ? null : value, isShared }],
+      result: value,
+    };
   });
 }
 
@@ -98,7 +102,8 @@ export function setMode(
     throw new RegistryError(42204, 'Forward mode only supported on global level');
   return registry.change(async (state) => {
     const isEmptied = mode === 'IMPORT' && effectiveMode(state, subject).mode !== 'IMPORT' && !isForced;
-    const change: Change = { keytype: 'MODE', subject, value: mode === undefined ? null : { mode } };
+    const value = mode === undefined ? null : { mode };
+    const change: Change = { keytype: 'MODE', subject, value, isShared: state.isShared('MODE') };
     return { changes: [...(isEmptied ? makeRoom(state, subject) : []), change], result: mode };
   });
 }

@@ -101,6 +101,10 @@ test('what Chronik 0.2 wrote keeps its GUIDs and the meaning of its references',
   const copy = await register('copy', wheel);
   assert.deepEqual([copy.id, copy.guid], [1, earlierGuid(wheel)]);
   assert.equal((await register('odd', '"long"')).version, 2);
+  await register(':.eu:wheel', record('Wheel', ['size', 'int']));
+  const bike = ` ${record('Bike', ['wheel', 'Wheel'])}`;
+  assert.equal((await registry.lookUp(':.eu:bike', bike, { references })).id, 1);
+  assert.equal((await register(':.eu:bike', bike, { references })).version, 1);
   await register(':.eu:bike', undefined, { metadata: { properties: { a: 'b' } } });
   await send('DELETE', '/subjects/:.eu:bike/versions/1');
   for (const number of [1, 2])
@@ -108,6 +112,45 @@ test('what Chronik 0.2 wrote keeps its GUIDs and the meaning of its references',
       (await get(`/subjects/:.eu:bike/versions/${number}?deleted=true&format=resolved`)).schema,
       /"name":"Wheel"/,
     );
+});
+
+test('Protobuf that Chronik 0.2 stored has the same id in further subjects of its context', async () => {
+  await using registry = await startRegistry();
+  const more = { schemaType: 'PROTOBUF' };
+  const stored = 'syntax = "proto3";\n\npackage a;\n\nmessage M {\n  string b = 2;\n  int32 a = 1;\n}\n';
+  await write(registry, [version('first', 5, stored, more)], OWN);
+  const sent = 'syntax="proto3"; package a; message M { string b=2; int32 a=1; }';
+  const second = await registry.register('second', sent, more);
+  assert.deepEqual([second.id, second.guid], [5, (await registry.get('/subjects/first/versions/1')).guid]);
+  assert.equal((await registry.register('sorted', sent, more, '?normalize=true')).id, 6);
+  assert.equal((await registry.register(':.eu:first', sent, more)).id, 1);
+});
+
+const GLOBAL_SETTINGS: readonly Entry[] = [
+  [{ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' }],
+  [{ keytype: 'MODE', subject: null, magic: 0 }, { mode: 'READONLY' }],
+];
+
+test('a global level and mode of Chronik 0.2 protect named contexts until they are removed', async () => {
+  await using registry = await startRegistry();
+  const { register, send } = registry;
+  await write(registry, [version(':.eu:size', 1, '"int"'), ...GLOBAL_SETTINGS], OWN);
+  assert.equal(await register(':.eu:other', '"int"'), 42205);
+  await send('PUT', '/mode', { mode: 'READWRITE' });
+  await send('PUT', '/config', { normalize: true });
+  assert.equal(await register(':.eu:size', '"long"'), 40901);
+  await send('PUT', '/mode', { mode: 'READONLY' });
+  assert.equal(await register(':.eu:other', '"int"'), 42205);
+  for (const path of ['/mode', '/config']) await send('DELETE', path);
+  await send('PUT', '/config', { compatibility: 'FULL' });
+  await send('PUT', '/mode', { mode: 'READONLY' });
+  assert.equal((await register(':.eu:size', '"long"')).version, 2);
+});
+
+test("a global level and mode of Confluent's are for the default context", async () => {
+  await using registry = await startRegistry();
+  await write(registry, [version(':.eu:size', 1, '"int"'), ...GLOBAL_SETTINGS]);
+  assert.equal((await registry.register(':.eu:size', '"long"')).version, 2);
 });
 
 test('equal texts of two types get different ids and GUIDs', async () => {

@@ -18,7 +18,7 @@ export interface SchemaVersion {
   readonly value: SchemaValue;
 }
 
-/** Key of the settings for all subjects. */
+/** Key of the settings of the default context. */
 const GLOBAL = '';
 
 /** What the topic _schemas says, record by record. */
@@ -31,6 +31,7 @@ export class SchemaState {
   readonly #referrers = new Map<string, Set<SchemaVersion>>();
   readonly #configs = new Map<string, ConfigValue>();
   readonly #modes = new Map<string, string>();
+  readonly #isShared = { CONFIG: false, MODE: false };
   readonly #highestIds = new Map<string, number>();
   /** A context stays when its subjects go, until it is deleted. */
   readonly #contexts = new Set<string>();
@@ -40,11 +41,14 @@ export class SchemaState {
   clear(): void {
     for (const map of [this.#subjects, this.#byId, this.#byGuid, this.#referrers]) map.clear();
     for (const map of [this.#configs, this.#modes, this.#highestIds, this.#contexts]) map.clear();
+    Object.assign(this.#isShared, { CONFIG: false, MODE: false });
     this.#sortedSubjects = undefined;
     this.#sortedContexts = undefined;
   }
 
   apply(change: Change): void {
+    if ((change.keytype === 'CONFIG' || change.keytype === 'MODE') && change.subject === null)
+      this.#isShared[change.keytype] = change.isShared === true;
     switch (change.keytype) {
       case 'SCHEMA':
         this.#remove(change.subject, change.version);
@@ -131,13 +135,18 @@ export class SchemaState {
     return Object.fromEntries(this.#highestIds);
   }
 
-  /** What is set for a subject itself; null: for all subjects. */
+  /** What is set for a subject itself; null: for the default context. */
   config(subject: string | null): ConfigValue | undefined {
     return this.#configs.get(subject ?? GLOBAL);
   }
 
   mode(subject: string | null): string | undefined {
     return this.#modes.get(subject ?? GLOBAL);
+  }
+
+  /** Whether named contexts inherit this setting of the default context: one from Chronik 0.2 does, until it is removed. */
+  isShared(setting: 'CONFIG' | 'MODE'): boolean {
+    return this.#isShared[setting];
   }
 
   /** Subjects and contexts that have a configuration. */

@@ -27,6 +27,8 @@ const INHERITED = [
   'compatibilityPolicy',
   'compatibilityGroup',
 ] as const;
+/** Those that Chronik 0.2 passed on to named contexts. */
+const SHARED = ['compatibilityLevel', 'compatibilityPolicy', 'normalize'];
 
 export type EffectiveConfig = ConfigValue & { readonly compatibilityLevel: string };
 
@@ -41,6 +43,10 @@ function placesOf(subject: string | null): (readonly [Source, string | null])[] 
   return [...(subject === null ? [] : [['subject', subject] as const]), outer, ['global', ALL_CONTEXTS]];
 }
 
+function inheritsShared(state: SchemaState, subject: string | null, setting: 'CONFIG' | 'MODE'): boolean {
+  return state.isShared(setting) && contextOf(subject ?? '') !== DEFAULT_CONTEXT;
+}
+
 /** What is in force for a subject. */
 export function effectiveConfig(
   state: SchemaState,
@@ -51,6 +57,10 @@ export function effectiveConfig(
     const config = state.config(place);
     return config === undefined ? [] : [{ source, config }];
   });
+  if (inheritsShared(state, subject, 'CONFIG')) {
+    const shared = Object.entries(state.config(null) ?? {}).filter(([name]) => SHARED.includes(name));
+    found.push({ source: 'global', config: Object.fromEntries(shared) });
+  }
   const nearest = (name: keyof ConfigValue) => found.find(({ config }) => config[name] !== undefined);
   const inherited = INHERITED.map((name) => [name, nearest(name)?.config[name]]).filter(
     ([, each]) => each !== undefined,
@@ -69,6 +79,7 @@ export function effectiveMode(
   subject: string | null,
 ): { readonly mode: string; readonly source: Source } {
   const found = placesOf(subject).map(([source, place]) => ({ mode: state.mode(place), source }));
+  if (inheritsShared(state, subject, 'MODE')) found.push({ mode: state.mode(null), source: 'global' });
   const { mode = 'READWRITE', source = 'default' } =
     found.findLast((each) => each.mode === 'READONLY_OVERRIDE') ?? found.find((each) => each.mode !== undefined) ?? {};
   return { mode, source };

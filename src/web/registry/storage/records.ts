@@ -45,9 +45,17 @@ export interface ConfigValue {
   readonly overrideRuleSet?: unknown;
 }
 
+interface Setting<Type, Value> {
+  readonly keytype: Type;
+  readonly subject: string | null;
+  readonly value: Value | null;
+  /** With the subject null: named contexts inherit it, as in Chronik 0.2. */
+  readonly isShared?: boolean;
+}
+
 /**
  * What a record of the topic _schemas says, in Confluent's format: key and value are JSON. The subject null of CONFIG and MODE
- * stands for all subjects.
+ * stands for the default context.
  */
 export type Change =
   | {
@@ -56,8 +64,8 @@ export type Change =
       readonly version: number;
       readonly value: SchemaValue | null;
     }
-  | { readonly keytype: 'CONFIG'; readonly subject: string | null; readonly value: ConfigValue | null }
-  | { readonly keytype: 'MODE'; readonly subject: string | null; readonly value: { readonly mode: string } | null }
+  | Setting<'CONFIG', ConfigValue>
+  | Setting<'MODE', { readonly mode: string }>
   /** Deletes all versions up to `version`; they can still be read by those who ask for deleted ones. */
   | {
       readonly keytype: 'DELETE_SUBJECT';
@@ -89,7 +97,10 @@ export interface KeyAndValue {
 }
 
 export function encodeChange(change: Change): KeyAndValue {
-  const { value } = change;
+  const { keytype } = change;
+  const isUnshared = (keytype === 'CONFIG' || keytype === 'MODE') && change.subject === null && !change.isShared;
+  // Confluent's values may have the subject. Those of Chronik 0.2 never do, which tells them apart.
+  const value = isUnshared && change.value !== null ? { subject: null, ...change.value } : change.value;
   return {
     key: Buffer.from(JSON.stringify(keyOf(change))),
     value: value === null ? null : Buffer.from(JSON.stringify(value)),
@@ -111,16 +122,18 @@ export function decodeChange(key: Buffer | null, value: Buffer | null, origin: O
     checkJsonLimits(String(value));
     const content = value === null || value.length === 0 ? null : JSON.parse(String(value));
     if (content !== null && typeof content !== 'object') return undefined;
+    const isShared = origin.isOwn && content !== null && !('subject' in content);
     switch (keytype) {
       case 'SCHEMA':
         if (typeof subject !== 'string' || !Number.isInteger(version)) return undefined;
         return { keytype, subject, version, value: content && schemaValue({ ...content, subject, version }, origin) };
       case 'CONFIG':
-        return { keytype, subject: subject ?? null, value: content && configValue(content) };
+        return { keytype, subject: subject ?? null, value: content && configValue(content), isShared };
       case 'CONTEXT':
         return typeof context === 'string' ? { keytype, context, value: content } : undefined;
-      case 'CLEAR_SUBJECT':
       case 'MODE':
+        return { keytype, subject: subject ?? null, value: content, isShared };
+      case 'CLEAR_SUBJECT':
         return { keytype, subject: subject ?? null, value: content };
       case 'DELETE_SUBJECT':
         return { keytype, subject, value: content };
