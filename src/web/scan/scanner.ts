@@ -73,6 +73,10 @@ export class Scanner {
     };
     const startsTimer = setInterval(() => this.#noteStarts(run, request.topic), STARTS_MS);
     signal.addEventListener('abort', stop);
+    const skip = (): void => {
+      for (const [partition, offset] of request.starts ?? []) run.raiseStart(partition, offset);
+    };
+    skip();
     pool.add(run);
     try {
       while (!signal.aborted) {
@@ -85,6 +89,7 @@ export class Scanner {
           return;
         }
         yield event(hits, run.summaries, false);
+        skip();
         pool.wake();
       }
     } finally {

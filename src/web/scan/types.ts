@@ -32,6 +32,8 @@ export interface ScanRequest {
   readonly matcher?: { readonly program: URL; readonly parameter: unknown } | undefined;
   /** The scan is complete with this many hits. May be Infinity. */
   readonly hitsMax: number;
+  /** By partition: records before this offset are not needed. The caller may raise them between events. */
+  readonly starts?: ReadonlyMap<number, number> | undefined;
   /** Also records of transactions that are open or were aborted. */
   readonly readUncommitted?: boolean | undefined;
 }

@@ -32,7 +32,7 @@ const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
   return {
     ...(mayMatch === undefined ? {} : { canSkip: (batches) => !mayMatch([batches]) && arePlain(batches) }),
     match(record, partition) {
-      if (!isRelevant(record)) return false;
+      if (collector.skips(record.timestamp) || !isRelevant(record)) return false;
       const document = toDocument(record, topic, partition, decoder);
       return document instanceof Promise ? document.then(add) : add(document);
     },

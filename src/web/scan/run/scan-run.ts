@@ -93,7 +93,7 @@ export class ScanRun implements SliceGiver {
     return hits;
   }
 
-  /** Records before `offset` were deleted. */
+  /** Records before `offset` were deleted, or are not needed. */
   raiseStart(partition: number, offset: number): void {
     this.#partitions.find((each) => each.partition === partition)?.raiseStart(offset);
     this.#wake();

@@ -23,6 +23,8 @@ export interface FoundHit extends Ranked {
 export interface Findings {
   /** The hits are left out, because their text exceeds the limit. `mergeFindings` throws then. */
   readonly isTooLarge?: boolean;
+  /** Records were left out that cannot be among the best: the total is a lower bound. */
+  readonly isCut?: boolean;
   readonly total: number;
   readonly scoreMax: number;
   /** The best ones, in order. */
@@ -43,6 +45,7 @@ export class Collector {
   readonly #aggregations: unknown[];
   #total = 0;
   #scoreMax = 0;
+  #isCut = false;
 
   constructor(request: SearchRequest) {
     this.#request = request;
@@ -81,6 +84,15 @@ export class Collector {
     return this.#best.couldRank(timestamp);
   }
 
+  /** Whether a record is too new to matter. A scan for the oldest cannot end early, since any record may be older than those before. */
+  skips(timestamp: number): boolean {
+    const { sort, countMax } = this.#request;
+    if (sort.time !== 'oldest' || this.#total <= countMax) return false;
+    if (!needsOnlyBest(this.#request) || !this.#best.isOutranked(timestamp)) return false;
+    this.#isCut = true;
+    return true;
+  }
+
   /** The places of the best documents, in order. */
   places(): readonly Place[] {
     return this.#best.sorted().map(({ document }) => document);
@@ -99,6 +111,7 @@ export class Collector {
     }
     return {
       total: this.#total,
+      isCut: this.#isCut,
       scoreMax: this.#scoreMax,
       ...(length > HITS_LENGTH_MAX ? { hits: [], isTooLarge: true } : { hits }),
       aggregations: this.#aggregations,
@@ -127,6 +140,11 @@ export class Collector {
     this.#rendered.set(found, hit);
     return hit;
   }
+}
+
+/** Beyond `countMax` matches, only those with the best times count. */
+export function needsOnlyBest({ sort, aggregations, hasScores }: SearchRequest): boolean {
+  return sort.time !== undefined && aggregations.isEmpty && !hasScores;
 }
 
 export function textLength({ source, fields, highlight }: FoundHit): number {
@@ -159,8 +177,14 @@ export class Best<Entry extends Ranked> {
   couldRank(timestamp: number): boolean {
     if (this.#entries.length < this.#countMax) return true;
     this.#cut();
-    const worst = this.#limit!.sort[0] as number;
-    return this.#request.sort.time === 'newest' ? timestamp >= worst : timestamp <= worst;
+    return !this.isOutranked(timestamp);
+  }
+
+  /** Sorts nothing, and so may not know it yet. */
+  isOutranked(timestamp: number): boolean {
+    if (this.#limit === undefined) return false;
+    const worst = this.#limit.sort[0] as number;
+    return this.#request.sort.time === 'newest' ? timestamp < worst : timestamp > worst;
   }
 
   sorted(): readonly Entry[] {

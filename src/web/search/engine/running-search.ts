@@ -2,7 +2,7 @@ import { workerFile } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
-import { type Findings, mergeFindings, textLength } from '../collect/collector.ts';
+import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
@@ -33,8 +33,12 @@ interface TopicState {
   readonly indexed: readonly Findings[];
   readonly scanned: readonly Findings[];
   readonly progress: SearchProgress;
-  /** No record that is still to come is newer (or older, if those come first). */
-  readonly reachedMs: number | undefined;
+}
+
+/** In each partition, all records before the offset are older than the time. */
+interface Starts {
+  timestampMs: number;
+  readonly offsets: Map<number, number>;
 }
 
 /** One search over some topics, from its start to its end. */
@@ -52,7 +56,7 @@ export class RunningSearch {
   readonly #task: Omit<SearchTask, 'topic'>;
   readonly #states = new Map<string, TopicState>();
   readonly #end = new AbortController();
-  /** An index has stopped counting. */
+  /** An index or a scan has stopped counting. */
   #isCut = false;
   #keptLength = 0;
 
@@ -131,7 +135,7 @@ export class RunningSearch {
     const countOf = (all: readonly ScanRange[]): number => all.reduce((sum, { from, to }) => sum + to - from, 0);
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
-    let state: TopicState = { indexed: [], scanned: [], progress, reachedMs: undefined };
+    let state: TopicState = { indexed: [], scanned: [], progress };
     this.#states.set(topic, state);
     const task = await this.#taskOf(topic, signal);
     if (signal.aborted) return;
@@ -146,14 +150,16 @@ export class RunningSearch {
     if (countOf(rest) === 0) return;
     const matcher = { program: workerFile('web/search/matcher'), parameter: task };
     const order = this.request.sort.time ?? 'newest';
+    const starts: Starts = { timestampMs: 0, offsets: new Map() };
     // Each range is scanned by itself: a topic has at most one for each partition at a time.
     for (const round of rounds(rest)) {
       const before = state;
+      await this.#shorten(topic, starts);
       for await (const event of this.#scanner.scan(
-        { topic, ranges: round, order, matcher, hitsMax: Number.POSITIVE_INFINITY },
+        { topic, ranges: round, order, matcher, hitsMax: Number.POSITIVE_INFINITY, starts: starts.offsets },
         signal,
       )) {
-        const { scannedRecords, scannedBytes, place, unreadable } = event.progress;
+        const { scannedRecords, scannedBytes, unreadable } = event.progress;
         if (unreadable !== undefined) this.#noteUnreadable(topic, unreadable);
         state = {
           ...before,
@@ -163,13 +169,13 @@ export class RunningSearch {
             scannedRecords: before.progress.scannedRecords + scannedRecords,
             scannedBytes: before.progress.scannedBytes + scannedBytes,
           },
-          reachedMs: place?.timestampMs,
         };
         this.#states.set(topic, state);
-        if (!event.isComplete && this.#hasEnough()) this.#end.abort();
+        if (!event.isComplete) await this.#shorten(topic, starts);
+        else if (starts.offsets.size > 0 && scannedRecords < countOf(round)) this.#isCut = true;
       }
     }
-    this.#states.set(topic, { ...state, reachedMs: undefined });
+    if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
   }
 
   /** The other records are searched, but the answer must not look complete. */
@@ -202,22 +208,25 @@ export class RunningSearch {
       .filter(({ from, to }) => from < to);
   }
 
-  /**
-   * Whether the rest of the records cannot change the answer: they are sorted by time, and as many were counted as the request asks for.
-   */
-  #hasEnough(): boolean {
-    const { sort, aggregations, countMax, from, size } = this.request;
-    if (sort.time === undefined || !aggregations.isEmpty) return false;
+  /** As many were counted as the request asks for, and only better hits can change the answer. */
+  #hasCounted(): boolean {
+    const { countMax, from, size } = this.request;
     const states = [...this.#states.values()];
     const total = states.reduce((sum, { indexed, scanned }) => sum + totalOf(indexed) + totalOf(scanned), 0);
-    if (total < Math.max(countMax, from + size) || states.length < this.#topics.size) return false;
-    if (size === 0) return true;
-    const worst = this.findings().hits.at(-1)?.sort[0] as number | undefined;
-    if (worst === undefined) return false;
-    return states.every(({ reachedMs }) => {
-      if (reachedMs === undefined) return true;
-      return sort.time === 'newest' ? reachedMs <= worst : reachedMs >= worst;
-    });
+    return needsOnlyBest(this.request) && total >= Math.max(countMax, from + size);
+  }
+
+  /** Leaves out what cannot change the answer. Times need not ascend: only the log knows where all records are too old. */
+  async #shorten(topic: string, starts: Starts): Promise<void> {
+    if (!this.#hasCounted()) return;
+    const { sort, countLimit, from, size } = this.request;
+    if (size === 0 || (sort.time === 'oldest' && countLimit === 'terminate_after')) return this.#end.abort();
+    if (sort.time !== 'newest') return;
+    const worstMs = this.findings().hits[from + size - 1]?.sort[0] as number | undefined;
+    if (worstMs === undefined || worstMs <= starts.timestampMs) return;
+    starts.timestampMs = worstMs;
+    for (const range of await resolveRange(this.#services.kafka, topic, { from: { timestampMs: worstMs } }))
+      starts.offsets.set(range.partition, range.from);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ScanRange } from '../../scan/index.ts';
-import { Collector } from '../collect/collector.ts';
+import { Collector, needsOnlyBest } from '../collect/collector.ts';
 import { type Document, idOf, type Place } from '../document/document.ts';
 import { conditions } from '../query/prefilter.ts';
 import { compileRequest, type SearchRequest } from '../request/search-request.ts';
@@ -161,8 +161,8 @@ class IndexSearch {
 
   /** `timeMs`: the best time of all records that are left. */
   #hasEnough(timeMs: number): boolean {
-    const { sort, aggregations, countMax, from, size } = this.#request;
-    if (sort.time === undefined || !aggregations.isEmpty) return false;
+    const { countMax, from, size } = this.#request;
+    if (!needsOnlyBest(this.#request)) return false;
     if (this.#collector.total < Math.max(countMax, from + size)) return false;
     if (size > 0 && this.#collector.couldRank(timeMs)) return false;
     this.#isComplete = false;
