@@ -23,8 +23,6 @@ export function valueSource(options: Options, nowMs: number): ValueSource {
   const missing = (options.any('missing') ?? undefined) as Leaf | undefined;
   if (isObject(missing) || Array.isArray(missing)) throw options.wrong('missing', 'a single value');
   const dates = dateStyleIn(options, nowMs);
-  // A hint for scripts and unmapped fields: here each value has its own type.
-  options.accept('value_type');
   const leaves = (document: Document): readonly Leaf[] => {
     const own = field.leaves(document);
     return own.length > 0 || missing === undefined ? own : [missing];

@@ -9,6 +9,8 @@ export const NO_MATCH = -1;
 export interface Mark {
   readonly field: Field;
   readonly isMarked: (word: string) => boolean;
+  /** Only where this many words follow each other, and each fits its position. */
+  readonly phrase?: { readonly length: number; readonly fits: (word: string, at: number) => boolean };
   /** Whole values to highlight. */
   readonly isWhole?: (text: string) => boolean;
 }

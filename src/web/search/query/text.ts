@@ -30,7 +30,10 @@ export function phraseClause(
     return count;
   };
   const prefilter = wordsPrefilter(field.name, words, isPrefix);
-  const marks = [{ field, isMarked: (word: string) => words.includes(word) || isLast(word) }];
+  const fits = (word: string, at: number): boolean => (at === last ? isLast(word) : word === words[at]);
+  const marks = [
+    last === 0 ? { field, isMarked: isLast } : { field, isMarked: () => false, phrase: { length: words.length, fits } },
+  ];
   if (scoring === undefined) {
     const score = (document: Document): number => {
       for (const leaf of field.leaves(document)) if (countIn(wordsOfLeaf(leaf)) > 0) return 1;

@@ -4,6 +4,7 @@ import { isText, type Leaf, valueWord } from '../document/values.ts';
 import type { Mark } from '../query/clause.ts';
 import { type WordSpan, wordSpans } from '../text/words.ts';
 import { isObject, listOf, Options } from './json-object.ts';
+import { bestPassages, type Passage, passagesOf } from './passages.ts';
 
 /** Fragments of text with the words that were found, by the name of the field. */
 export type Highlighter = (document: Document) => Readonly<Record<string, readonly string[]>> | undefined;
@@ -19,6 +20,13 @@ interface Style {
   readonly isAnyField: boolean;
 }
 
+/** What was found in the values of one field. */
+interface Marked {
+  readonly style: Style;
+  readonly passages: Passage[];
+  length: number;
+}
+
 /** Fields with a highlight, for each hit. */
 const FIELDS_MAX = 50;
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -27,6 +35,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '>': '&gt;',
   '"': '&quot;',
   "'": '&#x27;',
+  '/': '&#x2F;',
 };
 
 export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highlighter | undefined {
@@ -44,24 +53,38 @@ export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highli
     ownOptions.end();
     return { field: findField(name), style: ownStyle };
   });
+  const hasKeywords = marks.some(({ field }) => field.isKeyword);
   return (document) => {
-    const found: Record<string, string[]> = {};
-    let count = 0;
-    eachNamedLeaf(document, (name, leaf) => {
-      if (typeof leaf === 'boolean' || leaf instanceof Uint8Array || count >= FIELDS_MAX) return;
-      const wanted = fields.find(({ field }) => field.covers(name));
+    const found = new Map<string, Marked>();
+    const add = (name: string, leaf: Exclude<Leaf, Uint8Array>, isKeyword: boolean): void => {
+      const wanted = fields.find(
+        ({ field }) =>
+          (field.isKeyword === isKeyword || (isKeyword && field.asked.endsWith('*'))) && field.covers(name),
+      );
       if (wanted === undefined) return;
-      const relevant = marks.filter(({ field }) => wanted.style.isAnyField || field.covers(name));
+      const { style } = wanted;
+      const relevant = marks.filter(({ field }) =>
+        style.isAnyField ? !isKeyword || field.isKeyword : field.isKeyword === isKeyword && field.covers(name),
+      );
+      if (relevant.length === 0) return;
+      const label = isKeyword ? `${name}.keyword` : name;
+      const own = found.get(label) ?? { style, passages: [], length: 0 };
+      found.set(label, own);
       const text = String(leaf);
-      const marked = relevant.length === 0 ? [] : markedIn(leaf, relevant);
+      const marked = markedIn(leaf, relevant);
+      const before = own.length;
+      own.length += text.length + 1;
       if (marked.length === 0) return;
-      found[name] ??= [];
-      const left =
-        wanted.style.fragmentsMax === 0 ? Number.POSITIVE_INFINITY : wanted.style.fragmentsMax - found[name].length;
-      if (left > 0) found[name].push(...fragments(text, marked, wanted.style).slice(0, left));
-      count++;
+      if (style.fragmentsMax === 0 || isKeyword) own.passages.push({ text, from: 0, to: text.length, marked, before });
+      else for (const passage of passagesOf(text, marked, style.fragmentSize, before)) own.passages.push(passage);
+    };
+    eachNamedLeaf(document, (name, leaf) => {
+      if (typeof leaf === 'boolean' || leaf instanceof Uint8Array) return;
+      add(name, leaf, false);
+      if (hasKeywords) add(name, leaf, true);
     });
-    return count === 0 ? undefined : found;
+    const shown = [...found].filter(([, { passages }]) => passages.length > 0).slice(0, FIELDS_MAX);
+    return shown.length === 0 ? undefined : Object.fromEntries(shown.map(([name, each]) => [name, fragmentsOf(each)]));
   };
 }
 
@@ -69,7 +92,14 @@ function markedIn(leaf: Exclude<Leaf, Uint8Array>, marks: readonly Mark[]): read
   const whole = { word: typeof leaf === 'string' ? leaf : valueWord(leaf), from: 0, to: String(leaf).length };
   if (typeof leaf === 'string' && marks.some(({ isWhole }) => isWhole?.(leaf) === true)) return [whole];
   const spans = isText(leaf) ? wordSpans(leaf) : [whole];
-  return spans.filter(({ word }) => marks.some(({ isMarked }) => isMarked(word)));
+  const inPhrases = new Set<WordSpan>();
+  for (const { length, fits } of marks.flatMap(({ phrase }) => phrase ?? []))
+    for (let at = 0; at + length <= spans.length; at++) {
+      let count = 0;
+      while (count < length && fits(spans[at + count]!.word, count)) count++;
+      if (count === length) for (const span of spans.slice(at, at + length)) inPhrases.add(span);
+    }
+  return spans.filter((span) => inPhrases.has(span) || marks.some(({ isMarked }) => isMarked(span.word)));
 }
 
 function styleOf(options: Options, general: Style | undefined): Style {
@@ -80,48 +110,35 @@ function styleOf(options: Options, general: Style | undefined): Style {
   const encoder = options.choice('encoder', ['default', 'html']);
   const needsField = options.boolean('require_field_match');
   options.only('order', 'none');
-  // They choose how Elasticsearch finds the words, and how much it reads for that.
-  options.accept('type', 'max_analyzed_offset');
+  options.only('type', 'unified');
+  // It limits how much Elasticsearch reads to find the words.
+  options.accept('max_analyzed_offset');
+  const [before, after] = [tag('pre_tags'), tag('post_tags')];
+  if (general === undefined && before !== undefined && after === undefined)
+    throw options.wrong('post_tags', 'given together with [pre_tags]');
   return {
     isAnyField: needsField === undefined ? general?.isAnyField === true : !needsField,
-    before: tag('pre_tags') ?? general?.before ?? '<em>',
-    after: tag('post_tags') ?? general?.after ?? '</em>',
-    fragmentSize: options.integer('fragment_size', 0, 2 ** 31 - 1) ?? general?.fragmentSize ?? 150,
-    fragmentsMax: options.integer('number_of_fragments', 0, 1_000) ?? general?.fragmentsMax ?? 3,
+    before: before ?? general?.before ?? '<em>',
+    after: after ?? general?.after ?? '</em>',
+    fragmentSize: options.integer('fragment_size', 0, 2 ** 31 - 1) ?? general?.fragmentSize ?? 100,
+    fragmentsMax: options.integer('number_of_fragments', 0, 1_000) ?? general?.fragmentsMax ?? 5,
     encode:
       encoder === 'html'
-        ? (text) => text.replace(/[&<>"']/g, (character) => ENTITIES[character]!)
-        : (general?.encode ?? ((text) => text)),
+        ? (text) => text.replace(/[&<>"'/]/g, (character) => ENTITIES[character]!)
+        : ((encoder === undefined ? general?.encode : undefined) ?? ((text) => text)),
   };
 }
 
-/** Cuts the text around the words, at the borders of other words. */
-function fragments(text: string, marked: readonly WordSpan[], style: Style): readonly string[] {
-  const { before, after, fragmentSize, fragmentsMax, encode } = style;
-  const isWhole = fragmentsMax === 0 || text.length <= fragmentSize;
-  const found: string[] = [];
-  for (let next = 0; next < marked.length; ) {
-    const from = isWhole ? 0 : border(text, marked[next]!.from - fragmentSize / 4, marked[next]!.from, 1);
-    const end = isWhole
-      ? text.length
-      : border(text, Math.max(from + fragmentSize, marked[next]!.to), marked[next]!.to, -1);
+function fragmentsOf({ style, passages, length }: Marked): readonly string[] {
+  const { before, after, fragmentsMax, encode } = style;
+  const chosen = fragmentsMax === 0 ? passages : bestPassages(passages, fragmentsMax, length - 1);
+  return chosen.map(({ text, from, to, marked }) => {
     let fragment = '';
     let at = from;
-    for (; next < marked.length && marked[next]!.to <= end; next++) {
-      const { from: start, to } = marked[next]!;
-      fragment += encode(text.slice(at, start)) + before + encode(text.slice(start, to)) + after;
-      at = to;
+    for (const word of marked) {
+      fragment += encode(text.slice(at, word.from)) + before + encode(text.slice(word.from, word.to)) + after;
+      at = word.to;
     }
-    found.push(fragment + encode(text.slice(at, end)));
-  }
-  return found;
-}
-
-/** The next space from `at` towards the word at `limit`, so that no word and no character is cut in two. */
-function border(text: string, at: number, limit: number, step: 1 | -1): number {
-  const start = Math.round(at);
-  if (start <= 0) return 0;
-  if (start >= text.length) return text.length;
-  for (let near = start; near !== limit; near += step) if (/\s/.test(text[near]!)) return step === 1 ? near + 1 : near;
-  return limit;
+    return (fragment + encode(text.slice(at, to))).trim();
+  });
 }

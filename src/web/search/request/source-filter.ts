@@ -53,5 +53,5 @@ function filtered(value: unknown, path: string, keeps: (path: string) => boolean
   const kept = Object.entries(value)
     .map(([name, each]) => [name, filtered(each, path === '' ? name : `${path}.${name}`, keeps)] as const)
     .filter(([, each]) => each !== undefined);
-  return kept.length > 0 || (Object.keys(value).length === 0 && keeps(path)) ? Object.fromEntries(kept) : undefined;
+  return kept.length > 0 || keeps(path) ? Object.fromEntries(kept) : undefined;
 }

@@ -83,6 +83,12 @@ export function requestBody(query: Query, body: unknown): unknown {
     const { default_operator, analyze_wildcard } = query;
     joined['query'] = { query_string: { query: q, default_operator, default_field: df, analyze_wildcard } };
   }
+  const idle = ['df', 'default_operator', 'analyze_wildcard'].find((name) => query[name] !== undefined);
+  if (q === undefined && idle !== undefined)
+    throw new SearchError(
+      `the parameter [${idle}] needs [q]: for a query in the body, set it there`,
+      'illegal_argument_exception',
+    );
   if (query['docvalue_fields'] !== undefined) joined['docvalue_fields'] = query['docvalue_fields'].split(',');
   if (sort !== undefined) joined['sort'] = sort.split(',');
   if (_source !== undefined)

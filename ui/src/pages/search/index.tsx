@@ -44,7 +44,7 @@ function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
     sort: SORTS[query.get('order') ?? ''] ?? SORTS[''],
     size: PAGE_HITS,
     _source: ['timestamp', 'key', 'value'],
-    highlight: { fields: { '*': {} }, pre_tags: [MARK.before], post_tags: [MARK.after] },
+    highlight: { fields: { '*': {} }, number_of_fragments: 3, pre_tags: [MARK.before], post_tags: [MARK.after] },
   };
 }
 
