@@ -7,16 +7,21 @@ import { lonelyServices } from '../web/host/support/web.ts';
 
 /** What everybody may see who has logged in: facts about the software, and lists of what the user may see, which are empty here. */
 const OPEN = [
-  /^GET \/(health|openapi\.json|metrics)?$/,
-  /^GET \/(schemas\/types|v1\/metadata\/(id|version))$/,
+  /^GET \/(health|openapi\.json|metrics|_api\/access|_cluster\/health)?$/,
+  /^GET \/(schemas\/types|v1\/metadata\/(id|version|deployment))$/,
   /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|settings\/resources)$/,
-  /^(GET|POST) \/_(search|count|msearch)$/,
+  /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
+  // Without a body it has no searches; with one it is the route of POST.
+  /^GET \/:topic\/_msearch$/,
   // There are no partitions that the user may see.
   /^POST \/_api\/cluster\/preferred-leaders$/,
   /^GET \/(_mapping|_cat\/indices|_sql\/tables)$/,
 ];
 /** Answers that are the same for everyone, because nothing of the kind is possible. */
-const IMPOSSIBLE = /^((PUT|POST|DELETE) \/:topic\/_doc\/:id|DELETE \/:topic)$/;
+const IMPOSSIBLE = [
+  /^((PUT|POST|DELETE) \/:topic\/_doc\/:id|DELETE \/:topic)$/,
+  / (\/:topic)?\/_(bulk|mget|pit|search\/scroll|update_by_query|delete_by_query)$/,
+];
 
 const query = { query: 'select * from secret' };
 const search = '{}\n{}\n';
@@ -54,6 +59,10 @@ const REQUESTS: Readonly<Record<string, { readonly path?: string; readonly body?
   'PUT /mode/:subject': { body: { mode: 'READONLY' } },
   'POST /_msearch': { body: search },
   'POST /:topic/_msearch': { body: search },
+  'GET /_field_caps': { path: '/_field_caps?fields=*' },
+  'POST /_field_caps': { path: '/_field_caps?fields=*' },
+  'GET /:topic/_field_caps': { path: '/secret/_field_caps?fields=*' },
+  'POST /:topic/_field_caps': { path: '/secret/_field_caps?fields=*' },
   'GET /:topic/_doc/:id': { path: '/secret/_doc/secret-0-0' },
   'GET /:topic/_source/:id': { path: '/secret/_source/secret-0-0' },
   'POST /:topic/_doc': { body: { a: 1 } },
@@ -143,7 +152,9 @@ describe('every route of the console, search, SQL and schema registry', () => {
       const isOpen = OPEN.some((pattern) => pattern.test(name));
       // What a user may not see appears not to exist. Of several searches, each has its own error.
       const isRefused = status === 403 || status === 404 || text.includes('"type":"security_exception"');
-      const isRight = isOpen ? !text.includes('secret') : isRefused || (IMPOSSIBLE.test(name) && status === 400);
+      const isRight = isOpen
+        ? !text.includes('secret')
+        : isRefused || (IMPOSSIBLE.some((pattern) => pattern.test(name)) && status === 400);
       if (!isRight) wrong.push(`${method} ${url}: ${status} ${text.slice(0, 200)}`);
     }
     assert.deepEqual(wrong, []);
