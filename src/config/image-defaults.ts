@@ -1,8 +1,7 @@
 import type { Given } from './given.ts';
+import type { ReadFile } from './image-files.ts';
 import { type Assignment, assign } from './sources.ts';
 import { splitList } from './values.ts';
-
-type ReadFile = (path: string) => Uint8Array | string;
 
 const DATA = '/data';
 /** The volumes of the images of Apache, Confluent and Bitnami, with the data folder in each. */
@@ -12,6 +11,8 @@ const VOLUMES: ReadonlyMap<string, string> = new Map([
   ['/bitnami/kafka/data', '/bitnami/kafka/data'],
   ['/bitnami/kafka', '/bitnami/kafka/data'],
   ['/bitnami', '/bitnami/kafka/data'],
+  ['/tmp/kraft-combined-logs', '/tmp/kraft-combined-logs'],
+  ['/tmp/kafka-logs', '/tmp/kafka-logs'],
 ]);
 const FOLDER_SETTINGS = ['data.dir', 'log.dirs', 'log.dir'];
 const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
@@ -33,12 +34,43 @@ export function withImageDefaults(
     .map(([name, port]) => choose(name, String(port)));
   if (FOLDER_SETTINGS.some((name) => above.has(name))) return [...variables, ...ports];
   const hasFolder = variables.some(({ setting }) => FOLDER_SETTINGS.includes(setting.name));
-  // Earlier releases have ignored Kafka's variables.
-  const isUsed = textOf(`${DATA}/format`, readFile) !== undefined;
+  const isUsed = isDataUsed(readFile);
   if (hasFolder && !isUsed) return [...variables, ...ports];
-  const mounts = (textOf('/proc/self/mounts', readFile) ?? '').split('\n').map((line) => line.split(' ')[1]);
-  const [, mounted] = [...VOLUMES].find(([path]) => mounts.includes(path)) ?? [];
-  return [...variables, ...ports, choose('data.dir', isUsed ? DATA : (mounted ?? DATA))];
+  const folder = isUsed ? DATA : (VOLUMES.get(volumeOfKafka(readFile) ?? '') ?? DATA);
+  return [...variables, ...ports, choose('data.dir', folder)];
+}
+
+/** Says where data is not in the volume that seems to be meant for it, so that removing the container would lose it. */
+export function volumeWarnings(variables: readonly Assignment[], readFile: ReadFile): string[] {
+  const volume = volumeOfKafka(readFile);
+  if (isDataUsed(readFile)) {
+    if (volume === undefined) return [];
+    return [
+      `The volume at ${volume} is not used, because ${DATA} has data already. Mount a named volume at ${DATA}, or move its files to ${VOLUMES.get(volume)}.`,
+    ];
+  }
+  const folder = variables.findLast(({ setting }) => FOLDER_SETTINGS.includes(setting.name));
+  const mounts = mountPoints(readFile);
+  if (folder === undefined || mounts.length === 0 || mounts.some((path) => `${folder.value}/`.startsWith(`${path}/`)))
+    return [];
+  return [
+    `The data folder ${folder.value} is in no volume, and is lost with the container. Mount a volume there, or remove ${folder.label} to use ${volume ?? DATA}.`,
+  ];
+}
+
+/** Earlier releases have ignored Kafka's variables and volumes. */
+function isDataUsed(readFile: ReadFile): boolean {
+  return textOf(`${DATA}/format`, readFile) !== undefined;
+}
+
+function volumeOfKafka(readFile: ReadFile): string | undefined {
+  const mounts = mountPoints(readFile);
+  return [...VOLUMES.keys()].find((path) => mounts.includes(path));
+}
+
+function mountPoints(readFile: ReadFile): string[] {
+  const lines = (textOf('/proc/self/mounts', readFile) ?? '').split('\n');
+  return lines.flatMap((line) => line.split(' ').slice(1, 2)).map((path) => path.replaceAll('\\040', ' '));
 }
 
 function textOf(path: string, readFile: ReadFile): string | undefined {

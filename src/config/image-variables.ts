@@ -1,5 +1,8 @@
 import { isWildcard } from './addresses.ts';
 import { isForeignVariable } from './environment.ts';
+import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-bitnami.ts';
+import { volumeWarnings } from './image-defaults.ts';
+import { mountedProperties, type ReadFile } from './image-files.ts';
 import { type KafkaProperty, readKafkaSettings } from './kafka-properties.ts';
 import { ConfigError, canonicalName } from './names.ts';
 import { readSecret } from './secret-file.ts';
@@ -7,8 +10,12 @@ import type { Assignment } from './sources.ts';
 import { splitList, unquoted } from './values.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
-type ReadFile = (path: string) => Uint8Array | string;
+interface Read {
+  readonly properties: readonly KafkaProperty[];
+  readonly warnings: string[];
+}
 
+const APACHE_PROPERTIES = '/mnt/shared/config/server.properties';
 /** Where the images of Apache and Confluent look for key stores and their passwords. */
 const SECRETS = '/etc/kafka/secrets';
 const SECRET_FILES: Readonly<Record<string, string>> = {
@@ -22,65 +29,85 @@ const SECRET_FILES: Readonly<Record<string, string>> = {
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   LOG4J_ROOT_LOGLEVEL: 'log.level',
   TLS_CLIENT_AUTH: 'ssl.client.auth',
-  CERTIFICATE_PASSWORD: 'ssl.keystore.password',
 };
 /** Read elsewhere, or only a permission that Bitnami's scripts ask for. */
-const PASSED_OVER = /^(OPTS|CLIENT_PASSWORDS|ENABLE_KRAFT)$/;
+const PASSED_OVER = /^(OPTS|ENABLE_KRAFT)$/;
+/** Other empty variables are passed over, as compose makes them of variables that are not set. */
+const EMPTY_IS_OFF = /SSL_ENDPOINT_IDENTIFICATION_ALGORITHM$/;
 const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;
 const REPLICAS = /^(default|offsets\.topic|transaction\.state\.log)\.replication\.factor$/;
 
 /**
- * Reads the KAFKA_* variables of the container images of Apache, Confluent and Bitnami as their scripts do. `hostName` is that of the
- * container. Throws ConfigError.
+ * Reads the KAFKA_* variables and mounted files of the container images of Apache, Confluent and Bitnami as their scripts do. `hostName` is
+ * that of the container. Throws ConfigError.
  */
 export function readImageVariables(
   environment: Environment,
   readFile: ReadFile,
   hostName: string,
 ): { readonly assignments: readonly Assignment[]; readonly warnings: readonly string[] } {
+  const { properties, warnings } = readSources(environment, readFile);
+  if (environment['CLUSTER_ID'])
+    warnings.push('CLUSTER_ID has no effect: a cluster chooses its id at its first start.');
+  if (!environment['CHRONIK_CLUSTER_ENABLED']) refuseZooKeeperCluster(properties);
+  const read = readKafkaSettings(withBothListeners(properties, hostName));
+  if (!environment['CHRONIK_DATA_DIR']) warnings.push(...volumeWarnings(read.assignments, readFile));
+  return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
+}
+
+/** Variables override the file that is mounted for Apache's image. A file for Bitnami's image replaces the variables. */
+function readSources(environment: Environment, readFile: ReadFile): Read {
+  const alone = mountedProperties(BITNAMI_PROPERTIES, readFile);
+  if (alone.length > 0) {
+    const unused = Object.keys(environment).filter((name) => name.startsWith('KAFKA_') && name !== 'KAFKA_OPTS');
+    const warning = `${BITNAMI_PROPERTIES} has the settings, so these variables have no effect: ${unused.join(', ')}.`;
+    const jaasFile = bitnamiSecurity({}, [], readFile).properties.filter(({ name }) => name.startsWith('java.'));
+    return { properties: overridden(jaasFile, alone), warnings: unused.length > 0 ? [warning] : [] };
+  }
+  const variables = readVariables(environment, readFile);
+  const given = overridden(mountedProperties(APACHE_PROPERTIES, readFile), variables.properties);
+  const security = bitnamiSecurity(environment, given, readFile);
+  return {
+    properties: overridden(security.properties, given),
+    warnings: [...security.warnings, ...variables.warnings],
+  };
+}
+
+function overridden(lower: readonly KafkaProperty[], upper: readonly KafkaProperty[]): KafkaProperty[] {
+  const names = new Set(upper.map(({ name }) => canonicalName(name)));
+  return [...lower.filter(({ name }) => !names.has(canonicalName(name))), ...upper];
+}
+
+function readVariables(environment: Environment, readFile: ReadFile): Read {
   const properties: KafkaProperty[] = [];
-  const warnings: string[] = [];
   const forJava: string[] = [];
   // Of two variables for one setting the last counts, and that is to be Bitnami's KAFKA_CFG_.
   const entries = Object.entries(environment).sort(([a], [b]) => Number(isBitnami(a)) - Number(isBitnami(b)));
-  for (const [label, text = ''] of entries) {
-    const [, name] = /^KAFKA_(?:CFG_)?(\w+)$/.exec(label) ?? [];
+  for (const [label, text] of entries) {
+    const [, name] = /^KAFKA_(?:CFG_)?([\w.-]+)$/.exec(label) ?? [];
+    if (name === undefined || text === undefined || PASSED_OVER.test(name) || BITNAMI_SECURITY.test(name)) continue;
     const value = unquoted(text);
-    if (name === undefined || value === '' || isForeignVariable(label, value) || PASSED_OVER.test(name)) continue;
+    if ((value === '' && !EMPTY_IS_OFF.test(name)) || isForeignVariable(label, value)) continue;
+    const [, listener] = /^TLS_(\w+)_CLIENT_AUTH$/.exec(name) ?? [];
     if (name in OTHER_NAMES) properties.push({ name: OTHER_NAMES[name]!, value, label });
     else if (FOR_JAVA.test(name)) forJava.push(label);
     else if (name in SECRET_FILES) {
       const path = `${SECRETS}/${value}`;
       const content = name.endsWith('_FILENAME') ? path : readSecret(path, label, readFile);
       properties.push({ name: SECRET_FILES[name]!, value: content, label });
-    } else if (name === 'CLIENT_USERS') {
-      properties.unshift(...plainUsers(value, unquoted(environment['KAFKA_CLIENT_PASSWORDS'] ?? '')));
-      warnings.push(`The users of ${label} can log in with PLAIN. For SCRAM, create them with chronik user set.`);
-    } else properties.push({ name: canonicalName(name), value, label });
+    } else {
+      const setting = listener === undefined ? name : `listener.name.${listener}.ssl.client.auth`;
+      properties.push({ name: canonicalName(setting), value, label });
+    }
   }
-  if (forJava.length > 0) warnings.push(`Variables for Java have no effect: ${forJava.join(', ')}.`);
-  if (environment['CLUSTER_ID'])
-    warnings.push('CLUSTER_ID has no effect: a cluster chooses its id at its first start.');
-  if (!environment['CHRONIK_CLUSTER_ENABLED']) refuseZooKeeperCluster(properties);
-  const read = readKafkaSettings(withBothListeners(properties, hostName));
-  return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
+  return {
+    properties,
+    warnings: forJava.length > 0 ? [`Variables for Java have no effect: ${forJava.join(', ')}.`] : [],
+  };
 }
 
 function isBitnami(variable: string): boolean {
   return variable.startsWith('KAFKA_CFG_');
-}
-
-function plainUsers(usersText: string, passwordsText: string): KafkaProperty[] {
-  const [users, passwords] = [usersText, passwordsText].map((text) => text.split(/[,;\s]+/).filter(Boolean));
-  if (users!.length !== passwords!.length)
-    throw new ConfigError('KAFKA_CLIENT_PASSWORDS must have one password for each user of KAFKA_CLIENT_USERS.');
-  const options = users!.map((user, index) => `user_${user}="${passwords![index]!.replaceAll(/["\\]/g, '\\$&')}"`);
-  const module = 'org.apache.kafka.common.security.plain.PlainLoginModule';
-  const label = 'KAFKA_CLIENT_USERS';
-  return [
-    { name: 'sasl.jaas.config', value: `${module} required ${options.join(' ')};`, label },
-    { name: 'sasl.enabled.mechanisms', value: 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512', label },
-  ];
 }
 
 /** Brokers that found each other through ZooKeeper would each run alone, with records of their own. */

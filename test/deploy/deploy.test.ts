@@ -13,7 +13,8 @@ function text(path: string): string {
 }
 
 function optionsOf(args: readonly string[], environment: Record<string, string> = {}): ServerOptions {
-  const parsed = parseServerOptions(args, environment, () => text('deploy/chronik.toml'));
+  const readFile = (path: string) => (path.endsWith('.toml') ? text('deploy/chronik.toml') : assert.fail(path));
+  const parsed = parseServerOptions(args, environment, readFile);
   assert.equal(parsed.kind, 'run');
   return (parsed as { options: ServerOptions }).options;
 }

@@ -111,3 +111,89 @@ test('what would give several lonely nodes is refused', () => {
   assert.throws(() => optionsOf({ ...composed('apache'), KAFKA_PROCESS_ROLES: 'controller' }), /KAFKA_PROCESS_ROLES/);
   assert.throws(() => optionsOf({ ...composed('apache'), KAFKA_PROCESS_ROLES: 'broker' }), /KAFKA_PROCESS_ROLES/);
 });
+
+test('a mounted server.properties counts: below the variables for Apache, instead of them for Bitnami', () => {
+  const text = [
+    '\ufeffadvertised.listeners=OUT://far:9092',
+    'listener.security.protocol.map=OUT:SASL_PLAINTEXT',
+    'log.dirs=/logs',
+    'num.partitions=5',
+  ].join('\r\n');
+  const variables = { KAFKA_LISTENERS: 'OUT://:9095', KAFKA_NUM_PARTITIONS: 2 };
+  const apache = optionsOf(variables, { '/mnt/shared/config/server.properties': text });
+  assert.deepEqual(listenersOf(apache), ['OUT *:9095 far:9092']);
+  assert.equal(apache.settings.get('listener.security.protocol.map'), 'OUT:SASL_PLAINTEXT');
+  assert.deepEqual([apache.dataDir, apache.settings.get('num.partitions'), apache.warnings], ['/logs', '2', []]);
+
+  const bitnami = optionsOf(variables, { '/bitnami/kafka/config/server.properties': text });
+  assert.deepEqual([listenersOf(bitnami), bitnami.settings.get('num.partitions')], [['OUT *:9092 far:9092'], '5']);
+  assert.match(bitnami.warnings.join(), /no effect: KAFKA_LISTENERS, KAFKA_NUM_PARTITIONS/);
+
+  const forbidden = () => {
+    throw Object.assign(new Error('permission denied'), { code: 'EACCES' });
+  };
+  assert.throws(
+    () => parseServerOptions(['standalone'], { CHRONIK_CONTAINER: 'true' }, forbidden),
+    /Cannot read .*server.properties: permission denied/,
+  );
+});
+
+test("Bitnami's SSL listeners need a client certificate unless told otherwise, and find the mounted files", () => {
+  const certs = '/opt/bitnami/kafka/config/certs/kafka';
+  const endings = ['keystore.jks', 'truststore.jks', 'keystore.key', 'keystore.pem', 'truststore.pem'];
+  const files = Object.fromEntries(endings.map((ending) => [`${certs}.${ending}`, ending]));
+  const secured = { KAFKA_CFG_LISTENERS: 'out://:9092', KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:SSL' };
+  const settings = (more: object) => optionsOf({ ...secured, ...more }, files).settings;
+  const jks = settings({ KAFKA_CERTIFICATE_PASSWORD: 'word' });
+  assert.deepEqual(
+    ['client.auth', 'keystore.location', 'truststore.location', 'truststore.password'].map((name) =>
+      jks.get(`ssl.${name}`),
+    ),
+    ['required', `${certs}.keystore.jks`, `${certs}.truststore.jks`, 'word'],
+  );
+  const pem = settings({
+    KAFKA_TLS_TYPE: 'PEM',
+    KAFKA_TLS_CLIENT_AUTH: 'none',
+    KAFKA_TLS_OUT_CLIENT_AUTH: 'requested',
+  });
+  assert.deepEqual(
+    ['client.auth', 'keystore.key', 'keystore.certificate.chain', 'truststore.location'].map((name) =>
+      pem.get(`ssl.${name}`),
+    ),
+    ['none', 'keystore.key', 'keystore.pem', `${certs}.truststore.pem`],
+  );
+  assert.equal(pem.get('listener.name.out.ssl.client.auth'), 'requested');
+  assert.equal(optionsOf({ KAFKA_LISTENERS: 'SSL://:9092' }).settings.get('ssl.client.auth'), undefined);
+});
+
+test("Bitnami's JAAS file replaces KAFKA_CLIENT_USERS", () => {
+  const path = '/bitnami/kafka/config/kafka_jaas.conf';
+  const { settings, warnings } = optionsOf({ KAFKA_CLIENT_USERS: 'a', KAFKA_CLIENT_PASSWORDS: 'b' }, { [path]: '' });
+  assert.deepEqual(
+    [settings.get('java.security.auth.login.config'), settings.get('sasl.jaas.config')],
+    [path, undefined],
+  );
+  assert.match(warnings.join(), /KAFKA_CLIENT_USERS has no effect/);
+});
+
+test('an empty value turns the check of host names off, and a dash in the name of a listener is kept', () => {
+  const { settings } = optionsOf({
+    KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: '',
+    KAFKA_NUM_PARTITIONS: '',
+    'KAFKA_LISTENER_NAME_SSL-INTERNAL_SSL_CLIENT_AUTH': 'required',
+  });
+  assert.equal(settings.get('ssl.endpoint.identification.algorithm'), '');
+  assert.equal(settings.get('num.partitions'), undefined);
+  assert.equal(settings.get('listener.name.ssl.internal.ssl.client.auth'), 'required');
+});
+
+test('a volume that gets no data is reported', () => {
+  const warned = (...args: Parameters<typeof optionsOf>) => optionsOf(...args).warnings.join();
+  assert.match(
+    warned({}, { ...mounts('/var/lib/kafka'), '/data/format': '2' }),
+    /volume at .var.lib.kafka is not used/,
+  );
+  assert.match(warned({ KAFKA_LOG_DIRS: '/bitnami2' }, mounts('/bitnami')), /bitnami2 is in no volume/);
+  assert.equal(warned({ KAFKA_LOG_DIRS: '/bitnami/logs' }, mounts('/bitnami')), '');
+  assert.equal(optionsOf({}, mounts('/tmp/kafka-logs')).dataDir, '/tmp/kafka-logs');
+});

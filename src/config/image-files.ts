@@ -1,0 +1,30 @@
+import { decodeText } from './file-text.ts';
+import type { KafkaProperty } from './kafka-properties.ts';
+import { ConfigError } from './names.ts';
+import { readProperties } from './properties.ts';
+import { plainValue } from './sources.ts';
+
+export type ReadFile = (path: string) => Uint8Array | string;
+
+/** The content of a file that may be mounted into the container. Throws ConfigError if it is there and cannot be read. */
+export function mountedFile(path: string, readFile: ReadFile): Uint8Array | undefined {
+  try {
+    return Buffer.from(readFile(path));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code !== 'EACCES' && code !== 'EISDIR') return undefined;
+    throw new ConfigError(`Cannot read ${path}: ${message}. Make it a file that the container's user may read.`, {
+      cause: error,
+    });
+  }
+}
+
+/** The settings in a server.properties that may be mounted. Throws ConfigError. */
+export function mountedProperties(path: string, readFile: ReadFile): KafkaProperty[] {
+  const content = mountedFile(path, readFile);
+  if (content === undefined) return [];
+  return readProperties(decodeText(content, path, 'latin1')).map(({ name, value, line }) => {
+    const label = `${name} in ${path}, line ${line}`;
+    return { name, value: plainValue(value, label), label };
+  });
+}
