@@ -1,5 +1,5 @@
 #!/bin/sh
-# Run by `npm ci` if `node` does not start: the one that the checkout brings along needs glibc, which Alpine does not have.
+# Run by `npm ci` if try-own-node.mjs fails: the Node that the checkout brings along needs glibc, which Alpine does not have.
 set -e
 cd "$(dirname "$0")/.."
 rm -f node_modules/.bin/node node_modules/node/bin/node
