@@ -25,9 +25,10 @@ withImage(import.meta.filename, (work) => {
     connectPods(NODES.length + 1);
     const names = (release: string, id: number): string => `${release}-${id}.${release}-nodes.${NAMESPACE}.svc`;
     const hosts = NODES.map(
-      (id) => `${podAddress(id)} ${names('events', id)} ${names('managed', id)} out-${id}.example`,
+      (id) =>
+        `${podAddress(id)} ${names('events', id)} ${names('managed', id)} ${names('small', id)} out-${id}.example`,
     );
-    const services = `${podAddress(1)} events.kafka.svc events.kafka.svc.cluster.local managed.kafka.svc`;
+    const services = `${podAddress(1)} events.kafka.svc events.kafka.svc.cluster.local managed.kafka.svc\n${podAddress(0)} small.kafka.svc`;
     writeFileSync(join(work, 'hosts'), ['127.0.0.1 localhost', ...hosts, services, ''].join('\n'));
     execFileSync('mount', ['--bind', join(work, 'hosts'), '/etc/hosts']);
     api = await ApiServer.start(join(work, 'volumes', 'kubernetes'), HOST_ADDRESS);
@@ -127,6 +128,21 @@ withImage(import.meta.filename, (work) => {
     const outside = admin(pods[0]!, `--bootstrap ${addresses[0]} cluster info`);
     for (const id of NODES) assert.match(outside, new RegExp(`out-${id}.example.*zone-${id}`));
     assert.match(kafkaTopics(addresses[2]!, first['admin.properties']!), /^kept$/m);
+  });
+
+  test('a single node starts, restarts, and is joined by two more', { timeout }, async () => {
+    await using running = new AsyncDisposableStack();
+    helm('install small', { replicas: 1 });
+    const pod = podOf('small', 0);
+    const first = running.use(pod.start());
+    await first.started;
+    admin(pod, 'produce kept', 'before\n');
+    assert.equal(await first.stop(), 0);
+    await running.use(pod.start()).started;
+    helm('upgrade small', { replicas: 3 });
+    await Promise.all([1, 2].map((id) => running.use(podOf('small', id).start()).started));
+    assert.equal(admin(pod, 'consume kept'), 'before\n');
+    assert.match(admin(pod, 'cluster status'), /small-2/);
   });
 
   test('a secret of the first chart keeps its authority and password, and gets what it lacked', () => {

@@ -4,4 +4,5 @@ set -euo pipefail
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 node compat/image.ts "$work"
+node compat/chart-values.ts
 node compat/chart.ts "$work"

@@ -9,7 +9,7 @@ const text = (path: string): string => readFileSync(new URL(`../../${path}`, imp
 test('the chart installs this release, with settings that exist', () => {
   const chart = parse(text('deploy/helm/chronik/Chart.yaml'));
   assert.equal(chart.appVersion, JSON.parse(text('package.json')).version);
-  const { settings, replicas, security } = parse(text('deploy/helm/chronik/values.yaml'));
+  const { replicas, security } = parse(text('deploy/helm/chronik/values.yaml'));
   assert.ok(security.enabled);
   const peers = Array.from({ length: replicas }, (_, id) => `${id}@events-${id}.events-nodes.kafka.svc:9092:9093`);
   const environment = {
@@ -17,12 +17,7 @@ test('the chart installs this release, with settings that exist', () => {
     CHRONIK_CLUSTER_ENABLED: 'true',
     CHRONIK_CLUSTER_PEERS: peers.join(','),
     CHRONIK_ADVERTISED_ADDR: 'events-0.events-nodes.kafka.svc',
-    ...Object.fromEntries(
-      Object.entries(settings).map(([name, value]) => [
-        `CHRONIK_${name.toUpperCase().replaceAll('.', '_')}`,
-        `${value}`,
-      ]),
-    ),
+    CHRONIK_MIN_INSYNC_REPLICAS: '2',
   };
   const command = parseServerOptions(['standalone'], environment, () => '');
   assert.ok(command.kind === 'run');

@@ -4,14 +4,13 @@ replicas: 3
 image:
   # Build it with deploy/Dockerfile.
   repository: chronik
-  # Default: the appVersion of the chart.
+  # Default: the appVersion of the chart. Write a tag such as "1.10" in quotes.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Any setting of docs/configuration.md.
-settings:
-  min.insync.replicas: 2
+# Any setting of docs/configuration.md. The default of min.insync.replicas is 2, or 1 for a single node.
+settings: {}
 
 # More variables for the nodes, as in a pod: for settings from secrets, such as the keys of an object store.
 env: []

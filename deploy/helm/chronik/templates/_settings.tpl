@@ -4,19 +4,35 @@
 {{- $name := regexReplaceAll "[-_]" (print $.prefix $key | lower) "." -}}
 {{- if kindIs "map" $value -}}
 {{- include "chronik.addSettings" (dict "from" $value "into" $.into "prefix" (print $name ".")) -}}
-{{- else if not (or (kindIs "invalid" $value) (hasKey $.into $name)) -}}
+{{- else if not (kindIs "invalid" $value) -}}
 {{- /* Only toJson writes large numbers without an exponent. Kubernetes would replace $(NAME). */ -}}
-{{- $text := kindIs "string" $value | ternary $value (toJson $value) -}}
-{{- if kindIs "slice" $value }}{{ $text = join "," $value }}{{ end -}}
-{{- $_ := set $.into $name (replace "$" "$$" $text) -}}
+{{- $items := list -}}
+{{- range kindIs "slice" $value | ternary $value (list $value) -}}
+{{- $items = append $items (kindIs "string" . | ternary . (toJson .)) -}}
+{{- end -}}
+{{- $text := join "," $items | replace "$" "$$" -}}
+{{- if and (hasKey $.into $name) (ne (get $.into $name) $text) -}}
+{{- fail (printf "settings.%s is set twice with different values: write it in the same form in all values files and in --set, where a dot in a name is \\." $name) -}}
+{{- end -}}
+{{- $_ := set $.into $name $text -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* The variables for all settings of a node. */}}
-{{- define "chronik.settings" -}}
+{{/* The values under `settings` by the names of the settings, as JSON. */}}
+{{- define "chronik.givenSettings" -}}
 {{- $settings := dict -}}
 {{- include "chronik.addSettings" (dict "from" .Values.settings "into" $settings "prefix" "") -}}
+{{- toJson $settings -}}
+{{- end -}}
+
+{{- define "chronik.cores" -}}
+{{- get (include "chronik.givenSettings" . | fromJson) "cores" | default 1 -}}
+{{- end -}}
+
+{{/* The variables for all settings of a node. */}}
+{{- define "chronik.settings" -}}
+{{- $settings := include "chronik.givenSettings" . | fromJson -}}
 {{- $own := dict
   "node.id" "$(POD_INDEX)"
   "cluster.enabled" "true"
@@ -28,10 +44,20 @@
 {{- $_ := set $own "listeners" "PLAINTEXT://:9092,EXTERNAL://:9094" -}}
 {{- $_ = set $own "advertised.listeners.file" "/pod/listeners" -}}
 {{- end -}}
-{{- range $name := concat (keys $own) (list "kafka.port" "metrics.port" "search.port" "log.dirs") -}}
-{{- if hasKey $settings (trimSuffix ".file" $name) }}{{ fail (printf "settings.%s cannot be set: the chart does that" (trimSuffix ".file" $name)) }}{{ end -}}
+{{- /* Replacing a setting of security would lock out the nodes or the administrator, or turn encryption off. */ -}}
+{{- $security := include "chronik.securitySettings" . | fromJson -}}
+{{- $own = omit $security "sasl.enabled.mechanisms" "super.users" | merge $own -}}
+{{- if and (hasKey $security "super.users") (hasKey $settings "super.users") -}}
+{{- $_ := set $settings "super.users" (printf "%s;%s" (get $security "super.users") (get $settings "super.users") | trimSuffix ";") -}}
 {{- end -}}
-{{- range $name, $value := merge $own $settings (include "chronik.securitySettings" . | fromJson) }}
+{{- range $name := concat (keys $own | sortAlpha) (list "kafka.port" "metrics.port" "search.port" "log.dirs" "log.dir") -}}
+{{- $name = trimSuffix ".file" $name -}}
+{{- if or (hasKey $settings $name) (hasKey $settings (print $name ".file")) }}{{ fail (printf "settings.%s cannot be set: the chart does that" $name) }}{{ end -}}
+{{- end -}}
+{{- $defaults := dict "min.insync.replicas" (min 2 .Values.replicas) -}}
+{{- /* A node without peers creates a cluster only when it is told to. */ -}}
+{{- if eq (int .Values.replicas) 1 }}{{ $_ := set $defaults "bootstrap" "true" }}{{ end -}}
+{{- range $name, $value := merge $own $settings $security $defaults }}
 - name: CHRONIK_{{ $name | upper | replace "." "_" }}
   value: {{ quote $value }}
 {{- end }}

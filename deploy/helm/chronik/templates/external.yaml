@@ -6,7 +6,7 @@
 {{- if not .Values.security.enabled }}
 {{- fail "external.addresses needs security.enabled=true: everyone outside could read and delete all records" }}
 {{- end }}
-{{- if gt (int (.Values.settings.cores | default 1)) 1 }}
+{{- if gt (include "chronik.cores" . | int) 1 }}
 {{- fail "external.addresses does not work with the setting cores: each core would need an address of its own" }}
 {{- end }}
 {{- range $id, $address := $external.addresses }}

@@ -18,7 +18,7 @@ spec:
       ports:
         - { port: 9092 }
         - { port: 11092 }
-        {{- range $loop := until (sub (int ($.Values.settings.cores | default 1)) 1 | int) }}
+        {{- range $loop := until (sub (include "chronik.cores" $ | int) 1 | int) }}
         - { port: {{ add 12092 (mul 10 $loop) }} }
         {{- end }}
     {{- end }}

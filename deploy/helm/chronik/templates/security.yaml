@@ -6,6 +6,9 @@
 {{- if and $isManaged (or $security.secret (not $security.certManager.adminSecret)) }}
 {{- fail "security.certManager needs security.certManager.adminSecret, and cannot be combined with security.secret" }}
 {{- end }}
+{{- if and $security.certManager.adminSecret (not $isManaged) }}
+{{- fail "security.certManager.adminSecret has no effect without security.certManager.issuerRef or security.certManager.secret" }}
+{{- end }}
 {{- if and $security.enabled (not $security.secret) (not $isManaged) }}
 {{- if not (lookup "v1" "Secret" .Release.Namespace "") }}
 {{- fail "Without access to the cluster, as in helm template and Argo CD, each rendering would create a new authority and lock all clients out. Set security.secret or security.certManager; see docs/kubernetes.md." }}

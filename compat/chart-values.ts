@@ -1,0 +1,66 @@
+// Renders the Helm chart with values in unusual forms: each has its effect or is refused. Needs `compat/setup.sh kubernetes`.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parseAllDocuments } from 'yaml';
+import type { Resource } from './chart/api-server.ts';
+import { cacheRoot, repositoryRoot } from './lib/paths.ts';
+
+const MANAGED = { certManager: { secret: 'tls', adminSecret: 'admin' } };
+
+function render(values: object, kind: string): Resource {
+  const args = ['template', 'events', join(repositoryRoot, 'deploy/helm/chronik'), '--values', '-'];
+  const input = JSON.stringify({ security: { secret: 'own' }, ...values });
+  const text = execFileSync(join(cacheRoot, 'kubernetes/bin/helm'), args, { input, encoding: 'utf8', stdio: 'pipe' });
+  const resources = parseAllDocuments(text, { version: '1.1' }).map((each) => each.toJS());
+  return resources.find((each) => each.kind === kind);
+}
+
+const container = (values: object): Resource => render(values, 'StatefulSet').spec.template.spec.containers[0];
+const variable = (values: object, wanted: string): string | undefined =>
+  container(values).env.find(({ name }: Resource) => name === `CHRONIK_${wanted}`)?.value;
+
+test('a setting overrides the default in every spelling, and two spellings must agree', () => {
+  const inSync = (values: object) => variable(values, 'MIN_INSYNC_REPLICAS');
+  assert.deepEqual([inSync({}), inSync({ replicas: 1 })], ['2', '1']);
+  for (const settings of [{ min_insync_replicas: 3 }, { min: { insync: { replicas: 3 } } }])
+    assert.equal(inSync({ settings }), '3');
+  assert.throws(
+    () => inSync({ settings: { 'num.partitions': 2, num: { partitions: 3 } } }),
+    /num.partitions is set twice/,
+  );
+});
+
+test('numbers, lists and false arrive as written', () => {
+  assert.equal(variable({ settings: { some: [10_000_000, 'a'] } }, 'SOME'), '10000000,a');
+  assert.equal(variable({ settings: { some: false } }, 'SOME'), 'false');
+  assert.equal(variable({ settings: { some: '' } }, 'SOME'), '');
+  assert.equal(container({ image: { tag: 20_240_131 } }).image, 'chronik:20240131');
+  assert.match(JSON.stringify(render({ settings: { CORES: 2 } }, 'NetworkPolicy')), /12092/);
+});
+
+test('values of the wrong type or without an effect are refused', () => {
+  assert.throws(() => container({ image: { tag: 1.1 } }), /tag/);
+  assert.throws(() => container({ zones: { enabled: 'false' } }), /enabled/);
+  assert.throws(() => container({ resources: { limit: {} } }), /limit/);
+  assert.throws(() => container({ security: { secret: 'own', certManager: { adminSecret: 'a' } } }), /no effect/);
+});
+
+test('settings do not replace the security of the chart', () => {
+  const managed = (settings: object) => ({ security: MANAGED, settings });
+  assert.equal(
+    variable(managed({ 'super.users': 'User:ann' }), 'SUPER_USERS'),
+    'User:admin;User:CN=chronik-node;User:ann',
+  );
+  assert.equal(variable(managed({ 'sasl.enabled.mechanisms': 'PLAIN' }), 'SASL_ENABLED_MECHANISMS'), 'PLAIN');
+  for (const name of ['listener.security.protocol.map', 'sasl.jaas.config', 'authorizer.class.name'])
+    assert.throws(() => container(managed({ [name]: '' })), /cannot be set/);
+});
+
+test('the job for users runs on the machines of the nodes', () => {
+  const placement = { nodeSelector: { pool: 'kafka' }, tolerations: [{ key: 'kafka' }] };
+  const { nodeSelector, tolerations } = render({ ...placement, security: { secret: 'own', users: 'apps' } }, 'Job').spec
+    .template.spec;
+  assert.deepEqual({ nodeSelector, tolerations }, placement);
+});
