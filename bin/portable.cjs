@@ -7,7 +7,7 @@ module.exports = (command, script) => {
   const isOld = Number(process.versions.node.split('.')[0]) < 24;
   const hasShell = process.platform !== 'win32' && existsSync('/bin/sh');
   const args = [join(__dirname, script), ...process.argv.slice(2)];
-  // What the script hides by Node's flags.
+  // Hides the warnings that the shell script disables with Node's flags.
   const [print] = process.listeners('warning');
   process.removeAllListeners('warning').on('warning', (warning) => {
     if (warning.name !== 'ExperimentalWarning' && warning.code !== 'DEP0123') print?.(warning);

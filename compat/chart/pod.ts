@@ -27,7 +27,7 @@ export function connectPods(count: number): void {
   }
 }
 
-/** What a kubelet does with the template of a pod: its volumes, variables and commands, in the built image. */
+/** Runs a pod template in the built image, with its volumes, variables and commands, as a kubelet would. */
 export class Pod {
   readonly #api: ApiServer;
   readonly #work: string;

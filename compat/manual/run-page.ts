@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { repositoryRoot } from '../lib/paths.ts';
 import { contradiction, type Example, occupiesTerminal, startsServer } from './examples.ts';
 
-/** What a page that starts no server assumes: the server of the README. */
+/** Pages that start no server use the README's. */
 const DEFAULT_SERVER: Example = { line: 1, commands: 'chronik-server\n' };
 /** The kernel ends all processes of a PID namespace with its first one, and that one ends with `unshare`. */
 const NAMESPACES = ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', '--kill-child'];

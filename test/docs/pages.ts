@@ -9,7 +9,7 @@ export interface Page {
   readonly text: string;
   /** The text outside of code blocks. */
   readonly prose: string;
-  /** What is written between backticks in the prose. */
+  /** Inline code spans. */
   readonly spans: readonly string[];
   /** The lines of the shell examples, with continued lines joined. */
   readonly commands: readonly string[];

@@ -47,7 +47,7 @@ public class AvroReference {
         answer.put("isOursEqual", Arrays.equals(write(schema, decode(schema, question.get("ours").binaryValue())), write(schema, decode(schema, bytes))));
     } catch (Exception | OutOfMemoryError | StackOverflowError error) {
       answer.put("refusal", error instanceof AvroTypeException ? error.getMessage() : error.getClass().getSimpleName());
-      // Its JSON lacks some forms, such as NaN. What Chronik has made of them must be readable all the same.
+      // Its JSON lacks some forms, such as NaN. Chronik's encoding of them must still be readable.
       if (question.has("ours")) answer(schema, NODES.objectNode().set("bytes", question.get("ours")), answer);
     }
   }

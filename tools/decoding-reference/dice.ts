@@ -18,7 +18,7 @@ const TEXTS = [
   '2026-01-31',
 ];
 const DOUBLES = [0, 1, -1.5, 0.1, 19.99, 1e21, 1e-7, 3.25e38, 'NaN', 'Infinity', '-Infinity'];
-/** What people write where it does not belong. */
+/** Typical invalid values. */
 const MISTAKES: readonly unknown[] = [
   ...[
     null,

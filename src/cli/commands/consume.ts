@@ -30,7 +30,7 @@ interface ConsumeOptions extends CodingOptions, OutputOptions {
   readonly decode?: boolean;
 }
 
-/** What is printed for a record; undefined if it is left out. A promise only if records are decoded. */
+/** Formats a record for output, or returns undefined to skip it. Asynchronous only when decoding. */
 type Show = (record: ConsumedRecord) => Buffer | undefined | Promise<Buffer | undefined>;
 type Records = AsyncIterable<readonly ConsumedRecord[]>;
 

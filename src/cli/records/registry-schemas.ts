@@ -1,7 +1,7 @@
 import type { SchemaSource, StoredSchema } from '../../web/decoding/index.ts';
 import { type RegisteredSchema, type Registry, subjectPath } from '../connection/registry.ts';
 
-/** The schemas of a registry, for decoding and encoding. What it has is asked for once, so that a run uses one newest version. */
+/** The schemas of a registry, for decoding and encoding. Results are cached, so that one run uses one latest version. */
 export class RegistrySchemas implements SchemaSource {
   readonly #registry: Registry;
   readonly #known = new Map<string, StoredSchema>();

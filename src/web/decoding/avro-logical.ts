@@ -76,7 +76,7 @@ function durationBytes(value: unknown): Buffer | undefined {
   return bytes;
 }
 
-/** What a value of this logical type is, for messages. */
+/** Describes the valid values of a logical type, for error messages. */
 export function expectation({ kind, units, scale, precision }: Logical): string {
   const decimals = `with at most ${Math.log10(units)} decimals`;
   return {

@@ -179,7 +179,7 @@ class Encoding {
     }
     if (ofNamed !== undefined) throw ofNamed;
     if (failures.length === 1 && value !== null) throw failures[0];
-    // What is wrong inside an object tells more than that it is no text.
+    // Errors in nested fields are more useful than the type mismatches of the other union members.
     const inner = failures.filter(({ message }) => !message.startsWith(`${place} must be`)).slice(0, 5);
     const { message } = mismatch(place, `one of ${members.map(avroName).join(', ')}`, value);
     throw new EncodeError([message, ...inner.map((each) => each.message.slice(0, 500))].join('; '));

@@ -9,7 +9,7 @@ import { markInHeader } from './schema-mark.ts';
 import { writeCbor, writeMessagePack } from './schemaless-write.ts';
 import { FORMATS } from './types.ts';
 
-/** What keys and values can be encoded as. `schema`: whatever the schema is. */
+/** Encodings for keys and values. `schema` uses the format of the registered schema. */
 export const ENCODINGS = [...FORMATS, 'base64', 'hex', 'schema'] as const;
 
 export interface EncodeOptions {
@@ -101,7 +101,7 @@ export class Encoder {
     const schema = await this.#schemas.latest?.(subject);
     if (schema === undefined) throw new EncodeError(`the registry has no subject ${subject}`);
     if (this.#checked.has(schema)) return schema.id;
-    // What is known may be from before the subject was registered.
+    // The cached codec may be older than the subject.
     this.#codecs.expire();
     const found = await this.#codecs.find(schema.id);
     if (!('reason' in found) && found.fingerprint !== schemaFingerprint(schema))

@@ -1,4 +1,4 @@
-// What a schema says about its messages besides the types of their fields. It is taken from the descriptors of its files.
+// Constraints on messages other than field types, read from the schema's file descriptors.
 import type { StoredSchema } from '../api/index.ts';
 import { type MessageType, type ProtobufTypes, parseSchema, protobufTypes } from '../schemas/index.ts';
 import { ByteReader } from './byte-reader.ts';

@@ -8,12 +8,12 @@ import { isDeep, parseJsonAsWritten, toJson } from './json.ts';
 import { type Headers, schemaHeader } from './schema-mark.ts';
 import type { Decoded, Format, Side } from './types.ts';
 
-/** What follows `key` or `value` in the names of the fields. */
+/** Suffixes of the field names that begin with `key` or `value`. */
 export const SIDE_FIELDS = ['', 'Base64', 'Format', 'SchemaId', 'Type', 'Original'] as const;
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** On one line, as lines of JSON need it. What is JSON already stays as it was written. */
+/** On one line, as lines of JSON need it. JSON keeps its original text. */
 export function jsonOf({ value, source }: Decoded): string {
   if (source === undefined) return toJson(value);
   return /[\r\n]/.test(source) ? toJson(parseJsonAsWritten(source)) : source.trim();

@@ -24,7 +24,7 @@ export function convertRequests(app: FastifyInstance): void {
           }
         },
       }),
-      // What Fastify compares with the length in the header.
+      // Fastify compares this with Content-Length.
       { receivedEncodedLength: 0 },
     );
     body.on('error', (error) => converted.destroy(error));

@@ -7,7 +7,7 @@ const MIGRATION_MODES = ['UPGRADE', 'DOWNGRADE', 'UPDOWN'];
 const RECORD_MODES = ['WRITE', 'READ', 'WRITEREAD'];
 const ENVIRONMENTS = ['ALL', 'CLIENT', 'GATEWAY', 'SERVER', 'NONE'];
 
-/** What a field must be, and how that is said. */
+/** A check for a field, and its description for error messages. */
 type Form = readonly [fits: (value: unknown) => boolean, name: string];
 
 const isObject = (value: unknown): value is object =>

@@ -74,7 +74,7 @@ function toRule(value: unknown): Rule {
   });
 }
 
-/** What comes later replaces the tags and properties of the same name. */
+/** Later arguments override tags and properties of the same name. */
 export function mergeMetadata(...all: readonly (Metadata | undefined)[]): Metadata | undefined {
   const given = all.filter((each) => each !== undefined);
   if (given.length === 0) return undefined;

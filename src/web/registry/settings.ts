@@ -55,7 +55,7 @@ export function setConfig(
   checkName(subject);
   const changed = Object.entries(body).map(([field, value]) => {
     const name = field === 'compatibility' ? 'compatibilityLevel' : field;
-    // What is switched off needs no support.
+    // An unsupported setting is accepted when it is switched off.
     if (value === null || (name === 'validateRules' && value === false)) return [name, value];
     if (Object.hasOwn(READERS, name)) return [name, READERS[name as keyof ConfigValue](value, name)];
     throw invalid(

@@ -1,4 +1,4 @@
-// What only records outside the sample of a topic have.
+// Fields and types that occur only outside the sample of a topic.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import avro from 'avsc';

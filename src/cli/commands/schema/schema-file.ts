@@ -39,7 +39,7 @@ function reference(text: string, before: readonly Reference[] = []): Reference[]
   return [...before, { name, subject, version: Number(version) }];
 }
 
-/** What the registry is sent for a file; `-` is standard input. */
+/** Reads a schema file into a request for the registry; `-` is standard input. */
 export async function readSchemaFile(
   path: string,
   input: Readable,

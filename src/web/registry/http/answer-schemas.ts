@@ -46,7 +46,7 @@ const details = {
 };
 const version = { ...place, id: integer, ...content };
 
-/** What the routes answer. */
+/** Response schemas of the routes. */
 export const answers = {
   names: list(string),
   number: integer,

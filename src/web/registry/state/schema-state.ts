@@ -135,7 +135,7 @@ export class SchemaState {
     return Object.fromEntries(this.#highestIds);
   }
 
-  /** What is set for a subject itself; null: for the default context. */
+  /** The subject's own configuration; null selects the default context. */
   config(subject: string | null): ConfigValue | undefined {
     return this.#configs.get(subject ?? GLOBAL);
   }

@@ -47,7 +47,7 @@ function inheritsShared(state: SchemaState, subject: string | null, setting: 'CO
   return state.isShared(setting) && contextOf(subject ?? '') !== DEFAULT_CONTEXT;
 }
 
-/** What is in force for a subject. */
+/** The effective configuration of a subject. */
 export function effectiveConfig(
   state: SchemaState,
   subject: string | null,

@@ -9,7 +9,7 @@ export interface Rules {
   allows(reader: Shape, writer: Shape, path: string, found: Comparison): boolean;
 }
 
-/** What is said about additional properties or items: anything is allowed, nothing, or what a schema allows. */
+/** The rule for additional properties or items: true allows any, false allows none, and a schema restricts them. */
 type Rest = boolean | JsonObject;
 
 function restIn(value: unknown): Rest {
@@ -64,7 +64,7 @@ export function checkObjects(rules: Rules, reader: Shape, writer: Shape, path: s
   checkDependencies(rules, reader, writer, path, found);
 }
 
-/** What an object says about a property that it does not name. With patterns, its content model is not open. */
+/** The rule for a property that the object schema does not list. With patterns, its content model is not open. */
 function unnamed(node: JsonObject, name: string, patterns: Patterns): Rest {
   const all = Object.entries(named(node, 'patternProperties'));
   const matching = all.find(([pattern]) => patterns.matches(pattern, name))?.[1];

@@ -3,7 +3,7 @@ import type { Names } from './names.ts';
 import { mergeOptions, normalizeOptions } from './option-values.ts';
 import type { Enum, Extension, Field, Message, Option, ProtoFile, Range, Reserved } from './types.ts';
 
-/** What happens to the parts of a file, the innermost first. `scope` is the full name of the message or package around a part. */
+/** Callbacks that rewrite the parts of a file, innermost first. `scope` is the full name of the message or package around a part. */
 interface Rewriting {
   type?(name: string, scope: string): string;
   options?(options: readonly Option[], scope: string): readonly Option[];

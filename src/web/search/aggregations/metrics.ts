@@ -6,7 +6,7 @@ import { amountOf, doubleText, type ValueSource } from './source.ts';
 interface Stats {
   count: number;
   sum: number;
-  /** What rounding has taken from the sum: ten times 0.1 is 1. */
+  /** Compensates for rounding errors, so that ten times 0.1 is 1. */
   lost: number;
   squares: number;
   min: number;

@@ -37,7 +37,7 @@ export function valueSource(options: Options, nowMs: number): ValueSource {
   };
 }
 
-/** What a leaf counts as in calculations: also text that writes a number, and booleans as 0 and 1. */
+/** The numeric value of a leaf. Numeric strings are parsed, and booleans are 0 and 1. */
 export function amountOf(leaf: Leaf): number | undefined {
   if (typeof leaf === 'number') return Number.isFinite(leaf) ? leaf : undefined;
   const number = typeof leaf === 'boolean' ? leaf : numberOf(leaf);

@@ -5,7 +5,7 @@ import { parseDate } from '../time/dates.ts';
 /** A single value in a document: neither a list nor an object, nor null. */
 export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;
 
-/** What a leaf is in sorting and aggregations: plain data, which can be sent between threads. Only integers beyond 2^53 are bigint. */
+/** A leaf value for sorting and aggregations, which can be sent between threads. Only integers beyond 2^53 are bigint. */
 export type Scalar = string | number | bigint | boolean;
 
 const NUMERIC = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;

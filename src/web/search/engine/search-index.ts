@@ -3,7 +3,7 @@ import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import type { SearchTask } from '../request/task.ts';
 
-/** What an index contributes: findings in the ranges that it knows completely. */
+/** Results from an index, for the ranges that it covers completely. */
 export interface IndexAnswer {
   readonly findings: readonly Findings[];
   /** Offsets that it has not answered for. */

@@ -3,7 +3,7 @@ import type { DateStyle } from '../time/date-style.ts';
 import type { Clause } from './clause.ts';
 
 export interface QueryContext {
-  /** What `now` is, the same in all threads of a search. */
+  /** The value of `now`, shared by all threads of a search. */
   readonly nowMs: number;
   readonly dates: DateStyle;
   /** Undefined where only matches count, and not how good they are. */

@@ -3,7 +3,7 @@ import { SearchError } from '../request/search-error.ts';
 import type { Clause } from './clause.ts';
 import type { QueryContext } from './context.ts';
 
-/** What each kind of query is compiled with. */
+/** Shared state for compiling the clauses of a query. */
 export interface Compiler {
   readonly context: QueryContext;
   /** Returns the text, after counting it: each of its words becomes a clause for each field. */

@@ -13,7 +13,7 @@ import { existsClause } from './whole-values.ts';
 export interface QueryStringOptions extends TypedOptions {
   readonly type: MatchType;
   readonly allowsLeadingWildcard: boolean;
-  /** What is between two spaces is looked for by itself, and as a phrase if it has several words. */
+  /** Splits the query at whitespace. A term with several words, such as `order-42`, is searched as a phrase. */
   readonly makesPhrases: boolean;
 }
 

@@ -1,4 +1,4 @@
-// What query_string and simple_query_string have in common: the pieces that people type.
+// Term handling shared by query_string and simple_query_string.
 import type { Field } from '../document/field.ts';
 import { folded, wordsOf } from '../text/words.ts';
 import type { Clause } from './clause.ts';

@@ -20,7 +20,7 @@ interface Style {
   readonly isAnyField: boolean;
 }
 
-/** What was found in the values of one field. */
+/** The matches in the values of one field. */
 interface Marked {
   readonly style: Style;
   readonly passages: Passage[];

@@ -24,7 +24,7 @@ const TIMEOUT_MS_MAX = 3_600_000;
 /** A request for a search, compiled. Each thread compiles it for itself, with the same `nowMs`. */
 export interface SearchRequest {
   readonly clause: Clause;
-  /** What must be counted in a topic before `clause` can give the right scores. */
+  /** The statistics that `clause` needs for scoring. */
   readonly wanted: Wanted;
   /** The queries that have a `_name`. */
   readonly named: ReadonlyMap<string, Clause>;

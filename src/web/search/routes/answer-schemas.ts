@@ -1,4 +1,4 @@
-// What /openapi.json says about the answers. They are only a description: answers are sent as the text that the search has made.
+// Response schemas for /openapi.json. They are documentation only, and do not affect serialization.
 
 type Schema = Readonly<Record<string, unknown>>;
 

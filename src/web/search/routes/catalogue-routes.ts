@@ -15,7 +15,7 @@ import { healthOf } from './health-routes.ts';
 const TAGS = ['Search'];
 const CREATE_TIMEOUT_MS = 30_000;
 
-/** What there is to search: topics as indices. */
+/** Routes that present topics as indices. */
 export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) => IndexStatus | undefined): void {
   const list = async (
     expression: string,

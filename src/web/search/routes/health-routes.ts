@@ -21,7 +21,7 @@ export function healthOf(partitions: MetadataResponseTopic['partitions']): (type
   return partitions.every(({ replicaNodes, isrNodes }) => isrNodes.length >= replicaNodes.length) ? 'green' : 'yellow';
 }
 
-/** What clients ask before they search: whether the cluster is well, and that it makes what they have written visible. */
+/** Routes for cluster health and refresh, which clients call before they search. */
 export function healthRoutes(app: FastifyInstance): void {
   const tags = ['Search'];
   const schema = { tags, summary: 'Whether partitions have leaders, and replicas in sync', response: ANSWERS.health };

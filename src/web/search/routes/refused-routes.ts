@@ -4,7 +4,7 @@ import { SearchError } from '../request/search-error.ts';
 const PAGES = 'continue behind the last hit with [search_after]';
 const NO_CHANGES = 'records never change';
 
-/** What clients of Elasticsearch often ask for and search does not have, with what to do instead. */
+/** Common Elasticsearch routes that are not supported, each with an alternative. */
 const REFUSED: readonly (readonly [url: string, advice: string])[] = [
   ['/_bulk', 'append each document with POST /{topic}/_doc, or use a Kafka producer'],
   ['/_mget', 'search with the query [ids]'],

@@ -20,7 +20,7 @@ export interface FieldStatistics {
   readonly variants: Map<string, Counts>;
 }
 
-/** What scores need to know about the other records of a topic, by the full name of a field. Can be sent between threads. */
+/** A topic's statistics for scoring, by full field name. Can be sent between threads. */
 export type Statistics = Map<string, FieldStatistics>;
 
 /** Numbers and dates have no weight, but `true` and `false` count as words. */
@@ -28,7 +28,7 @@ export function scoredWords(leaf: Leaf): readonly string[] {
   return typeof leaf === 'boolean' ? [valueWord(leaf)] : wordsOfLeaf(leaf);
 }
 
-/** What a query needs to have counted. */
+/** The statistics that a query needs. */
 export class Wanted {
   readonly #fields = new Map<string, Field>();
   readonly #words = new Set<string>();

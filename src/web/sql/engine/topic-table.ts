@@ -37,7 +37,7 @@ export const RECORD_COLUMNS = [
   '_topic',
 ] as const;
 
-/** What is known about the records of a topic. It only ever becomes wider. */
+/** The inferred types of a topic. They are only ever widened. */
 export class TopicTable {
   readonly topic: string;
   readonly topicId: string;
@@ -143,7 +143,7 @@ export class TopicTable {
     }
   }
 
-  /** What the schema of a key or value says, when it is first met. */
+  /** The type that the schema of a key or value declares, the first time that schema is seen. */
   async #newDeclaration(root: string, { schemaId, type }: Decoded): Promise<FieldType> {
     const name = `${root} ${schemaId} ${type}`;
     if (schemaId === null || this.#declared.has(name)) return NULL;

@@ -31,7 +31,7 @@ export function topicView(
   const { shape, values } = typed.fields(fields, json, 'fields', root);
   const known = (value: string): string => typed.withoutOthers(json, [...table.fields.keys()], value, root);
   const topic = literal(table.topic);
-  // What people look for first comes first.
+  // Value fields come before the record's metadata.
   const selected = [
     ...[...fields.keys()].map((field, index) => `${values[index]} as ${identifier(names.get(field)!)}`),
     'partition as _partition, "offset" as _offset, "timestamp" as _timestamp, key as _key, value as _value',

@@ -16,7 +16,7 @@ import type { ViewColumns } from './topic-view.ts';
 import { sqlNames, type UsedStruct } from './typed-values.ts';
 import type { Uses } from './uses.ts';
 
-/** What a query has learned from the failures of its earlier attempts. */
+/** Fallbacks that are enabled after earlier attempts of a query have failed. */
 export interface Concessions {
   /** It gets also the columns that it does not seem to name. */
   hasAllColumns: boolean;
@@ -38,7 +38,7 @@ export class ColumnChoice implements ViewColumns {
   readonly decodedKey: FieldType | undefined;
   readonly decodedValue: FieldType | undefined;
   readonly newFields: ViewColumns['newFields'];
-  /** What the user should know about the result. */
+  /** Warnings that are returned with the result. */
   readonly warnings = new Set<string>();
   /** The query names a field whose type is not known yet. */
   hasUnknownTypes = false;

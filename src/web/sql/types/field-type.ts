@@ -36,7 +36,7 @@ export const JSON_TEXT: FieldType = { kind: 'json' };
 
 /** An object with more names is a map. */
 export const FIELDS_MAX = 500;
-/** What is deeper is JSON. */
+/** Values nested deeper than this have the type JSON. */
 export const DEPTH_MAX = 12;
 const DECIMAL_DIGITS_MAX = 38;
 const INTEGER_DIGITS = { 53: 16, 64: 19, 128: 39 };

@@ -5,14 +5,14 @@ import type { Case, Group } from './recorded.ts';
 interface Difference {
   readonly name: string;
   readonly outcome: RegExp;
-  /** What the reference has said. */
+  /** Matches the reference's error message. */
   readonly refusal?: RegExp;
   readonly json?: RegExp;
   readonly schema?: RegExp;
 }
 
 const DIFFERENCES: Readonly<Record<SchemaType, readonly Difference[]>> = {
-  // What only Chronik accepts has been decoded by the library, and is compared as any other value.
+  // Values that only Chronik accepts were decoded by the library, and are compared like all others.
   AVRO: [
     {
       name: 'NaN and Infinity are text',

@@ -6,12 +6,12 @@ import { type Decoded, EncodeError, parseJsonAsWritten, RecordSides } from '../.
 /** A value or bytes that a reference was given, with its answer. Bytes are Base64. */
 export interface Case {
   readonly json?: string;
-  /** What the reference made of `json`, or what it was given instead. */
+  /** The reference's encoding of `json`, or the bytes that it was given instead. */
   readonly bytes?: string;
-  /** What it decoded them to, as JSON. */
+  /** The reference's decoded value, as JSON. */
   readonly shown?: string;
   readonly refusal?: string;
-  /** What Chronik made of `json`, if that were other bytes, and whether the reference decoded them to the same value. */
+  /** Chronik's encoding of `json` if it differs, and whether the reference decoded them to the same value. */
   readonly ours?: string | undefined;
   readonly isOursEqual?: boolean | undefined;
 }

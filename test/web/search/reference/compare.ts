@@ -1,7 +1,7 @@
 import { Decimal, toJson } from '../../../../src/web/decoding/index.ts';
 import type { Json } from './recorded.ts';
 
-/** What OpenSearch gives as the sort value of a missing field, where Chronik gives null: it knows no type for it. */
+/** OpenSearch's sort values for a missing field. Chronik returns null, because it has no type for the field. */
 const MISSING = /^"?-?(?:Infinity|922337203685477580[78]|214748364[78])"?$/;
 
 function isNear(a: number, b: number, share: number): boolean {

@@ -30,7 +30,7 @@ export interface Draft {
   readonly originalHeaders?: ReadonlyMap<string, Header>;
   /** Chosen by the key if empty. */
   readonly partition: string;
-  /** What the user should know before sending it. */
+  /** A warning to show before the record is sent. */
   readonly note?: string;
 }
 
