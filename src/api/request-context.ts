@@ -23,6 +23,8 @@ export interface RequestContext {
   readonly clientId: string;
   readonly clientHost: string;
   readonly connectionId: string;
+  /** A WeakMap key for what a handler keeps about the connection. Undefined for a request of another node. */
+  readonly connection?: object;
   readonly principal: Principal;
   /** Undefined on a listener where clients do not log in. */
   readonly login?: Login | undefined;

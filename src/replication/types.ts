@@ -60,6 +60,12 @@ export interface AppendOptions {
   readonly apiVersion: number;
   /** For a batch of a transaction; without it, a client's is refused. */
   readonly guard?: TransactionGuard | undefined;
+  /**
+   * The client sent the batch before this one on the same connection, and still waits for its response or will send it
+   * again. If the log lacks that one, this one gets a retriable error. OUT_OF_ORDER_SEQUENCE_NUMBER would make librdkafka
+   * renumber all its unacknowledged batches under a new epoch, so that those that are stored already are stored twice.
+   */
+  readonly followsUnacknowledged?: boolean | undefined;
   /** For a topic with schema validation. */
   readonly recordsVerdict?: RecordsVerdict | undefined;
   /** For a marker: see TransactionVersion. Default: 1. */

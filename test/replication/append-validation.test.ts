@@ -254,21 +254,3 @@ describe('the producer', () => {
     );
   });
 });
-
-test('no batch overtakes one whose schemas could not be checked', () => {
-  const log = {
-    producers: { find: () => undefined, checkSequence: () => ({ kind: 'ok' }) },
-  } as unknown as PartitionLog;
-  const guards = new TransactionGuards({ log, term: 1, isLeader: true });
-  const append = (baseSequence: number, errorCode?: number): number => {
-    const records = buildBatch([{ timestamp: NOW }], { producerId: 7, producerEpoch: 0, baseSequence });
-    const recordsVerdict =
-      errorCode === undefined ? {} : { refusal: { errorCode, errorMessage: '', recordErrors: [] } };
-    const options: AppendOptions = { acks: -1, origin: 'client', timeoutMs: 0, apiVersion: 12, recordsVerdict };
-    const verdict = validateAppend(records, options, settings, log, NOW, guards);
-    return verdict.kind === 'refused' ? verdict.result.errorCode : ErrorCode.NONE;
-  };
-  assert.equal(append(0, ErrorCode.NOT_ENOUGH_REPLICAS), ErrorCode.NOT_ENOUGH_REPLICAS);
-  assert.equal(append(1), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-  assert.deepEqual([append(0), append(1)], [ErrorCode.NONE, ErrorCode.NONE]);
-});

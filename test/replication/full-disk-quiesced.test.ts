@@ -21,7 +21,8 @@ test('a quiesced partition elects another leader when its leader has no disk spa
     await cluster.runFor(5_000);
     assert.equal(cluster.leader(QUIET), 1);
     answer = await appendToQuiet(cluster, `${at}-${LARGE}`);
-    if (answer !== NONE) assert.equal(answer, ErrorCode.KAFKA_STORAGE_ERROR);
+    // The followers may have the records that the leader could not write.
+    if (answer !== NONE) assert.equal(answer, ErrorCode.REQUEST_TIMED_OUT);
   }
   await cluster.until(() => ![undefined, 1].includes(cluster.leader(QUIET)), 10_000, 'another leader');
 });

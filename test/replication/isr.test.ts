@@ -144,7 +144,7 @@ test('a producer gets an error when another leader truncates its records', async
   assert.equal(answer, undefined, 'in doubt as long as it is not known');
   join();
   await cluster.until(() => answer !== undefined, 5_000, 'the answer');
-  assert.equal(answer!.errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  assert.equal(answer!.errorCode, ErrorCode.REQUEST_TIMED_OUT);
   assert.equal(cluster.metrics(1).commitFailures, 1, 'counted once');
 });
 

@@ -120,12 +120,31 @@ test('a node that stops logs how many leaderships no replica took over in time',
   assert.match(warnings.at(-1) ?? '', /leadership of 10 partitions/);
 });
 
-test('a leader that is cut off refuses its waiting producers before the connection is back', async () => {
+test('a leader that is cut off tells its waiting producers that their records may be stored', async () => {
   const cluster = new TestCluster(28, { nodes: [1, 2, 3] });
   await cluster.until(() => cluster.leader() === 1);
   cluster.isolate(1);
   const { errorCode } = await cluster.append(['a'], { node: 1, timeoutMs: 30_000 });
-  assert.equal(errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  assert.equal(errorCode, ErrorCode.REQUEST_TIMED_OUT);
+  assert.ok(cluster.world.scheduler.nowUs < 20_000_000, 'before their timeout');
+  assert.equal((await cluster.append(['b'], { node: 1 })).errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+});
+
+test('a deposed leader reports no gap in sequence numbers for records that only its successor has', async () => {
+  const cluster = new TestCluster(29, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  const send = async (node: number, baseSequence: number) => {
+    const producer = { producerId: 9, producerEpoch: 0, baseSequence };
+    return (await cluster.append(['a'], { node, producer })).errorCode;
+  };
+  assert.equal(await send(1, 0), NONE);
+  cluster.world.machine(1).pause();
+  cluster.isolate(1);
+  await cluster.until(() => cluster.leader() !== undefined);
+  assert.equal(await send(cluster.leader()!, 1), NONE);
+  cluster.world.machine(1).resume();
+  assert.equal(cluster.partition(1)!.status.isLeader, true);
+  assert.equal(await send(1, 2), ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
 test('the preferred leader leads again after it has kept up for the configured delay, and not before', async () => {

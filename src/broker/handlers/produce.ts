@@ -15,8 +15,19 @@ import { LeaderHints } from '../leader-hint.ts';
 import { findPartition, findPartitionById } from '../partition-lookup.ts';
 import { ProduceTransaction } from '../produce-transaction.ts';
 import type { BrokerServices } from '../types.ts';
+import { UnacknowledgedBatches } from '../unacknowledged-batches.ts';
 
 type PartitionAnswer = ProduceResponsePartitionProduceResponseInput;
+
+/** What the batches of one request share. */
+interface Appending {
+  readonly services: BrokerServices;
+  readonly context: RequestContext;
+  readonly transaction: ProduceTransaction | undefined;
+  /** Checks of schemas that batches wait for. */
+  readonly checks: Promise<unknown>[];
+  readonly unacknowledged: UnacknowledgedBatches | undefined;
+}
 
 const FIRST_VERSION_BY_TOPIC_ID = 13;
 /** Kafka's own tools may write to internal topics with this client id. */
@@ -27,6 +38,12 @@ const ADMIN_CLIENT_ID = '__admin_client';
  * have their place in the log, so that requests are appended in order. The response waits for the acknowledgements.
  */
 export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequest, ProduceResponseInput> {
+  const connections = new WeakMap<object, UnacknowledgedBatches>();
+  const unacknowledgedOf = ({ connection }: RequestContext): UnacknowledgedBatches | undefined => {
+    if (connection === undefined) return undefined;
+    if (!connections.has(connection)) connections.set(connection, new UnacknowledgedBatches());
+    return connections.get(connection);
+  };
   return {
     api: produceApi,
     minVersion: 3,
@@ -49,24 +66,15 @@ export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequ
         timeoutMs: Math.max(0, request.timeoutMs),
         apiVersion: context.apiVersion,
       };
-      const checks: Promise<unknown>[] = [];
+      const appending = { services, context, transaction, checks: [], unacknowledged: unacknowledgedOf(context) };
       const only = onlyPartition(request);
       if (only !== undefined && acks !== 0) {
-        const outcome = append(
-          services,
-          context,
-          request.topicData[0]!,
-          only,
-          options,
-          transaction,
-          checks,
-          context.buffer,
-        );
-        letNextBegin(context, transaction, checks);
+        const outcome = append(appending, request.topicData[0]!, only, options, context.buffer);
+        letNextBegin(appending);
         if (!(outcome instanceof Promise)) return respondOne(services, context.listener, request, outcome);
         return outcome.then((result) => respondOne(services, context.listener, request, accepted(only.index, result)));
       }
-      const answers = appendAll(services, context, request, options, transaction, checks);
+      const answers = appendAll(appending, request, options);
       return acks === 0
         ? answers.then(closeOnError)
         : answers.then((each) => respond(services, context.listener, request, each));
@@ -76,14 +84,11 @@ export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequ
 
 /** Appends in steps, so that a request for a thousand partitions does not block the event loop. */
 async function appendAll(
-  services: BrokerServices,
-  context: RequestContext,
+  appending: Appending,
   request: ProduceRequest,
   options: AppendOptions,
-  transaction: ProduceTransaction | undefined,
-  checks: Promise<unknown>[],
 ): Promise<PartitionAnswer[]> {
-  const steps = new Steps(services.clock);
+  const steps = new Steps(appending.services.clock);
   const answers: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
   for (const topic of request.topicData) {
     for (const data of topic.partitionData) {
@@ -92,20 +97,16 @@ async function appendAll(
         Promise.all(answers).catch(() => {});
         await steps.next();
       }
-      const outcome = append(services, context, topic, data, options, transaction, checks);
+      const outcome = append(appending, topic, data, options);
       answers.push(outcome instanceof Promise ? outcome.then((result) => accepted(data.index, result)) : outcome);
     }
   }
-  letNextBegin(context, transaction, checks);
+  letNextBegin(appending);
   return Promise.all(answers);
 }
 
 /** Batches whose schemas or transaction are being verified must have their place in the log first. */
-function letNextBegin(
-  context: RequestContext,
-  transaction: ProduceTransaction | undefined,
-  checks: readonly Promise<unknown>[],
-): void {
+function letNextBegin({ context, transaction, checks }: Appending): void {
   const appending =
     checks.length === 0 ? transaction?.appending : Promise.all(checks).then(() => transaction?.appending);
   if (appending === undefined) {
@@ -123,15 +124,31 @@ function onlyPartition(request: ProduceRequest): ProduceRequestPartitionProduceD
   return partitionData.length === 1 ? partitionData[0] : undefined;
 }
 
-/** Returns a refusal, or what the partition will answer. Adds to `checks` if the batch waits for the check of its schemas. */
+/** Returns a refusal, or what the partition will answer. */
 function append(
-  services: BrokerServices,
-  context: RequestContext,
+  appending: Appending,
   topic: ProduceRequestTopicProduceData,
   data: ProduceRequestPartitionProduceData,
   options: AppendOptions,
-  transaction: ProduceTransaction | undefined,
-  checks: Promise<unknown>[],
+  memory?: TransferableBuffer,
+): PartitionAnswer | Promise<AppendResult> {
+  const { unacknowledged } = appending;
+  const batch = unacknowledged?.add(topic.name || topic.topicId, data.index, data.records);
+  if (batch === undefined) return checkAndWrite(appending, topic, data, options, memory);
+  const ordered = batch.followsUnacknowledged ? { ...options, followsUnacknowledged: true } : options;
+  const outcome = checkAndWrite(appending, topic, data, ordered, memory);
+  const settle = ({ errorCode }: Pick<AppendResult, 'errorCode'>): void => unacknowledged!.settle(batch, errorCode);
+  // The request itself reports a failure.
+  if (outcome instanceof Promise) outcome.then(settle, () => {});
+  else settle(outcome);
+  return outcome;
+}
+
+function checkAndWrite(
+  { services, context, transaction, checks }: Appending,
+  topic: ProduceRequestTopicProduceData,
+  data: ProduceRequestPartitionProduceData,
+  options: AppendOptions,
   memory?: TransferableBuffer,
 ): PartitionAnswer | Promise<AppendResult> {
   const partition =

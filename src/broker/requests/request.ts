@@ -57,6 +57,9 @@ export class Request implements RequestContext, TransferableBuffer {
   get connectionId(): string {
     return this.client.connectionId;
   }
+  get connection(): object {
+    return this.client;
+  }
   get principal(): Principal {
     return this.client.principal;
   }

@@ -12,7 +12,7 @@ import {
   UNCOMPRESSED_BYTES_MAX,
 } from '../../protocol/index.ts';
 import type { Term } from '../../raft/index.ts';
-import type { AppendOptions, PartitionSettings, RecordsVerdict } from '../types.ts';
+import type { AppendOptions, PartitionSettings } from '../types.ts';
 import { type AppendVerdict, refuse, refusedEarly } from './append-verdict.ts';
 import { checkClientProducer, checkCoordinatorProducer } from './producer-checks.ts';
 import { faultyRecords, hasFaultyRecord } from './record-faults.ts';
@@ -73,29 +73,9 @@ export function validateAppend(
   const producer = checkClientProducer(records, options, log, guards);
   if (producer !== undefined) return producer;
   // Last, so that the repetition of a stored batch is confirmed even if its schema has been deleted since.
-  const invalid = options.recordsVerdict && applyVerdict(records, options.recordsVerdict, guards);
-  if (invalid !== undefined) return invalid;
+  const invalid = options.recordsVerdict?.refusal;
+  if (invalid !== undefined) return refuse(invalid.errorCode, invalid.errorMessage, invalid.recordErrors);
   return finish(records, summary, settings, nowMs);
-}
-
-/** A producer that the log does not know may begin at any sequence, so its later batches must wait for one that it sends again. */
-function applyVerdict(
-  records: Buffer,
-  { refusal }: RecordsVerdict,
-  guards: TransactionGuards,
-): AppendVerdict | undefined {
-  const producer = {
-    producerId: batchHeader.exactProducerId(records, 0),
-    producerEpoch: batchHeader.producerEpoch(records, 0),
-    baseSequence: batchHeader.baseSequence(records, 0),
-  };
-  if (guards.isOvertaking(producer)) {
-    const message = `Producer ${producer.producerId} sent sequence ${producer.baseSequence} before earlier ones`;
-    return refuse(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, message);
-  }
-  if (refusal === undefined) return undefined;
-  if (refusal.errorCode !== ErrorCode.INVALID_RECORD && producer.producerId >= 0) guards.noteRetried(producer);
-  return refuse(refusal.errorCode, refusal.errorMessage, refusal.recordErrors);
 }
 
 /** Checks that there is exactly one whole batch, of a supported format, codec and size, with a valid checksum. */

@@ -28,6 +28,11 @@ const NOT_STORED: WaitEnd = {
   errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
   errorMessage: 'the broker could not store the records; none of them were kept',
 };
+/** Clients retry this error, and report the records as possibly stored if they give up. */
+const IN_DOUBT: WaitEnd = {
+  errorCode: ErrorCode.REQUEST_TIMED_OUT,
+  errorMessage: 'this broker stopped leading the partition before the records were acknowledged; they may be stored',
+};
 
 const OFFSET_TAKEN: WaitEnd = {
   errorCode: ErrorCode.INVALID_REQUEST,
@@ -84,12 +89,18 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     group.writeAppended();
     if (this.#partition.settings.isLinked || options.copiedTo !== undefined) {
       const linked = linkVerdict(records, options, log, this.isPromoting);
-      if (linked === 'needless') return this.#confirmLeadership();
+      // A leader that was deposed may not know that the topic has been promoted.
+      if (linked === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
       if (linked !== undefined) return Promise.resolve(this.#refused(linked));
     }
 
     const verdict = validateAppend(records, options, this.#partition.settings, log, this.#clock.wallMs(), this.#guards);
-    if (verdict.kind === 'refused') return Promise.resolve({ logStartOffset: log.logStartOffset, ...verdict.result });
+    if (verdict.kind === 'refused') {
+      const result = { logStartOffset: log.logStartOffset, ...verdict.result };
+      // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has stored.
+      const isGap = result.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.#isReplicated;
+      return isGap ? this.#ifStillLeader(result) : Promise.resolve(result);
+    }
     if (verdict.kind === 'duplicate') {
       const { lastIndex, baseOffset, lastOffset, appendTimeMs } = verdict;
       // The original may have reached the last replica while no producer waited, and a quiesced group reports no further
@@ -187,6 +198,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     return Math.min(this.#partition.settings.minInsyncReplicas, this.#replicas.target.replicationFactor);
   }
 
+  get #isReplicated(): boolean {
+    return this.#replicas.voters.length > 1;
+  }
+
   #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {
     if (this.#closedWith !== undefined) return this.#closedWith;
     const { log, failure: groupFailure, isLeader } = this.#group;
@@ -194,14 +209,14 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (failure !== undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: failure.message };
     if (!isLeader) return NOT_LEADER;
     if (origin === 'client' && this.#partition.settings.remoteSource !== '') return READ_ONLY;
-    const { isr, voters } = this.#replicas;
+    const { isr } = this.#replicas;
     if (acks === -1 && isr.length < this.#minInSync) {
       return {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
         errorMessage: `${isr.length} replicas are in sync, and min.insync.replicas is ${this.#minInSync}; try again when more are`,
       };
     }
-    if (voters.length > 1 && this.#uncommitted.lacksQuorum) {
+    if (this.#isReplicated && this.#uncommitted.lacksQuorum) {
       return {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
         errorMessage:
@@ -211,9 +226,9 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     return undefined;
   }
 
-  /** Acknowledges without writing. A leader that was deposed may not know that the topic has been promoted. */
-  async #confirmLeadership(): Promise<AppendResult> {
-    return (await this.#group.confirmLeadership()) ? this.#appended(-1, -1, -1) : this.#refused(NOT_LEADER);
+  /** Returns `result` when a majority has confirmed that this node leads. */
+  async #ifStillLeader(result: AppendResult): Promise<AppendResult> {
+    return (await this.#group.confirmLeadership()) ? result : this.#refused(NOT_LEADER);
   }
 
   /** Result for a producer whose records were rejected or not acknowledged. */
@@ -244,9 +259,15 @@ export class Appends implements EntryListener, StateListener, IsrListener {
           return;
         }
         metrics.commitFailures++;
-        resolve(this.#refused(this.#waits.endOf(outcome, timeoutMs)));
+        const end = this.#waits.endOf(outcome, timeoutMs);
+        resolve(this.#refused(options.origin === 'client' && this.#hidesDoubt(end) ? IN_DOUBT : end));
       });
     });
+  }
+
+  /** Whether clients take the error of a wait for "not stored", although another replica may commit the records. */
+  #hidesDoubt(end: WaitEnd): boolean {
+    return end === NOT_LEADER || (this.#isReplicated && (end === NOT_STORED || end === this.#closedWith));
   }
 
   #appended(baseOffset: Offset, lastOffset: Offset, logAppendTimeMs: number): AppendResult {

@@ -7,6 +7,8 @@ import type { TransactionGuards } from './transaction-guards.ts';
 // What the log knows of a producer decides about its next batch (Kafka's ProducerStateManager and ProducerAppendInfo;
 // KIP-98, KIP-890). Each check returns undefined if the batch may be appended.
 
+const EARLIER_FAILED = 'The batch before this one was not stored; send both again.';
+
 /** Checks the epoch, the sequence and the transaction of a client's batch. */
 export function checkClientProducer(
   records: Buffer,
@@ -28,6 +30,12 @@ export function checkClientProducer(
     return { kind: 'duplicate', baseOffset, lastOffset, lastIndex, appendTimeMs };
   }
   if (verdict.kind === 'invalid-producer-epoch') return refuse(ErrorCode.INVALID_PRODUCER_EPOCH, verdict.message);
+  if (options.followsUnacknowledged === true) {
+    // A producer that the log does not know may begin at any sequence, so this batch would overtake the earlier one.
+    const lacksEarlier = verdict.kind === 'out-of-order-sequence' || log.producers.find(producerId) === undefined;
+    // All clients retry this error, and keep their sequence numbers.
+    if (lacksEarlier) return refuse(ErrorCode.NOT_ENOUGH_REPLICAS, EARLIER_FAILED);
+  }
   const isTransactional = batchHeader.isTransactional(records, 0);
   if (isTransactional) {
     const refusal = checkTransaction(records, options, log.producers.find(producerId), guards);

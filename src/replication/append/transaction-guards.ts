@@ -30,7 +30,7 @@ export class TransactionGuards {
   // The maps are created when needed, because most of thousands of partitions see no transaction.
   /** The valid guards that need a verification, with the term in which they were taken. */
   #valid: Map<TransactionGuard, Term> | undefined;
-  /** The first batch of each producer that will be sent again because its coordinator, or the check of its schemas, gave no answer. */
+  /** The first batch of each producer that will be sent again because its coordinator gave no answer. */
   #retried: Map<ProducerId, Retried> | undefined;
 
   constructor(group: GuardedGroup) {
