@@ -28,6 +28,7 @@ export type Invariant =
   | 'recovery keeps what was synced'
   | 'acknowledged records survive'
   | 'no record twice'
+  | 'no epoch bump'
   | 'records in order'
   | 'no phantom record'
   | 'offsets keep their records'

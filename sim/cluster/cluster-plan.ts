@@ -165,6 +165,8 @@ export interface ClusterLoad {
   /** Missing: no client uses transactions. */
   readonly transactions?: TransactionLoad;
   readonly producers: number;
+  /** Average time between the requests of a producer that behaves like librdkafka; missing or 0: there is none. */
+  readonly pipeliningGapMs?: number;
   readonly consumers: number;
   readonly members: number;
   /** Consumers of a share group; missing: there is none. */

@@ -6,6 +6,7 @@ import { Consumer, type ConsumerPlan } from '../client/consumer.ts';
 import { GroupMember } from '../client/group-member.ts';
 import { ClusterHistory } from '../client/history.ts';
 import { type ClientTerms, KafkaClient } from '../client/kafka-client.ts';
+import { PipeliningProducer } from '../client/pipelining-producer.ts';
 import { Producer } from '../client/producer.ts';
 import type { ProducerPlan } from '../client/producer-lane.ts';
 import { SessionConsumer } from '../client/session-consumer.ts';
@@ -153,7 +154,8 @@ class ClusterRun {
     // compacted topic have one reader each.
     const readers = Math.sign(load.roundsPartitions) + Math.sign(load.latestPartitions);
     const named = load.members + (load.shareConsumers ?? 0) + transactionalClients(plan);
-    const clients = 1 + load.producers + load.consumers + readers + named + (tiering?.historians ?? 0);
+    const producers = load.producers + Math.sign(load.pipeliningGapMs ?? 0);
+    const clients = 1 + producers + load.consumers + readers + named + (tiering?.historians ?? 0);
     this.clientIds = Array.from({ length: clients }, (_, at) => machines + 1 + at);
     const loops = Array.from({ length: (nodes.loops ?? 1) - 1 }, (_, at) => at + 2);
     const furtherIds = brokerIds.flatMap((id) => loops.map((loop) => loopId(id, loop)));
@@ -384,6 +386,11 @@ class ClusterRun {
     }
     const others = [...makeShareClients(this.plan, this.history), ...makeTransactionalClients(this.plan, this.history)];
     for (const [name, make] of others) start(name, make);
+    const { pipeliningGapMs: gapMs = 0, acksTimeoutMs } = load;
+    if (gapMs > 0) {
+      const plan = { topic: EVENTS, gapMs, acksTimeoutMs };
+      start('pipelining producer', (client, random) => new PipeliningProducer(client, this.history, random, plan));
+    }
   }
 
   private producer(random: SeededRandom, number: number): ProducerPlan {

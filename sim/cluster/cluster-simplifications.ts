@@ -10,6 +10,7 @@ export const clusterSimplifications: Simplifications<ClusterPlan> = [
   (plan) => withTiering(plan, { historians: 0 }),
   (plan) => ({ ...plan, load: { ...plan.load, members: 0 } }),
   (plan) => ({ ...plan, load: { ...plan.load, shareConsumers: 0 } }),
+  (plan) => ({ ...plan, load: { ...plan.load, pipeliningGapMs: 0 } }),
   (plan) => ({ ...plan, load: { ...plan.load, roundsPartitions: 0 } }),
   (plan) => ({ ...plan, load: { ...plan.load, latestPartitions: 0 } }),
   ({ load: { transactions: _, ...load }, ...plan }) => ({ ...plan, load }),

@@ -25,6 +25,7 @@ export const ClusterStream = {
   tiering: 28,
   store: 29,
   loops: 30,
+  pipelining: 31,
   load: 100_000,
 } as const;
 
@@ -103,6 +104,7 @@ export function makeClusterPlan(seed: number, nodeCount = 0): ClusterPlan {
       ...loadPlan(random, kinds),
       ...transactionsPlan(new SeededRandom(seed, ClusterStream.transactions)),
       ...sharePlan(new SeededRandom(seed, ClusterStream.share)),
+      pipeliningGapMs: new SeededRandom(seed, ClusterStream.pipelining).pick([0, 0, 0, 0, 5, 20]),
     },
     linkQuality: linkPlan(random),
     chaosMs: starved === undefined ? chaosMs : STARVED_MS,

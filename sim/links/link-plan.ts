@@ -46,7 +46,7 @@ export function makeLinkPlan(seed: number): LinkPlan {
     ...source,
     layer: 'links',
     ...(tiering && { tiering: { ...tiering, losesCluster: false } }),
-    load: { ...source.load, transactions: source.load.transactions ?? transactions },
+    load: { ...source.load, pipeliningGapMs: 0, transactions: source.load.transactions ?? transactions },
     target: {
       nodes: { ...nodes, firstId: TARGET_ID },
       faults: faults.filter(({ kind, atMs }) => kind !== 'recreate' && kind !== 'delete-records' && atMs < chaosMs),

@@ -1,4 +1,5 @@
 import { type ClusterResult, makeClusterPlan, runCluster, SOUND_CLUSTER } from '../../../sim/cluster/index.ts';
+import { UnacknowledgedBatches } from '../../../src/broker/unacknowledged-batches.ts';
 import { MemberController } from '../../../src/cluster/member-controller.ts';
 import { PartitionLoader } from '../../../src/coordinator/runtime/loader.ts';
 import { BatchCompactor, type CompactedBatch } from '../../../src/log/compaction/batch-compactor.ts';
@@ -81,6 +82,14 @@ export const clusterMutants: readonly ClusterMutant[] = [
     bug: 'a retry stores its records twice',
     seedsMax: 60,
     sabotage: () => patch(ProducerTable.prototype, 'checkSequence', () => ({ value: () => ({ kind: 'ok' }) })),
+  },
+  {
+    name: 'report a gap behind a refused batch',
+    bug: 'after a change of leader, librdkafka bumps its epoch and stores unacknowledged records twice',
+    seedsMax: 60,
+    needs: ({ nodes }) => nodes.replicationFactor > 1,
+    adapt: (plan) => ({ ...plan, load: { ...plan.load, pipeliningGapMs: 5 } }),
+    sabotage: () => patch(UnacknowledgedBatches.prototype, 'add', () => ({ value: () => undefined })),
   },
   {
     name: 'ignore min.insync.replicas',
