@@ -72,7 +72,7 @@ export { firstRecord, sendBatch, sendRecords } from './partition-records.ts';
 export { type PartitionSize, partitionSizes } from './partition-sizes.ts';
 export { changeQuotas, listQuotas, type QuotaEntry } from './quotas.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './raw-batches.ts';
-export { FetchSession, type SessionPosition } from './reading/fetch-session.ts';
+export { FetchSession } from './reading/fetch-session.ts';
 export {
   batchRecords,
   eachRecord,
@@ -81,7 +81,7 @@ export {
   visibleBatches,
   visibleRecords,
 } from './reading/fetched.ts';
-export { Fetcher } from './reading/fetcher.ts';
+export { Fetcher, LOAD_WAIT_MS } from './reading/fetcher.ts';
 export type { ReadNetwork } from './reading/leaders.ts';
 export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';
 export {

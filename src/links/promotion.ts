@@ -11,8 +11,6 @@ import type { LinkedTopic, LinkSync, PartitionReport, TopicStatus } from './type
 const INTERVAL_MS = 200;
 /** Topics whose promotion is recorded in one change of the metadata. */
 const TOPICS_AT_ONCE = 100;
-/** Copies learn the log start from fetches. A source whose fetches do not tell it must not hold the promotion for ever. */
-const START_WAIT_MS = 30_000;
 
 /** Takes the topics of a link from `promoting` to `promoted`. Runs on the node of the controller, and keeps no state that matters. */
 export class Promoter {
@@ -24,8 +22,6 @@ export class Promoter {
   #source: KafkaClient | undefined;
   /** The end offsets at the source, and since when they are the same. */
   #quiet = { ends: '', sinceMs: 0 };
-  /** Since when a copy has records that the source has deleted. */
-  #kept: { readonly sinceMs: number; isLogged: boolean } | undefined;
 
   constructor(context: SyncContext, sync: LinkSync) {
     this.#context = context;
@@ -167,27 +163,19 @@ export class Promoter {
     this.#source ??= openSource(link, services);
     const starts = await offsetsAt(this.#source, partitionsOf(topics), EARLIEST);
     const status = await linkStatus(services, link.name, topics);
-    const reason = firstReason(status.topics, ({ partition, startOffset }, topic) => {
+    return firstReason(status.topics, ({ partition, startOffset }, topic) => {
       const start = starts.get(partitionKey({ topic, partition }));
       if (typeof start !== 'number') return `the source does not tell its start (${start?.message})`;
       return startOffset < start
         ? `the copy still has offsets ${startOffset} to ${start - 1}, which the source has deleted`
         : undefined;
     });
-    const nowMs = services.clock.monotonicMs();
-    this.#kept = reason === undefined ? undefined : (this.#kept ?? { sinceMs: nowMs, isLogged: false });
-    if (this.#kept === undefined || nowMs - this.#kept.sinceMs < START_WAIT_MS) return reason;
-    if (!this.#kept.isLogged)
-      services.logger.warn({ link: link.name }, `promoting without the log start of the source: ${reason}`);
-    this.#kept.isLogged = true;
-    return undefined;
   }
 
   #closeSource(): void {
     this.#source?.close();
     this.#source = undefined;
     this.#quiet = { ends: '', sinceMs: 0 };
-    this.#kept = undefined;
   }
 }
 

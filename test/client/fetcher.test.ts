@@ -14,6 +14,8 @@ class Cluster {
   leaders = [1, 1];
   logStart = 0;
   localStart = 0;
+  /** The offset of the record with the newest timestamp. */
+  newest = -1;
   nowMs = 0;
   /** The node and the partitions of each Fetch. */
   readonly fetches: string[] = [];
@@ -67,7 +69,8 @@ class Cluster {
   }
 
   #listOffsets({ topics }: { topics: { partitions: { timestamp: number }[] }[] }) {
-    const offset = topics[0]!.partitions[0]!.timestamp === -4 ? this.localStart : this.logStart;
+    const { timestamp } = topics[0]!.partitions[0]!;
+    const offset = timestamp === -4 ? this.localStart : timestamp === -3 ? this.newest : this.logStart;
     return { topics: [{ partitions: [{ errorCode: 0, offset }] }] };
   }
 }
@@ -130,6 +133,25 @@ test('an empty response is a gap only if it repeats for records on the disk of t
   cluster.localStart = 5;
   assert.equal(await nextOffset(100), 1);
   await assert.rejects(nextOffset(200), /the object store does not return offset 0/);
+});
+
+test('empty responses are no gap if the leader lists a record in it', async () => {
+  const cluster = new Cluster();
+  cluster.answer = () => ({ records: NO_BYTES });
+  cluster.newest = 9;
+  await assert.rejects(cluster.fetcher().read(at(0), LIMITS), /from offset 0 on: the leader has one at offset 9/);
+});
+
+test('a read follows the preferred replica, and fails if that lags or refuses', async () => {
+  const cluster = new Cluster();
+  const readFrom = (follower: object) => {
+    cluster.answer = (_, node) => (node === 1 ? { preferredReadReplica: 2 } : follower);
+    return cluster.fetcher().read(at(0), LIMITS);
+  };
+  const { nextOffset, highWatermark } = await readFrom({ records: batchAt(0), highWatermark: 1 });
+  assert.deepEqual([nextOffset, highWatermark, cluster.fetches], [1, 10, ['1: 0', '2: 0']]);
+  await assert.rejects(readFrom({ lastStableOffset: 0 }), /sends readers to broker 2, which lacks them/);
+  await assert.rejects(readFrom({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }), /broker 2, which cannot be read/);
 });
 
 test('a partition for which a response had no room is not taken for a gap', async () => {

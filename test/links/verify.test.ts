@@ -138,6 +138,14 @@ test('compaction explains a missing record only if it was replaced, or is a tomb
   assert.equal(await verdict(all.slice(0, 2), replacedAfterPromotion, { isCompacted, endOffset: 2 }), 'equal');
 });
 
+test('a key that may have been deleted after the promotion cannot be compared, which is no difference', async () => {
+  const [all, promoted] = [[batch(0, 'a=1'), batch(1, 'b=1')], { isCompacted: true, endOffset: 2 }];
+  const tombstoneGone = [all[1]!, batch(3, 'c=own')];
+  assert.match(await verdict(all, tombstoneGone, promoted), /^equal: 1 record of the source can no longer be compared/);
+  assert.match(await verdict(all, [all[1]!, batch(2, 'c=own')], promoted), /^different: offset 0: only the source/);
+  assert.match(await verdict(all, [batch(3, 'c=own')], promoted), /^different: offset 1: only the source/);
+});
+
 test('a copy may keep what the source has deleted, but not the other way round', async () => {
   const all = [batch(0, 'a=1'), batch(1, 'b=2'), batch(2, 'c=3')];
   assert.equal(

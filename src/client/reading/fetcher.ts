@@ -1,13 +1,15 @@
-import { backoffMs, type Clock, ZERO_UUID } from '../../base/index.ts';
-import { type FetchResponsePartitionData, fetchApi } from '../../protocol/generated/fetch.ts';
+import { backoffMs, type Clock } from '../../base/index.ts';
+import type { FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerConnection } from '../broker-connection.ts';
 import { KafkaError } from '../errors.ts';
 import { isConnectionError, isRetriable, NobodyAnswersError } from '../kafka-client.ts';
-import { EARLIEST, EARLIEST_LOCAL, isolationLevel, partitionKey } from '../partition-offsets.ts';
+import { EARLIEST, EARLIEST_LOCAL, MAX_TIMESTAMP, partitionKey } from '../partition-offsets.ts';
+import { type FetchLimits, fetchOnce, hasRecords } from './fetch-once.ts';
 import { type Fetched, type ReadPosition, wholeBatches } from './fetched.ts';
 import { Leaders, type ReadNetwork, type Route } from './leaders.ts';
+import { isRedirect, ReadReplicas } from './read-replicas.ts';
 
 const RETRY_TIMEOUT_MS = 15_000;
 const RETRY_DELAY_MS = 100;
@@ -16,15 +18,14 @@ const RETRY_DELAY_MAX_MS = 1_000;
 const DELETED_TOPIC_MS = 600;
 /** Timeout for a leader that loads records from an object store. */
 const LOAD_TIMEOUT_MS = 60_000;
+/** Kafka 3.6 and 3.7 give up a read of their object store when the wait of the request is over. */
+export const LOAD_WAIT_MS = 5_000;
 const WAIT_MS = 500;
 /** A leader without new records delays the results of the others. */
 const WAIT_WITH_OTHER_LEADERS_MS = 100;
-export const FETCH_VERSION_MAX = 17;
-/** The last version that names topics instead of their ids. */
-export const FETCH_BY_NAME_VERSION = 12;
 const NO_BYTES = Buffer.alloc(0);
 
-const { NONE, NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE, REQUEST_TIMED_OUT } = ErrorCode;
+const { NONE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE, OFFSET_OUT_OF_RANGE, REQUEST_TIMED_OUT } = ErrorCode;
 /** From a leader these mean that its metadata differs from ours. The next Metadata response decides. */
 const UNKNOWN_TOPIC: readonly number[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -42,14 +43,6 @@ export interface FetcherOptions {
   readonly waitsForCluster?: boolean;
   /** Called for each error that is retried, with the time since the partition began to fail. */
   readonly onRetry?: (error: Error, failingMs: number) => void;
-}
-
-export interface FetchLimits {
-  /** For the response of each leader. The first batch may exceed it. */
-  readonly maxBytes: number;
-  readonly partitionMaxBytes?: number;
-  /** How long a leader waits for new records. */
-  readonly maxWaitMs?: number;
 }
 
 /** A partition whose last fetch had no result. */
@@ -73,14 +66,16 @@ type Target<Position> = Route & { readonly position: Position };
 type Broker = Pick<BrokerConnection, 'ask'>;
 
 /**
- * Reads partitions from their leaders, as a consumer without a group does. It follows leaders, retries, tells a topic
- * from a deleted one of the same name, waits for records in an object store, and skips deleted records and gaps.
+ * Reads partitions from their leaders, as a consumer without a group does. It follows leaders and preferred replicas,
+ * retries, tells a topic from a deleted one of the same name, waits for records in an object store, and skips deleted
+ * records and gaps.
  */
 export class Fetcher {
   readonly #network: ReadNetwork;
   readonly #options: FetcherOptions;
   readonly #clock: Clock;
   readonly #leaders: Leaders;
+  readonly #replicas: ReadReplicas;
   readonly #stalls = new Map<string, Stall>();
   #rounds = 0;
 
@@ -89,6 +84,7 @@ export class Fetcher {
     this.#options = options;
     this.#clock = network.clock;
     this.#leaders = new Leaders(network);
+    this.#replicas = new ReadReplicas(network);
   }
 
   /** Reads one partition. Throws KafkaError, with OFFSET_OUT_OF_RANGE for an offset beyond the end of the log. */
@@ -136,9 +132,14 @@ export class Fetcher {
     }
     const byLeader = [...Map.groupBy(targets, ({ leader }) => `${leader.host}:${leader.port}`).values()];
     const maxWaitMs = limits.maxWaitMs ?? (byLeader.length > 1 ? WAIT_WITH_OTHER_LEADERS_MS : WAIT_MS);
+    const isLoading = ({ position }: Target<Position>): boolean => {
+      const stall = before.get(partitionKey(position));
+      return stall?.offset === position.offset && stall.loadingSinceMs !== undefined;
+    };
+    const waitOf = (led: readonly Target<Position>[]): number => (led.some(isLoading) ? LOAD_WAIT_MS : maxWaitMs);
     await Promise.all(
       byLeader.map((led) =>
-        this.#fetchFrom(led, { ...limits, maxWaitMs }, round).catch((error: unknown) => {
+        this.#fetchFrom(led, { ...limits, maxWaitMs: waitOf(led) }, round).catch((error: unknown) => {
           for (const { position } of led) round.failures.push({ position, error });
         }),
       ),
@@ -174,36 +175,24 @@ export class Fetcher {
 
   async #fetchFrom<Position extends ReadPosition>(
     targets: readonly Target<Position>[],
-    { maxBytes, partitionMaxBytes = maxBytes, maxWaitMs }: FetchLimits & { readonly maxWaitMs: number },
+    limits: FetchLimits,
     round: Round<Position>,
   ): Promise<void> {
     const broker = await this.#network.broker(targets[0]!.leader);
-    const topics = [...Map.groupBy(targets, ({ position }) => position.topic)].map(([topic, same]) => ({
-      topic,
-      topicId: same[0]!.topicId,
-      partitions: same.map(({ position }) => ({
-        partition: position.partition,
-        fetchOffset: position.offset,
-        partitionMaxBytes,
-      })),
-    }));
-    const isolation = isolationLevel(this.#options.readUncommitted !== true);
-    const request = { maxWaitMs, minBytes: maxWaitMs > 0 ? 1 : 0, maxBytes, isolationLevel: isolation, topics };
-    const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID);
-    const response = await broker.ask(fetchApi, request, hasIds ? FETCH_VERSION_MAX : FETCH_BY_NAME_VERSION);
-    if (response.errorCode !== NONE) throw new KafkaError(response.errorCode);
-    const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]));
-    const answers = new Map<string, FetchResponsePartitionData>();
-    for (const { topic, topicId, partitions } of response.responses)
-      for (const each of partitions)
-        answers.set(partitionKey({ topic: topic || (names.get(topicId) ?? ''), partition: each.partitionIndex }), each);
-    const isThrottled = response.throttleTimeMs > 0;
+    const positions = targets.map(({ topicId, position: { topic, partition, offset } }) => {
+      return { topic, topicId, partition, offset, leaderEpoch: -1 };
+    });
+    const terms = { ...limits, readUncommitted: this.#options.readUncommitted === true };
+    const ofLeader = await fetchOnce(broker, positions, terms);
+    const { answers, throttleTimeMs, failures } = await this.#replicas.follow(ofLeader, positions, terms);
+    const isThrottled = throttleTimeMs > 0;
     // Otherwise a partition may be empty because of the size limit or a quota.
-    const isEmpty = !isThrottled && [...answers.values()].every(({ records }) => (records?.length ?? 0) === 0);
+    const isEmpty = !isThrottled && ![...answers.values()].some(hasRecords);
     for (const target of targets) {
       const { position } = target;
       const answer = answers.get(partitionKey(position));
       try {
+        if (failures.has(partitionKey(position))) throw failures.get(partitionKey(position));
         if (answer === undefined && !isThrottled) throw partitionError(NOT_LEADER_OR_FOLLOWER, position);
         const fetched = answer && (await this.#resultOf(broker, target, answer, isEmpty, round));
         if (fetched !== undefined) round.results.push(fetched);
@@ -250,6 +239,8 @@ export class Fetcher {
     const endOffset = readUncommitted ? highWatermark : lastStableOffset;
     if (offset >= endOffset || this.#options.returnsEmpty === true) return { ...empty, nextOffset: offset };
     if (!isResponseEmpty) return undefined;
+    if (isRedirect(answer))
+      throw withheld(position, `its leader sends readers to broker ${answer.preferredReadReplica}, which lacks them`);
     const stall = stallOf(position);
     if (offset < (await offsetAt(broker, position, EARLIEST_LOCAL))) {
       const nowMs = this.#clock.monotonicMs();
@@ -257,11 +248,21 @@ export class Fetcher {
       if (nowMs - stall.loadingSinceMs > LOAD_TIMEOUT_MS) throw new LoadTimeoutError(position);
       return undefined;
     }
-    // Records may have been committed while the response was made, so only a second empty response proves a gap.
-    if (stall.gapEnd !== undefined) return { ...empty, nextOffset: stall.gapEnd };
-    stall.gapEnd = endOffset;
-    return undefined;
+    // Records may have been committed while the response was made, so only a second empty response counts.
+    if (stall.gapEnd === undefined) {
+      stall.gapEnd = endOffset;
+      return undefined;
+    }
+    // No request lists the offsets that have records, but the newest timestamp usually is that of the last one.
+    const newest = await offsetAt(broker, position, MAX_TIMESTAMP);
+    if (newest >= offset && newest < stall.gapEnd) throw withheld(position, `the leader has one at offset ${newest}`);
+    return { ...empty, nextOffset: stall.gapEnd };
   }
+}
+
+function withheld({ topic, partition, offset }: ReadPosition, why: string): KafkaError {
+  const message = `fetches return no records from offset ${offset} on: ${why}`;
+  return new KafkaError(OFFSET_NOT_AVAILABLE, message, `${topic}-${partition}`);
 }
 
 class LoadTimeoutError extends KafkaError {
@@ -281,8 +282,8 @@ function partitionError(code: number, { topic, partition }: ReadPosition): Kafka
 async function offsetAt(broker: Broker, position: ReadPosition, timestamp: number): Promise<number> {
   const topics = [{ name: position.topic, partitions: [{ partitionIndex: position.partition, timestamp }] }];
   const found = (await broker.ask(listOffsetsApi, { replicaId: -1, topics })).topics[0]?.partitions[0];
-  // Brokers without tiered storage have every record on their disk.
-  if (found?.errorCode === ErrorCode.UNSUPPORTED_VERSION && timestamp === EARLIEST_LOCAL) return 0;
+  // Older brokers have every record on their disk, and do not tell the newest timestamp.
+  if (found?.errorCode === ErrorCode.UNSUPPORTED_VERSION && timestamp !== EARLIEST) return -1;
   if (found?.errorCode !== NONE) throw partitionError(found?.errorCode ?? NOT_LEADER_OR_FOLLOWER, position);
   return found.offset;
 }

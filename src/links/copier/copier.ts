@@ -218,7 +218,9 @@ export class Copier {
           { topic, partition, topicId, offset },
           { maxBytes: 1, maxWaitMs: 0 },
         );
-        if (bytes.length === 0 && logStartOffset <= offset && nextOffset > offset) route.gapEnd = nextOffset;
+        if (copy.position !== offset) continue;
+        if (bytes.length > 0) route.isLoading = true;
+        else if (logStartOffset <= offset && nextOffset > offset) route.gapEnd = nextOffset;
       } catch (error) {
         if (copy.route === route) copy.wait(`cannot fetch from the source: ${reasonOf(error)}`);
       } finally {

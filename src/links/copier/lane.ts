@@ -7,6 +7,7 @@ import {
   type KafkaConnection,
   KafkaError,
   LATEST,
+  LOAD_WAIT_MS,
   partitionKey,
 } from '../../client/index.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
@@ -59,7 +60,7 @@ export class Lane {
   readonly #client: KafkaClient;
   readonly #address: BrokerAddress;
   readonly #context: LaneContext;
-  readonly #session = new FetchSession();
+  readonly #session: FetchSession;
   readonly #routes = new Map<PartitionCopy, Route>();
   /** The appends of the response before the last one. A partition has at most two responses that are not committed. */
   readonly #earlier = new Map<PartitionCopy, Promise<void>>();
@@ -71,6 +72,7 @@ export class Lane {
   /** Closes `client` at its end. */
   constructor(client: KafkaClient, address: BrokerAddress, context: LaneContext) {
     this.#client = client;
+    this.#session = new FetchSession(client);
     this.#address = address;
     this.#context = context;
   }
@@ -137,10 +139,11 @@ export class Lane {
     // A session leaves out end offsets that it has told before, perhaps to the copy of an earlier term.
     if (asked.some(({ route }) => route.isNew)) this.#session.reset();
     for (const { route } of asked) route.isNew = false;
-    this.#refreshIfDue();
-    const maxWaitMs = asked.length < all.length ? SHORT_WAIT_MS : FETCH_WAIT_MS;
+    await this.#refreshIfDue(broker, asked);
+    const isLoading = asked.some(({ route }) => route.isLoading);
+    const maxWaitMs = isLoading ? LOAD_WAIT_MS : asked.length < all.length ? SHORT_WAIT_MS : FETCH_WAIT_MS;
     const askedMs = clock.wallMs();
-    const { answers, throttleTimeMs } = await this.#session.fetch(broker, positions, {
+    const { answers, failures, throttleTimeMs } = await this.#session.fetch(broker, positions, {
       maxBytes,
       partitionMaxBytes: PARTITION_BYTES_MAX,
       maxWaitMs,
@@ -153,7 +156,9 @@ export class Lane {
       const { copy, route } = each;
       const answer = answers.get(partitionKey(copy));
       if (!this.#isCurrent(each) || (answer === undefined && throttleTimeMs > 0)) continue;
-      if (answer?.errorCode === OFFSET_OUT_OF_RANGE) outOfRange.push(each);
+      const failure = failures.get(partitionKey(copy));
+      if (failure !== undefined) copy.wait(`cannot fetch from the source: ${failure.message}`);
+      else if (answer?.errorCode === OFFSET_OUT_OF_RANGE) outOfRange.push(each);
       else if (answer !== undefined && answer.errorCode !== NONE) this.#fail(copy, answer.errorCode);
       else {
         await copy.take(route, answer, askedMs, steps);
@@ -164,13 +169,22 @@ export class Lane {
     if (throttleTimeMs > 0) await this.#sleep(throttleTimeMs);
   }
 
-  /** A session at a Chronik source does not tell that the log start of a partition without new records has moved. */
-  #refreshIfDue(): void {
+  /**
+   * A session may not tell that the log start of a partition without new records has moved, and a promotion waits for
+   * the log start also if no fetch tells it.
+   */
+  async #refreshIfDue(broker: KafkaConnection, asked: readonly Asked[]): Promise<void> {
     const { clock, config } = this.#context.services;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#refreshedMs < Math.min(REFRESH_MS_MAX, config.number('link.sync.interval.ms'))) return;
     this.#refreshedMs = nowMs;
     this.#session.refresh();
+    const promoting = asked.filter(({ copy }) => copy.isPromoting);
+    const starts = promoting.length === 0 ? undefined : await listOffsets(broker, promoting, EARLIEST);
+    for (const { copy, route } of promoting) {
+      const start = starts!.get(partitionKey(copy));
+      if (start?.errorCode === NONE) route.startOffset = start.offset;
+    }
   }
 
   /** False if the answer is of no use any more. After a failed write, the log ends earlier, and its epoch is checked again. */
@@ -218,23 +232,7 @@ export class Lane {
 
   async #findBounds(broker: KafkaConnection, asked: readonly Asked[]): Promise<void> {
     if (asked.length === 0) return;
-    const offsetsAt = async (timestamp: number) => {
-      const topics = byTopic(asked, ({ copy, route }) => ({
-        partitionIndex: copy.partition,
-        currentLeaderEpoch: route.leaderEpoch,
-        timestamp,
-      }));
-      const response = await broker.ask(listOffsetsApi, {
-        replicaId: -1,
-        topics: topics.map(({ topic, partitions }) => ({ name: topic, partitions })),
-      });
-      return new Map(
-        response.topics.flatMap(({ name, partitions }) =>
-          partitions.map((each) => [partitionKey({ topic: name, partition: each.partitionIndex }), each] as const),
-        ),
-      );
-    };
-    const [starts, ends] = [await offsetsAt(EARLIEST), await offsetsAt(LATEST)];
+    const [starts, ends] = [await listOffsets(broker, asked, EARLIEST), await listOffsets(broker, asked, LATEST)];
     for (const each of asked) {
       if (!this.#isCurrent(each)) continue;
       const [start, end] = [starts.get(partitionKey(each.copy)), ends.get(partitionKey(each.copy))];
@@ -258,6 +256,24 @@ export class Lane {
       });
     });
   }
+}
+
+/** By `partitionKey`. */
+async function listOffsets(broker: KafkaConnection, asked: readonly Asked[], timestamp: number) {
+  const topics = byTopic(asked, ({ copy, route }) => ({
+    partitionIndex: copy.partition,
+    currentLeaderEpoch: route.leaderEpoch,
+    timestamp,
+  }));
+  const response = await broker.ask(listOffsetsApi, {
+    replicaId: -1,
+    topics: topics.map(({ topic, partitions }) => ({ name: topic, partitions })),
+  });
+  return new Map(
+    response.topics.flatMap(({ name, partitions }) =>
+      partitions.map((each) => [partitionKey({ topic: name, partition: each.partitionIndex }), each] as const),
+    ),
+  );
 }
 
 function byTopic<Item>(

@@ -10,7 +10,7 @@ import { Lag } from './lag.ts';
 import { withLostMarkers } from './lost-markers.ts';
 import { firstHole, readBatches, type SourceBatches } from './source-batches.ts';
 import { lastEpoch, type SourceEpoch, truncationOf, withEpochs } from './source-epochs.ts';
-import { deleted, lostMarkers, missedTombstones, type Stop, truncated } from './stop.ts';
+import { deleted, lostMarkers, missedTombstones, type Stop, truncated, withheld } from './stop.ts';
 
 /** A stopped partition is tried again after this time: the source or a setting may have changed. */
 const STOPPED_RETRY_MS = 5_000;
@@ -42,6 +42,10 @@ export interface Route {
   isNew: boolean;
   /** The source has no records from the end of the copy up to here. */
   gapEnd?: number | undefined;
+  /** The source returns the next records only to a fetch that waits longer. */
+  isLoading?: boolean | undefined;
+  /** The log start, as ListOffsets told it. That names no topic id, so it counts only after the next fetch. */
+  startOffset?: number;
 }
 
 /** The copy of one partition, during one term of its leader. Decides what the answers of the source mean for it. */
@@ -90,6 +94,10 @@ export class PartitionCopy {
     const { note, isLeading } = this.log;
     const isWanted = this.#state === 'copying' || this.#state === 'promoting';
     return isWanted && isLeading && note?.fence === undefined && note?.truncatedAt === undefined;
+  }
+
+  get isPromoting(): boolean {
+    return this.#state === 'promoting';
   }
 
   get isFailing(): boolean {
@@ -190,6 +198,7 @@ export class PartitionCopy {
       const stableOffset = lastStableOffset < 0 ? highWatermark : lastStableOffset;
       this.#source = { startOffset: logStartOffset, stableOffset, endOffset: highWatermark };
     }
+    this.#source.startOffset = Math.max(this.#source.startOffset, route.startOffset ?? 0);
     if (this.#lostFrom !== undefined) return this.stop(truncated(this.#lostFrom));
     // Without records, the copy cannot have a key whose tombstone it misses.
     if (log.endOffset === 0) this.#lag.completeMs = askedMs;
@@ -197,6 +206,7 @@ export class PartitionCopy {
     const { endOffset } = log;
     const found: SourceBatches = { batches: [], epochs: [] };
     if (answer?.records?.length) {
+      route.gapEnd = undefined;
       const limits = { endOffset, batchBytesMax: log.partition.settings.segmentBytesMax };
       for (const _ of readBatches(found, answer.records, answer.abortedTransactions ?? [], limits))
         if (steps.isOver) await steps.next();
@@ -204,6 +214,7 @@ export class PartitionCopy {
     if (found.batches.length > 0) await this.#append(route, found, endOffset, steps);
     if (this.route !== route) return;
     if (found.stop !== undefined) return this.stop(found.stop);
+    route.isLoading &&= this.position < this.#source.stableOffset;
     this.#answered(found.batches.length > 0, askedMs);
   }
 
@@ -268,7 +279,10 @@ export class PartitionCopy {
     return { startOffset, epochs: [], completeMs: this.#lag.completeMs };
   }
 
-  /** An empty batch moves the log end to that of a source whose last offsets have no records. */
+  /**
+   * An empty batch moves the log end to that of a source whose last offsets have no records. Only compaction explains
+   * such offsets; elsewhere the source may just withhold them.
+   */
   #fillGap(route: Route, found: SourceBatches): void {
     const { position } = this;
     // Otherwise the first batch may begin below the log start of the source.
@@ -276,6 +290,11 @@ export class PartitionCopy {
     const to = isEmpty ? position : (route.gapEnd ?? 0);
     route.gapEnd = undefined;
     if (to <= this.log.endOffset) return;
+    const isExplained = to <= position || this.log.partition.settings.cleanupCompact;
+    if (!isExplained && !this.#accepts(withheld(position, to))) {
+      found.stop = withheld(position, to);
+      return;
+    }
     found.batches.push(buildEmptyBatch(to - 1, to));
     found.epochs.push([route.leaderEpoch, to - 1, true]);
   }

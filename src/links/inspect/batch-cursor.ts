@@ -7,6 +7,10 @@ const FETCH_BYTES = 4 * 1024 * 1024;
 export class BatchCursor {
   /** As the last fetch reported it. */
   logStartOffset = 0;
+  /** The first offset that was passed on empty responses alone, without a batch behind it. */
+  unreadFrom: number | undefined;
+  /** The records in all batches that were fetched, with markers and aborted ones. */
+  stored = 0;
   readonly #fetcher: Fetcher;
   readonly #position: ReadPosition;
   #nextOffset: number;
@@ -30,6 +34,8 @@ export class BatchCursor {
       if (fetched.nextOffset === offset) throw new Error(`the partition ends at offset ${offset}, not at ${to}`);
       this.logStartOffset = Math.max(this.logStartOffset, fetched.logStartOffset);
       this.#nextOffset = fetched.nextOffset;
+      if (fetched.bytes.length === 0 && fetched.logStartOffset <= offset) this.unreadFrom ??= offset;
+      for (const at of iterateBatches(fetched.bytes)) this.stored += batchHeader.recordsCount(fetched.bytes, at);
       this.#batches = visibleBatches(fetched)
         .flatMap((bytes) =>
           [...iterateBatches(bytes)].map((at) => bytes.subarray(at, at + validateBatch(bytes, at, bytes.length))),

@@ -37,6 +37,8 @@ export class PartitionComparison {
   records = 0;
   /** Removed from one side by compaction. */
   compacted = 0;
+  /** Only at the source, and perhaps deleted here after the promotion by a tombstone that is gone too. */
+  uncomparable = 0;
   readonly #task: Comparison;
   readonly #cursors: Readonly<Record<Side, BatchCursor>>;
   /** Records on one side only that no later record has replaced so far, by the digest of their key. */
@@ -45,6 +47,11 @@ export class PartitionComparison {
   constructor(task: Comparison) {
     this.#task = task;
     this.#cursors = { source: this.#cursor('source', task.from), copy: this.#cursor('copy', task.from) };
+  }
+
+  /** From here on, the source returned nothing although it ends later. */
+  get unreadFrom(): number | undefined {
+    return this.#cursors.source.unreadFrom;
   }
 
   /** The first difference. Rejects if the comparison cannot be completed. */
@@ -123,19 +130,26 @@ export class PartitionComparison {
 
   /** Looks for the replacing records behind the range, and then whether the record has gone meanwhile on its side too. */
   async #checkUnmatched(): Promise<Difference | undefined> {
+    const { to, isPromoted, signal } = this.#task;
+    let removedHere = 0;
     for (const side of ['source', 'copy'] as const) {
       const end = this.#unmatched.size === 0 ? 0 : await this.#offsetAt(side, LATEST);
-      for (let offset = this.#task.to; offset < end && this.#unmatched.size > 0; ) {
-        this.#task.signal?.throwIfAborted();
-        const batch = await this.#cursors[side].batch(offset, end);
+      const cursor = this.#cursor(side, to);
+      for (let offset = to; offset < end && this.#unmatched.size > 0; ) {
+        signal?.throwIfAborted();
+        const batch = await cursor.batch(offset, end);
         for (const record of recordsOf(batch, offset, end)) this.#replace(record);
         offset = batch === undefined ? end : batchHeader.lastOffset(batch, 0) + 1;
       }
+      if (side === 'copy' && isPromoted) removedHere = end - to - cursor.stored;
     }
     const cursors = { source: this.#cursor('source', 0), copy: this.#cursor('copy', 0) };
     for (const { offset, side } of this.#unmatched.values()) {
-      if (recordsOf(await cursors[side].batch(offset, offset + 1), offset, offset + 1).length > 0)
+      if (recordsOf(await cursors[side].batch(offset, offset + 1), offset, offset + 1).length === 0) continue;
+      // Each record that compaction has removed behind the promotion may have been the tombstone of one key.
+      if (side === 'copy' || this.uncomparable >= removedHere)
         return { offset, message: `${onlyAt(side)}, and no later record has its key` };
+      this.uncomparable++;
     }
     return undefined;
   }

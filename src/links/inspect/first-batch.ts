@@ -9,8 +9,8 @@ import {
 import { fetchApi } from '../../protocol/generated/fetch.ts';
 import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 
-/** The last version that names topics instead of their ids. */
-const FETCH_VERSION = 12;
+/** The last version that the leader answers itself, without naming a preferred replica. */
+const FETCH_VERSION = 10;
 
 /**
  * The message format of the oldest batch of a partition, which has the oldest format; undefined if there is none.

@@ -1,4 +1,4 @@
-import { type Clock, Limiter } from '../../base/index.ts';
+import { type Clock, counted, Limiter } from '../../base/index.ts';
 import {
   EARLIEST,
   existingTopics,
@@ -177,18 +177,24 @@ async function verify(plan: Plan & Comparison, deadlineMs: number): Promise<Veri
     });
     if (difference !== undefined) return verified('different', `offset ${difference.offset}: ${difference.message}`);
     if (plan.excess !== undefined) return verified('different', plan.excess);
+    const { unreadFrom, uncomparable } = comparison;
+    const unread = unreadFrom === undefined ? undefined : `the source returns no records from offset ${unreadFrom} on`;
+    if (unread !== undefined && !plan.isCompacted)
+      return verified('incomplete', `${unread}, although the topic is not compacted`);
     if (copiedTo < plan.to) return verified('incomplete', await whyBehind(plan, to));
     if (isPromoted && sourceEnd > to)
       return verified(
         'different',
         `the source goes on to offset ${sourceEnd}; offsets ${to} to ${sourceEnd - 1} were not copied`,
       );
-    if (plan.copyStart < from)
-      return verified('equal', `offsets ${plan.copyStart} to ${from - 1} are only here: the source has deleted them`);
-    return verified(
-      'equal',
-      from > plan.sourceStart ? 'the promoted topic has deleted older records that the source still has' : null,
-    );
+    const remarks = [
+      plan.copyStart < from && `offsets ${plan.copyStart} to ${from - 1} are only here: the source has deleted them`,
+      from > plan.sourceStart && 'the promoted topic has deleted older records that the source still has',
+      uncomparable > 0 &&
+        `${counted(uncomparable, 'record')} of the source can no longer be compared: compaction has removed later records here, which may have deleted the same keys`,
+      unread && `${unread}, as after compaction`,
+    ];
+    return verified('equal', remarks.filter(Boolean).join('; ') || null);
   } catch (error) {
     plan.signal?.throwIfAborted();
     return outcome(plan, error);

@@ -1,0 +1,83 @@
+import { ZERO_UUID } from '../../base/index.ts';
+import { type FetchResponse, type FetchResponsePartitionData, fetchApi } from '../../protocol/generated/fetch.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import type { KafkaConnection } from '../broker-connection.ts';
+import { KafkaError } from '../errors.ts';
+import { isolationLevel, partitionKey, type TopicPartition } from '../partition-offsets.ts';
+
+const FETCH_VERSION_MAX = 17;
+/** The last version that names topics instead of their ids. */
+const FETCH_BY_NAME_VERSION = 12;
+
+export interface FetchPosition extends TopicPartition {
+  /** ZERO_UUID if the broker has no topic ids. */
+  readonly topicId: string;
+  readonly offset: number;
+  /** The broker refuses the partition unless it is in this epoch; -1: any. */
+  readonly leaderEpoch: number;
+}
+
+export interface FetchLimits {
+  /** For the response of each broker. The first batch may exceed it. */
+  readonly maxBytes: number;
+  readonly partitionMaxBytes?: number;
+  /** How long a broker waits for new records. */
+  readonly maxWaitMs?: number;
+}
+
+export interface FetchTerms extends FetchLimits {
+  readonly readUncommitted?: boolean;
+}
+
+export interface FetchAnswers {
+  /** By {@link partitionKey}. In a session, a partition without news is missing. */
+  readonly answers: ReadonlyMap<string, FetchResponsePartitionData>;
+  /** A throttled response says nothing about the partitions that it lacks. */
+  readonly throttleTimeMs: number;
+}
+
+/** One Fetch without a session. Throws KafkaError if the whole request is refused. */
+export async function fetchOnce(
+  broker: Pick<KafkaConnection, 'ask'>,
+  positions: readonly FetchPosition[],
+  terms: FetchTerms,
+): Promise<FetchAnswers> {
+  const response = await broker.ask(fetchApi, fetchRequest(positions, terms), fetchVersion(positions));
+  if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode);
+  return answersOf(response, positions);
+}
+
+export function fetchVersion(positions: readonly FetchPosition[]): number {
+  return positions.every(({ topicId }) => topicId !== ZERO_UUID) ? FETCH_VERSION_MAX : FETCH_BY_NAME_VERSION;
+}
+
+export function fetchRequest(
+  positions: readonly FetchPosition[],
+  { maxBytes, partitionMaxBytes = maxBytes, maxWaitMs = 0, readUncommitted = false }: FetchTerms,
+) {
+  const topics = byTopic(positions, ({ partition, offset, leaderEpoch }) => {
+    return { partition, currentLeaderEpoch: leaderEpoch, fetchOffset: offset, partitionMaxBytes };
+  });
+  const minBytes = maxWaitMs > 0 ? 1 : 0;
+  return { maxWaitMs, minBytes, maxBytes, isolationLevel: isolationLevel(!readUncommitted), topics };
+}
+
+export function answersOf(response: FetchResponse, positions: readonly FetchPosition[]): FetchAnswers {
+  const names = new Map(positions.map(({ topic, topicId }) => [topicId, topic]));
+  const answers = new Map<string, FetchResponsePartitionData>();
+  for (const { topic, topicId, partitions } of response.responses)
+    for (const each of partitions)
+      answers.set(partitionKey({ topic: topic || (names.get(topicId) ?? ''), partition: each.partitionIndex }), each);
+  return { answers, throttleTimeMs: response.throttleTimeMs };
+}
+
+export function hasRecords({ records }: FetchResponsePartitionData): boolean {
+  return (records?.length ?? 0) > 0;
+}
+
+export function byTopic<Item>(positions: readonly FetchPosition[], itemOf: (position: FetchPosition) => Item) {
+  return Array.from(
+    Map.groupBy(positions, ({ topic }) => topic),
+    ([topic, same]) => ({ topic, topicId: same[0]!.topicId, partitions: same.map(itemOf) }),
+  );
+}
