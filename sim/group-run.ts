@@ -262,9 +262,8 @@ class GroupRun {
     const broken = this.chaos.brokenNodes();
     for (const replica of this.replicas) {
       const isMember = members.includes(replica.id);
-      // Only pre-vote and check-quorum together keep a removed node that still runs from disturbing the group
-      // (dissertation, 4.2.3).
-      if (!isMember && !(group.preVote && group.checkQuorum)) replica.crash('all-kept', -1);
+      // Only check-quorum keeps a removed node that still runs from disturbing the group (dissertation, 4.2.3).
+      if (!isMember && !group.checkQuorum) replica.crash('all-kept', -1);
       if (!isMember || broken.includes(replica.id)) continue;
       // A change that was in progress when the node was stopped may have made it a member since.
       replica.start();

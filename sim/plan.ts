@@ -20,10 +20,8 @@ export interface GroupPlan {
   readonly heartbeatTicks: number;
   /** Whether election timeouts grow when elections follow each other quickly. Missing in older plans: they do not. */
   readonly backsOff?: boolean;
-  readonly leaseReads: boolean;
   /** How the core learns that its writes are durable; it supports all three ways. */
   readonly storageMode: 'appended' | 'responses' | 'advance';
-  readonly preVote: boolean;
   readonly checkQuorum: boolean;
   readonly forwardProposals: boolean;
   readonly quiesces: boolean;

@@ -90,7 +90,6 @@ export function firstIdOf(seed: number): number {
 function groupPlan(random: SeededRandom, layer: Layer): GroupPlan {
   const voters = random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]);
   const electionTicks = random.pick([5, 10, 10, 20]);
-  const leaseReads = random.permille(400);
   const learners = random.pick([0, 0, 0, 1, 2]);
   // In mode `responses` the core is not told when a write ends, so it cannot notice a stalled disk.
   const storageMode =
@@ -104,10 +103,8 @@ function groupPlan(random: SeededRandom, layer: Layer): GroupPlan {
     tickMs: random.pick([20, 50, 50]),
     electionTicks,
     heartbeatTicks: random.pick([1, 1, Math.max(1, Math.floor(electionTicks / 5))]),
-    leaseReads,
     storageMode,
-    preVote: random.permille(850),
-    checkQuorum: leaseReads || random.permille(850),
+    checkQuorum: random.permille(900),
     // A batch contains its offset, which only the leader knows.
     forwardProposals: layer === 'core' && random.permille(150),
     quiesces: storageMode !== 'responses' && random.permille(250),

@@ -3,16 +3,6 @@ import { type ProtocolRules, protocolRules } from './rules.ts';
 import type { Storage } from './storage.ts';
 import type { Index, NodeId } from './types.ts';
 
-/** How linearizable reads are confirmed (dissertation, 6.4). */
-export type ReadMode =
-  /** Each batch of reads needs a round of heartbeats to a quorum (ReadIndex). Needs no clock. */
-  | 'quorum'
-  /**
-   * At once if a quorum answered a heartbeat that was sent within the last `leaseTicks`, otherwise as 'quorum'. Needs
-   * bounded clock drift.
-   */
-  | 'lease';
-
 /** Configuration of one node of a group. Times are in ticks, sizes in payload bytes. */
 export interface RaftConfig {
   readonly id: NodeId;
@@ -37,8 +27,6 @@ export interface RaftConfig {
   /** Entries up to this index are already applied (0: unknown). Default: those that the storage's snapshot covers. */
   readonly applied?: Index;
 
-  /** Before an election, ask whether it could be won (dissertation, 9.6). Default true. */
-  readonly preVote?: boolean;
   /**
    * A leader that hears no quorum for electionTicks steps down, and followers ignore candidates while they hear a
    * leader (6.2, 4.2.3). Default true.
@@ -46,12 +34,6 @@ export interface RaftConfig {
   readonly checkQuorum?: boolean;
   /** A leader that is no longer a voter steps down once the change is applied. Default true. */
   readonly stepDownOnRemoval?: boolean;
-  readonly readMode?: ReadMode;
-  /**
-   * Duration of a lease: less than electionTicks by the tick's precision and the worst clock drift. Default floor(0.9 *
-   * electionTicks) - 2.
-   */
-  readonly leaseTicks?: number;
   /** A follower forwards proposals to its leader instead of refusing them. Default false. */
   readonly forwardProposals?: boolean;
   /** Does not check that a new membership change waits for the previous one. Only for tests. Default false. */
@@ -125,11 +107,8 @@ export function settingsOf(config: SharedRaftConfig): RaftSettings {
     electionTicks,
     heartbeatTicks,
     electionBackoffMax: config.electionBackoffMax ?? 1,
-    preVote: config.preVote ?? true,
     checkQuorum: config.checkQuorum ?? true,
     stepDownOnRemoval: config.stepDownOnRemoval ?? true,
-    readMode: config.readMode ?? 'quorum',
-    leaseTicks: config.leaseTicks ?? Math.max(0, Math.floor(electionTicks * 0.9) - 2),
     forwardProposals: config.forwardProposals ?? false,
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
     asyncStorage: config.asyncStorage ?? true,
@@ -151,11 +130,6 @@ export function settingsOf(config: SharedRaftConfig): RaftSettings {
   assert(
     heartbeatTicks >= 1 && electionTicks > heartbeatTicks,
     'an election timeout is longer than a heartbeat interval',
-  );
-  assert(settings.leaseTicks < electionTicks, 'a lease ends before the followers may elect another leader');
-  assert(
-    settings.readMode === 'quorum' || settings.checkQuorum,
-    'leases rest on followers that ignore candidates: checkQuorum',
   );
   assert(
     !settings.appliesConfChangesOnly || settings.asyncStorage,

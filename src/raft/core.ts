@@ -35,21 +35,14 @@ export class Core {
   /** Recent terms, less those that a lasting leader compensated for; see backoff.ts. */
   quickTerms = 0;
   stableTicks = 0;
-  /**
-   * Ticks since this node was created. Starts beyond any lease, stands still while the group is quiesced, and skips
-   * ahead when it wakes up, so that no lease survives that.
-   */
-  now: number;
-  /** Until this tick, a restarted node votes for nobody: it may have granted a lease before the restart. */
-  votesFromTick = 0;
+  /** Ticks since this node was created; stands still while the group is quiesced. */
+  now = 0;
 
   // Leaders only.
   /** There may be an unapplied membership change up to this index. */
   pendingConfIndex: Index = 0;
   uncommittedBytes = 0;
   leadTransferee: NodeId = NO_NODE;
-  /** The transferee was told to campaign in this term, and may do so at any time from now on. */
-  timeoutNowSent = false;
   readonly reads: ReadQueue;
 
   quiesced = false;
@@ -77,7 +70,6 @@ export class Core {
     this.id = settings.id;
     this.settings = settings;
     this.rules = settings.rules;
-    this.now = settings.leaseTicks + 1;
     this.storage = storage;
     this.log = new RaftLog(storage, settings.applyBytesMax);
     this.tracker = new Tracker(settings.inflightMessagesMax, settings.inflightBytesMax);

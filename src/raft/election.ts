@@ -5,14 +5,15 @@ import { appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import { EntryKind, NO_NODE, type NodeId, type Term } from './types.ts';
 
-// Leader election (paper, 5.2) with pre-vote (dissertation, 9.6).
+// Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
+// every election timer, so without it a node that cannot win could keep the one that can from ever campaigning.
 
 /** Starts an election, if this node may. `transfer`: the leader requested it, so there is no pre-vote. */
 export function campaign(core: Core, transfer: boolean): void {
   if (core.role === 'leader' || core.storageFailed) return;
   if (!core.rules.mayCampaign(core.self, core.log.hasSnapshot, hasUnappliedConfChange(core))) return;
   // A sole voter has nobody to ask.
-  if (core.settings.preVote && !transfer && !core.tracker.isOnlyVoter(core.id)) {
+  if (!transfer && !core.tracker.isOnlyVoter(core.id)) {
     becomePreCandidate(core);
     requestVotes(core, MessageType.PreVote, core.term + 1, false);
   } else {

@@ -1,6 +1,6 @@
 export { initialLog } from './bootstrap.ts';
 export { decodeConfChange, encodeConfChange } from './conf-change-codec.ts';
-export type { RaftConfig, ReadMode } from './config.ts';
+export type { RaftConfig } from './config.ts';
 export { Inflights } from './inflights.ts';
 export {
   type ConfChange,

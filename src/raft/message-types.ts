@@ -59,7 +59,7 @@ export interface VoteMessage extends Envelope {
   readonly type: typeof MessageType.Vote | typeof MessageType.PreVote;
   readonly lastIndex: Index;
   readonly lastTerm: Term;
-  /** The leader itself requested this election, so its lease does not prevent it. */
+  /** The leader itself requested this election, so voters that still hear it do not ignore the request. */
   readonly transfer: boolean;
 }
 
@@ -76,7 +76,7 @@ export interface HeartbeatMessage extends Envelope {
   readonly commit: Index;
   /** The leader's newest read attempt when the heartbeat was sent; returned in the response. 0: none. */
   readonly readId: number;
-  /** The leader's tick count when the heartbeat was sent; returned in the response, for the lease. */
+  /** The leader's tick count when the heartbeat was sent; returned in the response, for quiescence. */
   readonly sentTick: number;
   /** Both logs end at `commit`: stop ticking until woken. */
   readonly quiesce: boolean;

@@ -149,8 +149,7 @@ export class CoreRaftNode implements RaftNode {
 
   forgetLeader(): void {
     const { core } = this;
-    // A lease relies on followers that do not forget their leader.
-    if (core.role !== 'follower' || core.settings.readMode === 'lease') return;
+    if (core.role !== 'follower') return;
     wake(core);
     core.leader = NO_NODE;
   }
@@ -277,7 +276,7 @@ function statusOf(peer: Core['tracker']['peers'][number]): PeerStatus {
  * caller knows it.
  */
 function loadState(core: Core, hardState: HardState, applied: Index): void {
-  const { log, settings } = core;
+  const { log } = core;
   assert(hardState.commit <= log.lastIndex, 'the log reaches up to the stored commit index: was it truncated or lost?');
   log.commitTo(hardState.commit);
   core.term = hardState.term;
@@ -286,5 +285,4 @@ function loadState(core: Core, hardState: HardState, applied: Index): void {
     log.commitTo(applied);
     log.appliedTo(applied);
   }
-  if (settings.readMode === 'lease' && hardState.term > 0) core.votesFromTick = core.now + settings.electionTicks;
 }

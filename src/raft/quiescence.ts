@@ -70,13 +70,12 @@ export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
   return true;
 }
 
-/** Ends quiescence. Restarts the timers, because no peer could be heard meanwhile, and lets all leases expire. */
+/** Ends quiescence. Restarts the timers, because no peer could be heard meanwhile. */
 export function wake(core: Core): void {
   core.idleTicks = 0;
   if (!core.quiesced) return;
   core.quiesced = false;
   core.electionElapsed = 0;
-  core.now += core.settings.leaseTicks + 1;
   if (core.role !== 'leader') return;
   for (const peer of core.tracker.peers) peer.recentlyActive = true;
   core.heartbeatWanted = true;

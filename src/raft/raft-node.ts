@@ -144,17 +144,14 @@ export interface RaftNode {
    * (dissertation, 3.10).
    */
   transferLeader(transferee: NodeId): void;
-  /** Starts an election now (with a pre-vote first, if configured), unless this node leads or must not campaign. */
+  /** Starts a pre-vote now, unless this node leads or must not campaign. */
   campaign(): void;
   /**
    * Another node is about to campaign: unless a leader is known or `campaign` is called, this node waits this many
    * ticks longer than usual.
    */
   postponeElection(ticks: number): void;
-  /**
-   * Forgets the leader before the timeout, so that this node can vote: for a caller that knows that the leader is dead.
-   * Has no effect in lease mode.
-   */
+  /** Forgets the leader before the timeout, so that this node can vote: for a caller that knows that it is dead. */
   forgetLeader(): void;
 
   hasReady(): boolean;

@@ -2,7 +2,7 @@ import type { Core } from './core.ts';
 import { broadcastHeartbeat } from './heartbeats.ts';
 import { MessageType, type ReadIndexMessage, type ReadIndexResponseMessage } from './message-types.ts';
 import type { ReadResult } from './raft-node.ts';
-import { ackedReadIdOf, ackedTickOf } from './tracker.ts';
+import { ackedReadIdOf } from './tracker.ts';
 import { type Index, NO_NODE, type NodeId } from './types.ts';
 
 // Linearizable reads without writing to the log (dissertation, 6.4).
@@ -49,20 +49,13 @@ function startRead(core: Core, from: NodeId, requestId: number): void {
     reads.postpone(from, requestId);
     return;
   }
-  if (tracker.isOnlyVoter(core.id) || (settings.readMode === 'lease' && holdsLease(core))) {
+  if (tracker.isOnlyVoter(core.id)) {
     answerRead(core, from, requestId, log.committed);
     return;
   }
   reads.add(from, requestId, log.committed);
   if (settings.batchAppends) core.heartbeatWanted = true;
   else broadcastHeartbeat(core);
-}
-
-/** A quorum answered heartbeats that were sent less than `leaseTicks` ago, and no other node was asked to take over. */
-function holdsLease(core: Core): boolean {
-  const { rules, settings, tracker } = core;
-  if (core.timeoutNowSent && !rules.keepsLeaseDuringTransfer) return false;
-  return rules.isLeaseValid(core.now, rules.quorumIndex(tracker, ackedTickOf), settings.leaseTicks);
 }
 
 /** The leader has committed an entry of its term: starts the reads that were postponed until then. */

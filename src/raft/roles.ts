@@ -18,7 +18,6 @@ function reset(core: Core, term: Term): void {
   core.heartbeatElapsed = 0;
   drawElectionTimeout(core);
   core.leadTransferee = NO_NODE;
-  core.timeoutNowSent = false;
   core.pendingConfIndex = 0;
   core.uncommittedBytes = 0;
   core.appendsWanted = false;

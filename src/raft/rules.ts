@@ -33,7 +33,7 @@ export const protocolRules = {
    * A node that heard a leader within the minimum election timeout neither votes nor adopts the term of a candidate
    * (dissertation, 4.2.3).
    */
-  isInLeaderLease(leader: NodeId, electionElapsed: number, electionTicks: number): boolean {
+  hasHeardLeader(leader: NodeId, electionElapsed: number, electionTicks: number): boolean {
     return leader !== NO_NODE && electionElapsed < electionTicks;
   },
 
@@ -168,20 +168,6 @@ export const protocolRules = {
   isReadConfirmed(readId: number, quorumReadId: number): boolean {
     return readId <= quorumReadId;
   },
-
-  /**
-   * At `quorumTick` or later, a quorum promised not to vote for an election timeout; the lease ends well before that
-   * (6.4.1).
-   */
-  isLeaseValid(now: number, quorumTick: number, leaseTicks: number): boolean {
-    return now - quorumTick < leaseTicks;
-  },
-
-  /**
-   * A leader that asked another node to take over cannot rely on its lease for the rest of the term: the lease does not
-   * bind the successor.
-   */
-  keepsLeaseDuringTransfer: false,
 };
 
 /** See `protocolRules`. */

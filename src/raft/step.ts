@@ -52,25 +52,19 @@ function acceptHigherTerm(core: Core, message: Message): boolean {
 
 function ignoresCandidates(core: Core): boolean {
   const { electionTicks, checkQuorum } = core.settings;
-  if (core.now < core.votesFromTick) return true;
-  return checkQuorum && core.rules.isInLeaderLease(core.leader, core.electionElapsed, electionTicks);
+  return checkQuorum && core.rules.hasHeardLeader(core.leader, core.electionElapsed, electionTicks);
 }
 
 /**
- * The sender has a lower term. With pre-vote or checkQuorum, a node with a higher term than the others does not impose
- * it by vote requests alone. A leader that still sends to it must be told, or that node could neither win nor rejoin.
+ * The sender has a lower term. Pre-votes do not impose this node's term on the others, so a leader that still sends to
+ * it must be told, or this node could neither win nor rejoin.
  */
 function onLowerTerm(core: Core, message: Message): void {
   const { type, from } = message;
-  const { checkQuorum, preVote } = core.settings;
   if (type === MessageType.Heartbeat || type === MessageType.Append) {
-    if (checkQuorum || preVote) core.sendAppendResponse(from, 0);
+    core.sendAppendResponse(from, 0);
   } else if (type === MessageType.PreVote) {
     refuseVote(core, from, MessageType.PreVoteResponse);
-  } else if (type === MessageType.Vote && !preVote) {
-    // Without pre-votes, only the refusal tells a candidate the current term (paper, 5.1). Otherwise, other nodes might
-    // start elections faster than it catches up.
-    refuseVote(core, from, MessageType.VoteResponse);
   } else if (type === MessageType.StorageAppended) {
     onStorageAppended(core, message);
   }

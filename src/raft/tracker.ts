@@ -71,5 +71,4 @@ export class Tracker {
 export const voteOf = (peer: Progress): boolean | undefined => peer.vote;
 export const matchOf = (peer: Progress): Index => peer.match;
 export const ackedReadIdOf = (peer: Progress): number => peer.ackedReadId;
-export const ackedTickOf = (peer: Progress): number => peer.ackedTick;
 export const recentlyActiveOf = (peer: Progress): boolean => peer.recentlyActive;

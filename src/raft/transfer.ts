@@ -41,6 +41,5 @@ export function continueTransfer(core: Core, peer: Progress): void {
 }
 
 function sendTimeoutNow(core: Core, to: NodeId): void {
-  core.timeoutNowSent = true;
   core.send({ type: MessageType.TimeoutNow, from: core.id, to, term: core.term });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MessageType, NO_NODE } from '../../src/raft/index.ts';
+import { skipPreVote } from '../../tools/raft/scenario.ts';
 import { appliedData, bytes, Cluster } from './cluster.ts';
 
 test('a follower that hears no leader campaigns after its timeout and is elected', () => {
@@ -26,8 +27,8 @@ test('election timeouts are spread over once to twice the configured ticks', () 
 });
 
 test("a candidate's own vote counts only when it is durable", () => {
-  const cluster = new Cluster(3, { preVote: false });
-  cluster.node(1).campaign();
+  const cluster = new Cluster(3);
+  skipPreVote(cluster.node(1));
   cluster.collect();
   assert.deepEqual(cluster.messages, [], 'no vote is asked for before term and vote are durable');
   assert.equal(cluster.node(1).role, 'candidate');
@@ -35,25 +36,9 @@ test("a candidate's own vote counts only when it is durable", () => {
   assert.equal(cluster.node(1).role, 'leader');
 });
 
-test('without pre-vote, a candidate learns a newer term from the refusal and campaigns above it', () => {
-  const cluster = new Cluster(2, { preVote: false, checkQuorum: false });
-  cluster.isolate(1);
-  for (let time = 0; time < 3; time++) {
-    cluster.node(2).campaign();
-    cluster.settle();
-  }
-  cluster.heal();
-  cluster.node(1).campaign();
-  cluster.settle();
-  assert.deepEqual([cluster.node(1).term, cluster.node(1).role], [3, 'follower']);
-  cluster.node(1).campaign();
-  cluster.settle();
-  assert.deepEqual([cluster.node(1).term, cluster.node(1).role], [4, 'leader']);
-});
-
 test('a vote is sent only when it is durable, and survives a restart', () => {
-  const cluster = new Cluster(3, { preVote: false });
-  cluster.node(1).campaign();
+  const cluster = new Cluster(3);
+  skipPreVote(cluster.node(1));
   cluster.collect();
   cluster.member(1).sync();
   cluster.collect();
@@ -92,20 +77,20 @@ test('a failed pre-vote never raises a term', () => {
   assert.equal(cluster.node(3).leader, 1);
 });
 
-test('without pre-vote, a node that was cut off deposes the leader at most once', () => {
-  const cluster = new Cluster(3, { preVote: false });
-  cluster.elect(1);
-  cluster.isolate(3);
-  cluster.tick(50);
-  cluster.heal();
-  cluster.tick(60);
-  const [leader, ...others] = cluster.leaders();
-  assert.ok(leader !== undefined && others.length === 0);
-  for (const { node } of cluster.members) assert.equal(node.leader, leader);
+test('a node that lacks entries does not delay the election of the only node that can win', () => {
+  const cluster = new Cluster(3);
+  cluster.elect(2);
+  cluster.isolate(1);
+  cluster.node(2).propose(bytes('a'));
+  cluster.settle();
+  cluster.isolate(2);
+  // Node 1 has the shorter timeout, so it always campaigns first.
+  cluster.tick(20, [1, 3]);
+  assert.deepEqual([cluster.node(3).role, cluster.node(3).term], ['leader', 2]);
 });
 
 test('followers that hear a leader ignore candidates', () => {
-  const cluster = new Cluster(3, { preVote: false });
+  const cluster = new Cluster(3);
   cluster.elect(1);
   cluster.elect(2);
   assert.deepEqual(cluster.leaders(), [1]);
@@ -161,7 +146,7 @@ test('learners do not campaign, but vote when asked', () => {
   assert.ok(answer.type === MessageType.VoteResponse && !answer.reject && work!.hardState?.vote === 9);
 });
 
-test('a follower that forgets its leader can vote at once, except in lease mode', () => {
+test('a follower that forgets its leader can vote at once', () => {
   const cluster = new Cluster(3);
   cluster.elect(1);
   cluster.node(2).forgetLeader();
@@ -169,11 +154,6 @@ test('a follower that forgets its leader can vote at once, except in lease mode'
   cluster.isolate(1);
   cluster.elect(3);
   assert.ok(cluster.leaders().includes(3));
-
-  const leased = new Cluster(3, { readMode: 'lease' });
-  leased.elect(1);
-  leased.node(2).forgetLeader();
-  assert.equal(leased.node(2).leader, 1);
 });
 
 test('followers vote for their leader after it has stepped down', () => {
@@ -224,30 +204,23 @@ test('a leader whose disk hangs steps down, even if heartbeats are answered', ()
   assert.equal(cluster.node(1).role, 'follower');
 });
 
-test('in lease mode, a restarted node waits for an election timeout before it votes', () => {
-  const cluster = new Cluster(3, { readMode: 'lease' });
-  cluster.elect(1);
-  cluster.isolate(1);
-  cluster.member(2).restart();
-  cluster.elect(3);
-  assert.equal(cluster.node(3).role, 'pre-candidate');
-  cluster.tick(25, [2, 3]);
-  assert.equal(cluster.leaders().filter((id) => id !== 1).length, 1);
-});
-
 test('elections in quick succession increase the election timeout up to a limit, and a lasting leader reduces it', () => {
   const timeouts = (electionBackoffMax: number): number[] => {
-    const cluster = new Cluster(3, { random: () => 0, electionBackoffMax, preVote: false });
+    const cluster = new Cluster(3, { random: () => 0, electionBackoffMax });
     cluster.isolate(1);
     const { node } = cluster.member(1);
     const ticks: number[] = [];
     for (let term = 0; term < 7; term++) {
       let waited = 0;
-      for (const before = node.term; node.term === before; waited++) {
+      for (; node.role !== 'pre-candidate'; waited++) {
         node.tick();
         cluster.settle();
       }
       ticks.push(waited);
+      // The pre-vote succeeds, and the election gets no votes.
+      const response = { type: MessageType.PreVoteResponse, reject: false, commit: 0, commitTerm: 0 } as const;
+      node.step({ ...response, from: 2, to: 1, term: node.term + 1 });
+      cluster.settle();
     }
     return ticks;
   };
@@ -256,9 +229,9 @@ test('elections in quick succession increase the election timeout up to a limit,
 });
 
 test('a candidate does not campaign again before its vote requests have left', () => {
-  const cluster = new Cluster(3, { random: () => 0, preVote: false, electionBackoffMax: 8 });
+  const cluster = new Cluster(3, { random: () => 0, electionBackoffMax: 8 });
   const { node } = cluster.member(1);
-  node.campaign();
+  skipPreVote(node);
   cluster.collect();
   for (let ticks = 0; ticks < 50; ticks++) node.tick();
   assert.deepEqual([node.term, node.role], [1, 'candidate']);

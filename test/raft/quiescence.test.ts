@@ -126,15 +126,6 @@ test('a follower that misses the last heartbeat ends the quiescence once, and th
   assert.equal(cluster.node(1).term, 1);
 });
 
-test('a lease does not survive quiescence', () => {
-  const cluster = quiescedCluster({ readMode: 'lease', leaseTicks: 5 });
-  cluster.node(1).readIndex();
-  cluster.collect();
-  assert.deepEqual(cluster.member(1).readStates, []);
-  cluster.settle();
-  assert.equal(cluster.member(1).readStates.length, 1);
-});
-
 test('a group in a joint configuration, or with entries to apply, does not quiesce', () => {
   const cluster = new Cluster(1, OPTIONS);
   cluster.elect(1);

@@ -94,8 +94,8 @@ function changesOf({ members }: Cluster, pick: number): { op: ConfChangeOp; id: 
 }
 
 for (const [name, options] of [
-  ['with pre-vote and checkQuorum', {}],
-  ['as in the paper', { preVote: false, checkQuorum: false }],
+  ['with checkQuorum', {}],
+  ['without checkQuorum', { checkQuorum: false }],
   [
     'with small limits and quiescence',
     { appendBytesMax: 40, inflightMessagesMax: 2, applyBytesMax: 50, quiesceAfterTicks: 4 },

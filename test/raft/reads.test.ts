@@ -113,53 +113,6 @@ test('more waiting reads than the limit are refused', () => {
   assert.deepEqual(cluster.node(1).readIndex(), { outcome: 'refused', reason: 'reads-full', leader: 1 });
 });
 
-test('with a lease, reads are answered at once until it expires', () => {
-  const cluster = new Cluster(3, { readMode: 'lease', leaseTicks: 5 });
-  cluster.elect(1);
-  cluster.tick(2);
-  const requestId = requestRead(cluster, 1);
-  cluster.collect();
-  assert.deepEqual(cluster.member(1).readStates, [{ requestId, index: 1 }]);
-  cluster.isolate(1);
-  cluster.tick(4, [1]);
-  requestRead(cluster, 1);
-  cluster.collect();
-  assert.equal(cluster.member(1).readStates.length, 2);
-  cluster.tick(1, [1]);
-  requestRead(cluster, 1);
-  cluster.collect();
-  assert.equal(cluster.member(1).readStates.length, 2, 'the lease has ended; a quorum must answer');
-});
-
-test('a new leader has no lease until a quorum has answered it', () => {
-  const cluster = new Cluster(3, { readMode: 'lease', leaseTicks: 9 });
-  cluster.passes = ({ type }) => type !== MessageType.HeartbeatResponse;
-  cluster.elect(1);
-  cluster.tick(1);
-  requestRead(cluster, 1);
-  cluster.collect();
-  assert.deepEqual(cluster.member(1).readStates, []);
-});
-
-test('a lease ends for the rest of the term before a successor is asked to campaign', () => {
-  const cluster = new Cluster(3, { readMode: 'lease', leaseTicks: 5 });
-  cluster.elect(1);
-  cluster.tick(2);
-  cluster.passes = ({ type }) => type !== MessageType.TimeoutNow;
-  cluster.node(1).transferLeader(2);
-  cluster.settle();
-  requestRead(cluster, 1);
-  cluster.collect();
-  assert.deepEqual(cluster.member(1).readStates, [], 'not at once');
-  cluster.settle();
-  assert.equal(cluster.member(1).readStates.length, 1, 'but by a quorum');
-  cluster.tick(12);
-  cluster.member(1).readStates.length = 0;
-  requestRead(cluster, 1);
-  cluster.collect();
-  assert.deepEqual(cluster.member(1).readStates, [], 'even when the transfer was given up');
-});
-
 test('a single voter answers reads at once', () => {
   const cluster = new Cluster(1, {}, 1);
   cluster.elect(1);

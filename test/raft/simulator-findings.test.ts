@@ -13,6 +13,7 @@ import {
   MessageType,
 } from '../../src/raft/index.ts';
 import { MemoryStorage } from '../../tools/raft/memory-storage.ts';
+import { skipPreVote } from '../../tools/raft/scenario.ts';
 import { bytes, Cluster, Member } from './cluster.ts';
 
 function change(op: ConfChange['changes'][number]['op'], id: number): ConfChange {
@@ -71,10 +72,9 @@ test('a refused vote contains the commit index, and the candidate gives up if it
     electionTicks: 10,
     heartbeatTicks: 1,
     random: () => 0,
-    preVote: false,
   });
   candidate.drain();
-  candidate.node.campaign();
+  skipPreVote(candidate.node);
   candidate.drain();
   while (candidate.sync()) candidate.drain();
   assert.equal(candidate.node.role, 'candidate');

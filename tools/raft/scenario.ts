@@ -4,6 +4,7 @@ import {
   type ProposeResult,
   protocolRules,
   type RaftConfig,
+  type RaftNode,
   type Snapshot,
 } from '../../src/raft/index.ts';
 import {
@@ -32,6 +33,8 @@ export class Scenario {
   parcels: Parcel[] = [];
   /** Result of the last proposal. */
   lastProposal: ProposeResult | undefined;
+  /** etcd's pre-vote is optional; in scripts without it, `campaign` skips this core's. */
+  #usesPreVote = false;
 
   /**
    * Runs one command, and then those in its input, one per line. Throws if one is unknown or malformed. A request that
@@ -51,7 +54,8 @@ export class Scenario {
         this.#addNodes(args);
         break;
       case 'campaign':
-        this.at(first).node.campaign();
+        if (this.#usesPreVote) this.at(first).node.campaign();
+        else skipPreVote(this.at(first).node);
         break;
       case 'propose':
         this.lastProposal = this.at(first).node.propose(Buffer.from(args[1]?.key ?? ''));
@@ -120,6 +124,7 @@ export class Scenario {
   }
 
   #addNodes(args: readonly Argument[]): void {
+    this.#usesPreVote = firstValueOf(args, 'prevote') === 'true';
     const membership: MembershipConfig = {
       voters: valuesOf(args, 'voters').map(Number),
       votersOutgoing: [],
@@ -192,6 +197,14 @@ export class Scenario {
   }
 }
 
+/** Starts an election at once, as in a leadership transfer. A candidate first loses the one that it is in. */
+export function skipPreVote(node: RaftNode): void {
+  const { id, term, membership } = node;
+  const refusal = { type: MessageType.VoteResponse, to: id, term, reject: true, commit: 0, commitTerm: 0 } as const;
+  for (const from of membership.voters) if (node.role === 'candidate' && from !== id) node.step({ ...refusal, from });
+  node.step({ type: MessageType.TimeoutNow, from: id, to: id, term });
+}
+
 /** Whether a node sent this to itself; a network cannot lose it. */
 function isLocal(parcel: Parcel): boolean {
   return parcel.kind === 'applied' || parcel.message.from === parcel.message.to;
@@ -205,10 +218,8 @@ export function optionsOf(args: readonly Argument[]): Omit<RaftConfig, 'id' | 's
     heartbeatTicks: HEARTBEAT_TICKS,
     // The longest timeout, so that `tick-election` only starts an election if the script sets another one.
     random: () => 0.99,
-    preVote: flag('prevote'),
     checkQuorum: flag('checkquorum'),
     stepDownOnRemoval: flag('step-down-on-removal'),
-    readMode: firstValueOf(args, 'read-only') === 'lease-based' ? 'lease' : 'quorum',
     asyncStorage: flag('async-storage-writes'),
     disableConfChangeValidation: flag('disable-conf-change-validation'),
     inflightMessagesMax: Number(firstValueOf(args, 'inflight') ?? Number.MAX_SAFE_INTEGER),

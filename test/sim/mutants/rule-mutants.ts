@@ -37,25 +37,6 @@ export const ruleMutants: readonly Mutant[] = [
     parts: withRules({ appendsNoOpWhenElected: false }),
   },
   {
-    name: 'use an expired lease',
-    bug: 'a former leader continues to serve reads',
-    seedsMax: 200,
-    parts: withRules({ isLeaseValid: () => true }),
-  },
-  {
-    name: 'keep the lease after a transfer',
-    bug: 'the former leader serves reads while its successor accepts writes',
-    seedsMax: 2_000,
-    parts: withRules({ keepsLeaseDuringTransfer: true }),
-  },
-  {
-    name: 'vote during the lease of a leader',
-    bug: 'followers elect another leader while the first one holds a lease',
-    seedsMax: 2_000,
-    isRare: true,
-    parts: withRules({ isInLeaderLease: () => false }),
-  },
-  {
     name: 'change membership before the last change is applied',
     bug: 'two changes overlap, and their quorums may not intersect',
     seedsMax: 50,

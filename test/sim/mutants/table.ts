@@ -1,4 +1,4 @@
-// Prints the table of docs/simulator.md: `node test/sim/mutants/table.ts [NAME]`. Includes the rare mutants, so it runs
+// Prints a table of the deliberate bugs: `node test/sim/mutants/table.ts [NAME]`. Includes the rare mutants, so it runs
 // for minutes.
 import { clusterMutants, firstClusterCatch } from './cluster-mutants.ts';
 import { mutants } from './index.ts';
