@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { describeFailure, describePlan, Trace } from '../sim/index.ts';
+import { commitSeed } from './commit-seed.ts';
 import { type AnyPlan, LAYER_NAMES, type LayerName, layerOf, type Outcome, type SimLayer } from './sim-layers.ts';
 
 const PROGRESS_MS = 5_000;
@@ -25,9 +26,11 @@ function parseSeed(text: string): number {
 }
 
 function parseSeeds(text: string): { first: number; last: number } {
-  const [first, last] = text.split('..');
-  if (first === undefined || last === undefined) throw new InvalidArgumentError('give a range as FIRST..LAST');
-  return { first: parseSeed(first), last: parseSeed(last) };
+  const [from = '', to] = text.split('..');
+  const first = to === undefined ? commitSeed() : parseSeed(from);
+  const last = to === undefined ? first + parseSeed(from) - 1 : parseSeed(to);
+  if (last < first) throw new InvalidArgumentError('give a count of at least 1, or a range FIRST..LAST');
+  return { first, last };
 }
 
 function parseLayer(text: string): LayerName {
@@ -78,6 +81,7 @@ async function showFailure(result: Outcome<AnyPlan>, layer: SimLayer<AnyPlan>, o
 }
 
 async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, options: Options): Promise<boolean> {
+  console.log(`layer ${options.layer}, seeds ${first}..${last}`);
   const startMs = performance.now();
   const startCpu = process.cpuUsage();
   let nextProgressMs = startMs + PROGRESS_MS;
@@ -107,7 +111,7 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   console.log(
     `${hours.toFixed(1)} simulated hours in ${wallSeconds.toFixed(1)} s: ${(hours / cpuMinutes).toFixed(1)} simulated hours per CPU minute`,
   );
-  if (failedSeeds.length > 0) console.log(`failed seeds: ${failedSeeds.join(' ')}`);
+  for (const seed of failedSeeds) console.log(`repeat with: npm run sim -- --layer ${options.layer} --seed ${seed}`);
   console.log(`${passed} passed, ${failedSeeds.length} failed`);
   return failedSeeds.length === 0;
 }
@@ -121,7 +125,11 @@ const command = new Command('sim')
   .option('--seed <number>', 'replay one seed', parseSeed)
   .option('--plan <file>', 'replay a plan that was saved: unlike a seed it means the same run in later versions')
   .option('--save-plan <file>', 'with --seed: write the plan as JSON; with --minimize the one that was cut down')
-  .option('--seeds <first..last>', 'run many seeds (default 1..1000)', parseSeeds)
+  .option(
+    '--seeds <count|first..last>',
+    'run many seeds; a count starts at a seed that follows from the commit (default 1000)',
+    parseSeeds,
+  )
   .option(
     '--layer <layer>',
     'core: the bare core; log: the core over the real log on a simulated disk; cluster: brokers and their clients; tiered: the same with an object store; restore: histories, their copies and restores; links: a cluster that a second one copies',
@@ -136,7 +144,7 @@ const options = command.opts<Options>();
 const saved = options.plan === undefined ? undefined : savedPlan(options.plan);
 const layer = await layerOf(saved === undefined ? options.layer : parseLayer(saved.layer));
 const plan = saved ?? (options.seed === undefined ? undefined : layer.makePlan(options.seed));
-const range = options.seeds ?? { first: 1, last: 1000 };
+const range = options.seeds ?? parseSeeds('1000');
 const hasPassed =
   plan === undefined ? await runMany(range.first, range.last, layer, options) : await replayOne(plan, layer, options);
 process.exitCode = hasPassed ? 0 : 1;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { commitSeed } from '../../tools/commit-seed.ts';
 
 const run = promisify(execFile);
 const sim = (...options: string[]): Promise<{ stdout: string }> => run(process.execPath, ['tools/sim.ts', ...options]);
@@ -10,6 +11,11 @@ test('a run of many seeds reports how many passed and failed, and the simulated 
   const { stdout } = await sim('--seeds', '1..5');
   assert.match(stdout, /simulated hours per CPU minute/);
   assert.equal(stdout.trimEnd().split('\n').at(-1), '5 passed, 0 failed');
+});
+
+test('a count of seeds starts at the seed of the commit, and the range is printed', async () => {
+  const { stdout } = await sim('--seeds', '2');
+  assert.equal(stdout.split('\n')[0], `layer core, seeds ${commitSeed()}..${commitSeed() + 1}`);
 });
 
 test('a seed can be replayed with all events, and gives the same hash each time', async () => {
@@ -23,5 +29,5 @@ test('a seed can be replayed with all events, and gives the same hash each time'
 
 test('an invalid option is rejected with an explanation', async () => {
   await assert.rejects(sim('--layer', 'moon'), /layers are core, log, cluster/);
-  await assert.rejects(sim('--seeds', '5'), /FIRST\.\.LAST/);
+  await assert.rejects(sim('--seeds', '5..4'), /FIRST\.\.LAST/);
 });
