@@ -5,6 +5,17 @@ import type { BrokerKind } from '../lib/broker.ts';
 import { temporaryDirectory } from '../lib/temporary.ts';
 import { type Scenario, Stage } from './scenario.ts';
 
+const USAGE = `Runs scenarios with real processes and clients.
+
+  --list          name the scenarios
+  --only NAME     run only this one; can be repeated
+  --except NAME   leave this one out; can be repeated
+  --extra         run those that are left out by default
+  --all           run the default and the extra ones
+  --start KIND    chronik (default) or kafka
+  --seed N        repeat a run
+  --keep          keep data and logs`;
+
 async function perform(name: string, scenario: Scenario, stage: Stage, limitMs: number): Promise<boolean> {
   const began = performance.now();
   const seconds = (): string => ((performance.now() - began) / 1000).toFixed(1);
@@ -41,6 +52,9 @@ export async function runScenarios(
     allowPositionals: true,
     options: {
       only: { type: 'string', multiple: true, default: [] },
+      except: { type: 'string', multiple: true, default: [] },
+      extra: { type: 'boolean', default: false },
+      help: { type: 'boolean', default: false },
       all: { type: 'boolean', default: false },
       start: { type: 'string', default: 'chronik' },
       seed: { type: 'string', default: `${Math.floor(Math.random() * 1e9)}` },
@@ -48,6 +62,7 @@ export async function runScenarios(
       list: { type: 'boolean', default: false },
     },
   });
+  if (values.help) return console.log(USAGE);
   if (values.list) {
     for (const [name, { shows, isExtra }] of Object.entries(scenarios))
       console.log(`${name.padEnd(28)}${shows}${isExtra ? ' (with --all)' : ''}`);
@@ -56,7 +71,10 @@ export async function runScenarios(
   const kind = values.start as BrokerKind;
   const wanted = [...values.only, ...positionals].flatMap((name) => name.split(','));
   const chosen = Object.entries(scenarios)
-    .filter(([name, { isExtra }]) => (wanted.length > 0 ? wanted.includes(name) : values.all || !isExtra))
+    .filter(([name, { isExtra = false }]) =>
+      wanted.length > 0 ? wanted.includes(name) : values.all || isExtra === values.extra,
+    )
+    .filter(([name]) => !values.except.includes(name))
     .filter(([, { chronikOnly }]) => !(kind === 'kafka' && chronikOnly));
   const directory = temporaryDirectory(title);
   let stage: Stage | undefined;
@@ -69,7 +87,7 @@ export async function runScenarios(
     });
   }
   try {
-    const unknown = wanted.filter((name) => !(name in scenarios));
+    const unknown = [...wanted, ...values.except].filter((name) => !(name in scenarios));
     if (unknown.length > 0) throw new Error(`no scenario is called ${unknown.join(', ')}`);
     if (chosen.length === 0) throw new Error(`none of these scenarios runs with ${kind}`);
     console.log(`${title} of ${kind}: ${chosen.length} scenarios, seed ${values.seed}`);

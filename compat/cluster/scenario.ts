@@ -54,17 +54,17 @@ export class Stage {
 
   /** Starts a franz-go load on a topic that it creates. */
   async franz(cluster: Cluster, options: Partial<LoadOptions> & { readonly topic: string }): Promise<Load> {
-    return this.#keep(await Load.franz({ ...this.#loadOptions(cluster), create: true, ...options }));
+    return this.keep(await Load.franz({ ...this.#loadOptions(cluster), create: true, ...options }));
   }
 
   /** Starts a librdkafka load on an existing topic. */
   async librdkafka(cluster: Cluster, options: Partial<LoadOptions> & { readonly topic: string }): Promise<Load> {
-    return this.#keep(await Load.librdkafka({ ...this.#loadOptions(cluster), ...options }));
+    return this.keep(await Load.librdkafka({ ...this.#loadOptions(cluster), ...options }));
   }
 
   /** Starts a consumer group of librdkafka. */
   async group(cluster: Cluster, options: Omit<GroupOptions, 'bootstrap'>): Promise<Load> {
-    return this.#keep(await Load.group({ bootstrap: cluster.bootstrap, ...options }));
+    return this.keep(await Load.group({ bootstrap: cluster.bootstrap, ...options }));
   }
 
   /** Kills the program after the scenario, and shows its log if that fails. */
@@ -113,7 +113,8 @@ export class Stage {
     return { bootstrap: cluster.bootstrap, partitions: 4, history, seed: this.random.between(1, 1e9) };
   }
 
-  #keep(load: Load): Load {
+  /** Kills the load after the scenario. */
+  keep(load: Load): Load {
     this.#loads.push(load);
     return load;
   }
@@ -124,7 +125,7 @@ export interface Scenario {
   readonly shows: string;
   /** Tests behaviour that only Chronik has, so it is not run against Apache Kafka. */
   readonly chronikOnly?: boolean;
-  /** Runs only when it is named, or with --all. */
+  /** Runs only when it is named, or with --extra or --all. */
   readonly isExtra?: boolean;
   run(stage: Stage): Promise<void>;
 }

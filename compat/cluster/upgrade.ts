@@ -1,16 +1,25 @@
 import { join } from 'node:path';
 import type { Cluster, ClusterNode } from '../lib/cluster.ts';
 import { equal, expect, pause, until } from '../lib/expect.ts';
+import { Load } from '../lib/load.ts';
 import { expectWithinPromise } from '../lib/machine.ts';
 import { unpackRelease } from '../lib/releases.ts';
-import { chronikCluster, kafkaTool } from '../lib/tools.ts';
+import { kafkaTool } from '../lib/tools.ts';
 import { restart, restartGapMs, underLoad } from './failover.ts';
 import { refuses } from './refusals.ts';
 import { ms, type Scenario } from './scenario.ts';
 
-const releaseBefore = '0.1.0';
-/** The highest feature level that the previous release supports. */
-const levelBefore = 3;
+/** A release in compat/releases/. */
+interface Release {
+  readonly version: string;
+  /** The highest feature level that it supports. */
+  readonly level: number;
+  readonly hasTransactions: boolean;
+}
+
+const RELEASE_1: Release = { version: '0.1.0', level: 3, hasTransactions: false };
+const RELEASE_2: Release = { version: '0.2.0', level: 5, hasTransactions: true };
+const RELEASE_3: Release = { version: '0.3.0', level: 6, hasTransactions: true };
 
 /** Restarts a node with another chronik-server; undefined: the one under test. */
 async function replace(node: ClusterNode, cluster: Cluster, program: string | undefined): Promise<void> {
@@ -28,42 +37,79 @@ async function levels(cluster: Cluster): Promise<{ readonly known: number; reado
   return { known: Number(known), finalized: Number(finalized) };
 }
 
-export const upgrades: Readonly<Record<string, Scenario>> = {
-  'rolling-upgrade': {
-    shows:
-      'two nodes of the release before and one of this found a cluster; one goes up, back and up again under load; then none may go back',
+/** Waits until a transactional load has committed and copied further records. */
+async function expectProgress(transactions: Load | undefined, when: string): Promise<void> {
+  if (transactions === undefined) return;
+  const { acked, read } = transactions.stat;
+  await until(
+    60_000,
+    `transactions go on ${when}`,
+    () => transactions.stat.acked > acked && transactions.stat.read > read,
+  );
+}
+
+/** Upgrades three nodes from a release to a later one; without `to`, to the program under test. */
+function rollingUpgrade(from: Release, to?: Release): Scenario {
+  return {
+    shows: `three nodes go from ${from.version} to ${to?.version ?? 'this release'} under load, one of them also back: no error, nothing lost`,
     chronikOnly: true,
     run: async (stage) => {
-      const before = unpackRelease(releaseBefore, join(stage.directory, 'release-before'));
+      const unpack = ({ version }: Release): string => unpackRelease(version, join(stage.directory, version));
+      const [older, newer] = [unpack(from), to && unpack(to)];
       const cluster = await stage.plan();
-      for (const id of [1, 2]) cluster.node(id).program = before;
+      for (const node of cluster.nodes) node.program = older;
       await cluster.launch();
+      const transactions = from.hasTransactions
+        ? stage.keep(await Load.transactions({ bootstrap: cluster.bootstrap, topic: 'invoices', partitions: 4 }))
+        : undefined;
+      await expectProgress(transactions, 'before the upgrade');
+
       const { gapMs, errors } = await underLoad(stage, cluster, async (topic) => {
         const group = await stage.group(cluster, { topic, partitions: 6, group: 'readers', members: 2 });
-        await replace(cluster.node(2), cluster, undefined);
-        await replace(cluster.node(2), cluster, before);
-        const status = await chronikCluster([cluster.node(3)], ['status', '-o', 'json']);
-        const { featureLevel } = JSON.parse(status) as { readonly featureLevel: number };
-        equal(featureLevel, levelBefore, 'level beside the release before');
-        await replace(cluster.node(2), cluster, undefined);
-        await replace(cluster.node(1), cluster, undefined);
+        const steps = [
+          [3, newer],
+          [2, newer],
+          [2, older],
+          [2, newer],
+          [1, newer],
+        ] as const;
+        for (const [id, program] of steps) {
+          await replace(cluster.node(id), cluster, program);
+          await expectProgress(transactions, `after the restart of node ${id}`);
+          if (program === older) equal((await levels(cluster)).finalized, from.level, `level beside ${from.version}`);
+        }
         const { failed, behind, acked } = await group.finish();
-        equal(
-          [failed, behind],
-          [0, 0],
-          'records that the group skipped or read again, and partitions not at their end',
-        );
+        equal([failed, behind], [0, 0], 'records that the group skipped or read again, and partitions with lag');
         expect(acked > 0, 'the group has committed nothing');
       });
       equal(errors, [], 'errors at clients');
       expectWithinPromise(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
-      await until(10_000, 'the level is the highest of this release', async () => {
+
+      let level = 0;
+      await until(10_000, 'the level is the highest of the newer release', async () => {
         const { known, finalized } = await levels(cluster);
-        return known > levelBefore && finalized === known;
+        level = finalized;
+        return finalized === known;
       });
+      if (to !== undefined) equal(level, to.level, 'level after the upgrade');
+      // The older release can open the data only if the level has stayed the same.
+      if (level === from.level) await replace(cluster.node(2), cluster, older);
+      await expectProgress(transactions, 'after the upgrade');
+      if (transactions !== undefined) {
+        const { failed, error, acked } = await transactions.finish();
+        equal(failed, 0, `violations in transactions: ${error}`);
+        stage.tell(`${acked} committed in transactions`);
+      }
+      if (level === from.level) return;
       await cluster.node(2).stop();
-      cluster.node(2).program = before;
+      cluster.node(2).program = older;
       await refuses(stage, cluster.node(2), /format says .* use the program that wrote it/);
     },
-  },
+  };
+}
+
+export const upgrades: Readonly<Record<string, Scenario>> = {
+  'rolling-upgrade': rollingUpgrade(RELEASE_3),
+  'upgrade-0.2-to-0.3': { ...rollingUpgrade(RELEASE_2, RELEASE_3), isExtra: true },
+  'upgrade-from-0.1': { ...rollingUpgrade(RELEASE_1), isExtra: true },
 };
