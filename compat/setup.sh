@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes actionlint)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -81,6 +81,13 @@ kubernetes() {
   rm -rf "$cache/kubernetes"
   micromamba create --yes --quiet --prefix "$cache/kubernetes" --channel conda-forge "${packages[@]}"
   done_with kubernetes "${packages[*]}"
+}
+
+# The linter of the workflows in .github/.
+actionlint() {
+  need micromamba 'install it from conda-forge'
+  [ -x "$cache/actionlint/bin/actionlint" ] && return 0
+  micromamba create --yes --quiet --prefix "$cache/actionlint" --channel conda-forge actionlint
 }
 
 java_clients() {
@@ -170,12 +177,12 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | actionlint) "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes newest-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes actionlint newest-kafka)" >&2; return 2 ;;
   esac
 }
 

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# Five minutes of faults that follow from a seed, on a cluster in its own network.
+# Five minutes of faults that follow from a seed, on a cluster in its own network. Arguments go to compat/chaos.ts.
 set -euo pipefail
-seed=${COMPAT_SEED:-$RANDOM}
 out=$(mktemp -d)
 code=0
-node compat/chaos.ts --minutes "${CHAOS_MINUTES:-5}" --seed "$seed" --out "$out/chaos" --lines || code=$?
+node compat/chaos.ts --minutes 5 --seed "$SEED" --out "$out/chaos" --lines "$@" || code=$?
 if [ "$code" != 0 ]; then
   for log in "$out"/chaos/node-*.log; do
     echo "--- $log"

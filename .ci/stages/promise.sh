@@ -3,8 +3,11 @@
 # The programs for it stand beside the checkout, so that a change here cannot change them too.
 set -euo pipefail
 promises=${RELEASE_PROMISES:-../shared/promise}
-python=${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat/venv/bin/python
-npm run --silent build
+python=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}/venv/bin/python
+if [ ! -d "$promises" ]; then
+  echo "$promises does not exist. Set RELEASE_PROMISES to the folder with the checks of earlier releases, or pass --without promise."
+  exit 1
+fi
 surface=$(node "$promises/surface/surface.mjs") || true
 echo "$surface"
 # It must have come to its end, and report nothing that is not in the list of corrections.
@@ -17,4 +20,6 @@ bash "$promises/program/run.sh"
 for data in "$promises"/data/*.tar.gz; do
   "$python" "$promises/check-data.py" "$data" "${data%.tar.gz}.json"
 done
-PYTHON=$python CORRECTIONS=.ci/corrections.txt bash "$promises/0.2/run.sh"
+for release in "$promises"/[0-9]*/; do
+  PYTHON=$python CORRECTIONS=.ci/corrections.txt bash "$release/run.sh"
+done

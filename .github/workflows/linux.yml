@@ -1,0 +1,45 @@
+# .ci/run for every change, and all of its stages every night.
+name: linux
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  checks:
+    runs-on: ubuntu-latest
+    # compat/setup.sh installs Debian's packages, and the checks need root for namespaces and mounts.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 60 || 180 }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache-dependency-path: compat/clients/go/go.sum
+      - uses: mamba-org/setup-micromamba@v2
+      - name: .ci/run
+        shell: bash
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          git config --global --add safe.directory "$PWD"
+          # The checks of earlier releases are not in this repository.
+          options=(--without promise)
+          if [[ $GITHUB_EVENT_NAME != push && $GITHUB_EVENT_NAME != pull_request ]]; then
+            # The seed changes every night, also if the commit does not.
+            options+=(--all --seed "$((GITHUB_RUN_NUMBER * 10000))")
+          elif git cat-file -e "$BASE"; then
+            options+=(--base "$BASE")
+          fi
+          .ci/run "${options[@]}"

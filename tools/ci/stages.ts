@@ -1,0 +1,267 @@
+/** One check of `.ci/run`. */
+export interface Stage {
+  readonly name: string;
+  /**
+   * `quick`: in every run. `always`: in every run except --quick. `all`: only with --all, or by name. A list of paths:
+   * when a file below one of them has changed and the stage fits into the run.
+   */
+  readonly when: 'quick' | 'always' | 'all' | readonly string[];
+  /** Usual duration on two cores. The runner prints the actual one. */
+  readonly seconds: number;
+  /** Bash commands, run until one fails. `$SEED` is the seed of the run. */
+  readonly commands: readonly string[];
+  /** Steps of compat/setup.sh. A `quick` stage has none, so that it needs neither Java, Go nor root. */
+  readonly needs?: readonly string[];
+  /**
+   * `background`: uses one core at low priority, beside stages that mostly wait. `alone`: has time limits, so it runs
+   * before the background starts.
+   */
+  readonly lane?: 'background' | 'alone';
+}
+
+const src = (...modules: string[]): string[] => modules.map((module) => `src/${module}/`);
+
+const STORAGE = src('raft', 'log', 'replication', 'transport', 'base');
+const CLUSTER = src('cluster', 'metadata', 'server', 'admin');
+const KAFKA = src('broker', 'coordinator', 'protocol', 'api');
+const SECURITY = src('security', 'config', 'broker/security');
+const STORE = src('tiering', 'object-store', 'copies', 'disaster-recovery');
+const LINKS = src('links', 'client', 'cli/commands/link');
+
+const CLIENTS = ['debian', 'python', 'javascript', 'go', 'java', 'native'];
+const S3 = [...CLIENTS, 's3'];
+
+const tests = (files: string): string => `npm run --silent test:unit -- ${files}`;
+
+/** Runs `count` seeds of a simulator layer. `skip` leaves out those of another stage. */
+function seeds(layer: string, count: number, skip = 0): string {
+  return `node tools/sim.ts --layer ${layer} --seeds $((SEED + ${skip}))..$((SEED + ${skip + count - 1}))`;
+}
+
+const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
+
+export const STAGES: readonly Stage[] = [
+  { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
+  { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
+  {
+    name: 'seeds',
+    when: 'quick',
+    seconds: 70,
+    lane: 'background',
+    commands: [
+      seeds('core', 1000),
+      seeds('log', 30),
+      seeds('cluster', 20),
+      seeds('tiered', 5),
+      seeds('restore', 10),
+      seeds('links', 3),
+    ],
+  },
+
+  { name: 'manual', when: 'always', seconds: 60, needs: ['debian'], commands: ['node compat/manual.ts'] },
+  { name: 'promise', when: 'always', seconds: 300, needs: ['python'], commands: ['bash .ci/stages/promise.sh'] },
+  {
+    name: 'clients',
+    when: 'always',
+    seconds: 300,
+    needs: CLIENTS,
+    commands: ['node compat/run.ts --jobs 2', 'node compat/answers.ts'],
+  },
+  { name: 'upgrade', when: 'always', seconds: 60, needs: CLIENTS, commands: [scenarios('rolling-upgrade')] },
+
+  {
+    name: 'sim-raft',
+    when: [...STORAGE, 'sim/', 'test/sim/'],
+    seconds: 200,
+    lane: 'background',
+    commands: [
+      tests('test/sim/mutants.long.ts'),
+      seeds('core', 2000, 1000),
+      seeds('log', 120, 30),
+      `TEST_SEED=$SEED TEST_SEEDS=10 ${tests('test/replication/faults.test.ts')}`,
+      `TEST_SEED=$SEED TEST_SEEDS=100 CHRONIK_LOG_KILLS=20 ${tests('test/log/crash.test.ts test/log/kill.test.ts')}`,
+    ],
+  },
+  {
+    name: 'sim-cluster',
+    when: [...STORAGE, ...CLUSTER, ...KAFKA, 'sim/', 'test/sim/'],
+    seconds: 500,
+    lane: 'background',
+    commands: [tests("'test/sim/cluster-*.long.ts'"), seeds('cluster', 180, 20)],
+  },
+  {
+    name: 'sim-store',
+    when: [...STORE, ...src('backup', 'log'), 'sim/restore/', 'sim/object-store/'],
+    seconds: 150,
+    lane: 'background',
+    commands: [tests('test/sim/restore-mutants.long.ts'), seeds('tiered', 45, 5), seeds('restore', 90, 10)],
+  },
+  {
+    name: 'sim-links',
+    when: [...LINKS, 'sim/links/'],
+    seconds: 100,
+    lane: 'background',
+    commands: [tests('test/sim/link-mutants.long.ts'), seeds('links', 22, 3)],
+  },
+  {
+    name: 'sql',
+    when: src('web/sql', 'web/scan', 'web/decoding'),
+    seconds: 60,
+    lane: 'background',
+    commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.test.ts')}`],
+  },
+
+  {
+    name: 'hostile',
+    when: [...KAFKA, 'compat/hostile.ts'],
+    seconds: 60,
+    needs: ['go'],
+    commands: ['node compat/hostile.ts --seed $SEED', 'node tools/fuzz-protocol.ts --seed $SEED --mutations 200000'],
+  },
+  {
+    name: 'crash',
+    when: [...STORAGE, 'compat/crash.ts'],
+    seconds: 150,
+    needs: ['go'],
+    commands: ['node compat/crash.ts --kills 50 --seed $SEED'],
+  },
+  {
+    name: 'main-job',
+    when: [...KAFKA, ...src('log'), 'compat/main-job.ts'],
+    seconds: 60,
+    needs: [...CLIENTS, 'corpus'],
+    commands: ['node compat/main-job.ts'],
+  },
+  {
+    name: 'security',
+    when: [...SECURITY, 'compat/access', 'compat/logins.ts', 'compat/delegation-tokens.ts'],
+    seconds: 150,
+    needs: CLIENTS,
+    commands: ['node compat/access.ts', 'node compat/logins.ts', 'node compat/delegation-tokens.ts'],
+  },
+  {
+    name: 'cluster',
+    when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'compat/lib/', 'compat/million.ts'],
+    seconds: 800,
+    needs: CLIENTS,
+    commands: ['node compat/cluster.ts --seed $SEED --except rolling-upgrade', 'node compat/million.ts --seed $SEED'],
+  },
+  {
+    name: 'chaos',
+    when: [...STORAGE, ...CLUSTER, 'compat/chaos'],
+    seconds: 330,
+    needs: CLIENTS,
+    commands: ['bash .ci/stages/chaos.sh'],
+  },
+  {
+    name: 'links',
+    when: [...LINKS, 'compat/links'],
+    seconds: 200,
+    needs: CLIENTS,
+    commands: ['node compat/links.ts --seed $SEED'],
+  },
+  {
+    name: 'object-store',
+    when: [...STORE, ...src('backup'), 'compat/tiered', 'compat/object-store', 'compat/backup.ts'],
+    seconds: 200,
+    needs: S3,
+    commands: [
+      'node compat/object-store.ts',
+      'node compat/tiered.ts --megabytes 200 --seed $SEED',
+      'node compat/backup.ts',
+      'node compat/object-store-costs.ts 64 8',
+    ],
+  },
+  {
+    name: 'console',
+    when: [...src('web', 'diagnosis'), 'ui/', 'compat/console'],
+    seconds: 200,
+    lane: 'alone',
+    needs: CLIENTS,
+    commands: ['node node_modules/typescript-native/bin/tsc -p compat/tsconfig.json', 'node compat/console.ts'],
+  },
+  {
+    name: 'dashboards',
+    when: ['deploy/grafana/', 'docs/metrics.md', 'compat/dashboards.ts'],
+    seconds: 60,
+    needs: S3,
+    commands: ['node compat/dashboards.ts'],
+  },
+  {
+    name: 'image',
+    when: ['deploy/', 'bin/', 'package.json', 'src/config/image-', 'compat/image', 'compat/chart'],
+    seconds: 200,
+    needs: [...CLIENTS, 'kubernetes'],
+    commands: ['bash .ci/stages/image.sh'],
+  },
+  {
+    name: 'workflows',
+    when: ['.github/'],
+    seconds: 5,
+    needs: ['actionlint'],
+    commands: ['bash .ci/stages/workflows.sh'],
+  },
+  {
+    name: 'sizes',
+    when: [...KAFKA, ...src('metadata', 'cluster'), 'bench/sizes', 'bench/partitions'],
+    seconds: 100,
+    lane: 'alone',
+    needs: CLIENTS,
+    commands: [
+      // A server that has just started, on a shared machine, needs several times the CPU time.
+      "echo 'WIDENED: pauses may take 150 ms here; only `npm run sizes` checks the limit of 20 ms'",
+      'node bench/sizes.ts --factors 0.1,1 --pause-ms 150 --quick',
+      'node bench/partitions.ts --partitions 100 --kilobytes 250 --idle-seconds 1',
+      'node bench/partitions-simulated.ts 100',
+    ],
+  },
+  // The benchmarks run with a small load, to show that they work; their figures are not judged.
+  { name: 'bench', when: ['bench/'], seconds: 100, needs: CLIENTS, commands: ['node bench/main.ts --quick'] },
+
+  {
+    name: 'other-benchmarks',
+    when: 'all',
+    seconds: 240,
+    needs: S3,
+    commands: [
+      'node bench/protocol.ts',
+      'node bench/search.ts 20000 10',
+      'node bench/schemas.ts 0.2',
+      'node bench/indexing.ts 1',
+      'node bench/scan.ts --mb 32 --rounds 1 --seconds 1',
+      'node bench/cold-reads.ts --mb 64 --rounds 1',
+      'node bench/uploads.ts --quick',
+      'node bench/loops.ts --rounds 1 --seconds 1',
+      'node bench/link.ts --quick',
+      'node bench/quotas.ts',
+    ],
+  },
+  {
+    name: 'older-upgrades',
+    when: 'all',
+    seconds: 100,
+    needs: CLIENTS,
+    commands: ['node compat/cluster.ts --seed $SEED --extra'],
+  },
+  {
+    name: 'other-links',
+    when: 'all',
+    seconds: 400,
+    needs: CLIENTS,
+    commands: ['node compat/links.ts --seed $SEED --extra'],
+  },
+  {
+    name: 'secure-chaos',
+    when: 'all',
+    seconds: 150,
+    needs: CLIENTS,
+    commands: ['bash .ci/stages/chaos.sh --secure --minutes 2'],
+  },
+  {
+    name: 'soak',
+    when: 'all',
+    seconds: 150,
+    needs: CLIENTS,
+    commands: ['node compat/soak.ts --hours 0 --round-minutes 0.4 --seed $SEED'],
+  },
+];
