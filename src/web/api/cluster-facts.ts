@@ -6,7 +6,7 @@ interface Partition {
 
 /** A partition without a leader, or with replicas that are not in sync. */
 export interface ImpairedPartitionFacts extends Partition {
-  /** -1 if it has none. */
+  /** -1 if the partition has no leader. */
   readonly leaderId: number;
   readonly isr: readonly number[];
 }
@@ -14,7 +14,7 @@ export interface ImpairedPartitionFacts extends Partition {
 export interface ReassignmentFacts extends Partition {
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
-  /** What each replica that is being added still lacks; null if its leader did not answer. */
+  /** Lag of each replica that is being added; null if its leader did not respond. */
   readonly lag: readonly { readonly nodeId: number; readonly entries: number | null }[];
 }
 
@@ -29,17 +29,17 @@ export interface MemberFacts {
   readonly rack: string | null;
   readonly release: string;
   readonly isController: boolean;
-  /** In the Raft group of the metadata. */
+  /** Role in the Raft group of the metadata. */
   readonly metadataRole: 'voter' | 'learner' | 'none';
   readonly hasLostMetadata: boolean;
   readonly partitions: number;
   readonly partitionsLed: number;
-  /** Of the replica that is furthest behind its leader; null if no node told. */
+  /** Largest lag of the member's replicas behind their leaders; null if no node reported one. */
   readonly lagEntriesMax: number | null;
   readonly lagMsMax: number | null;
 }
 
-/** The state of the cluster, as `chronik cluster status` shows it; also of a node alone. */
+/** Cluster status, as `chronik cluster status` shows it. Also available on a standalone node. */
 export interface ClusterFacts {
   readonly clusterId: string;
   /** -1 if there is none. */

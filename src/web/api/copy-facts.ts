@@ -1,4 +1,4 @@
-/** How far a partition is copied to the object store. `CopyState` of the module tiering explains the fields. */
+/** Upload progress of a partition to the object store. `CopyState` in the module tiering explains the fields. */
 export interface CopyFacts {
   readonly partition: number;
   readonly mode: 'copying' | 'stopped' | 'attached';

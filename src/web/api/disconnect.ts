@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
 
-/** Aborted when the client disconnects before the answer is complete: work for it ends then. */
+/** Returns a signal that aborts when the client disconnects before the response is complete, to cancel its work. */
 export function disconnectSignal(reply: FastifyReply): AbortSignal {
   const controller = new AbortController();
   onClose(reply, () => {

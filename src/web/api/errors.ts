@@ -1,7 +1,7 @@
 import { KafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 
-/** An answer with an error status. The message says what happened and what to do. */
+/** An error response. The message says what happened and what to do. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly statusCode: number;
@@ -30,7 +30,7 @@ const STATUSES: ReadonlyMap<number, number> = new Map([
   [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 403],
 ]);
 
-/** The HTTP status for an error: that of an HttpError, or the one that fits the broker's error code, or 500. */
+/** HTTP status for an error: the status of an HttpError, the equivalent of a Kafka error code, or 500. */
 export function statusOf(error: unknown): number {
   if (error instanceof KafkaError) return STATUSES.get(error.code) ?? (isPassing(error) ? 503 : 400);
   const { statusCode } = (error ?? {}) as { readonly statusCode?: unknown };

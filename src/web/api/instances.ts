@@ -1,8 +1,8 @@
-/** What an owner asks of its instances, if they have it. */
+/** Optional lifecycle members of an instance. */
 interface Instance {
-  /** Work goes on although nobody is connected. */
+  /** True while background work continues without a connected client. */
   readonly isBusy?: boolean;
-  /** That work changes the cluster, so it must not be dropped to make room. */
+  /** True while background work changes the cluster; the instance must not be evicted then. */
   readonly isChanging?: boolean;
   close?(): void | Promise<void>;
 }

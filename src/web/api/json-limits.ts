@@ -1,14 +1,14 @@
 import { HttpError } from './errors.ts';
 
-/** Code that walks through a value is recursive. */
+/** Maximum nesting depth; prevents stack overflows in recursive code. */
 const DEPTH_MAX = 200;
-/** Two bytes of text, `{}`, become an object of about `VALUE_BYTES`. */
+/** Maximum number of values; bounds memory, since two bytes of text, `{}`, become an object of about `VALUE_BYTES`. */
 const VALUES_MAX = 2_000_000;
 const VALUE_BYTES = 64;
 
 const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\,[]{}');
 
-/** Throws HttpError for JSON that is too deep or too large to parse. Returns about how much memory its values take. */
+/** Throws HttpError for JSON that is too deep or too large to parse. Returns its estimated parsed size in bytes. */
 export function checkJsonLimits(text: string): number {
   let depth = 0;
   let values = 0;

@@ -4,9 +4,9 @@ import type { WebHost, WebServices } from './services.ts';
 /**
  * Who may use a route.
  *
- * - 'read': everyone who reaches the port. The default of GET and HEAD, and for searches and queries with another method.
- * - 'program': changes by programs, such as serializers that register a schema: everyone, but no web page of another site.
- * - 'change': changes by people in the console: as `console.changes` says.
+ * - 'read': everyone who reaches the port. The default of GET and HEAD; also for searches and queries by other methods.
+ * - 'program': changes by programs, such as serializers that register a schema: everyone except cross-site web pages.
+ * - 'change': changes by people in the console, as `console.changes` allows.
  */
 export type RouteAccess = 'read' | 'program' | 'change';
 
@@ -14,26 +14,26 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The cluster and the node, with the permissions of the user who sent the request. */
     services: WebServices;
-    /** Counts memory that the request holds until it ends. Throws HttpError if all requests together hold too much. */
+    /** Reserves memory until the request ends. Throws HttpError if the limit for all requests together is exceeded. */
     reserveMemory: (bytes: number) => void;
-    /** For the audit log, where address and parameters do not say what is changed. Names of settings, never values. */
+    /** Describes the change for the audit log if URL and parameters do not: names of settings, never values. */
     changeSummary?: string;
   }
 
   interface FastifyContextConfig {
-    /** Every route with another method than GET and HEAD must say it. */
+    /** Required for every route with a method other than GET and HEAD. */
     readonly access?: RouteAccess;
   }
 
-  /** What /openapi.json says about a route, besides its parameters. */
+  /** Description of a route in /openapi.json, in addition to its parameters. */
   interface FastifySchema {
-    /** Leaves the route out. */
+    /** Omits the route from /openapi.json. */
     readonly hide?: boolean;
     readonly tags?: readonly string[];
     readonly summary?: string;
     readonly description?: string;
     readonly deprecated?: boolean;
-    /** Media types of the request and of the answer. Default: JSON. */
+    /** Media types of the request and of the response. Default: JSON. */
     readonly consumes?: readonly string[];
     readonly produces?: readonly string[];
   }
@@ -41,9 +41,9 @@ declare module 'fastify' {
 
 /** A part of the web process: a group of routes, and the work behind them. */
 export interface WebModule {
-  /** Adds the routes, each with `schema.tags`, `schema.summary` and its parameters, from which /openapi.json is made. */
+  /** Adds the routes. /openapi.json is generated from their `schema.tags`, `schema.summary` and parameters. */
   routes(app: FastifyInstance): void | Promise<void>;
-  /** Something has to go on although nobody is connected, such as an index that follows its topic. */
+  /** True while background work continues without a connected client, such as an index that follows its topic. */
   isBusy?(): boolean;
   close?(): void | Promise<void>;
 }

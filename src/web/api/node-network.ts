@@ -6,12 +6,12 @@ import type { NodeQuestions } from './services.ts';
 
 type Relay = (request: NodeQuestions['relay']['parameter']) => Promise<string>;
 
-/** The newest versions that every release since 0.2 answers. */
+/** The newest versions that every release since 0.2 supports. */
 const VERSIONS = { Metadata: 12, Fetch: 17, ListOffsets: 9 } as const;
 
 /**
- * Reads the cluster through the server process, with the permissions of the node. With logins, the web process has no
- * Kafka user of its own, but needs the schemas and the records that it indexes. An "address" is a node id here.
+ * Reads the cluster through the server process, with the permissions of the node. With authentication, the web process
+ * has no Kafka user of its own, but needs the schemas and the records that it indexes. An "address" is a node id here.
  */
 export function nodeNetwork(nodeId: number, relay: Relay): ReadNetwork {
   const ask = async <Request, Input, Response, Output>(

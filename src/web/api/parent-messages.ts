@@ -2,44 +2,43 @@ import type { ChannelMessage, LogFields } from '../../base/index.ts';
 import type { ClusterAddress, ConnectionSecurity } from '../../client/index.ts';
 import type { WebUser } from './session-questions.ts';
 
-/** Users log in with the names and passwords of Kafka's clients. */
+/** Authentication of the console: users log in with the names and passwords of Kafka clients. */
 export interface WebLogin {
-  /** The listener where the web process checks them, whose settings count. */
+  /** The listener against which the web process checks credentials, and whose settings apply. */
   readonly listener: string;
   /** The listener uses TLS, and so does the console. */
   readonly isEncrypted: boolean;
-  /** Where the event loops of this node listen, for when their advertised addresses cannot be reached from here. */
+  /** Local addresses of this node's event loops, used if their advertised addresses are unreachable from here. */
   readonly detours?: ConnectionSecurity['detours'];
 }
 
-/** What the web process knows about the server that started it. */
+/** Information about the server that started the web process. */
 export interface NodeFacts {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** The address where the server listens for Kafka clients, on this machine or as clients are told. */
+  /** Address of the server's Kafka listener, either local or advertised. */
   readonly kafka: ClusterAddress;
   /** Undefined if everyone may use the console. */
   readonly login?: WebLogin | undefined;
-  /** The host that clients are told. */
   readonly advertisedHost: string;
   /** Folder of the logs; null if they are in memory. */
   readonly dataDir: string | null;
   /** Port of /metrics; null if it is off. */
   readonly metricsPort: number | null;
-  /** Warnings about security settings that let in more clients than they seem to. */
+  /** Warnings about security settings that admit more clients than they appear to. */
   readonly alerts?: readonly string[];
   /** The static broker settings, by name. */
   readonly settings: readonly (readonly [string, string])[];
 }
 
-/** Messages of the server to the web process. With `connection` comes the socket of a client. */
+/** Messages from the server to the web process. A `connection` message carries a client's socket. */
 export type ToWeb =
   /** Without connections and work for `idleMs`, the process reports that it is idle. */
   | { readonly kind: 'start'; readonly facts: NodeFacts; readonly idleMs: number }
   | { readonly kind: 'connection' }
   | ChannelMessage;
 
-/** What the web process calls in the server: a question of `NodeQuestions`, for a user or for itself. */
+/** Server methods that the web process calls: a request of `NodeQuestions`, for a user or for the process itself. */
 export interface ServerMethods {
   readonly ask: (question: {
     readonly name: string;
@@ -52,9 +51,11 @@ export type LogSeverity = 'debug' | 'info' | 'warn' | 'error';
 
 /** Messages of the web process to the server. */
 export type FromWeb =
-  /** It accepts connections. */
+  /** The web process accepts connections. */
   | { readonly kind: 'ready' }
-  /** Nobody has used it for a while: it ends when the server closes the channel. `connections`: how many it has got. */
+  /**
+   * The web process is idle, and exits when the server closes the channel. `connections`: the number it has received.
+   */
   | { readonly kind: 'idle'; readonly connections: number }
   | ChannelMessage
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly fields: LogFields; readonly message: string };

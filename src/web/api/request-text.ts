@@ -8,12 +8,12 @@ const MARKS = [
   [Buffer.from([0xff, 0xfe]), 'utf-16le'],
   [Buffer.from([0xfe, 0xff]), 'utf-16be'],
 ] as const;
-/** How much of the beginning tells UTF-16 without a mark from other text. */
+/** Number of leading bytes examined to detect UTF-16 without a byte-order mark. */
 const SAMPLE_BYTES = 64;
 
 /**
- * The body of a request in UTF-8. Its encoding is that of a byte-order mark, UTF-16 if it looks so, UTF-8 if it is valid as such, or else
- * the `charset` of its content type. Throws HttpError rather than change a character.
+ * Converts a request body to UTF-8. The source encoding is, in this order: the one of a byte-order mark, UTF-16 if
+ * detected, UTF-8 if valid, or the `charset` of the content type. Throws HttpError rather than change a character.
  */
 export function requestUtf8(bytes: Buffer, contentType = ''): Buffer {
   const [mark, marked] = MARKS.find(([start]) => bytes.subarray(0, start.length).equals(start)) ?? [];

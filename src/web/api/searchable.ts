@@ -5,7 +5,7 @@ export interface SearchablePartition {
   readonly partition: number;
   /** The log start offset. */
   readonly from: number;
-  /** The last stable offset: nothing before it changes any more, except that it is deleted. */
+  /** The last stable offset: earlier records no longer change, but may be deleted. */
   readonly to: number;
   /** Records before this offset are in segment files. */
   readonly flushedOffset: number;

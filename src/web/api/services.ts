@@ -14,8 +14,8 @@ import type { SessionQuestions, WebUser } from './session-questions.ts';
 export interface LocalNode {
   readonly facts: NodeFacts;
   /**
-   * Asks the server for something that no Kafka API returns. Both sides name the question in `NodeQuestions`. Rejects if the
-   * server has no answer, or if `user` may not know it. Without a user, the web process asks for itself.
+   * Requests data from the server that no Kafka API returns; `NodeQuestions` lists the requests. Rejects if the server
+   * cannot respond, or if `user` is not authorized. Without a user, the web process asks on its own behalf.
    */
   ask<Name extends keyof NodeQuestions>(
     name: Name,
@@ -24,40 +24,43 @@ export interface LocalNode {
   ): Promise<NodeQuestions[Name]['answer']>;
 }
 
-/** Without a name: the cluster, or any resource of the kind. */
+/** A resource in a permission check. A null name means the cluster, or any resource of the kind. */
 export type AskedResource = readonly [kind: 'Cluster' | 'Topic' | 'Group' | 'TransactionalId', name: string | null];
 
-/** Questions to the server process, with their parameter and answer, which are sent as JSON. */
+/** Requests to the server process, each with its parameter and response, which are sent as JSON. */
 export interface NodeQuestions extends SessionQuestions {
-  /** Whether the node serves Kafka clients; otherwise why not, in a sentence. */
+  /** `notReady` is null if the node serves Kafka clients, and otherwise the reason as a sentence. */
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
-  /** Members, and partitions that are not as they should be. Waits up to 2 s for nodes that don't answer. */
+  /** Members and impaired partitions. Waits up to 2 s for nodes that do not respond. */
   readonly clusterStatus: { readonly parameter: null; readonly answer: ClusterFacts };
   /** Whether the user may change the cluster itself, such as its members. */
   readonly mayChangeCluster: { readonly parameter: null; readonly answer: boolean };
-  /** For each resource, the names of the operations that the ACLs allow the user. Asking is no entry in the audit log. */
+  /**
+   * For each resource, the names of the operations that the ACLs allow the user. The check is not written to the audit
+   * log.
+   */
   readonly permissions: {
     readonly parameter: readonly AskedResource[];
     readonly answer: { readonly principal: string; readonly operations: readonly (readonly string[])[] };
   };
-  /** Those of the named topics that are read-only copies, each with its link. */
+  /** Returns the link of each named topic that is a read-only mirror. */
   readonly linksOfTopics: {
     readonly parameter: readonly string[];
     readonly answer: readonly (readonly [topic: string, link: string])[];
   };
-  /** The last hour of every node. Waits up to 2 s for nodes that don't answer. */
+  /** Metrics of every node for the last hour. Waits up to 2 s for nodes that do not respond. */
   readonly history: { readonly parameter: null; readonly answer: readonly (NodeHistory | MissingHistory)[] };
-  /** When a group committed its offsets. Empty if its coordinator does not answer. */
+  /** Times of a group's offset commits. Empty if its coordinator does not respond. */
   readonly commitTimes: { readonly parameter: string; readonly answer: readonly CommitTime[] };
-  /** The last hour of a group, from all nodes that have coordinated it. Also of topics that the user may not see. */
+  /** A group's lag in the last hour, from all nodes that coordinated it. Includes topics that the user may not see. */
   readonly lagSamples: { readonly parameter: string; readonly answer: readonly LagSample[] };
-  /** Records of a share group that are in delivery. Without the partitions of nodes that don't answer. */
+  /** In-flight records of a share group. Omits the partitions of nodes that do not respond. */
   readonly shareDeliveries: { readonly parameter: string; readonly answer: readonly ShareDeliveries[] };
-  /** How far the partitions of a topic are copied to the object store. Without those whose leaders don't answer. */
+  /** Upload progress of a topic's partitions to the object store. Omits those whose leaders do not respond. */
   readonly copyStates: { readonly parameter: string; readonly answer: readonly CopyFacts[] };
-  /** What this node has to index. */
+  /** The partitions that this node must index. */
   readonly searchable: { readonly parameter: null; readonly answer: readonly SearchablePartition[] };
-  /** A request that only reads, sent to a node with the permissions of this one. The answer is the response in Base64. */
+  /** Sends a read-only Kafka request to a node, with this node's permissions. Returns the response in Base64. */
   readonly relay: {
     readonly parameter: {
       readonly nodeId: number;
@@ -67,7 +70,7 @@ export interface NodeQuestions extends SessionQuestions {
     };
     readonly answer: string;
   };
-  /** Connections of Kafka clients to all nodes that answer. */
+  /** Connections of Kafka clients to all nodes that respond. */
   readonly connections: { readonly parameter: null; readonly answer: ClientConnections };
   /** Clients that send metrics (KIP-714), or one of them with its metrics; null if there is none of that id. */
   readonly clientMetrics: { readonly parameter: string | null; readonly answer: object | null };
@@ -82,24 +85,27 @@ export interface StoredSchema {
   readonly type: SchemaType;
   /** The text as it was registered. */
   readonly schema: string;
-  /** All schemas that this one needs, directly or not, each after those that it needs itself. */
+  /** All direct and indirect references, in dependency order. */
   readonly references: readonly { readonly name: string; readonly schema: string }[];
 }
 
 /** The schema registry, as the decoders of values need it. */
 export interface SchemaSource {
-  /** Resolves to undefined if there is no schema with this id. Each context counts ids anew; the subjects of `topic` tell which is meant. */
+  /**
+   * Resolves to undefined for an unknown id. Ids are unique only within a context, which the subjects of `topic`
+   * select.
+   */
   byId(id: number, topic?: string): Promise<StoredSchema | undefined>;
-  /** The same for a GUID, which newer serializers write into a header of the record. */
+  /** Looks up a schema by GUID, which newer serializers write into a record header. */
   byGuid?(guid: string): Promise<StoredSchema | undefined>;
-  /** The newest version of a subject, such as `orders-value`, which a record written in the console gets. */
+  /** The latest version of a subject, such as `orders-value`; used to encode records written in the console. */
   latest?(subject: string): Promise<StoredSchema | undefined>;
 }
 
-/** What the web process has once, for all users. */
+/** Process-wide services, shared by all users. */
 export interface WebHost {
   readonly facts: NodeFacts;
-  /** Answers without a check of permissions. Routes use `request.services.node`. */
+  /** Access to the node without permission checks. Routes use `request.services.node`. */
   readonly ownNode: LocalNode;
   readonly schemas: SchemaSource;
   readonly config: LiveConfig;
@@ -108,14 +114,14 @@ export interface WebHost {
   readonly shared: Instances<WebHost>;
 }
 
-/** What a request may use. Without logins, all requests have the same. */
+/** Services available to a request. Without authentication, all requests share one instance. */
 export interface WebServices extends Pick<WebHost, 'schemas' | 'config' | 'logger'> {
   readonly host: WebHost;
-  /** Undefined without logins. */
+  /** Undefined without authentication. */
   readonly user?: WebUser | undefined;
   readonly node: LocalNode;
-  /** Logged in as the user, so that the brokers apply the ACLs. */
+  /** Authenticated as the user, so that the brokers apply the ACLs. */
   readonly kafka: KafkaClient;
-  /** Caches with what this user may see, and the user's background work. */
+  /** Per-user caches and background work. */
   readonly own: Instances<WebServices>;
 }

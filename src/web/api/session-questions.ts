@@ -1,10 +1,10 @@
 import type { LogFields } from '../../base/index.ts';
 
-/** A user as ACLs see them. */
+/** A user's identity for ACL checks. */
 export interface WebUser {
-  /** Without `User:`. */
+  /** The principal's name, without the prefix `User:`. */
   readonly name: string;
-  /** Without `Group:`. Only users of single sign-on have any. */
+  /** Group names, without the prefix `Group:`. Only users of single sign-on have any. */
   readonly groups: readonly string[];
 }
 
@@ -17,21 +17,24 @@ export interface SignedInUser extends WebUser {
 export interface BrowserSession {
   readonly owner: SignedInUser;
   readonly expiresMs: number;
-  /** The login at the brokers. Never sent to the browser. */
+  /** Credentials for authentication at the brokers. Never sent to the browser. */
   readonly id: string;
   readonly ticket: string;
 }
 
-/** Questions of the web process about logins. A session is named by its secret, which is the value of the browser's cookie. */
+/** Session requests of the web process. A session is identified by its secret, the value of the browser's cookie. */
 export interface SessionQuestions {
-  /** For a user whose login the web process has checked. Fails with status 403 for a name that is not allowed, otherwise with 503. */
+  /**
+   * Opens a session for a user whom the web process has authenticated. Fails with status 403 for a name that is not
+   * allowed, otherwise with 503.
+   */
   readonly openSession: { readonly parameter: SignedInUser; readonly answer: string };
   readonly findSession: { readonly parameter: string; readonly answer: BrowserSession | null };
   /** False if other nodes may still accept the session. */
   readonly endSession: { readonly parameter: string; readonly answer: boolean };
-  /** Ends all sessions of the user with this name, and tells their number. Fails with status 503. */
+  /** Ends all sessions of the user with this name, and returns their number. Fails with status 503. */
   readonly endSessionsOf: { readonly parameter: string; readonly answer: number };
-  /** Writes to the audit log. Anyone can cause a refusal, so those lines are limited. */
+  /** Writes to the audit log. Anyone can cause a refusal, so those lines are rate-limited. */
   readonly audit: {
     readonly parameter: { readonly fields: LogFields; readonly message: string; readonly isRefusal: boolean };
     readonly answer: null;

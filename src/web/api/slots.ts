@@ -1,4 +1,4 @@
-/** A limit on things that run at the same time, for all users together. */
+/** A concurrency limit, shared by all users. */
 export class Slots {
   readonly #max: number;
   readonly #refusal: () => Error;

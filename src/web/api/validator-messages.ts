@@ -1,4 +1,4 @@
-// Between the node and its thread for schema validation.
+// Start parameters that the node passes to its schema validation thread.
 import type { CheckSchemas } from '../../api/index.ts';
 import type { NodeQuestions } from './services.ts';
 
