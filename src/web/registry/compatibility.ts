@@ -6,7 +6,7 @@ import type { EffectiveConfig } from './state/settings.ts';
 
 export interface Verdict {
   readonly isCompatible: boolean;
-  /** For people and programs that want to know why not. */
+  /** Reasons why the schema is incompatible. */
   readonly messages: readonly string[];
 }
 
@@ -18,7 +18,7 @@ interface Earlier {
   readonly parse: () => Promise<ParsedSchema>;
 }
 
-/** Compares a schema with versions of its subject, the oldest first, as the configuration asks for. */
+/** Compares a schema with versions of its subject (oldest first), as the configuration requires. */
 export async function compareWith(
   store: SchemaStore,
   {
@@ -32,7 +32,7 @@ export async function compareWith(
   versions: readonly SchemaVersion[],
 ): Promise<Verdict> {
   const groupOf = (each: Metadata | undefined) => (group === undefined ? undefined : each?.properties?.[group]);
-  // Versions of other groups may break with this one: that is what groups are for.
+  // Versions in other compatibility groups may be incompatible by design.
   const earlier = versions
     .filter(({ value }) => group === undefined || groupOf(toMetadata(value.metadata)) === groupOf(metadata))
     .map((version) => ({ version, parse: () => store.parse(version) }));
@@ -47,7 +47,7 @@ export async function compareWith(
   };
 }
 
-/** Names in the property `confluent:reserved` must stay there, and no field may have them. */
+/** Checks that no name was removed from the property `confluent:reserved`, and that no field has a reserved name. */
 function reservedProblems(
   parsed: ParsedSchema,
   metadata: Metadata | undefined,
@@ -75,8 +75,8 @@ function reservedProblems(
 }
 
 /**
- * Compares a schema with earlier ones, the oldest first. BACKWARD: the new one reads data of the earlier ones. FORWARD: they read data
- * of the new one. FULL: both. Without _TRANSITIVE only the latest one counts.
+ * Compares a schema with earlier ones, the oldest first. BACKWARD: the new one reads data of the earlier ones. FORWARD:
+ * they read data of the new one. FULL: both. Without _TRANSITIVE only the latest one counts.
  */
 export async function checkCompatibility(
   schema: ParsedSchema,
@@ -124,7 +124,7 @@ async function problemsWith(
   return messages;
 }
 
-/** Engines only know which schema reads and which one writes. */
+/** Names the two schemas in a problem; the compatibility checks know them only as reader and writer. */
 function name(problem: Problem, reader: string, writer: string): Problem {
   const description = problem.description
     .replaceAll('the reading schema', reader)

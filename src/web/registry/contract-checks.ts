@@ -81,7 +81,7 @@ function choiceProblem(value: string, choices: readonly string[], at: string): s
   return choices.includes(value) ? undefined : `${at} is ${value}; it can be ${choices.join(', ')}`;
 }
 
-/** A misspelled field would be dropped, and with it, for example, the encryption of a field. */
+/** Rejects unknown fields: dropping a misspelled one could, for example, silently disable a field's encryption. */
 function formProblem(value: unknown, forms: Readonly<Record<string, Form>>, where: string): string | undefined {
   if (!isObject(value)) return `${where} must be an object`;
   for (const [name, each] of Object.entries(value)) {

@@ -1,12 +1,14 @@
-/** Metadata and rules, which Confluent calls a schema's data contract. The registry keeps them; serializers apply them. */
+/**
+ * Metadata and rules, which Confluent calls a schema's data contract. The registry keeps them; serializers apply them.
+ */
 
 type Texts = Readonly<Record<string, string>>;
 
 export interface Metadata {
-  /** By the path of a field, which may have wildcards. */
+  /** Tags by field path; a path may contain wildcards. */
   readonly tags?: Readonly<Record<string, readonly string[]>>;
   readonly properties?: Texts;
-  /** Names of properties. */
+  /** Names of the sensitive properties. */
   readonly sensitive?: readonly string[];
 }
 
@@ -35,17 +37,17 @@ export interface Contract {
   readonly ruleSet?: RuleSet | undefined;
 }
 
-/** The property that makes a schema differ from an equal one of an earlier version. */
+/** The property that distinguishes a schema from an otherwise equal earlier version. */
 export const VERSION_PROPERTY = 'confluent:version';
 
-/** In one form: names in order, defaults filled in, nothing empty. Takes anything, as the topic may have it. */
+/** Normalizes metadata: sorts keys, applies defaults, drops empty fields. Accepts any value found in the topic. */
 export function toMetadata(value: unknown): Metadata | undefined {
   if (value === undefined || value === null) return undefined;
   const { tags, properties, sensitive } = fieldsOf(value);
   return filled({ tags: byName(tags, textSet), properties: byName(properties, String), sensitive: textSet(sensitive) });
 }
 
-/** The same for rules. */
+/** Normalizes a rule set, like {@link toMetadata}. */
 export function toRuleSet(value: unknown): RuleSet | undefined {
   if (value === undefined || value === null) return undefined;
   const fields = fieldsOf(value);
@@ -85,7 +87,7 @@ export function mergeMetadata(...all: readonly (Metadata | undefined)[]): Metada
   });
 }
 
-/** A rule that comes later replaces one of the same name, and takes the later place. */
+/** A later rule replaces an earlier one of the same name, and keeps the later position. */
 export function mergeRuleSets(...all: readonly (RuleSet | undefined)[]): RuleSet | undefined {
   const given = all.filter((each) => each !== undefined);
   if (given.length === 0) return undefined;
@@ -107,7 +109,7 @@ export function withVersion(metadata: Metadata | undefined, version: number | un
   return toMetadata({ ...metadata, properties: { ...metadata?.properties, [VERSION_PROPERTY]: version } })!;
 }
 
-/** Both must be in the form that the functions here return. */
+/** Both contracts must be normalized by the functions in this file. */
 export function isSameContract(left: Contract, right: Contract): boolean {
   return JSON.stringify([left.metadata, left.ruleSet]) === JSON.stringify([right.metadata, right.ruleSet]);
 }

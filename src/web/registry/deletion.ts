@@ -6,8 +6,8 @@ import { canonicalSubject, contextOf } from './state/subject-names.ts';
 import type { Change } from './storage/records.ts';
 
 /**
- * Deletes all versions of a subject. Schemas can still be read by id, and registered again, until they are deleted permanently, which
- * also removes the settings of the subject. Returns the versions.
+ * Deletes all versions of a subject. Schemas can still be read by id, and registered again, until they are deleted
+ * permanently, which also removes the settings of the subject. Returns the versions.
  */
 export function deleteSubject(registry: Changes, subject: string, isPermanent: boolean): Promise<number[]> {
   return registry.change(async (state) => {
@@ -17,7 +17,7 @@ export function deleteSubject(registry: Changes, subject: string, isPermanent: b
     checkWritable(state, subject);
     if (isPermanent && active.length > 0) throw errors.subjectNotDeleted(subject);
     if (!isPermanent && active.length === 0) throw errors.subjectDeleted(subject);
-    // Versions of one subject that reference each other go together.
+    // References within the subject do not block the deletion, since its versions are deleted together.
     for (const version of isPermanent ? versions : active) checkUnused(state, version, isPermanent, subject);
     if (isPermanent)
       return {
@@ -82,7 +82,7 @@ function settingsRemovals(state: SchemaState, subject: string): Change[] {
   return changes;
 }
 
-/** Removes versions from the topic. The last record keeps the highest ids, which removed schemas may have had. */
+/** Tombstones for the versions. A final record preserves the highest ids, which removed schemas may have had. */
 export function removals(state: SchemaState, versions: readonly SchemaVersion[]): Change[] {
   if (versions.length === 0) return [];
   const removed = versions.map(
@@ -96,7 +96,9 @@ export function checkWritable(state: SchemaState, subject: string | null): void 
     throw errors.notPermitted(`${subject === null ? 'The registry' : `Subject '${subject}'`} is in read-only mode`);
 }
 
-/** What is deleted can still be read by id, and then needs the schemas that it references. */
+/**
+ * Throws if the version is referenced. Soft-deleted referrers block a permanent deletion: they are still read by id.
+ */
 function checkUnused(
   state: SchemaState,
   { subject, version }: SchemaVersion,

@@ -4,7 +4,10 @@ import { type Candidate, keyOf, type Target } from './lookup.ts';
 import { resolveReferences } from './references.ts';
 import { contextOf } from './state/subject-names.ts';
 
-/** Chronik 0.2 laid out Protobuf differently. A schema that it stored keeps that text in further subjects, and so its id and GUID. */
+/**
+ * Chronik 0.2 formatted Protobuf differently. A schema that it stored keeps that text when it is registered under
+ * further subjects, so that its id and GUID stay the same.
+ */
 export async function inEarlierLayout({ store, state, subject }: Target, candidate: Candidate): Promise<Candidate> {
   const { parsed, text, resolved } = candidate;
   if (parsed.type !== 'PROTOBUF') return candidate;

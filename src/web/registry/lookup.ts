@@ -23,22 +23,22 @@ import type { Reference } from './storage/records.ts';
 /** A schema as a client sends it. */
 export interface SchemaRequest extends Contract {
   readonly type: SchemaType;
-  /** Empty: that of the latest version. */
+  /** Empty: use the schema of the latest version. */
   readonly schema: string;
   readonly references: readonly Reference[];
-  /** Only while schemas are imported. */
+  /** Set only in IMPORT mode. */
   readonly id?: number | undefined;
-  /** The number that it must get, or -1 for the next one. */
+  /** The required version number, or -1 for the next one. */
   readonly version?: number | undefined;
   readonly normalize: boolean;
-  /** Skips the check of compatibility. */
+  /** Skips the compatibility check. */
   readonly isForced?: boolean;
   readonly tags?:
     | { readonly added: readonly Tagged[]; readonly removed: readonly Tagged[]; readonly arePropagated: boolean }
     | undefined;
 }
 
-/** A subject with what is in force for it. */
+/** A subject with its effective configuration and mode. */
 export interface Target {
   readonly store: SchemaStore;
   readonly state: SchemaState;
@@ -53,7 +53,7 @@ export interface Candidate extends Contract {
   readonly text: string;
   readonly references: readonly Reference[];
   readonly isNormalized: boolean;
-  /** The same references with the context of each subject. */
+  /** The references, with each subject qualified by its context. */
   readonly resolved: readonly Reference[];
 }
 
@@ -62,7 +62,7 @@ export function targetOf(store: SchemaStore, state: SchemaState, subject: string
   return { store, state, subject, config, mode: effectiveMode(state, subject).mode };
 }
 
-/** A schema that may be there already is read leniently: registries have accepted more in the past. */
+/** Parses a request. A schema that may already exist is parsed leniently, since older registries accepted more. */
 export async function toCandidate(
   { state, subject, config, mode }: Target,
   request: SchemaRequest,
@@ -77,7 +77,7 @@ export async function toCandidate(
     const { version, isDeleted } = findReferenced(state, withContext(reference));
     if (isDeleted && isStrict)
       throw new InvalidSchemaError(`version ${version} of "${reference.subject}", which it references, is deleted`);
-    // Version -1 is the latest one now, and stays that one.
+    // Pin version -1 to the current latest version.
     return { ...reference, version };
   });
   const parsed = await parseSchema(type, schema, resolveReferences(state, pinned.map(withContext)), isStrict);
@@ -107,14 +107,14 @@ export async function findSame(
   const { parsed, text, resolved, isNormalized } = candidate;
   const key = (references: readonly Reference[]): string => keyOf(isNormalized ? inOrder(references) : references);
   const wanted = key(resolved);
-  // A schema without references may have them written out.
+  // A request without references may contain the referenced types inline.
   const possible = versions.filter(
     (each) =>
       each.type === parsed.type &&
       (resolved.length === 0 || key(each.references) === wanted) &&
       hasContract(each, candidate),
   );
-  // Those without a version in their properties come first, unless the request has one.
+  // Prefer exact contract matches: versions without the version property, unless the request has it.
   const rank = ({ value }: SchemaVersion): number => Number(isSameContract(contractOf(value), candidate));
   possible.sort((a, b) => rank(a) - rank(b));
   const exact = possible.findLast(({ value, references }) => value.schema === text && key(references) === wanted);
@@ -127,7 +127,7 @@ export async function findSame(
   );
 }
 
-/** A client need not know the version in the properties, and may name one that is not there. */
+/** Compares contracts. A client may omit the version property, or send the version number if none is stored. */
 function hasContract({ version, value }: SchemaVersion, wanted: Contract): boolean {
   const stored = contractOf(value);
   const [own, asked] = [stored, wanted].map(({ metadata }) => metadata?.properties?.[VERSION_PROPERTY]);
@@ -140,7 +140,10 @@ function hasContract({ version, value }: SchemaVersion, wanted: Contract): boole
   return isSameContract(plain(stored), plain(wanted));
 }
 
-/** The metadata and rules of a new version: its own or those of the latest one, between the defaults and the overrides. */
+/**
+ * The contract of a new version. Merges the defaults, its own contract (or else the latest version's) and the
+ * overrides, in this order.
+ */
 export function completeContract({ state, subject, config }: Target, own: Contract): Contract {
   const before = contractOf(state.latest(subject)?.value ?? {});
   return {
@@ -169,7 +172,7 @@ export async function lookUp(
     const versions = state.versions(name).filter((each) => withDeleted || !each.isDeleted);
     if (versions.length === 0) continue;
     const found = await findIn(targetOf(store, state, name), versions, request).catch((error) => {
-      // Its references need not be in every context.
+      // The schema's references may be missing in other contexts.
       if (name === subject || !(error instanceof InvalidSchemaError)) throw error;
     });
     if (found !== undefined) return found;
@@ -190,7 +193,7 @@ async function findIn(
   );
 }
 
-/** Finds a schema as it is in a request. One that no parser reads any more is still found by its text. */
+/** Finds a schema exactly as requested. A schema that no longer parses is still found by its text. */
 export async function findAsSent(
   target: Target,
   versions: readonly SchemaVersion[],
@@ -214,7 +217,10 @@ export async function findAsSent(
   }
 }
 
-/** For the versions that Chronik 0.2 stored, a reference without a context is in the default one. Undefined if that changes nothing. */
+/**
+ * Adapts a request to versions stored by Chronik 0.2, where an unqualified reference means the default context. Returns
+ * undefined if that makes no difference.
+ */
 function withEarlierReferences(subject: string, all: readonly SchemaVersion[], sent: SchemaRequest) {
   const isMoved = (name: string): boolean => subjectFrom(subject, name) !== canonicalSubject(name);
   const versions = all.filter(({ value }) => value.guid === undefined);

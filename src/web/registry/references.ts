@@ -4,14 +4,14 @@ import { InvalidSchemaError } from './errors.ts';
 import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
 import type { Reference } from './storage/records.ts';
 
-/** Schemas that one may need, directly or not. */
+/** Maximum number of direct and indirect references of a schema. */
 const REFERENCES_MAX = 1_000;
-/** Together, so that parsing them has a limit. */
+/** Maximum total length of the referenced schemas; bounds the work of parsing. */
 const CHARACTERS_MAX = 10_000_000;
 
 /**
- * The schemas that references lead to, each once, after those that it needs itself. The subjects must have their contexts. Throws
- * InvalidSchemaError if one is not there.
+ * Returns all direct and indirect references, each once, in dependency order. The subjects must be qualified by their
+ * contexts. Throws InvalidSchemaError if a reference is missing.
  */
 export function resolveReferences(state: SchemaState, references: readonly Reference[]): readonly NamedText[] {
   const found: NamedText[] = [];
@@ -33,7 +33,7 @@ export function resolveReferences(state: SchemaState, references: readonly Refer
   return found;
 }
 
-/** Deleted versions count: what needs them was registered before. */
+/** Also finds soft-deleted versions, since their referrers were registered before the deletion. */
 export function findReferenced(state: SchemaState, { subject, version }: Reference): SchemaVersion {
   const versions = state.versions(subject);
   const found =

@@ -27,12 +27,12 @@ export async function register(
   subject: string,
   request: SchemaRequest,
 ): Promise<SchemaVersion> {
-  // Most producers register what is there already, and need not wait for changes of others.
+  // Most producers register an existing schema, and need not queue behind other changes.
   const existing = await findExisting(targetOf(registry.store, await registry.store.read(), subject), request);
   return existing ?? registry.change((state) => decideRegistration(registry, state, subject, request));
 }
 
-/** What registering a schema would write, if anything, and the version that it would be. */
+/** Computes the changes that a registration would write, if any, and the resulting version. */
 export async function decideRegistration(
   { store }: SchemaRegistry,
   state: SchemaState,
@@ -79,7 +79,7 @@ export async function decideRegistration(
   return decideRecords(target, await inEarlierLayout(target, candidate), version, request.id);
 }
 
-/** The version that a request asks for, if nothing would be added to it. */
+/** Finds an existing version that satisfies the request, so that nothing has to be written. */
 async function findExisting(target: Target, request: SchemaRequest): Promise<SchemaVersion | undefined> {
   const { state, subject, config, mode } = target;
   const { schema, id, version, tags } = request;
@@ -95,7 +95,7 @@ async function findExisting(target: Target, request: SchemaRequest): Promise<Sch
     mode !== 'IMPORT' && (defaultMetadata ?? overrideMetadata ?? defaultRuleSet ?? overrideRuleSet) !== undefined;
   const asSent = isAddedTo ? undefined : await findAsSent(target, versions, request);
   if (asSent !== undefined || mode === 'IMPORT' || version !== undefined) return asSent;
-  // A producer that knows nothing of metadata sends the same text again and again.
+  // A producer without metadata support resends the same text; match it with the contract that it would inherit.
   const { metadata, ruleSet } = completeContract(target, request);
   if (metadata === undefined && ruleSet === undefined) return undefined;
   const isNumbered = metadata?.properties?.[VERSION_PROPERTY] !== undefined;
@@ -111,13 +111,13 @@ function checkMode({ state, subject, mode }: Target, request: SchemaRequest): Sc
   if (mode === 'IMPORT' && id === undefined)
     throw errors.notPermitted(`Subject '${subject}' is in import mode: give the id of the schema`);
   if (mode === 'IMPORT' || id === undefined) return request;
-  // What was read from the registry can be sent back as it is.
+  // Accept an existing schema with its own id, so that clients can send back what they read.
   if (state.withId(contextOf(subject), id).some(({ value }) => value.schema === schema))
     return { ...request, id: undefined, version: undefined };
   throw errors.notPermitted(`Subject '${subject}' is not in import mode`);
 }
 
-/** The request with its tags, and with what it takes from the latest version and the configuration. */
+/** Applies the request's tag changes, and fills in values inherited from the latest version and the configuration. */
 async function completed(target: Target, sent: SchemaRequest, next: number): Promise<SchemaRequest> {
   const { store, state, subject, mode } = target;
   const latest = mode === 'IMPORT' ? undefined : state.latest(subject);
@@ -134,7 +134,7 @@ async function completed(target: Target, sent: SchemaRequest, next: number): Pro
   return { ...request, metadata: isNumbered ? withVersion(metadata, next) : metadata, ruleSet };
 }
 
-/** The schema of a version, as a request for the same subject has it. */
+/** Converts a stored version to the fields of a request for the same subject. */
 export function textOf({
   subject,
   type,
@@ -182,7 +182,7 @@ function decideRecords(
     throw errors.notPermitted(`Subject '${subject}' has another schema as version ${version} already`);
   const guid = other?.guid ?? (known.every(hasContent) ? derived : earlierGuid(content));
   const value: SchemaValue = { subject, version, id, guid, ...content, ts: Date.now(), deleted: false };
-  // A schema that comes back is not listed as deleted any more.
+  // Remove the soft-deleted versions of a schema that is registered again.
   const outdated = state
     .versions(subject)
     .filter(

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { Decision, SchemaStore } from './schema-store.ts';
 import type { SchemaState } from './state/schema-state.ts';
 
-/** Makes changes, or only decides them. */
+/** Applies changes, or only computes them in a dry run. */
 export interface Changes {
   change<Result>(decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result>;
 }
@@ -32,7 +32,7 @@ export class SchemaRegistry implements Changes {
     return this.store.change(this.#kafka, decide);
   }
 
-  /** Decides changes without making them. */
+  /** Computes changes without applying them. */
   get dryRun(): Changes {
     return { change: async (decide) => (await decide(await this.store.read())).result };
   }

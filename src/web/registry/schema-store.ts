@@ -12,15 +12,18 @@ import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
 import { type Change, decodeChange } from './storage/records.ts';
 import { SchemaLog } from './storage/schema-log.ts';
 
-/** How often a change is decided again because other nodes wrote first. */
+/** Maximum attempts for a change that conflicts with writes of other nodes. */
 const ATTEMPTS_MAX = 100;
-/** Parsed schemas that are kept, except very long ones. */
+/** Size of the cache of parsed schemas. Very long schemas are not cached. */
 const PARSED_MAX = 300;
 const PARSED_CHARACTERS_MAX = 100_000;
 const STORED_MAX = 1_000;
-/** Bytes that are no schema id lead to many questions for unknown ids. Those within this time share one look into the topic. */
+/**
+ * Lookups of unknown ids within this time share one read of the topic. Values that only appear to start with a schema
+ * id cause many such lookups.
+ */
 const MISS_PAUSE_MS = 20;
-/** A known id is answered from memory, but the topic may have been replaced: it is checked at this interval. */
+/** Interval for checking whether the topic was replaced; known ids are otherwise served from memory. */
 const RECHECK_MS = 1_000;
 /** Timeout for that check, so that known schemas stay available while the topic has no leader. */
 const RECHECK_TIMEOUT_MS = 200;
@@ -30,13 +33,13 @@ export interface Decision<Result> {
   readonly result: Result;
 }
 
-/** The content of the topic _schemas, once for all users of the web process. */
+/** The content of the topic _schemas, shared by all users of the web process. */
 export class SchemaStore implements SchemaSource {
   readonly #state = new SchemaState();
   readonly #log: SchemaLog;
   readonly #config: LiveConfig;
   readonly #writing = new Limiter(1);
-  /** By version, not by GUID: the same text means something else with other schemas behind its references. */
+  /** Keyed by version, not GUID: the same text has another meaning if its references resolve differently. */
   readonly #parsed = new Map<SchemaVersion, Promise<ParsedSchema>>();
   readonly #stored = new Map<SchemaVersion, StoredSchema>();
   readonly #digests = new WeakMap<SchemaVersion, string>();
@@ -58,12 +61,12 @@ export class SchemaStore implements SchemaSource {
     });
   }
 
-  /** The level for subjects without one, if none is set for all subjects. */
+  /** The compatibility level that applies if neither the subject nor the global configuration sets one. */
   get defaultLevel(): string {
     return this.#config.string('schema.compatibility.level');
   }
 
-  /** What this node has read, at most about a second old while the topic can be read. */
+  /** Returns the cached state, which is at most about a second old while the topic is readable. */
   async recent(): Promise<SchemaState> {
     const nowMs = performance.now();
     if (this.#recheck === undefined || nowMs - this.#recheck.sinceMs > RECHECK_MS) {
@@ -77,15 +80,16 @@ export class SchemaStore implements SchemaSource {
     return this.#state;
   }
 
-  /** Everything that any node has confirmed before the call. */
+  /** Returns a state that includes every change that any node acknowledged before the call. */
   async read(): Promise<SchemaState> {
     await this.#log.refresh();
     return this.#state;
   }
 
   /**
-   * Makes a change that `decide` derives from the present state; nothing is written if it returns no changes. It is called again if
-   * another node has changed something meanwhile. The broker checks whether the user of `kafka` may write.
+   * Makes a change that `decide` derives from the present state; nothing is written if it returns no changes. `decide`
+   * is called again if another node has changed something meanwhile. The broker checks whether the user of `kafka` may
+   * write.
    */
   change<Result>(kafka: KafkaClient, decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result> {
     return this.#writing.run(async () => {
@@ -121,7 +125,7 @@ export class SchemaStore implements SchemaSource {
     return undefined;
   }
 
-  /** A schema that was registered before. */
+  /** Parses a registered schema, with an LRU cache. */
   async parse(version: SchemaVersion): Promise<ParsedSchema> {
     const known = this.#parsed.get(version);
     if (known !== undefined) {
@@ -163,7 +167,7 @@ export class SchemaStore implements SchemaSource {
     return latest === undefined ? undefined : this.stored(latest);
   }
 
-  /** Looks into the topic again if nothing is found in what is known. */
+  /** Looks up a schema; on a cache miss, reads the topic again. */
   async #look(find: (state: SchemaState) => SchemaVersion | undefined): Promise<StoredSchema | undefined> {
     if (find(await this.recent()) === undefined) {
       this.#miss ??= sleep(MISS_PAUSE_MS).then(() => {
@@ -176,7 +180,7 @@ export class SchemaStore implements SchemaSource {
     return found === undefined ? undefined : this.stored(found);
   }
 
-  /** The same object each time, so that decoders can keep what they derive from it. */
+  /** Returns the same object for a version each time, so that decoders can use it as a cache key. */
   stored(version: SchemaVersion): StoredSchema {
     const known = this.#stored.get(version);
     if (known !== undefined) return known;
@@ -187,7 +191,7 @@ export class SchemaStore implements SchemaSource {
   }
 }
 
-/** Values carry no context. If the subject does not tell it, an id still is clear as long as only one context has it. */
+/** Resolves an id if it is unambiguous across contexts. Values carry no context, and the subject may not reveal it. */
 function findInOnlyContext(state: SchemaState, id: number): SchemaVersion | undefined {
   const found = state.contexts().flatMap((context) => state.withId(context, id).slice(0, 1));
   return found.every(({ guid }) => guid === found[0]!.guid) ? found[0] : undefined;

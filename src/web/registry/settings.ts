@@ -46,7 +46,10 @@ export function isOutermost(place: string | null): boolean {
   return place === null || place === ALL_CONTEXTS;
 }
 
-/** Sets fields of the configuration of a subject or context. A field that is null is removed. Returns what is set then. */
+/**
+ * Sets fields of the configuration of a subject or context. A field that is null is removed. Returns the resulting
+ * configuration.
+ */
 export function setConfig(
   registry: Changes,
   subject: string | null,
@@ -77,7 +80,7 @@ export function setConfig(
   });
 }
 
-/** Removes the configuration of a subject or context. Returns what it was. */
+/** Removes the configuration of a subject or context. Returns the previous one. */
 export function removeConfig(registry: Changes, subject: string | null): Promise<ConfigValue> {
   return registry.change(async (state) => {
     const before = state.config(subject);
@@ -87,7 +90,7 @@ export function removeConfig(registry: Changes, subject: string | null): Promise
   });
 }
 
-/** Sets the mode of a subject or context; null removes it. IMPORT needs an empty place, unless it is forced. */
+/** Sets the mode of a subject or context; null removes it. Unless forced, IMPORT requires an empty scope. */
 export function setMode(
   registry: Changes,
   subject: string | null,
@@ -108,7 +111,7 @@ export function setMode(
   });
 }
 
-/** Deleted versions go for good, because imported schemas may need their ids. */
+/** Permanently removes the soft-deleted versions in a scope, because imported schemas may need their ids. */
 function makeRoom(state: SchemaState, place: string | null): Change[] {
   const versions = state.versionsAt(place);
   const existing = versions.find(({ isDeleted }) => !isDeleted);
@@ -121,7 +124,10 @@ function makeRoom(state: SchemaState, place: string | null): Change[] {
   return removals(state, versions);
 }
 
-/** Removes the mode of a subject or context, and if it is recursive, of the subjects in the context. Returns what it was. */
+/**
+ * Removes the mode of a subject or context, and if it is recursive, of the subjects in the context. Returns the
+ * previous mode.
+ */
 export function removeMode(
   registry: Changes,
   subject: string | null,

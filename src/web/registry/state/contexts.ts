@@ -1,26 +1,29 @@
 import type { SchemaState, SchemaVersion } from './schema-state.ts';
 import { canonicalSubject, contextOf, DEFAULT_CONTEXT, plainName, subjectFrom } from './subject-names.ts';
 
-/** Where to read a subject: serializers do not know contexts, so one without a context is looked for in all, the default one first. */
+/**
+ * The subjects to search. Serializers do not know contexts, so an unqualified subject is looked up in all of them, the
+ * default context first.
+ */
 export function inAnyContext(state: SchemaState, subject: string): readonly string[] {
   if (contextOf(subject) !== DEFAULT_CONTEXT) return [subject];
   return state.contexts().map((context) => canonicalSubject(subject, context));
 }
 
-/** A subject may be an alias for another one, whose schemas it then has. */
+/** Returns the target of an alias, or the subject itself if it is not an alias. */
 export function aliased(state: SchemaState, subject: string): string {
   const alias = state.config(subject)?.alias;
   return typeof alias !== 'string' || alias === '' ? subject : subjectFrom(subject, alias);
 }
 
 /**
- * The version with an id, which each context gives out anew. `subject` tells which one is meant: a subject, a context, or nothing
- * for the default context.
+ * Finds a version by id. Ids are unique only within a context, which `subject` selects: it is a subject, a context, or
+ * empty for the default context.
  */
 export function findById(state: SchemaState, id: number, subject: string): SchemaVersion | undefined {
   const context = contextOf(subject);
   if (plainName(subject) === '') return state.withId(context, id)[0];
-  // Other strategies for names lead to subjects that the reader of a topic cannot know.
+  // With other subject name strategies, the reader of a topic cannot know the subject.
   return findInSubject(state, id, subject) ?? (context === DEFAULT_CONTEXT ? state.withId(context, id)[0] : undefined);
 }
 
@@ -36,7 +39,10 @@ export function versionsWith(state: SchemaState, key: number | string): readonly
   return typeof key === 'string' ? state.withGuid(key) : state.contexts().flatMap((each) => state.withId(each, key));
 }
 
-/** Those of a subject, in the first context that has it: in the others, the same id is another schema. */
+/**
+ * A subject's versions with an id or GUID, in the first context that has the subject. In other contexts, the id means
+ * another schema.
+ */
 export function versionsIn(state: SchemaState, subject: string, key: number | string): readonly SchemaVersion[] {
   const names = inAnyContext(state, aliased(state, subject));
   const name =

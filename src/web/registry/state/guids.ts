@@ -11,7 +11,10 @@ interface Content {
 
 const MARK = Buffer.of(1);
 
-/** The GUID that Confluent's registry derives from a schema. It leaves out the type, so different schemas can have the same one. */
+/**
+ * The GUID that Confluent's registry derives from a schema. It leaves out the type, so different schemas can have the
+ * same one.
+ */
 export function confluentGuid(content: Content): string {
   const { metadata, ruleSet } = contractOf(content);
   const parts: (string | Buffer | undefined)[][] = [[content.schema]];
@@ -45,7 +48,7 @@ function ruleParts({ name, doc, kind, mode, type, tags = [], params, expr, onSuc
   ];
 }
 
-/** Sorted again, because objects put names that are numbers first. */
+/** Sorts again, because JavaScript objects put numeric keys first. */
 function flat(byName: Readonly<Record<string, string | readonly string[]>> = {}): string[] {
   return Object.entries(byName)
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -65,7 +68,7 @@ export function earlierGuid({
   return toGuid(hash.update(schema).digest());
 }
 
-/** In the form of a UUID. */
+/** Formats a digest as a UUID. */
 export function toGuid(digest: Buffer): string {
   return digest.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }

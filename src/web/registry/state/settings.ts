@@ -16,10 +16,13 @@ export type Level = (typeof LEVELS)[number];
 export const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
 export type Mode = (typeof MODES)[number];
 
-/** Where a value comes from that is in force for a subject. */
+/** The scope from which a subject's effective setting comes. */
 export type Source = 'subject' | 'context' | 'global' | 'default';
 
-/** Settings that a subject with a configuration of its own still inherits. An alias, metadata and rules are not among them. */
+/**
+ * Settings that a subject with a configuration of its own still inherits. An alias, metadata and rules are not among
+ * them.
+ */
 const INHERITED = [
   'normalize',
   'validateFields',
@@ -27,16 +30,16 @@ const INHERITED = [
   'compatibilityPolicy',
   'compatibilityGroup',
 ] as const;
-/** Those that Chronik 0.2 passed on to named contexts. */
+/** Settings that Chronik 0.2 passed on to named contexts. */
 const SHARED = ['compatibilityLevel', 'compatibilityPolicy', 'normalize'];
 
 export type EffectiveConfig = ConfigValue & { readonly compatibilityLevel: string };
 
 /**
- * Places where settings of a subject may be, the nearest first. null has those of the default context: a named one has its own, and
- * `:.__GLOBAL:` is for all.
+ * Scopes that may hold a subject's settings, the nearest first. null is the scope of the default context, a named
+ * context has its own, and `:.__GLOBAL:` applies to all.
  */
-function placesOf(subject: string | null): (readonly [Source, string | null])[] {
+function scopesOf(subject: string | null): (readonly [Source, string | null])[] {
   const context = contextOf(subject ?? '');
   const outer =
     context === DEFAULT_CONTEXT ? (['global', null] as const) : (['context', canonicalSubject('', context)] as const);
@@ -53,7 +56,7 @@ export function effectiveConfig(
   subject: string | null,
   defaultLevel: string,
 ): { readonly config: EffectiveConfig; readonly source: Source } {
-  const found = placesOf(subject).flatMap(([source, place]) => {
+  const found = scopesOf(subject).flatMap(([source, place]) => {
     const config = state.config(place);
     return config === undefined ? [] : [{ source, config }];
   });
@@ -78,7 +81,7 @@ export function effectiveMode(
   state: SchemaState,
   subject: string | null,
 ): { readonly mode: string; readonly source: Source } {
-  const found = placesOf(subject).map(([source, place]) => ({ mode: state.mode(place), source }));
+  const found = scopesOf(subject).map(([source, place]) => ({ mode: state.mode(place), source }));
   if (inheritsShared(state, subject, 'MODE')) found.push({ mode: state.mode(null), source: 'global' });
   const { mode = 'READWRITE', source = 'default' } =
     found.findLast((each) => each.mode === 'READONLY_OVERRIDE') ?? found.find((each) => each.mode !== undefined) ?? {};

@@ -1,6 +1,6 @@
 /** The context of subjects without one. Ids are unique within a context. */
 export const DEFAULT_CONTEXT = '.';
-/** Has the settings for all contexts, and no subjects. */
+/** The global scope: holds settings for all contexts, and no subjects. */
 export const ALL_CONTEXTS = ':.__GLOBAL:';
 
 const QUALIFIED = /^:(\.[^:]*)(?::(.*))?$/s;
@@ -17,24 +17,24 @@ export function plainName(subject: string): string {
   return found === null ? subject : (found[2] ?? '');
 }
 
-/** The one spelling of a subject: `:.:orders` is `orders`. `context` counts if the subject names none. */
+/** Canonical spelling of a subject: `:.:orders` becomes `orders`. `context` applies if the subject is unqualified. */
 export function canonicalSubject(subject: string, context = DEFAULT_CONTEXT): string {
   const name = QUALIFIED.exec(subject)?.[1] ?? `.${context.replace(/^:?\.?|:$/g, '')}`;
   return name === DEFAULT_CONTEXT ? plainName(subject) : `:${name}:${plainName(subject)}`;
 }
 
-/** The subject that a reference or an alias of `parent` names: without a context of its own, it is in that of the parent. */
+/** Resolves the subject in a reference or alias of `parent`. An unqualified name is in the parent's context. */
 export function subjectFrom(parent: string, name: string): string {
   return canonicalSubject(name, contextOf(parent));
 }
 
-/** Whether a subject is at a place that has settings: null and `:.__GLOBAL:` have all subjects, a context those in it. */
+/** Whether a subject is in a scope. null and `:.__GLOBAL:` contain all subjects; a context contains its own. */
 export function isAt(subject: string, place: string | null): boolean {
   if (place === null || place === ALL_CONTEXTS || place === subject) return true;
   return plainName(place) === '' && contextOf(place) === contextOf(subject);
 }
 
-/** A prefix is for one context. `:*:` before it stands for all. */
+/** A prefix matches within one context, or in all contexts if it starts with `:*:`. */
 export function hasPrefix(subject: string, prefix: string): boolean {
   if (prefix.startsWith(':*:')) return plainName(subject).startsWith(prefix.slice(3));
   if (/^:\.[^:]+$/.test(prefix)) return subject.startsWith(prefix);

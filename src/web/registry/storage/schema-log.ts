@@ -16,7 +16,8 @@ import { errors, RegistryError } from '../errors.ts';
 import { type Change, encodeChange, type KeyAndValue, type Origin } from './records.ts';
 
 /**
- * All registries of a cluster write as this one producer. Brokers give ids from 0 on and never come here ("REGIST" as a number).
+ * The producer id shared by all registries of a cluster ("REGIST" as a number). Brokers allocate ids from 0 and never
+ * reach this value.
  */
 const PRODUCER_ID = 0x52_45_47_49_53_54;
 const ACKS_ALL = -1;
@@ -28,7 +29,7 @@ const TIMEOUT_MS = 15_000;
 const REFUSED_MS_MAX = 1_000;
 const REFUSED_PAUSE_MS = 20;
 
-/** A place in the order of changes. */
+/** Write position: producer epoch and sequence of the next write. */
 export interface Turn {
   readonly epoch: number;
   readonly sequence: number;
@@ -37,7 +38,7 @@ export interface Turn {
 }
 
 export interface LogReader {
-  /** The topic is another one than before, or gone. */
+  /** Called when the topic was deleted or replaced. */
   reset(): void;
   apply(key: Buffer | null, value: Buffer | null, origin: Origin): void;
 }
@@ -45,10 +46,11 @@ export interface LogReader {
 /**
  * The topic _schemas. Every node reads all of it and may write.
  *
- * The rule that keeps nodes consistent: each change has a number, one more than that of the change before it, and a registry may only
- * write the change that follows those it has read. The number is the producer's sequence number, which the partition's leader checks:
- * of two nodes that write the same number it stores the first batch. The other node finds a different batch with that number when it
- * reads on, and decides again. So a change is always based on all changes before it, whoever made them and wherever the leader was.
+ * The rule that keeps nodes consistent: each change has a number, one more than that of the change before it, and a
+ * registry may only write the change that follows those it has read. The number is the producer's sequence number,
+ * which the partition's leader checks: of two nodes that write the same number it stores the first batch. The other
+ * node finds a different batch with that number when it reads on, and decides again. So a change is always based on all
+ * changes before it, whoever made them and wherever the leader was.
  */
 export class SchemaLog {
   readonly #topic: string;
@@ -59,7 +61,7 @@ export class SchemaLog {
   #next = { epoch: 0, sequence: 0 };
   #reading: Promise<void> | undefined;
   #readingNext: Promise<void> | undefined;
-  /** The change that this node is writing; `isFirst` is known when a batch with its number was read. */
+  /** The change that this node is writing; `isFirst` is set once a batch with its sequence is read. */
   #own: { readonly turn: Turn; readonly records: readonly KeyAndValue[]; isFirst: boolean | undefined } | undefined;
 
   constructor(network: ReadNetwork, topic: string, reader: LogReader) {
@@ -68,12 +70,12 @@ export class SchemaLog {
     this.#reader = reader;
   }
 
-  /** The number of the next change, if everything that was read is all there is. */
+  /** The position of the next write, assuming that the log was read to its end. */
   get turn(): Turn {
     return { ...this.#next, readTo: this.#nextOffset };
   }
 
-  /** Reads everything that was committed before the call. Calls at the same time share the work. */
+  /** Reads everything that was committed before the call. Concurrent calls share the work. */
   refresh(): Promise<void> {
     if (this.#reading === undefined) {
       this.#reading = this.#readToEnd().finally(() => {
@@ -81,7 +83,7 @@ export class SchemaLog {
       });
       return this.#reading;
     }
-    // What runs already may have asked before the latest change.
+    // The read in progress may have started before the latest change.
     this.#readingNext ??= this.#reading
       .catch(() => {})
       .then(() => {
@@ -91,7 +93,10 @@ export class SchemaLog {
     return this.#readingNext;
   }
 
-  /** Writes changes as number `turn`, all or none. Returns false if another node was first: what it wrote has been read then. */
+  /**
+   * Writes changes atomically at position `turn`. Returns false if another node wrote first; its changes have then been
+   * read.
+   */
   async append(kafka: KafkaClient, changes: readonly Change[], turn: Turn): Promise<boolean> {
     const records = changes.map(encodeChange);
     const own = { turn, records, isFirst: undefined as boolean | undefined };
@@ -100,7 +105,7 @@ export class SchemaLog {
     try {
       for (;;) {
         const offset = await this.#produce(kafka, records, turn);
-        // The leader has had this number before, in a batch that is not in the log any more.
+        // The leader saw this sequence before, in a batch that is no longer in the log.
         if (offset !== undefined && offset < turn.readTo) return await this.#startOver(kafka);
         await this.refresh();
         // A new leader may need a moment until it knows that the batch is committed.
@@ -112,7 +117,7 @@ export class SchemaLog {
         if (own.isFirst !== undefined) return own.isFirst;
         if (offset !== undefined || this.#next.epoch !== turn.epoch || this.#next.sequence !== turn.sequence)
           return false;
-        // The leader expects another number, but nothing new is committed yet.
+        // The leader expects another sequence, but nothing new is committed yet.
         if (performance.now() - startMs > REFUSED_MS_MAX) return await this.#startOver(kafka);
         await sleep(REFUSED_PAUSE_MS);
       }
@@ -122,8 +127,8 @@ export class SchemaLog {
   }
 
   /**
-   * The leader knows a number that the log does not show any more. A higher epoch starts with 0 again, and what others still write in
-   * the old one is refused from then on.
+   * Bumps the producer epoch when the leader knows a sequence that is no longer in the log. The new epoch starts at
+   * sequence 0, and fences writes in the old one.
    */
   async #startOver(kafka: KafkaClient): Promise<false> {
     const noop = [encodeChange({ keytype: 'NOOP', value: null })];
@@ -135,7 +140,7 @@ export class SchemaLog {
     }
   }
 
-  /** Returns the offset, or undefined if the leader expects another number. A repeated request stores nothing twice. */
+  /** Returns the offset, or undefined if the leader expects another sequence. Retries are idempotent. */
   async #produce(
     kafka: KafkaClient,
     records: readonly KeyAndValue[],
@@ -222,7 +227,7 @@ export class SchemaLog {
     this.#next = { epoch, sequence: (batchHeader.lastSequence(bytes, at) + 1) & 0x7fffffff };
     const own = this.#own;
     if (own?.isFirst !== undefined || own?.turn.epoch !== epoch) return;
-    // Another node may have written the same: then it does not matter whose it is.
+    // An identical batch from another node counts as this node's own.
     if (own.turn.sequence === batchHeader.baseSequence(bytes, at)) own.isFirst = isSame(records, own.records);
   }
 
