@@ -1,4 +1,4 @@
-// Avro's logical types: what their numbers and bytes are in JSON, and back.
+// Converts the numbers and bytes of Avro's logical types to and from JSON.
 import type { Logical } from '../schemas/index.ts';
 import { decimalParts, SCALE_MAX, scaled, signedBytes, signedInteger, unscaled } from './big-numbers.ts';
 import { ByteReader } from './byte-reader.ts';
@@ -23,7 +23,7 @@ export function fromInteger(value: number | bigint, { kind, units }: Logical): u
   return momentText(value, units, kind === 'timestamp' ? 'Z' : '');
 }
 
-/** Undefined if the text is no such date or time. */
+/** Returns undefined if the text is not a valid date or time of this kind. */
 export function toInteger(text: string, { kind, units }: Logical): number | bigint | undefined {
   if (kind === 'date') return parseDate(text);
   if (kind === 'time') return parseTime(text, units);
@@ -45,7 +45,7 @@ function decimal(bytes: Buffer, scale: number): unknown {
   return digits === undefined || Math.abs(scale) > SCALE_MAX ? undefined : scaled(digits, scale);
 }
 
-/** Undefined if the value is none of this logical type. `size` is that of a fixed type. */
+/** Returns undefined if the value is not valid for the logical type. `size`: the length of a fixed type. */
 export function toBytes(value: unknown, logical: Logical, size?: number): Buffer | undefined {
   if (logical.kind === 'uuid') return typeof value === 'string' ? parseUuid(value) : undefined;
   if (logical.kind === 'duration') return durationBytes(value);

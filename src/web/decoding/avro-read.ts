@@ -3,7 +3,7 @@ import { fromBytes, fromInteger } from './avro-logical.ts';
 import { withMemberName } from './avro-unions.ts';
 import { type ByteReader, DecodeError, setField, shortFloat } from './byte-reader.ts';
 
-/** Reads a value in Avro's binary encoding. `namesMembers`: values of unions that could be mistaken are `{"member": value}`. */
+/** Reads a value in Avro's binary encoding. `namesMembers`: returns ambiguous union values as `{"member": value}`. */
 export function readAvro(type: AvroType, reader: ByteReader, namesMembers = false): unknown {
   reader.count();
   switch (type.kind) {
@@ -74,7 +74,7 @@ function readNested(
   return type.kind === 'array' ? items : fields;
 }
 
-/** The number of items that follow. A negative one comes with their size in bytes. */
+/** Reads the item count of a block. A negative count is followed by the block's size in bytes. */
 function readBlock(reader: ByteReader): number {
   const count = reader.safeZigzag();
   if (count < 0) reader.safeZigzag();

@@ -3,13 +3,13 @@ import { type AvroType, avroName } from '../schemas/index.ts';
 import { shortFloat } from './byte-reader.ts';
 import { isNumber, isObject, numberText } from './byte-writer.ts';
 
-/** The member that a value names as Avro's own JSON does, `{"string": "x"}`; -1 if it names none. */
+/** Index of the union member that a value names in Avro's JSON encoding, `{"string": "x"}`; -1 if it names none. */
 export function namedMember(members: readonly AvroType[], value: unknown): number {
   const names = isObject(value) ? Object.keys(value) : [];
   return names.length === 1 ? members.findIndex((type) => avroName(type) === names[0]) : -1;
 }
 
-/** The value with the name of its member, where it could be taken for another one without it. */
+/** Wraps a value in the name of its union member if it would otherwise be ambiguous. */
 export function withMemberName(members: readonly AvroType[], member: AvroType, value: unknown): unknown {
   if (member.kind === 'null') return value;
   const hasOthers = members.some((each) => each !== member && each.kind !== 'null');

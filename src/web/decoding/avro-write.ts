@@ -16,7 +16,7 @@ import {
 import { DEPTH_MAX, parseJson } from './json.ts';
 import { parseUuid } from './moments.ts';
 
-/** Unions are tried one type after the other, each with everything below: this much work is enough. */
+/** Limits the work of encoding, since unions are tried member by member, recursively. */
 const STEPS_MAX = 1_000_000;
 
 type Scalar = Exclude<AvroType, { readonly kind: 'union' | 'record' | 'array' | 'map' | 'enum' }>;
@@ -25,8 +25,8 @@ type Scalar = Exclude<AvroType, { readonly kind: 'union' | 'record' | 'array' | 
 class TooLargeError extends Error {}
 
 /**
- * Encodes a value from JSON, in the form that `readAvro` returns. A value of a union may name its member as in Avro's own JSON encoding:
- * `{"string": "x"}`. Throws EncodeError.
+ * Encodes a value from JSON, in the form that `readAvro` returns. A value of a union may name its member as in Avro's
+ * own JSON encoding: `{"string": "x"}`. Throws EncodeError.
  */
 export function writeAvro(type: AvroType, value: unknown): Buffer {
   const encoding = new Encoding();
@@ -50,7 +50,10 @@ export function avroBytes(type: Scalar, value: unknown, place: string): Buffer {
 class Encoding {
   readonly writer = new ByteWriter();
   #steps = 0;
-  /** Of the defaults that are being written. They have a form of their own: no logical types, and a character for each byte. */
+  /**
+   * Nesting depth of the defaults being written. Defaults have their own JSON format: no logical types, and one
+   * character for each byte.
+   */
   #defaultsDepth = 0;
 
   write(type: AvroType, value: unknown, place: string): void {
@@ -91,7 +94,7 @@ class Encoding {
       case 'int':
       case 'long': {
         const bits = kind === 'int' ? 32 : 64;
-        // "20260131" is not meant as a number of days.
+        // Do not interpret "20260131" as a number of days.
         const isText = typeof value === 'string' && logical !== undefined && !(bits === 64 && /^-?\d+$/.test(value));
         const given = isText ? toInteger(value, logical) : value;
         const integer = integerOf(given, bits);
@@ -169,7 +172,7 @@ class Encoding {
     const named = isDefault ? -1 : namedMember(members, value);
     const ofNamed = named < 0 ? undefined : this.#try(named, members, Object.values(value as object)[0], place);
     if (named >= 0 && ofNamed === undefined) return;
-    // Or a mistake in the named member would be stored as a map with this name as its key.
+    // Otherwise an invalid value of the named member would be stored as a map with the member's name as its key.
     if (ofNamed !== undefined && members.filter(({ kind }) => kind !== 'null').length > 1) throw ofNamed;
     const failures: EncodeError[] = [];
     for (const index of isDefault ? members.keys() : membersToTry(members, value)) {

@@ -1,9 +1,9 @@
 import { type ExactNumber, exactNumber } from './decimal.ts';
 
-/** Longer ones stay bytes: their digits would take more than linear time. */
+/** Longer integers stay bytes, because converting them to decimal takes more than linear time. */
 const BYTES_MAX = 400;
 
-/** Of decimals that bring their own scale. */
+/** Maximum scale of decimals that carry their own scale. */
 export const SCALE_MAX = 1_000;
 
 /** An integer in two's complement, most significant byte first; undefined if it is too long to be a number. */
@@ -24,7 +24,7 @@ export function scaled(unscaled: bigint, scale: number): ExactNumber {
   return exactNumber(`${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`);
 }
 
-/** The digits of a decimal number without its point, for a given scale; undefined if it is no number or has more decimals. */
+/** Unscaled value of a decimal number at a given scale; undefined if the text is not a number or has more decimals. */
 export function unscaled(text: string, scale: number): bigint | undefined {
   const [, sign, whole = '', fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d{1,3}))?$/.exec(text) ?? [];
@@ -36,7 +36,7 @@ export function unscaled(text: string, scale: number): bigint | undefined {
   return BigInt(`${sign}${shifted}`);
 }
 
-/** The digits and the scale with which a number is written; undefined if it is none. */
+/** Unscaled value and scale of a number as written; undefined if the text is not a number. */
 export function decimalParts(text: string): { readonly digits: bigint; readonly scale: number } | undefined {
   const [, fraction = '', exponent = '0'] = /(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(text)!;
   const scale = fraction.length - Number(exponent);

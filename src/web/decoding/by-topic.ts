@@ -1,7 +1,7 @@
-/** Of topics whose decoders or encoders are kept. */
+/** Maximum number of topics whose decoders or encoders are cached. */
 const TOPICS_MAX = 100;
 
-/** One of something for each topic that was used lately: the same id may mean another schema in each. */
+/** A cache with one value for each recent topic, since a schema id may mean a different schema in each topic. */
 export class ByTopic<Value> {
   readonly #values = new Map<string, Value>();
   readonly #make: (topic: string) => Value;

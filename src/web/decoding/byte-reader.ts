@@ -5,10 +5,10 @@ export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
-/** A few bytes can stand for any number of values, such as an Avro array of nulls: decoding ends here. */
+/** Maximum number of decoded values. A few bytes can encode any number of them, such as an Avro array of nulls. */
 const VALUES_MAX = 1_000_000;
 
-/** Reads binary formats. Every read is checked, and what is made of the bytes is counted. Throws DecodeError. */
+/** Reads binary formats, with bounds checks and a limit on the number of decoded values. Throws DecodeError. */
 export class ByteReader {
   readonly bytes: Buffer;
   position: number;
@@ -26,13 +26,13 @@ export class ByteReader {
     return this.end - this.position;
   }
 
-  /** To be called for each value that is created. */
+  /** Call for each decoded value, to enforce the limit. */
   count(values = 1): void {
     this.#values += values;
     if (this.#values > VALUES_MAX) throw new DecodeError(`it has more than ${VALUES_MAX} values`);
   }
 
-  /** To be called before the parts of a value are read, and `leave` after them. */
+  /** Call before reading the children of a value, and `leave` afterwards, to enforce the depth limit. */
   enter(): void {
     if (++this.#depth > DEPTH_MAX) throw new DecodeError(`it is nested more than ${DEPTH_MAX} levels deep`);
   }
@@ -46,7 +46,7 @@ export class ByteReader {
     return this.bytes[this.position++]!;
   }
 
-  /** Moves over `length` bytes and returns where they began. */
+  /** Skips `length` bytes and returns their start position. */
   skip(length: number): number {
     const start = this.position;
     if (!(length >= 0 && length <= this.end - start)) throw this.#short();
@@ -68,7 +68,7 @@ export class ByteReader {
   varint(): number | bigint {
     const start = this.position;
     let value = 0;
-    // Seven bytes are 49 bits, which a double keeps.
+    // Seven bytes are 49 bits, which a double holds exactly.
     for (let scale = 1, length = 1; length <= 7; length++, scale *= 128) {
       const byte = this.byte();
       value += (byte & 0x7f) * scale;
@@ -91,7 +91,7 @@ export class ByteReader {
     return exactInteger((large >> 1n) ^ -(large & 1n));
   }
 
-  /** For lengths and counts. */
+  /** Reads a zigzag varint that must be a safe integer, such as a length or count. */
   safeZigzag(): number {
     const value = this.zigzag();
     if (typeof value === 'bigint') throw new DecodeError(`${value} is no length`);
@@ -103,13 +103,13 @@ export class ByteReader {
   }
 }
 
-/** A number where that is exact. */
+/** Converts to a number if that loses no precision. */
 export function exactInteger(value: bigint): number | bigint {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;
 }
 
-/** The shortest decimal that stands for this float of 32 bits: people wrote 0.1, not 0.10000000149011612. */
+/** The shortest decimal that rounds to this 32-bit float: 0.1 rather than 0.10000000149011612. */
 export function shortFloat(value: number): number {
   if ((Number.isInteger(value) && Math.abs(value) <= 2 ** 24) || !Number.isFinite(value)) return value;
   for (let digits = 6; digits < 9; digits++) {
@@ -119,7 +119,7 @@ export function shortFloat(value: number): number {
   return Number(value.toPrecision(9));
 }
 
-/** The name of a field whose key may be more than text, as in CBOR and MessagePack. */
+/** Converts a map key to a field name. CBOR and MessagePack allow keys that are not strings. */
 export function fieldName(key: unknown): string {
   if (typeof key === 'string') return key;
   if (typeof key === 'object' && key !== null)
@@ -127,7 +127,7 @@ export function fieldName(key: unknown): string {
   return String(key);
 }
 
-/** Sets a field whose name comes from data: `__proto__` is a name like any other. */
+/** Sets a field whose name comes from data, treating `__proto__` as an ordinary name. */
 export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name === '__proto__')
     Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });

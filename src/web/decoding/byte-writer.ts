@@ -14,7 +14,7 @@ export class ByteWriter {
     return this.#chunks.length;
   }
 
-  /** Forgets what was written since `mark`. */
+  /** Discards the bytes written since `mark`. */
   rewind(mark: number): void {
     this.#chunks.length = mark;
   }
@@ -61,7 +61,7 @@ export class ByteWriter {
   }
 }
 
-/** Longer texts are no numbers of 64 bits, however they are written. */
+/** Longer strings are not accepted as 64-bit numbers, in any notation. */
 const NUMBER_LENGTH_MAX = 1_100;
 const NUMBER = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
@@ -69,21 +69,24 @@ export function isNumber(value: unknown): value is ExactNumber {
   return typeof value === 'number' || typeof value === 'bigint' || value instanceof Decimal;
 }
 
-/** The digits of a JSON number, or of a text that is one. */
+/** The text of a JSON number or numeric string. */
 export function numberText(value: unknown): string | undefined {
   if (typeof value !== 'string' && !isNumber(value)) return undefined;
   const text = String(value);
   return text.length <= NUMBER_LENGTH_MAX && NUMBER.test(text) ? text : undefined;
 }
 
-/** An integer of a JSON value, also as text, within `bits`; undefined if it is none. */
+/** Converts a JSON number or numeric string to an integer of `bits` bits; undefined if it is not one. */
 export function integerOf(value: unknown, bits: number, isUnsigned = false): bigint | undefined {
   const integer = Number.isSafeInteger(value) ? BigInt(value as number) : unscaled(numberText(value) ?? '', 0);
   if (integer === undefined) return undefined;
   return (isUnsigned ? BigInt.asUintN(bits, integer) : BigInt.asIntN(bits, integer)) === integer ? integer : undefined;
 }
 
-/** A JSON number within the range of `bits`, also as text, or one of the texts that stand for what JSON has no number for. */
+/**
+ * Converts a JSON number or numeric string within the range of a `bits`-bit float. Also accepts "NaN", "Infinity" and
+ * "-Infinity".
+ */
 export function doubleOf(value: unknown, bits: number): number | undefined {
   if (value === 'NaN' || value === 'Infinity' || value === '-Infinity') return Number(value);
   if (typeof value === 'number' && !Number.isFinite(value)) return value;
@@ -100,14 +103,14 @@ export function bytesOf(value: unknown): Buffer | undefined {
   return isComplete ? Buffer.from(value, 'base64') : undefined;
 }
 
-/** Throws EncodeError for what is no text, or has no UTF-8. */
+/** Throws EncodeError unless the value is a string that can be encoded as UTF-8. */
 export function utf8Of(value: unknown, place: string): Buffer {
   if (typeof value !== 'string') throw mismatch(place, 'a text', value);
   if (!value.isWellFormed()) throw new EncodeError(`${place} has half of a surrogate pair, which no UTF-8 stands for`);
   return Buffer.from(value);
 }
 
-/** How messages call the whole of what is encoded. */
+/** Name of the top-level value in error messages. */
 export const ROOT = 'the value';
 
 export function fieldPlace(place: string, name: string): string {
@@ -124,7 +127,7 @@ export function isObject(value: unknown): value is Record<string, unknown> {
   return prototype === null || prototype === Object.prototype;
 }
 
-/** What a value is, for messages. */
+/** Describes a value for error messages. */
 export function describe(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === null) return 'null';

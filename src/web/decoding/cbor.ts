@@ -55,7 +55,7 @@ function readArgument(reader: ByteReader, info: number): number | bigint {
   return size === 8 ? exactInteger(reader.bytes.readBigUInt64BE(at)) : reader.bytes.readUIntBE(at, size);
 }
 
-/** The parts of a string of unknown length. */
+/** Reads the chunks of an indefinite-length string. */
 function chunks(reader: ByteReader, major: number): Buffer[] {
   const parts: Buffer[] = [];
   for (let initial = reader.byte(); initial !== 0xff; initial = reader.byte()) {
@@ -126,7 +126,7 @@ function halfFloat(bits: number): number {
   return bits & 0x8000 ? -value : value;
 }
 
-/** Tags that change what a value is; others only describe it. */
+/** Applies the tags that change a value's meaning; purely descriptive tags are ignored. */
 function readTagged(reader: ByteReader, tag: number | bigint): unknown {
   const content = nested(reader, () => readCbor(reader));
   switch (tag) {

@@ -1,9 +1,12 @@
 /** Integers with more digits stay text: converting them takes more than linear time. */
 const BIGINT_DIGITS_MAX = 1_000;
 
-/** A number with more digits than a double holds, or beyond its range. In arithmetic and comparisons it is the nearest double. */
+/**
+ * A number with more digits than a double holds, or beyond its range. Arithmetic and comparisons use the nearest
+ * double.
+ */
 export class Decimal {
-  /** As in JSON. */
+  /** The number in JSON syntax. */
   readonly text: string;
 
   constructor(text: string) {
@@ -26,7 +29,7 @@ export class Decimal {
 
 export type ExactNumber = number | bigint | Decimal;
 
-/** The number that a JSON number stands for: a double if that has exactly this value, else a bigint or Decimal. */
+/** Parses a JSON number exactly: as a double if that loses nothing, otherwise as a bigint or Decimal. */
 export function exactNumber(text: string, double = Number(text)): ExactNumber {
   if (/^-?\d+$/.test(text)) {
     if (Number.isSafeInteger(double)) return double;
@@ -35,7 +38,7 @@ export function exactNumber(text: string, double = Number(text)): ExactNumber {
   return Number.isFinite(double) && normalized(text) === normalized(String(double)) ? double : new Decimal(text);
 }
 
-/** Two texts of the same number have the same normal form: its digits without zeros at the ends, and their exponent. */
+/** Normal form for comparing numbers: the digits without leading and trailing zeros, and the exponent. */
 export function normalized(text: string): string {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] =
     /^(-?)(\d*)\.?(\d*)(?:[eE]([+-]?\d+))?$/.exec(text) ?? [];

@@ -21,10 +21,13 @@ export class Decoder {
   readonly #codecs: SchemaCodecs;
   readonly #needsRegistry: boolean;
   readonly #byTopic: ByTopic<Decoder>;
-  /** Called for each key or value that names a schema, with the `schemaFingerprint` of what it was decoded with. */
+  /** Called for each key or value that names a schema, with the `schemaFingerprint` of the schema that decoded it. */
   onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
-  /** `needsRegistry`: for queries, which would silently miss the values that cannot be decoded while it does not answer. */
+  /**
+   * `needsRegistry`: fail while the registry is unavailable. Queries set it, since they would otherwise silently miss
+   * the values that cannot be decoded.
+   */
   constructor(
     schemas: SchemaSource,
     { needsRegistry = false, topic }: { needsRegistry?: boolean; topic?: string } = {},
@@ -38,7 +41,7 @@ export class Decoder {
     });
   }
 
-  /** For the records of a topic, whose subjects tell the context of their ids. */
+  /** Returns the decoder for a topic, whose subjects determine the context of schema ids. */
   forTopic(topic: string): Decoder {
     return this.#byTopic.get(topic);
   }
@@ -49,7 +52,7 @@ export class Decoder {
     for (const decoder of this.#byTopic.values()) decoder.expireSchemas();
   }
 
-  /** Unlike a value, a key of 4 or 8 bytes that is nothing else is taken for an integer. */
+  /** Decodes a key. Unlike a value, an otherwise unrecognized key of 4 or 8 bytes is read as an integer. */
   key(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
     const { key } = record;
     const decoded = this.decode(key, format, schemaHeader(record.headers, 'key'));
@@ -66,15 +69,15 @@ export class Decoder {
     return this.decode(record.value, format, schemaHeader(record.headers, 'value'));
   }
 
-  /** The same, but the values of Avro's unions that could be mistaken name their member: `{"shop.Deleted": {…}}`. */
+  /** Decodes a key or value, wrapping ambiguous Avro union values in their member name: `{"shop.Deleted": {…}}`. */
   withMemberNames(record: RecordLike, side: Side): Decoded | Promise<Decoded> {
     return this.decode(record[side], undefined, schemaHeader(record.headers, side), true);
   }
 
   /**
-   * Recognizes the format, unless the caller names one. Answers at once, or with a promise while a schema is read for the first time.
-   * Undecodable values are binary, with a reason; only `needsRegistry` makes it reject.
-   * `header` is the one that names the schema, if there is one.
+   * Detects the format unless the caller gives one. Returns synchronously, or a promise while a schema is first loaded.
+   * Undecodable values are returned as binary, with a reason; the promise rejects only with `needsRegistry`. `header`
+   * is the record header that names the schema, if any.
    */
   decode(
     bytes: Uint8Array | null,
@@ -121,7 +124,7 @@ export class Decoder {
     };
     if (!(codec instanceof Promise || 'isUnavailable' in codec)) return decode(codec);
     const decoding = Promise.resolve(codec).then(decode);
-    // Callers wait for the key before the value, and both can fail.
+    // Avoid an unhandled rejection: callers await the key before the value, and both can fail.
     decoding.catch(() => {});
     return decoding;
   }

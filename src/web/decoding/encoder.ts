@@ -13,14 +13,14 @@ import { FORMATS } from './types.ts';
 export const ENCODINGS = [...FORMATS, 'base64', 'hex', 'schema'] as const;
 
 export interface EncodeOptions {
-  /** Absent: text as it is, and anything else as JSON. With a schema format, or `schema`, the schema decides. */
+  /** Default: strings as text, anything else as JSON. With a schema format or `schema`, the schema's type decides. */
   readonly format?: (typeof ENCODINGS)[number] | undefined;
   readonly schemaId?: number | undefined;
-  /** Its newest schema is used if there is no `schemaId`. */
+  /** The subject whose latest schema is used if there is no `schemaId`. */
   readonly subject?: string | undefined;
   /** The name of a Protobuf message, if it is not the first of its schema. */
   readonly type?: string | undefined;
-  /** The header of the record that names the schema: nothing stands before the payload then. */
+  /** The record header that names the schema. If present, the payload gets no schema id prefix. */
   readonly schemaHeader?: Uint8Array | null | undefined;
 }
 
@@ -32,7 +32,7 @@ export function usesSchema(format: EncodeOptions['format']): boolean {
 export class Encoder {
   readonly #schemas: SchemaSource;
   readonly #codecs: SchemaCodecs;
-  /** Newest schemas of subjects whose id means the same schema in the topic. */
+  /** Latest schemas of subjects whose id was verified to resolve to the same schema in this topic. */
   readonly #checked = new WeakSet<StoredSchema>();
 
   constructor(schemas: SchemaSource, topic?: string) {
@@ -44,7 +44,7 @@ export class Encoder {
   async encode(value: unknown, options: EncodeOptions = {}): Promise<Buffer | null> {
     const { format = options.schemaId === undefined ? undefined : 'schema' } = options;
     if (value === null || value === undefined) return null;
-    // Bytes that do not fit their schema are exported with its id.
+    // `binary` is allowed, because bytes that do not match their schema are exported with its id.
     if (options.schemaId !== undefined && !usesSchema(format) && format !== 'binary')
       throw new EncodeError(`a schema does not go with the format ${format}`);
     if (options.type !== undefined && !usesSchema(format))

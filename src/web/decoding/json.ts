@@ -1,21 +1,24 @@
 import { Decimal, exactNumber } from './decimal.ts';
 
-/** Deeper values are refused, so that whoever walks through a decoded value may do it recursively. */
+/** Maximum nesting depth, so that decoded values can be traversed recursively. */
 export const DEPTH_MAX = 200;
 
 type Reviver = (key: string, value: unknown, context: { readonly source?: string }) => unknown;
 const parse = JSON.parse as (text: string, reviver?: Reviver) => unknown;
 
 /**
- * Parses JSON without changing a number: integers beyond 2^53 are bigint, other numbers that no double equals are {@link Decimal}.
- * Throws SyntaxError.
+ * Parses JSON without changing a number: integers beyond 2^53 are bigint, other numbers that no double equals are
+ * {@link Decimal}. Throws SyntaxError.
  */
 export function parseJson(text: string): unknown {
   if (isDeep(text)) throw new SyntaxError(`the JSON is nested more than ${DEPTH_MAX} levels deep`);
   return mayBeInexact(text) ? parse(text, exactly) : parse(text);
 }
 
-/** The same for values that are written again: a number that would be spelled differently, such as 10.50, is a Decimal too. */
+/**
+ * Like {@link parseJson}, for values that will be serialized again: a number whose spelling would change, such as
+ * 10.50, also becomes a Decimal.
+ */
 export function parseJsonAsWritten(text: string): unknown {
   if (isDeep(text)) throw new SyntaxError(`the JSON is nested more than ${DEPTH_MAX} levels deep`);
   if (!/\.\d*0(?!\d)|\d[eE][+-]?\d+\s*(?:[,\]}]|$)|0\.0{6}/.test(text) && !mayBeInexact(text)) return parse(text);
@@ -25,12 +28,12 @@ export function parseJsonAsWritten(text: string): unknown {
   });
 }
 
-/** Every double keeps this many digits. */
+/** Number of decimal digits that a double always preserves. */
 const DIGITS_SAFE = 15;
 
 /**
- * Whether some number may have more digits than a double keeps, or an exponent of three digits. A loop, because it costs a tenth of a regular
- * expression, which takes as long as JSON.parse.
+ * Whether some number may have more digits than a double keeps, or an exponent of three digits. A loop, because it
+ * costs a tenth of a regular expression, which takes as long as JSON.parse.
  */
 function mayBeInexact(text: string): boolean {
   let digits = 0;
@@ -65,7 +68,10 @@ export function isDeep(text: string): boolean {
   return false;
 }
 
-/** A decoded value as JSON, with all digits of its numbers. Bytes are Base64; what JSON has no number for is text, as in "NaN". */
+/**
+ * A decoded value as JSON, with all digits of its numbers. Bytes are Base64; non-finite numbers are strings, such as
+ * "NaN".
+ */
 export function toJson(value: unknown, indent = 0): string {
   return write(value, indent === 0 ? undefined : ' '.repeat(indent), '\n');
 }

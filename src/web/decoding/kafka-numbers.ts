@@ -1,4 +1,5 @@
-// The numbers of Kafka's ShortSerializer, IntegerSerializer, LongSerializer, FloatSerializer and DoubleSerializer: big-endian, unmarked.
+// Sizes in bytes of the numbers that Kafka's ShortSerializer, IntegerSerializer, LongSerializer, FloatSerializer and
+// DoubleSerializer write: big-endian, without a type marker.
 import { exactInteger, shortFloat } from './byte-reader.ts';
 import { describe, doubleOf, EncodeError, integerOf } from './byte-writer.ts';
 import type { Decoded, NumberFormat } from './types.ts';
@@ -22,8 +23,8 @@ function numberIn(format: NumberFormat, bytes: Buffer): number | bigint {
 }
 
 /**
- * For a key that is nothing else. Counts, ids and times begin with a small byte, or with 0xff if they are negative; floating-point numbers
- * and most hashes do not.
+ * Reads an otherwise unrecognized key as an integer. Counts, ids and times begin with a small byte, or with 0xff if
+ * they are negative; floating-point numbers and most hashes do not.
  */
 export function recognizeInteger(bytes: Buffer): Decoded | undefined {
   if (bytes[0]! >= 0x20 && bytes[0] !== 0xff) return undefined;

@@ -1,9 +1,12 @@
-/** Dates and times of binary formats as text in ISO 8601, to the precision that they have. */
+/** Converts dates and times of binary formats to and from ISO 8601 text, keeping their precision. */
 
 const DAY_MS = 86_400_000;
 const DATE_MS_MAX = 8.64e15;
 
-/** A time since 1970 in `unitsPerSecond`; without the Z if it is in no time zone. The plain number if it is no possible date. */
+/**
+ * Formats a time since 1970, given in `unitsPerSecond`; a local time has no Z. Returns the plain number if it is
+ * outside the range of dates.
+ */
 export function momentText(value: number | bigint, unitsPerSecond: number, zone = 'Z'): string | number | bigint {
   const units = BigInt(value);
   const perSecond = BigInt(unitsPerSecond);
@@ -34,7 +37,8 @@ const ONLY_TIME = new RegExp(`^${TIME}$`);
 const MOMENT = /^([^Tt]+)[Tt]([\d:.]+)(?:[Zz]|([+-])([01]\d|2[0-3]):([0-5]\d))?$/;
 
 /**
- * The opposite of the three above; undefined if the text is no such time, or more precise than the unit. A time without a zone is in UTC.
+ * Parses an ISO 8601 timestamp; undefined if the text is invalid or more precise than the unit. A time without a zone
+ * is in UTC.
  */
 export function parseMoment(text: string, unitsPerSecond: number): bigint | undefined {
   const [, date = '', time = '', sign, hours = '0', minutes = '0'] = MOMENT.exec(text) ?? [];
@@ -53,7 +57,7 @@ export function parseDate(text: string): number | undefined {
   const [, year, month, day] = (ONLY_DATE.exec(text) ?? []).map(Number);
   const date = new Date(0);
   date.setUTCFullYear(year!, month! - 1, day);
-  // A day that the month lacks has moved into the next one.
+  // An invalid day overflows into the next month.
   return date.getUTCMonth() === month! - 1 ? date.getTime() / DAY_MS : undefined;
 }
 

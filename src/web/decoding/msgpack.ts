@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { type ByteReader, DecodeError, exactInteger, fieldName, setField, shortFloat } from './byte-reader.ts';
 import { momentText } from './moments.ts';
 
-/** MessagePack, as its specification in github.com/msgpack/msgpack has it. */
+/** Reads MessagePack, as specified at github.com/msgpack/msgpack. */
 export function readMessagePack(reader: ByteReader): unknown {
   reader.count();
   const { bytes } = reader;

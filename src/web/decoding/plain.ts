@@ -5,18 +5,18 @@ import { parseJson } from './json.ts';
 import { readMessagePack } from './msgpack.ts';
 import type { Decoded } from './types.ts';
 
-/** Control characters that no text has; tabs, line ends and escape sequences of terminals are allowed. */
+/** Control characters that do not occur in text. Tabs, line ends and terminal escape sequences are allowed. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
 const CONTROL = /[\0-\x08\x0b\x0c\x0e-\x1a\x1c-\x1f\x7f]/;
 
-/** Recognizes what needs no schema. Undefined: it is binary, as far as anyone can tell. */
+/** Detects formats that need no schema. Returns undefined if the bytes appear to be binary. */
 export function recognize(bytes: Buffer): Decoded | undefined {
   return decodeText(bytes) ?? decodeStructure(bytes);
 }
 
 /**
- * JSON if it is an object, array or string, else text. A bare number stays text: the keys "007" and "7" are different, and a filter
- * compares both with numbers all the same.
+ * Decodes objects, arrays and strings as JSON, anything else as text. A bare number stays text, because the keys "007"
+ * and "7" differ; a filter still compares both with numbers.
  */
 function decodeText(bytes: Buffer): Decoded | undefined {
   if (!isUtf8(bytes)) return undefined;
@@ -25,22 +25,22 @@ function decodeText(bytes: Buffer): Decoded | undefined {
     try {
       return { format: 'json', schemaId: null, value: parseJson(text), source: text };
     } catch {
-      // It only begins like JSON.
+      // The text starts like JSON, but is not valid JSON.
     }
   }
   return CONTROL.test(text) ? undefined : { format: 'text', schemaId: null, value: text };
 }
 
 /**
- * CBOR and MessagePack have no mark, and almost any byte is a value in both. So only maps with names count, or arrays of them, that take all
- * bytes.
+ * Detects CBOR and MessagePack. Neither has a magic number, and almost any byte is a valid value in both. So only maps
+ * with string keys, or arrays of them, are accepted, and only if they span all bytes.
  */
 function decodeStructure(bytes: Buffer): Decoded | undefined {
   const first = bytes[0]!;
   const isArray = first > 0x80 && first < 0xa0;
   const formats = {
     msgpack: isArray || first === 0x80 || (first >= 0xdc && first <= 0xdf),
-    // 0xd9d9f7 is the mark that CBOR may have.
+    // 0xd9d9f7 is CBOR's optional self-describe tag.
     cbor: isArray || (first > 0xa0 && first < 0xc0) || (first === 0xd9 && bytes[1] === 0xd9 && bytes[2] === 0xf7),
   };
   for (const format of ['msgpack', 'cbor'] as const) {
@@ -51,7 +51,7 @@ function decodeStructure(bytes: Buffer): Decoded | undefined {
   return undefined;
 }
 
-/** The value, or why the bytes are none. */
+/** Returns the decoded value, or an Error if the bytes are not exactly one value. */
 export function decodeAll(format: 'cbor' | 'msgpack', bytes: Buffer): unknown {
   const reader = new ByteReader(bytes);
   try {

@@ -4,30 +4,30 @@ import { ANY, hasOwnForm, wellKnown } from './protobuf-well-known.ts';
 import { readScalar, skip, Wire, wireType } from './protobuf-wire.ts';
 
 export interface FieldRules {
-  /** The numbers of the other fields of its oneof. */
+  /** Field numbers of the other members of the same oneof. */
   readonly rivals: readonly number[];
   readonly isRequired: boolean;
-  /** Texts of proto2 need not be UTF-8. */
+  /** Strings in proto2 need not be valid UTF-8. */
   readonly allowsAnyBytes: boolean;
-  /** Its type is google.protobuf.NullValue. */
+  /** The field's type is google.protobuf.NullValue. */
   readonly isNull: boolean;
-  /** With all names of each number. A closed one has no other numbers. */
+  /** Enum numbers by name, including aliases. A closed enum allows no other numbers. */
   readonly enum: { readonly numbers: ReadonlyMap<string, number>; readonly isClosed: boolean } | undefined;
 }
 
 export interface ProtobufSchema {
-  /** By its full name. */
+  /** Finds a message type by its full name. */
   find(name: string): MessageType | undefined;
-  /** By the numbers of the fields. */
+  /** Returns the rules of a type's fields, by field number. */
   rulesOf(type: MessageType): ReadonlyMap<number, FieldRules>;
 }
 
-/** A field of a message type with all that reading needs. */
+/** A field of a message type, with the precomputed data needed to read it. */
 interface Slot {
   readonly field: MessageField;
   readonly rules: FieldRules | undefined;
   readonly wire: number;
-  /** Its place in `Found`, and those of the other fields of its oneof. */
+  /** Index of the field in `Found`; `rivals` has the indexes of the other members of its oneof. */
   readonly index: number;
   readonly rivals: readonly number[];
 }
@@ -39,7 +39,10 @@ interface Layout {
   readonly known: ReturnType<typeof wellKnown>;
 }
 
-/** The fields that were read. A single message stays in this form until the end, as it may come in several parts. */
+/**
+ * The fields read so far. A singular message field stays in this form until the end, since it may arrive in several
+ * parts that are merged.
+ */
 type Found = unknown[];
 
 const layouts = new WeakMap<MessageType, Layout>();
@@ -64,8 +67,8 @@ function layoutOf(schema: ProtobufSchema, type: MessageType): Layout {
 }
 
 /**
- * Reads a message up to the end of the reader. Fields have the names of the schema. Those that cannot be absent have their default value,
- * and enums are names. Types of google.protobuf are as in Protobuf's JSON. Unknown fields are left out.
+ * Reads a message up to the end of the reader. Fields have the names of the schema. Fields without presence get their
+ * default value, and enums are names. Types of google.protobuf are as in Protobuf's JSON. Unknown fields are left out.
  */
 export function readMessage(
   schema: ProtobufSchema,
@@ -76,12 +79,15 @@ export function readMessage(
   return new Reading(schema, reader, refuses).message(type);
 }
 
-/** Throws what a consumer's parser would refuse. That fills in no defaults, and does not look into an `Any`. */
+/**
+ * Throws for a message that a consumer's parser would reject. Like that parser, it fills in no defaults and does not
+ * look into an `Any`.
+ */
 export function checkMessage(schema: ProtobufSchema, type: MessageType, reader: ByteReader): void {
   new Reading(schema, reader, 'missing fields').message(type);
 }
 
-/** Fields that the schema does not have, or required ones that the message lacks. */
+/** The error to check for: fields that the schema lacks, or required fields that the message lacks. */
 type Refused = 'unknown fields' | 'missing fields';
 
 class Reading {
@@ -99,7 +105,7 @@ class Reading {
     return this.#finish(type, this.#fields(type, []));
   }
 
-  /** Up to the end of the reader, or to the end tag of `group`. */
+  /** Reads fields up to the end of the reader, or to the end tag of `group`. */
   #fields(type: MessageType, found: Found, group?: number): Found {
     const reader = this.#reader;
     const { byId } = layoutOf(this.#schema, type);
@@ -123,7 +129,7 @@ class Reading {
     return this.#refuses === 'missing fields' ? 0 : type.fields.length;
   }
 
-  /** Its cost depends on the fields that were read, not on those of the type. */
+  /** Checks required fields. The cost depends on the fields that were read, not on all fields of the type. */
   #checkRequired(type: MessageType, found: Found): void {
     const { slots, required } = layoutOf(this.#schema, type);
     const missing = required.find(({ index }) => found[index] === undefined);
@@ -153,7 +159,7 @@ class Reading {
     return value === undefined ? fields : value;
   }
 
-  /** A message of any type, which it names by an address that ends with its name. */
+  /** Unpacks an `Any`, whose type URL ends with the name of the message type. */
   #any(fields: Record<string, unknown>): unknown {
     const reader = this.#reader;
     const url = String(fields['type_url']);
@@ -170,7 +176,7 @@ class Reading {
     return hasOwnForm(type.name) ? { '@type': url, value } : { '@type': url, ...(value as object) };
   }
 
-  /** False if the field is not written as its type demands. */
+  /** Reads a field. Returns false if its wire type does not match its declared type. */
   #field({ field, rules, wire: expected, index, rivals }: Slot, wire: number, found: Found): boolean {
     const reader = this.#reader;
     if (field.keyType !== undefined) {
@@ -216,7 +222,7 @@ class Reading {
     setField(entries, String(key), isMessage ? this.#finish(field.message(), value as Found) : value);
   }
 
-  /** Adds to what was read of this message before. */
+  /** Reads a nested message and merges it into the parts read before. */
   #part(field: MessageField, before: unknown = []): Found {
     if (field.isDelimited) return this.#fields(field.message(), before as Found, field.id);
     const end = this.#narrow();
@@ -231,7 +237,7 @@ class Reading {
     return rules?.isNull === true ? null : (field.symbols.get(value as number) ?? value);
   }
 
-  /** Reads a length, and lets the reader end there. Returns where it ended before. */
+  /** Reads a length prefix and limits the reader to that length. Returns the previous end. */
   #narrow(): number {
     const reader = this.#reader;
     const { end } = reader;

@@ -21,13 +21,13 @@ interface Scope {
 }
 type File = Scope & { readonly package?: string; readonly syntax?: string };
 
-/** The fields of the one `oneof` of some types that need no reference. */
+/** Field numbers of the single `oneof` in some well-known types, which need no schema reference. */
 const WELL_KNOWN_ONEOFS: Readonly<Record<string, readonly number[]>> = {
   'google.protobuf.Value': [1, 2, 3, 4, 5, 6],
   'google.type.DateTime': [8, 9],
   'google.type.PhoneNumber': [1, 2],
 };
-/** An Any may hold their messages although the schema does not import them. */
+/** Files whose messages an Any may hold even if the schema does not import them. */
 const WELL_KNOWN_FILES = {
   'google/protobuf': 'any api duration empty field_mask source_context struct timestamp type wrappers',
   'google/type':
@@ -50,7 +50,7 @@ export async function protobufSchema(stored: StoredSchema, types: ProtobufTypes)
   const rules = new Rules();
   const texts = [...stored.references.map(({ schema }) => schema), stored.schema];
   for (const [index, text] of texts.entries()) {
-    // A file whose imports are missing has no descriptor; its fields can be read all the same.
+    // A file whose imports are missing has no descriptor; its fields can still be read.
     const bytes = await parseSchema('PROTOBUF', text, stored.references.slice(0, index))
       .then((parsed) => Buffer.from(parsed.inFormat?.('serialized') ?? '', 'base64'))
       .catch(() => Buffer.alloc(0));
@@ -79,7 +79,7 @@ class Rules {
     const oneofs = Map.groupBy(fields, ({ oneof }) => oneof);
     return new Map(
       fields.map(({ number, label, type: declared = '', oneof }): [number, FieldRules] => {
-        // To a descriptor, a map is a list of messages with a key and a value.
+        // A descriptor represents a map as a list of entry messages with a key and a value.
         const entry = byId.get(number)?.keyType === undefined ? undefined : this.#messages.get(declared);
         const type = entry?.fields[1]?.type ?? declared;
         const members = oneof === undefined ? [] : oneofs.get(oneof)!;

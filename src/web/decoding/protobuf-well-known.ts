@@ -4,20 +4,20 @@ import { momentText, parseMoment } from './moments.ts';
 
 type Fields = Record<string, unknown>;
 
-/** A message type with a form of its own in JSON. */
+/** A well-known message type with a special JSON representation. */
 interface WellKnown {
-  /** Undefined: as any other message. */
+  /** Returns undefined if the value must be shown like an ordinary message. */
   fromMessage(fields: Fields): unknown;
-  /** Undefined if the value is not in that form. */
+  /** Returns undefined if the value does not have the expected JSON format. */
   toMessage(value: unknown): Fields | undefined;
-  /** That form, for messages. */
+  /** The expected JSON format, for error messages. */
   readonly expected?: string;
 }
 
 export const ANY = 'google.protobuf.Any';
 
 const NANOS = 1_000_000_000;
-/** The years 1 to 9999. */
+/** Valid range of a Timestamp: the years 1 to 9999. */
 const [SECONDS_MIN, SECONDS_MAX] = [-62_135_596_800, 253_402_300_799];
 /** 10,000 years. */
 const DURATION_SECONDS_MAX = 315_576_000_000;
@@ -65,7 +65,7 @@ const WELL_KNOWN: Readonly<Record<string, WellKnown>> = {
     fromMessage: ({ paths }) => (paths as string[]).join(','),
     toMessage: (value) => {
       if (typeof value !== 'string') return undefined;
-      // Protobuf's JSON has them in camel case.
+      // Protobuf's JSON mapping writes the paths in camel case.
       const paths = value.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
       return { paths: paths === '' ? [] : paths.split(',') };
     },
@@ -125,7 +125,10 @@ export function wellKnown(name: string): WellKnown | undefined {
   return BY_NAME.get(name);
 }
 
-/** In an Any, such a message is in the field `value`, and the fields of others stand beside `@type`. */
+/**
+ * Whether a type has a special JSON representation. An Any holds such a message in the field `value`, and the fields of
+ * other messages next to `@type`.
+ */
 export function hasOwnForm(name: string): boolean {
   return name === ANY || BY_NAME.has(name);
 }

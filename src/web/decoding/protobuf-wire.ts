@@ -3,7 +3,7 @@ import { type ByteReader, DecodeError, exactInteger, shortFloat } from './byte-r
 
 const FIELD_NUMBER_MAX = 2 ** 29 - 1;
 
-/** How a field is written, in the lower three bits of its tag. */
+/** Wire types, stored in the lower three bits of a field's tag. */
 export const Wire = { Varint: 0, Fixed64: 1, Length: 2, Start: 3, End: 4, Fixed32: 5 } as const;
 
 const WIRE_TYPES: Readonly<Record<string, number>> = {

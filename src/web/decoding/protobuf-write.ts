@@ -15,7 +15,7 @@ import type { FieldRules, ProtobufSchema } from './protobuf-read.ts';
 import { ANY, hasOwnForm, wellKnown } from './protobuf-well-known.ts';
 import { Wire, wireType } from './protobuf-wire.ts';
 
-/** A field with what applies to it. */
+/** A field with its schema and rules. */
 interface Target {
   readonly schema: ProtobufSchema;
   readonly field: MessageField;
@@ -25,8 +25,9 @@ interface Target {
 const namesOfTypes = new WeakMap<MessageType, ReadonlyMap<string, MessageField>>();
 
 /**
- * Encodes a value from JSON as a message. Fields may have the names of the schema or those of Protobuf's JSON. As the official runtimes
- * do, it writes them in the order of their numbers and leaves out defaults, so that equal keys have equal bytes. Throws EncodeError.
+ * Encodes a value from JSON as a message. Fields may have the names of the schema or those of Protobuf's JSON. As the
+ * official runtimes do, writes them in the order of their numbers and leaves out defaults, so that equal keys have
+ * equal bytes. Throws EncodeError.
  */
 export function writeMessage(schema: ProtobufSchema, type: MessageType, value: unknown, place = ROOT): Buffer {
   const known = wellKnown(type.name);
@@ -60,7 +61,7 @@ export function writeMessage(schema: ProtobufSchema, type: MessageType, value: u
 function fieldsByName(type: MessageType): ReadonlyMap<string, MessageField> {
   const known = namesOfTypes.get(type);
   if (known !== undefined) return known;
-  // The name of an extension begins with a dot; Protobuf's JSON has it in brackets.
+  // The name of an extension begins with a dot; Protobuf's JSON mapping puts it in brackets.
   const jsonName = ({ name, jsonName }: MessageField): string => (name[0] === '.' ? `[${name.slice(1)}]` : jsonName);
   const names = new Map([
     ...type.fields.map((field) => [jsonName(field), field] as const),
@@ -75,7 +76,7 @@ function takesNull(field: MessageField, rules: FieldRules | undefined): boolean 
   return rules?.isNull === true || (field.type === 'message' && field.message().name === 'google.protobuf.Value');
 }
 
-/** Without `@type` it has the fields of Any itself: that is how a message of an unknown type is shown. */
+/** Packs an Any. A value without `@type` has the fields of Any itself, as shown for a message of an unknown type. */
 function packAny(schema: ProtobufSchema, value: unknown, place: string): unknown {
   if (!isObject(value)) return undefined;
   const { '@type': url, ...content } = value;
@@ -132,7 +133,7 @@ function writeTagged(writer: ByteWriter, id: number, wire: number, bytes: Buffer
   if (wire === Wire.Start) writer.varint(8 * id + Wire.End);
 }
 
-/** Without tag and length. */
+/** Encodes a field's value, without tag and length. */
 function valueBytes({ schema, field, rules }: Target, value: unknown, place: string): Buffer {
   if (field.type === 'message') return writeMessage(schema, field.message(), value, place);
   if (field.type !== 'enum') return scalarBytes(field.type, value, place);

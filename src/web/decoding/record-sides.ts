@@ -1,4 +1,4 @@
-// The key and the value of a record in JSON, as exports have them and imports take them. Reading what was written gives the same bytes.
+// JSON format of a record's key and value in exports and imports. A round trip yields the same bytes.
 import type { SchemaSource } from '../api/index.ts';
 import { ByTopic } from './by-topic.ts';
 import { EncodeError } from './byte-writer.ts';
@@ -13,7 +13,7 @@ export const SIDE_FIELDS = ['', 'Base64', 'Format', 'SchemaId', 'Type', 'Origina
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** On one line, as lines of JSON need it. JSON keeps its original text. */
+/** Returns the value as single-line JSON, as NDJSON requires. A JSON value keeps its original text. */
 export function jsonOf({ value, source }: Decoded): string {
   if (source === undefined) return toJson(value);
   return /[\r\n]/.test(source) ? toJson(parseJsonAsWritten(source)) : source.trim();
@@ -30,14 +30,14 @@ export class RecordSides {
     this.#byTopic = new ByTopic((topic) => new RecordSides(schemas, { ...options, topic }));
   }
 
-  /** For the records of a topic, whose subjects tell the context of their ids. */
+  /** Returns the instance for a topic, whose subjects determine the context of schema ids. */
   forTopic(topic: string): RecordSides {
     return this.#byTopic.get(topic);
   }
 
   /**
-   * The fields of one side, as JSON text without braces. Where the decoded value would be encoded as other bytes, because of spaces, unknown
-   * fields or the like, `…Original` has the bytes in Base64.
+   * Returns the fields of the key or value as JSON text without braces. If encoding the decoded value would yield other
+   * bytes (because of whitespace or unknown fields, for example), `…Original` has the bytes in Base64.
    */
   async write(record: RecordLike, side: Side, decoded: Decoded): Promise<string> {
     const bytes = record[side];
@@ -45,7 +45,7 @@ export class RecordSides {
     const { format, schemaId, type } = decoded;
     const text = (await this.withMembers(record, side, decoded)) ?? jsonOf(decoded);
     if (isTooDeep(text)) return this.write(record, side, { format: 'binary', schemaId: null, value: bytes });
-    // Without a format, text is taken as text, and other JSON as JSON.
+    // The format can be omitted if an import infers it: strings as text, other JSON as JSON.
     const isObvious = format === 'text' || format === 'empty' || (format === 'json' && text[0] !== '"');
     const isExact =
       format === 'binary' || (await this.#encodeAgain(record, side, decoded, text))?.equals(bytes) === true;
@@ -59,7 +59,7 @@ export class RecordSides {
     return fields.join(',');
   }
 
-  /** The value as JSON text with the names of the members of its unions; undefined if the right ones are chosen without them. */
+  /** Returns the value as JSON text with union member names; undefined if encoding picks the right members anyway. */
   async withMembers(record: RecordLike, side: Side, decoded: Decoded): Promise<string | undefined> {
     if (decoded.format !== 'avro') return undefined;
     const [plain, named] = [jsonOf(decoded), jsonOf(await this.decoder.withMemberNames(record, side))];
@@ -70,7 +70,10 @@ export class RecordSides {
     return ofNamed && ofPlain?.equals(ofNamed) === true ? undefined : named;
   }
 
-  /** The bytes of one side of a record that `parseJsonAsWritten` has read. `defaults` hold where it has no format. Throws EncodeError. */
+  /**
+   * Encodes the key or value of a record parsed by `parseJsonAsWritten`. `defaults` apply if the record names no
+   * format. Throws EncodeError.
+   */
   async read(json: Json, side: Side, headers: Headers, defaults: EncodeOptions): Promise<Buffer | null> {
     const value = json[side];
     const exact = await this.encoder.encode(json[`${side}Base64`], { format: 'base64' });
@@ -88,7 +91,9 @@ export class RecordSides {
     return this.encoder.encode(value, options);
   }
 
-  /** Whether the bytes are still what the other fields say: an export may be edited, or come from another registry. */
+  /**
+   * Whether the original bytes still match the other fields: an export may be edited, or come from another registry.
+   */
   async #isUnchanged(record: RecordLike, side: Side, value: unknown, options: EncodeOptions): Promise<boolean> {
     const { format, schemaId, type } = options;
     const decoded = await this.decoder[side](record, format as Format | undefined);
@@ -113,7 +118,7 @@ export class RecordSides {
   }
 }
 
-/** In a record in a file of records, a value is up to three levels deeper. */
+/** A file of records nests a value up to three levels deeper. */
 function isTooDeep(text: string): boolean {
   return isDeep(`[[[${text}]]]`);
 }

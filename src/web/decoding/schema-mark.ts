@@ -1,25 +1,25 @@
-// How a key or value names its schema: in five bytes before the payload, or in a header of the record.
+// A key or value names its schema either in a five-byte prefix or in a record header.
 import { SCHEMA_HEADERS } from '../../api/index.ts';
 import { uuidText } from './moments.ts';
 import type { Side } from './types.ts';
 
 const MAGIC_ID = 0;
 const MAGIC_GUID = 1;
-/** Registries count from 1 or 100,000 on: larger numbers are the bytes of something else. */
+/** Registries allocate ids from 1 or 100,000, so a larger number is assumed not to be a schema id. */
 const ID_MAX = 10_000_000;
 
 export type Headers = readonly { readonly key: string; readonly value: Uint8Array | null }[];
 
-/** Where a payload begins, and what names its schema. */
+/** A payload and the id or GUID of its schema. */
 export interface SchemaMark {
   readonly schema: number | string;
   readonly payload: Buffer;
-  /** Of a Protobuf message in a header, as bytes: only its schema tells whether there are any. */
+  /** Raw Protobuf message indexes from a header. Only the schema tells whether these bytes are indexes. */
   readonly indexes?: Buffer;
 }
 
 export function schemaHeader(headers: Headers, side: Side): Uint8Array | null | undefined {
-  // Most records have none; a loop costs less than a closure. Of several, serializers read the last one.
+  // A loop is cheaper than a closure, and most records have no headers. Serializers use the last match.
   for (let at = headers.length - 1; at >= 0; at--)
     if (headers[at]!.key === SCHEMA_HEADERS[side]) return headers[at]!.value;
   return undefined;
@@ -38,7 +38,10 @@ export function markInHeader(header: Buffer, payload: Buffer): SchemaMark | unde
   return { schema: uuidText(header.subarray(1, 17)), payload, indexes: header.subarray(17) };
 }
 
-/** As Confluent's deserializers read it: from the header if there is one, and otherwise any id or GUID before the payload. */
+/**
+ * Reads the schema id as Confluent's deserializers do: from the header if there is one, otherwise any id or GUID in the
+ * prefix.
+ */
 export function strictMark(bytes: Buffer, header: Buffer | undefined): SchemaMark | undefined {
   if (header !== undefined) return markInHeader(header, bytes);
   const mark = markInHeader(bytes, bytes);

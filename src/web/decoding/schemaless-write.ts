@@ -1,4 +1,4 @@
-// CBOR and MessagePack are written by libraries, which need to be told what to do with exact numbers.
+// Libraries encode CBOR and MessagePack; this file converts exact numbers for them.
 import { decimalParts } from './big-numbers.ts';
 import { EncodeError, fieldPlace, integerOf, isNumber, mismatch, numberText, ROOT, utf8Of } from './byte-writer.ts';
 import { Decimal, type ExactNumber, exactNumber } from './decimal.ts';
@@ -21,7 +21,7 @@ export async function writeCbor(value: unknown): Promise<Buffer> {
     if (parts === undefined) throw mismatch(place, 'a number with fewer digits', number);
     return new Tagged(TAG_DECIMAL, [0 - parts.scale, integer(parts.digits)]);
   });
-  // Fields stay in their order.
+  // Keep the order of the fields.
   return Buffer.from(encode(converted, { mapSorter: () => 0 }));
 }
 

@@ -1,6 +1,6 @@
 import { createContext, Script } from 'node:vm';
 
-/** On texts up to this length, a pattern with few repetitions and no repeated group cannot take long. */
+/** On strings up to this length, a pattern with few quantifiers and no repeated group is always fast. */
 const SHORT_LENGTH = 100;
 const REPETITIONS_MAX = 3;
 
@@ -8,7 +8,7 @@ const interruptible = { script: new Script('work()'), context: createContext() }
 
 export class TimeLimitError extends Error {}
 
-/** Ends work that a schema can make endless, without an event loop to do it. */
+/** Time limit for synchronous work that a schema can make endless, and that a timer cannot interrupt. */
 export class TimeLimit {
   readonly #ms: number;
   #endMs = 0;

@@ -1,6 +1,6 @@
 const NUMBER_FORMATS = ['int16', 'int32', 'int64', 'float32', 'float64'] as const;
 
-/** Those of Kafka's serializers for numbers. */
+/** The formats of Kafka's numeric serializers. */
 export type NumberFormat = (typeof NUMBER_FORMATS)[number];
 
 export const FORMATS = [
@@ -26,14 +26,14 @@ export interface Decoded {
   readonly format: Format;
   readonly schemaId: number | null;
   /**
-   * The value in JavaScript: integers beyond 2^53 are bigint, other numbers that no double equals are Decimal, bytes are Uint8Array,
-   * dates and times are text in ISO 8601.
+   * The value in JavaScript: integers beyond 2^53 are bigint, other numbers that no double equals are Decimal, bytes
+   * are Uint8Array, dates and times are text in ISO 8601.
    */
   readonly value: unknown;
   /** Name of the Avro record or Protobuf message. */
   readonly type?: string;
   /** The JSON text as it was written, for formats that contain it. */
   readonly source?: string;
-  /** Why the bytes could not be decoded as what they seem to be, or what was asked for; the format is binary then. */
+  /** Why decoding in the detected or requested format failed; the format is then `binary`. */
   readonly reason?: string;
 }
