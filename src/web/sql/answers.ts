@@ -4,11 +4,14 @@ import type { SqlError } from './sql-error.ts';
 
 type Events = AsyncIterable<EngineEvent>;
 
-/** Proxies refuse answers with long headers. */
+/** Proxies reject responses with long headers. */
 const HEADER_LENGTH_MAX = 2_000;
 const HEADER_WARNINGS_MAX = 10;
 
-/** The answer of the original: names of the columns, and an object for each row. Complete before it is sent, so that its status is right. */
+/**
+ * Builds the JSON response in the format of the original Chronik Stream: column names, and an object for each row.
+ * Buffered completely, so that a failure can still set the status.
+ */
 export async function jsonAnswer(events: Events): Promise<string> {
   const startMs = performance.now();
   const pieces: Uint8Array[] = [];
@@ -29,7 +32,7 @@ export async function jsonAnswer(events: Events): Promise<string> {
   throw new Error('the SQL engine has sent no end');
 }
 
-/** The rows as they come. `warn` is called before the first, with the value for a header: a JSON array in ASCII. */
+/** Streams the rows. `warn` is called before the first row, with a header value: a JSON array in ASCII. */
 export async function* plainAnswer(events: Events, warn: (header: string) => void): AsyncGenerator<Uint8Array, void> {
   for await (const event of events) {
     if (event.kind === 'rows' && event.bytes.length > 0) yield event.bytes;
@@ -47,8 +50,8 @@ function headerOf(warnings: readonly string[]): string {
 }
 
 /**
- * Lines for people who watch: {"progress"}, {"warnings"}, {"columns"}, {"rows"} as lists of texts, and {"end"} or {"error"}. Failures are lines too, as
- * the status has been sent before.
+ * Streams events for interactive clients, one on each line: {"progress"}, {"warnings"}, {"columns"}, {"rows"} as lists
+ * of strings, and {"end"} or {"error"}. Failures are events too, since the status has already been sent.
  */
 export async function* eventAnswer(events: Events, explain: (error: unknown) => object): AsyncGenerator<string, void> {
   const startMs = performance.now();
@@ -81,7 +84,7 @@ function elapsed(startMs: number): number {
   return Math.round(performance.now() - startMs);
 }
 
-/** The body for a failed query: `error` and `error_type` as in the original. */
+/** Response body for a failed query, with `error` and `error_type` as in the original Chronik Stream. */
 export function errorBody({ failure }: SqlError): object {
   const { status, type, message, position, hint } = failure;
   return {

@@ -1,4 +1,5 @@
-// The thread with the SQL engine. It waits while the log is read, so the process's first thread stays free for that and for its parent.
+// The SQL engine's thread. It blocks while the log is read, which leaves the process's main thread free for reading and
+// for messages of its parent.
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue } from '@duckdb/node-api';
 import { DuckRows } from './duck/duck-rows.ts';
@@ -27,9 +28,10 @@ connection.registerTableFunction(
   topicScan(tables, new Int32Array(start.signal), start.threads, (message, transfer) => tell(message, transfer)),
 );
 await connection.run(functionsSql);
-// Rows that wait to be sent. The engine does not count their texts, which can be far larger.
+// Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.
 await connection.run("set streaming_buffer_size='64KB'");
-// From here on no query reaches a file or the network, except that our own statement can write to one folder, and none can change that.
+// From here on, queries cannot access files or the network, or change these settings. The only exception is one folder,
+// to which our own statement writes.
 await connection.run(`set allowed_directories=['${start.outputFolder.replaceAll("'", "''")}/']`);
 for (const setting of ["TimeZone='UTC'", 'enable_external_access=false', 'lock_configuration=true'])
   await connection.run(`set ${setting}`);

@@ -10,15 +10,15 @@ import { killFirst, processBytesMax, watchMemory } from './memory-watch.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** Of the process's JavaScript heap. The engine's own memory is limited separately. */
+/** Limit of the process's JavaScript heap. The engine's own memory is limited separately. */
 const HEAP_MB_MAX = 512;
-/** A cancelled query that does not end by itself takes its process with it. */
+/** The process is killed if a cancelled query has not ended after this time. */
 const CANCEL_MS_MAX = 1_000;
 
-/** Everything that a query sends, except how it ends. */
+/** The events of a query, except its failure. */
 export type EngineEvent = Exclude<FromEngine, { readonly kind: 'failed' } | ChannelMessage>;
 
-/** A process that runs one query at a time. It has one user's login and caches, and is never given to another. */
+/** A process that runs one query at a time. It holds one user's credentials and caches, and serves no other user. */
 export class EngineProcess {
   readonly services: WebServices;
   readonly #child: ChildProcess;
@@ -65,12 +65,12 @@ export class EngineProcess {
     return this.#hasEnded;
   }
 
-  /** Whether it has a query, or one that is being cancelled. */
+  /** True while a query is running or being cancelled. */
   isBusy = false;
 
   /**
-   * Runs a query. Its rows come no faster than they are taken. When the caller stops, or `signal` is aborted, the query
-   * ends, also while the caller takes nothing. Calls `onFree` after that. Throws SqlError, or the reason of the signal.
+   * Runs a query, with backpressure on its rows. The query ends when the caller stops iterating or `signal` aborts,
+   * even while the caller is not reading. Calls `onFree` afterwards. Throws SqlError, or the reason of the signal.
    */
   async *run(query: EngineQuery, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
     this.isBusy = true;
@@ -165,7 +165,7 @@ export class EngineProcess {
   }
 }
 
-/** In a container with a read-only root, only the data folder can be written. */
+/** Creates a temporary folder. Falls back to the data folder, for containers with a read-only root file system. */
 async function ownFolder(dataDir: string | null): Promise<string> {
   try {
     return await mkdtemp(join(tmpdir(), 'chronik-sql-'));

@@ -1,4 +1,5 @@
-// The process of the SQL engine. It runs one query at a time, with little priority, and can crash or be killed without harm to others.
+// The SQL engine's process. It runs one query at a time at low priority, and can crash or be killed without affecting
+// others.
 import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { getPriority, setPriority } from 'node:os';
@@ -29,21 +30,21 @@ process.on('message', (message: ToEngine) => {
   if (channel.receive(message)) return;
   if (message.kind === 'start') {
     parts = open(message.start);
-    // The next query says what is wrong.
+    // The next query reports the error.
     parts.catch(() => {});
   } else if (message.kind === 'query') void run(message.query);
   else if (message.kind === 'cancel') running?.abort();
   else outbox?.taken();
 });
 process.on('disconnect', () => {
-  // The parent removes the folder itself, unless it has ended suddenly.
+  // Normally the parent removes the folder, but it may have crashed.
   if (folder !== '') rmSync(folder, { recursive: true, force: true });
   process.exit(0);
 });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
 
 function send(message: FromEngine): void {
-  // False or an error: the parent is gone, and `disconnect` follows.
+  // Ignore failures: they mean that the parent is gone, and `disconnect` follows.
   process.send?.(message, undefined, undefined, () => {});
 }
 
@@ -56,20 +57,20 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   const schemas = remoteSchemas(channel);
   const decoder = new Decoder(schemas, { needsRegistry: true });
   await duck.ready;
-  // Not before: on a busy machine, loading the engine would take longer than the first query may.
+  // Lower the priority only now: on a busy machine, loading the engine would exceed the first query's timeout.
   lowerPriority(limits.niceness);
   const findSource = (topic: string): Promise<ScanSource> => channel.call('source', topic);
   return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder, schemas) };
 }
 
-/** Linux has a priority for each thread; those that are started later take it over. */
+/** On Linux each thread has its own priority, which new threads inherit. */
 function lowerPriority(niceness: number): void {
   const threads = existsSync(THREADS) ? readdirSync(THREADS).map(Number) : [process.pid];
   for (const thread of threads) {
     try {
       setPriority(thread, Math.max(niceness, getPriority(thread)));
     } catch {
-      // It has ended, or this is not allowed.
+      // The thread has ended, or the change is not permitted.
     }
   }
 }

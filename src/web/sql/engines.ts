@@ -6,12 +6,12 @@ import { isBloated } from './memory-watch.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** A process without work ends after this long. */
+/** An idle process exits after this time. */
 const IDLE_MS = 60_000;
-/** Queries that wait for others to end. */
+/** Maximum number of queued queries. */
 const WAITING_MAX = 50;
 
-/** The engine processes: one for each query at a time, up to a limit for all users together. The others wait. */
+/** Pool of engine processes: one for each running query, up to a limit shared by all users. Further queries wait. */
 export class Engines {
   readonly #processes = new Map<EngineProcess, NodeJS.Timeout | undefined>();
   readonly #waiting: (() => void)[] = [];
@@ -21,7 +21,7 @@ export class Engines {
     return [...this.#processes.keys()].flatMap(({ pid }) => pid ?? []);
   }
 
-  /** See EngineProcess.run. `timeoutMs` includes the time of waiting. */
+  /** See EngineProcess.run. `timeoutMs` includes the time in the queue. */
   async *run(
     services: WebServices,
     query: EngineQuery,
@@ -55,7 +55,7 @@ export class Engines {
         clearTimeout(this.#processes.get(free));
         return free;
       }
-      // Before a further process, so that memory follows the number of queries and not that of users.
+      // Replace an idle process rather than add one, so that memory grows with queries and not with users.
       if (idle.length > 0) return this.#start(services, idle[0]);
       if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start(services);
       if (this.#waiting.length >= WAITING_MAX) throw busy();

@@ -3,15 +3,18 @@ import { readFileSync, writeFileSync } from 'node:fs';
 const CHECK_MS = 20;
 /** Freed memory goes back to the system late, so a query within DuckDB's limit can occupy more. */
 const FRAGMENTATION = 1.5;
-/** For the runtime, and for the records that are on their way to the engine. */
+/** Allowance for the runtime and for records in transit to the engine. */
 const OVERHEAD_BYTES = 256 * 1024 * 1024;
 
-/** What an engine process may use in all. DuckDB's own limit leaves out large strings, lists and aggregate states. */
+/** Total memory limit of an engine process. DuckDB's own limit excludes large strings, lists and aggregate states. */
 export function processBytesMax(engineBytes: number): number {
   return FRAGMENTATION * engineBytes + OVERHEAD_BYTES;
 }
 
-/** Calls `onExcess` while a process uses more memory than this. Works on Linux only. Returns the function that ends the watch. */
+/**
+ * Calls `onExcess` while a process uses more memory than this. Works on Linux only. Returns the function that ends the
+ * watch.
+ */
 export function watchMemory(pid: number | undefined, bytesMax: number, onExcess: () => void): () => void {
   const timer = setInterval(() => {
     if (privateBytes(pid) > bytesMax) onExcess();
@@ -24,7 +27,7 @@ export function isBloated(pid: number | undefined): boolean {
   return privateBytes(pid) > OVERHEAD_BYTES;
 }
 
-/** If the machine or container runs out of memory all the same, Linux then kills this process and not the broker. */
+/** Makes Linux kill this process rather than the broker if the machine or container still runs out of memory. */
 export function killFirst(pid: number | undefined): void {
   try {
     writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');

@@ -4,12 +4,12 @@ import type { SchemaMethods } from '../api/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 
 /**
- * How rows come back: as objects in a JSON array without its brackets, as objects in lines, as CSV, as a Parquet file, or as JSON arrays of
- * texts to show, one a line.
+ * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, or one
+ * JSON array of display strings per line.
  */
 export type RowFormat = 'json' | 'ndjson' | 'csv' | 'parquet' | 'cells';
 
-/** `digits` are those of a number that no double equals. */
+/** `digits` holds the text of a number that a double cannot represent exactly. */
 export type Parameter = null | boolean | number | bigint | string | { readonly digits: string };
 
 /** Values of `?` and `$1`, or of `$name`. */
@@ -19,9 +19,9 @@ export interface EngineQuery {
   readonly sql: string;
   readonly parameters: Parameters;
   readonly format: RowFormat;
-  /** Null: as many as the query's own LIMIT says, else the default. */
+  /** Null: the query's own LIMIT, or else the default. */
   readonly rowsMax: number | null;
-  /** Of the rows in their format. The query fails beyond it. */
+  /** Maximum size of the formatted rows; a larger result fails the query. */
   readonly bytesMax: number;
 }
 
@@ -33,18 +33,18 @@ export interface EngineLimits {
   readonly spillBytes: number;
 }
 
-/** What an engine process is started with. */
+/** Start parameters of an engine process. */
 export interface EngineStart {
-  /** A broker on this machine, with the login of the user whose queries the engine runs. */
+  /** A broker on this machine, with the credentials of the user whose queries the engine runs. */
   readonly address: ClusterAddress;
   readonly limits: EngineLimits;
-  /** A folder of its own. */
+  /** The process's private temporary folder. */
   readonly folder: string;
 }
 
 export interface SqlColumn {
   readonly name: string;
-  /** As SQL names it, such as BIGINT or VARCHAR[]. */
+  /** The SQL type name, such as BIGINT or VARCHAR[]. */
   readonly type: string;
 }
 
@@ -55,13 +55,13 @@ export interface SqlProgress {
   readonly totalRecords: number;
 }
 
-/** Why a query failed, for people. */
+/** A query failure, described for the user. */
 export interface SqlFailure {
   readonly status: number;
   /** ServiceUnavailable, QueryError, TableNotFound, Timeout and the like. */
   readonly type: string;
   readonly message: string;
-  /** Character of the query where the mistake is, from 0. */
+  /** Zero-based character position of the error in the query. */
   readonly position?: number | undefined;
   readonly hint?: string | undefined;
 }
@@ -72,9 +72,9 @@ export interface SqlEnd {
   readonly isTruncated: boolean;
 }
 
-/** What only the web process knows. The answers are plain data. */
+/** Requests from the engine process to the web process. Responses are plain data. */
 export interface EngineQuestions extends SchemaMethods {
-  /** Where the records of a topic are now. */
+  /** Looks up the current location of a topic's records. */
   readonly source: (topic: string) => Promise<ScanSource>;
 }
 
@@ -82,7 +82,7 @@ export interface EngineQuestions extends SchemaMethods {
 export type ToEngine =
   | { readonly kind: 'start'; readonly start: EngineStart }
   | { readonly kind: 'query'; readonly query: EngineQuery }
-  /** The reader has taken a piece of the rows. */
+  /** The client has consumed a piece of the rows. */
   | { readonly kind: 'taken' }
   | { readonly kind: 'cancel' }
   | ChannelMessage;
@@ -90,7 +90,7 @@ export type ToEngine =
 /** From the engine process to the web process. */
 export type FromEngine =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
-  /** Before the columns and rows. */
+  /** Sent before the columns and rows. */
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array; readonly rowCount: number }
   | { readonly kind: 'progress'; readonly progress: SqlProgress }

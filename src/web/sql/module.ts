@@ -19,7 +19,7 @@ interface TablesQuery {
 }
 
 const MIB = 1024 * 1024;
-/** Of answers that are kept until they are complete: here, or in a browser. */
+/** Maximum size of a response that is buffered completely, here or in a browser. */
 const KEPT_BYTES_MAX = 64 * MIB;
 
 const TYPES: Readonly<Record<AnswerFormat, string>> = {
@@ -51,7 +51,7 @@ export const sqlModule: MakeWebModule = (host) => {
       app.post('/_sql', { schema: queryByPost, config: { access: 'read' } }, (request, reply) =>
         queries.answer(request.body as QueryInput, request, reply),
       );
-      // Other web pages could make browsers run expensive queries by a link to a picture.
+      // Not 'read': other web pages could make browsers run expensive queries through an image URL.
       app.get('/_sql', { schema: queryByGet, config: { access: 'program' } }, (request, reply) =>
         queries.answer(request.query as QueryInput, request, reply),
       );
@@ -73,7 +73,7 @@ class QueryRoutes {
   async answer(input: QueryInput, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     const format = input.format ?? acceptedFormat(request.headers.accept);
     const events = this.#run(input, ROW_FORMATS[format], reply);
-    // Only set for rows: a failure is JSON in any case.
+    // Set this content type only for rows; a failure is always JSON.
     const type = TYPES[format];
     if (format === 'json') {
       const text = await jsonAnswer(events);
@@ -82,7 +82,7 @@ class QueryRoutes {
     if (format === 'events')
       return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error))));
     const pieces = plainAnswer(events, (warnings) => reply.header('chronik-warnings', warnings));
-    // A query that fails before its first row has an error status; one that fails later ends in the middle.
+    // A failure before the first row gets an error status; a later one aborts the response.
     const first = await pieces.next();
     if (request.method === 'GET') reply.header('content-disposition', `attachment; filename="query.${format}"`);
     const all = async function* (): AsyncGenerator<Uint8Array, void> {
@@ -92,7 +92,7 @@ class QueryRoutes {
     return reply.type(type).send(Readable.from(all(), { objectMode: false }));
   }
 
-  /** The rows of a short query of ours, as texts. */
+  /** Runs a short internal query and returns its rows as strings. */
   async rows(input: QueryInput, reply: FastifyReply): Promise<(string | null)[][]> {
     let text = '';
     for await (const event of this.#run(input, 'cells', reply))

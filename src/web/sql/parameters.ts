@@ -4,7 +4,7 @@ import { checkJsonLimits, HttpError } from '../api/index.ts';
 import { Decimal, parseJson, toJson } from '../decoding/index.ts';
 import type { Parameter, Parameters } from './messages.ts';
 
-/** Makes the parameters in the bodies of requests keep all digits of their numbers. */
+/** Installs a JSON body parser that keeps all digits of numeric query parameters. */
 export function readParametersExactly(app: FastifyInstance): void {
   const parse = app.getDefaultJsonParser('error', 'error');
   app.removeContentTypeParser('application/json');

@@ -1,4 +1,4 @@
-// The parameters and answers of the routes, from which /openapi.json is made.
+// The parameters and responses of the routes, from which /openapi.json is made.
 import type { Parameters } from './messages.ts';
 
 export const FORMATS = ['json', 'ndjson', 'csv', 'parquet', 'events'] as const;

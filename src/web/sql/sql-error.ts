@@ -1,6 +1,6 @@
 import type { SqlFailure } from './messages.ts';
 
-/** A query that failed, with what its author should know. */
+/** A query failure, with details for the query's author. */
 export class SqlError extends Error {
   override readonly name = 'SqlError';
   readonly failure: SqlFailure;

@@ -1,10 +1,10 @@
-/** Comments, and texts and names in quotes: these may contain what looks like a comment. */
+/** Matches comments, and also quoted strings and identifiers, which may contain comment markers. */
 const QUOTED =
   /--[^\r\n]*|\/\*|(?<![\w$])[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(?<![\w$])(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?(?:\1|$)/g;
 
 /**
- * The query with spaces for its comments, semicolons and byte-order mark, so that it can be a part of another statement. Everything keeps its
- * position. Semicolons between two statements stay, for the parser to refuse.
+ * Replaces comments, outer semicolons and the byte-order mark with spaces, so that the query can be embedded in another
+ * statement. Positions do not change. Semicolons between statements stay, so that the parser rejects them.
  */
 export function bareStatement(query: string): string {
   const text = query.replace(/^\ufeff/, ' ');
@@ -24,7 +24,7 @@ export function bareStatement(query: string): string {
   return bare.slice(0, last).replace(/^[\s;]+/, (start) => ' '.repeat(start.length));
 }
 
-/** Comments can be nested. Undefined if it has no end. */
+/** Finds the end of a block comment, which may be nested; undefined if it is unterminated. */
 function endOfComment(text: string, from: number): number | undefined {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = from;

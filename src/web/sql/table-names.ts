@@ -1,4 +1,4 @@
-/** Words of SQL that are no names without quotes: those that the engine reserves, as in duckdb_keywords(). */
+/** SQL keywords that must be quoted as identifiers, as listed by duckdb_keywords(). */
 export const RESERVED: ReadonlySet<string> = new Set(
   'all analyse analyze and any array as asc asymmetric both case cast check collate column constraint create default deferrable desc describe distinct do else end except false fetch for foreign from group having in initially intersect into lambda lateral leading limit not null offset on only or order pivot pivot_longer pivot_wider placing primary qualify references returning select show some summarize symmetric table then to trailing true union unique unpivot using variadic when where window with anti asof at authorization binary by collation columns concurrently cross freeze full generated glob ilike inner is isnull join left like map natural notnull outer overlaps positional right semi similar struct tablesample try_cast unpack verbose'.split(
     ' ',
@@ -6,12 +6,15 @@ export const RESERVED: ReadonlySet<string> = new Set(
 );
 
 export interface TableEntry {
-  /** As it can be written in a query. */
+  /** The table name as written in a query, quoted if necessary. */
   readonly name: string;
   readonly topic: string;
 }
 
-/** The tables of topics. As in the original, `_` stands for other characters than letters and digits, unless that means several topics. */
+/**
+ * Table names of topics. As in the original Chronik Stream, `_` replaces non-alphanumeric characters, unless that is
+ * ambiguous.
+ */
 export function tableEntries(topics: readonly string[]): TableEntry[] {
   const counts = new Map<string, number>();
   for (const topic of topics) {

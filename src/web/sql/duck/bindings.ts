@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 
-/** The engine's C interface, as far as it is used to fill vectors without a call for each value. */
+/** The part of the engine's C API that fills vectors without a call for each value. */
 interface Bindings {
   data_chunk_get_vector(chunk: unknown, column: number): Vector;
   vector_get_data(vector: Vector, byteCount: number): Uint8Array;
@@ -20,7 +20,7 @@ export interface Vector {
   readonly __duckdb_type: 'duckdb_vector';
 }
 
-// It belongs to the package that is installed, and may be hidden from others.
+// Resolve the bindings from the installed API package, since they may not be visible from here.
 const api = createRequire(import.meta.url).resolve('@duckdb/node-api');
 
 export const bindings = createRequire(api)('@duckdb/node-bindings') as Bindings;

@@ -18,7 +18,7 @@ type Bound = Parameters<DuckDBConnection['run']>;
 
 const DECIMAL_DIGITS_MAX = 38;
 
-/** Values for the parameters of a statement, with their types: JavaScript's numbers could be integers or not. */
+/** Parameter values with explicit types, since a JavaScript number may be an integer or a float. */
 export function boundValues(parameters: DuckRun['parameters']): [Bound[1]?, Bound[2]?] {
   if (Object.keys(parameters).length === 0) return [];
   if (Array.isArray(parameters)) {
@@ -43,7 +43,7 @@ function boundValue(value: Parameter): readonly [DuckDBValue, DuckDBType] {
   return BigInt.asIntN(128, value) === value ? [value, HUGEINT] : [String(value), VARCHAR];
 }
 
-/** As the engine reads a number in a query: a decimal if one holds it, else a double. */
+/** Binds a number as the engine parses a literal: as a decimal if it fits, otherwise as a double. */
 function boundDigits(digits: string): readonly [DuckDBValue, DuckDBType] {
   const [, sign, whole = '', fraction = ''] = /^(-?)0?(\d*)\.(\d+)$/.exec(digits) ?? [];
   const width = whole.length + fraction.length;

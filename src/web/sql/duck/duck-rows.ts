@@ -6,17 +6,17 @@ import type { DuckRun, FromDuck } from './types.ts';
 
 /** Rows are sent in pieces of about this many characters. */
 const PIECE_LENGTH = 128 * 1024;
-/** Pieces that may be on their way. */
+/** Maximum number of pieces in flight. */
 const PIECES_MAX = 4;
 
-/** Runs a query and sends its rows, no faster than they are taken. */
+/** Runs a query and sends its rows, with backpressure. */
 export class DuckRows {
   readonly #connection: DuckDBConnection;
   readonly #tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void;
   #isInterrupted = false;
   #underWay = 0;
   #onTaken = (): void => {};
-  /** What stands before the query in the statement that runs. */
+  /** The text that precedes the query in the running statement. */
   #prefix = '';
 
   constructor(connection: DuckDBConnection, tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void) {
@@ -58,7 +58,7 @@ export class DuckRows {
     const { rowsMax } = run;
     const isPlan = /^\s*explain\b/i.test(run.sql);
     const result = isPlan ? await this.#plan(run) : await this.#stream(run);
-    // The last column only tells the end.
+    // The last column only marks the end of the rows.
     const names = result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
     const writer = rowWriter(format, names, types);
@@ -87,7 +87,7 @@ export class DuckRows {
     }
     if (text !== '') await this.#send(text, unsent);
     const isTruncated = position > rowsMax;
-    // What the engine has left of the query ends now.
+    // Cancel the rest of the query.
     if (isTruncated) this.#connection.interrupt();
     this.#tell({ kind: 'end', rowCount: Math.min(position, rowsMax), isTruncated });
   }
@@ -97,7 +97,7 @@ export class DuckRows {
     return this.#connection.run(sql, ...boundValues(parameters));
   }
 
-  /** A stream that fails looks like one that ends, so a row behind all others tells that they are complete. */
+  /** A failed stream looks like a finished one, so a sentinel row marks the successful end. */
   #stream({ sql, parameters, rowsMax }: DuckRun): Promise<DuckDBResult> {
     this.#prefix = 'select *, false as chronik_end from (from (';
     const rows = `${this.#prefix}${sql})${limitClause(rowsMax + 1)})`;
@@ -109,7 +109,7 @@ export class DuckRows {
     this.#tell({ kind: 'end', rowCount: 0, isTruncated: false });
   }
 
-  /** Runs a query whose stream has failed in a way that tells why. */
+  /** Reruns a query whose stream failed, without streaming, to get the error. */
   async #failAgain(run: DuckRun, rowCount: number): Promise<never> {
     if (this.#isInterrupted) throw new Error('interrupted');
     await this.#hashRows(run);
@@ -137,7 +137,7 @@ export class DuckRows {
   }
 }
 
-/** How many rows of a chunk come before the one that tells the end. */
+/** Number of rows in a chunk before the sentinel row. */
 function rowsBeforeEnd(chunk: DuckDBDataChunk, column: number): number {
   const last = chunk.rowCount - 1;
   return chunk.getColumnVector(column).getItem(last) === true ? last : chunk.rowCount;

@@ -40,7 +40,10 @@ function fillPartition(vector: Vector, partition: number, count: number): void {
   bindings.copy_data_to_vector(vector, 0, numbers.buffer, 0, count * 4);
 }
 
-/** 64-bit integers, each the number multiplied by `factor`. Negative ones are null: no offset is, and a timestamp of -1 means none. */
+/**
+ * Writes 64-bit integers, each multiplied by `factor`. Negative values become null: offsets are never negative, and a
+ * timestamp of -1 means none.
+ */
 function fillNumbers(vector: Vector, values: Float64Array, factor: number, from: number, to: number): void {
   let hasNull = false;
   for (let row = from, at = 0; row < to; row++, at += 2) {
@@ -65,8 +68,8 @@ function fillTypes(vector: Vector, appendTimes: Uint8Array, from: number, to: nu
 }
 
 /**
- * Gives all texts to the engine as one, of which the others are made by pointing into it. That takes a fraction of the time of a call for
- * each text. The layout is that of `duckdb_string_t` in the engine's public header.
+ * Passes all strings to the engine as one buffer, and makes each row point into it. This is much faster than a call for
+ * each string. The layout is that of `duckdb_string_t` in the engine's public header.
  */
 function fillTexts(vector: Vector, { bytes, starts, lengths }: TextColumn, from: number, to: number): void {
   strings.fill(0, 0, (to - from) * STRING_BYTES);

@@ -1,13 +1,13 @@
 import { timePattern } from '../types/times.ts';
 
 /**
- * Functions that queries have besides those of the engine: those of the original Chronik Stream, and those that the views of topics use to
- * turn the JSON text of a field into a typed value. These fail with WIDEN and the place of the record if the value does not fit exactly,
- * and the query starts again with a wider type.
+ * SQL functions in addition to the engine's: those of the original Chronik Stream, and those with which topic views
+ * convert a field's JSON text to a typed value. If a value does not fit exactly, the conversion fails with WIDEN and
+ * the record's partition and offset, and the query restarts with a wider type.
  */
 export const WIDEN = 'chronik-widen';
 export const WIDEN_MACRO = 'chronik_widen';
-/** The number of a check in that message has the number of its view before it. */
+/** A WIDEN error identifies a check as view number * COLUMNS_MAX + check number. */
 export const COLUMNS_MAX = 100_000;
 
 /** `t` is the field's JSON text, `c` the number of the check, `p` and `o` are partition and offset. */
@@ -15,11 +15,11 @@ const macro = (name: string, cases: string): string =>
   `create macro chronik_${name}(t, c, p, o) as case when t is null then null ${cases} else ${WIDEN_MACRO}(c, p, o) end;`;
 
 const exact = (type: string): string => `when try_cast(t as ${type})::varchar = t then try_cast(t as ${type})`;
-/** Binary formats have numbers that JSON has not. */
+/** Binary formats have non-finite numbers, which JSON represents as strings. */
 const NOT_FINITE = `when t in ('"NaN"', '"Infinity"', '"-Infinity"') then (t ->> '$')::double`;
 const time = (fraction: string, type: string, value: string): string =>
   `when regexp_full_match(t, '${timePattern(fraction)}') and try_cast(t as ${type}) is not null then ${value}`;
-/** A cast to TIMESTAMP would drop the offset, and one with a time zone takes longer. */
+/** A cast to TIMESTAMP would drop the UTC offset, and a cast to TIMESTAMPTZ is slower. */
 const micros = (fraction: string): string =>
   time(
     fraction,

@@ -4,9 +4,9 @@ import { jsonOf, textOf } from './values.ts';
 
 /** Writes rows as text. */
 export interface RowWriter {
-  /** Before the first row. */
+  /** Text that precedes the first row. */
   readonly head: string;
-  /** Rows [from, to) of the first columns of a chunk. `isFirst`: none came before. */
+  /** Rows [from, to) of the first columns of a chunk. `isFirst`: no rows were written before. */
   write(chunk: DuckDBDataChunk, columns: number, from: number, to: number, isFirst: boolean): string;
 }
 
@@ -56,7 +56,7 @@ function lines(
   return text;
 }
 
-/** Spreadsheets take a text for a formula if it begins so. An apostrophe before it says that it is text. */
+/** Spreadsheets treat text with this beginning as a formula. A leading apostrophe prevents that. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
 function isNumber(value: DuckDBValue, type: DuckDBType): boolean {

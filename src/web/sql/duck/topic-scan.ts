@@ -11,7 +11,7 @@ import {
   Signal,
 } from './types.ts';
 
-/** After this long without a page it looks whether the query was cancelled, even if nobody woke it. */
+/** Interval for checking whether the query was cancelled while the thread waits for a page. */
 const WAIT_MS = 100;
 
 interface Scan {
@@ -23,8 +23,8 @@ interface Scan {
 }
 
 /**
- * The table function `chronik_topic(id)`, from which the view of each topic reads. Its callbacks must answer at once, so another thread
- * reads the log and this one waits for its pages.
+ * The table function `chronik_topic(id)`, from which the view of each topic reads. Its callbacks are synchronous, so
+ * another thread reads the log and this one waits for its pages.
  */
 export function topicScan(
   tables: ReadonlyMap<number, ScanTable>,
@@ -83,7 +83,7 @@ function typeOf(column: ScanColumn, { keyType, valueType }: ScanTable): DuckDBTy
   return isBytes ? BLOB : VARCHAR;
 }
 
-/** The page with the next row; undefined at the end. Waits for it. */
+/** Waits for the page with the next row; returns undefined at the end. */
 function nextPage(scan: Scan, signal: Int32Array<SharedArrayBuffer>): Page | undefined {
   while (scan.page === undefined || scan.nextRow >= scan.page.rowCount) {
     if (scan.isOver) return undefined;
@@ -101,7 +101,7 @@ function nextPage(scan: Scan, signal: Int32Array<SharedArrayBuffer>): Page | und
       scan.port.close();
       return undefined;
     }
-    // Asks for another one, which is read while this one is worked on.
+    // Request the next page, so that it is read while this one is processed.
     scan.port.postMessage('more');
     scan.page = message.page;
     scan.nextRow = 0;

@@ -18,7 +18,7 @@ export const SCAN_COLUMNS = [
 ] as const;
 export type ScanColumn = (typeof SCAN_COLUMNS)[number];
 
-/** What the table function needs to know of a table before it reads it. */
+/** Metadata that the table function needs before it scans a table. */
 export interface ScanTable {
   /** The parameter of the table function. */
   readonly id: number;
@@ -27,11 +27,11 @@ export interface ScanTable {
   readonly recordsEstimate: number;
 }
 
-/** Texts or bytes, one after the other in `bytes`, with others between them. */
+/** Strings or byte values, stored in order in `bytes`, possibly with gaps. */
 export interface TextColumn {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly starts: Int32Array<ArrayBuffer>;
-  /** -1 is null. */
+  /** -1 means null. */
   readonly lengths: Int32Array<ArrayBuffer>;
 }
 
@@ -42,7 +42,7 @@ export interface Page {
   readonly offsets?: Float64Array<ArrayBuffer>;
   /** Milliseconds since 1970; negative if there is none. */
   readonly timestamps?: Float64Array<ArrayBuffer>;
-  /** 1: the broker's time. */
+  /** 1 means LogAppendTime. */
   readonly appendTimes?: Uint8Array<ArrayBuffer>;
   readonly key?: TextColumn;
   readonly value?: TextColumn;
@@ -51,17 +51,17 @@ export interface Page {
   readonly keyJson?: TextColumn;
 }
 
-/** What the reading side sends to a scan: pages, and at last the end or a failure. */
+/** Messages from the reading thread to a scan: pages, then the end or a failure. */
 export type FeedMessage = { readonly page: Page } | { readonly end: true } | { readonly failure: string };
 
-/** Places in the shared memory by which both threads tell each other what happened. */
+/** Indexes into the shared memory through which the two threads signal each other. */
 export const Signal = { messages: 0, isCancelled: 1, length: 2 } as const;
 
 export interface DuckStart {
   readonly memoryBytes: number;
   readonly threads: number;
   readonly spillBytes: number;
-  /** For spilling. */
+  /** Folder for data that does not fit in memory. */
   readonly spillFolder: string;
   /** The only folder in which a query can write, and only by a statement of ours. */
   readonly outputFolder: string;
@@ -101,5 +101,5 @@ export type FromDuck =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array<ArrayBuffer>; readonly rowCount: number }
   | { readonly kind: 'end'; readonly rowCount: number; readonly isTruncated: boolean }
-  /** Places in the error count from the start of the statement, which has this many bytes before the query. */
+  /** Error positions count from the start of the statement, in which `prefixBytes` precede the query. */
   | { readonly kind: 'failed'; readonly error: string; readonly prefixBytes: number };

@@ -65,7 +65,7 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
   return JSON.stringify(textOf(value, type));
 }
 
-/** The engine's JSON may have line breaks, and what only it takes for JSON, such as NaN: that becomes a string. */
+/** Returns the engine's JSON on one line. Text that only the engine accepts as JSON, such as NaN, becomes a string. */
 function oneLineOfJson(text: string): string {
   try {
     if (/NaN|Inf|,\s*[\]}]/i.test(text)) JSON.parse(text);
@@ -75,7 +75,7 @@ function oneLineOfJson(text: string): string {
   }
 }
 
-/** A value as text for people and for CSV; what is nested as JSON. */
+/** Formats a value for display and CSV; nested values as JSON. */
 export function textOf(value: DuckDBValue, type: DuckDBType): string | null {
   if (value === null) return null;
   if (typeof value !== 'object') return String(value);

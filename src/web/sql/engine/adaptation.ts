@@ -5,17 +5,20 @@ import type { TopicTable } from './topic-table.ts';
 import type { Concessions } from './view-columns.ts';
 import type { TopicView, Views } from './views.ts';
 
-/** Records that are looked at behind one that did not fit. They become more each time, so that few attempts are needed. */
+/**
+ * Number of records sampled after one that did not fit its type. Grows with each retry, to keep the number of attempts
+ * low.
+ */
 const FIRST_RECORDS = 200;
 const GROWTH = 4;
-/** The newest records of a topic that are searched for a field; fewer for a name that looks like a typing error. */
+/** Number of newest records searched for a missing field; fewer if its name looks like a typo. */
 const SEARCHED_RECORDS = 1_000_000;
 const MISTYPED_RECORDS = 20_000;
 const NO_FIELD = /^(Could not find key|Cannot extract field)/;
 const TIME_AS_TEXT =
   /^(No function matches .*\((TIMESTAMP|DATE)|invalid (timestamp|date) field format|(timestamp|date) field value out of range)/;
 
-/** Learns from the failures of a query's attempts. */
+/** Adapts types and fallbacks after each failed attempt of a query. */
 export class Adaptation {
   readonly concessions: Concessions = {
     hasAllColumns: false,
@@ -23,13 +26,13 @@ export class Adaptation {
     hasNoNanos: false,
     hasTextTimes: false,
   };
-  /** How many records were searched for a missing field, if these were not all. */
+  /** Number of records searched for a missing field; undefined if the whole topic was searched. */
   searchedRecords: number | undefined;
   readonly #parts: EngineParts;
   readonly #signal: AbortSignal;
   #records = FIRST_RECORDS;
   #hasSearched = false;
-  /** Decoded on a guess: the query's own JSON functions fail with the same message. */
+  /** Tables switched to decoding on a guess, since the query's own JSON functions fail with the same message. */
   #guessed: TopicTable[] = [];
 
   constructor(parts: EngineParts, signal: AbortSignal) {
@@ -37,7 +40,7 @@ export class Adaptation {
     this.#signal = signal;
   }
 
-  /** False if another attempt can't do better. */
+  /** Returns false if another attempt would not help. */
   async adapt(failure: EngineFailure, views: Views, syntax: Syntax): Promise<boolean> {
     if (failure.type === 'NoText') return true;
     const mismatch = readMismatch(failure);
@@ -92,7 +95,7 @@ export class Adaptation {
     this.#records *= GROWTH;
   }
 
-  /** Looks at many more records, once. */
+  /** Searches many more records for a missing field, at most once for each query. */
   async #search(topics: readonly TopicView[], { name }: EngineFailure, { words }: Syntax): Promise<boolean> {
     if (this.#hasSearched) return false;
     this.#hasSearched = true;

@@ -12,17 +12,17 @@ import type { Views } from './views.ts';
 
 const PROGRESS_MS = 250;
 
-/** Where the rows of an attempt go: into memory up to a size, or to the client at once. */
+/** Destination of an attempt's rows: a buffer of limited size, or directly the client. */
 export type RowTarget = { readonly heldBytesMax: number } | { readonly outbox: RowOutbox };
 
 export interface Result extends SqlEnd {
   readonly columns: readonly SqlColumn[];
-  /** The rows that were held. */
+  /** The buffered rows. */
   readonly pieces: readonly Piece[];
   readonly warnings: readonly string[];
 }
 
-/** Runs a query once, over its views. 'too large': its rows can't be held. */
+/** Runs a query once over its views. Returns 'too large' if the rows exceed the buffer. */
 export async function attempt(
   parts: EngineParts,
   { views, syntax, run }: { readonly views: Views; readonly syntax: Syntax; readonly run: DuckRun },

@@ -1,10 +1,10 @@
 import type { DuckThread } from './duck-thread.ts';
 import { constantOf, isFilled, type SyntaxNode, serialized, type TableReference, visit } from './syntax.ts';
 
-/** What a query needs of a topic at most. */
+/** Bounds of the records that a query can need from a topic. */
 export interface Bounds {
   readonly partitions?: ReadonlySet<number> | undefined;
-  /** Not included: `toOffset`. */
+  /** `toOffset` is exclusive. */
   readonly fromOffset: number;
   readonly toOffset: number;
   readonly fromMs: number;
@@ -32,7 +32,10 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
 };
 const MIRRORED: Readonly<Record<Comparison, Comparison>> = { '=': '=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
 
-/** Functions whose result for constants is the same now and when the query runs, or later then, which only widens the bounds. */
+/**
+ * Functions that can be evaluated in advance for constant arguments. When the query runs, their result is the same or a
+ * later time, so the bounds can only be too wide.
+ */
 const CONSTANT_FUNCTIONS = new Set(
   'now get_current_timestamp current_timestamp transaction_timestamp today current_date + - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp'.split(
     ' ',
@@ -40,8 +43,8 @@ const CONSTANT_FUNCTIONS = new Set(
 );
 
 /**
- * Finds what the WHERE clauses say about partition, offset and time of a table that occurs once in the query. Only looks at plain
- * comparisons that all have to be true; the engine checks every condition anyway, so missing one only costs time.
+ * Derives partition, offset and time bounds from the WHERE clauses, for a table that occurs once in the query. Uses
+ * only plain comparisons joined by AND; the engine checks every condition anyway, so missing one only costs time.
  */
 export async function boundsOf(statement: SyntaxNode, table: TableReference, duck: DuckThread): Promise<Bounds> {
   let conditions: Condition[] = [];
@@ -86,7 +89,7 @@ export function fromLeaves(from: SyntaxNode): SyntaxNode[] {
   return [...fromLeaves(from['left'] as SyntaxNode), ...fromLeaves(from['right'] as SyntaxNode)];
 }
 
-/** In these joins, the partner of a row depends on the other rows. */
+/** Whether there is an ASOF or POSITIONAL join, in which a row's partner depends on the other rows. */
 function pairsByOrder(from: SyntaxNode): boolean {
   if (from.type !== 'JOIN') return false;
   const isOrdered = from['ref_type'] === 'ASOF' || from['ref_type'] === 'POSITIONAL';
@@ -99,7 +102,7 @@ function conjunction(condition: SyntaxNode | null): SyntaxNode[] {
   return (condition['children'] as readonly SyntaxNode[]).flatMap(conjunction);
 }
 
-/** `_offset` and the like of this table; undefined for all else. */
+/** The name of the column if the expression is this table's `_partition`, `_offset` or `_timestamp`. */
 function columnOf(expression: SyntaxNode, table: TableReference, isAlone: boolean): string | undefined {
   if (expression.type !== 'COLUMN_REF') return undefined;
   const names = (expression['column_names'] as readonly string[]).map((name) => name.toLowerCase());
@@ -128,7 +131,7 @@ function comparisonsOf(node: SyntaxNode, columnOf: (expression: SyntaxNode) => s
   return mirrored === undefined ? [] : [{ column: mirrored, comparison: MIRRORED[comparison], value: left }];
 }
 
-/** `_partition in (1, 2)` */
+/** Extracts the partitions from a condition such as `_partition in (1, 2)`. */
 function partitionsOf(
   node: SyntaxNode,
   columnOf: (expression: SyntaxNode) => string | undefined,
@@ -140,7 +143,7 @@ function partitionsOf(
   return isKnown ? new Set(numbers as number[]) : undefined;
 }
 
-/** A time that does not depend on a record, computed by the engine itself. */
+/** Lets the engine evaluate a constant time expression; undefined if the expression is not constant. */
 async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<number | undefined> {
   let isConstant = true;
   visit(expression, (node) => {
@@ -168,7 +171,7 @@ async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<n
     const [[ms] = []] = await duck.ask(`select epoch_ms(time::timestamp) from (${sql}) as t(time)`);
     return ms == null ? undefined : Number(ms);
   } catch {
-    // The query itself will say what is wrong.
+    // The query itself will report the error.
     return undefined;
   }
 }

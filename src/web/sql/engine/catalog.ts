@@ -7,18 +7,18 @@ import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
 import { TopicTable } from './topic-table.ts';
 
-/** The names of topics are asked for again after this long. */
+/** Lifetime of the cached topic names. */
 const NAMES_MS = 2_000;
-/** The newest records are looked at again after this long, for fields that are new. */
+/** Interval after which the newest records are sampled again for new fields. */
 const SAMPLE_MS = 5_000;
-/** Of each partition. */
+/** Sample sizes for each partition. */
 const NEWEST_RECORDS = 200;
 const OLDEST_RECORDS = 50;
-/** A topic with no more records is its own sample. */
+/** A topic with at most this many records is sampled completely. */
 const SMALL_RECORDS = 2_000;
 const SAMPLE_BYTES = 4 * 1024 * 1024;
 const SAMPLED_PARTITIONS_MAX = 8;
-/** Tables that are remembered. */
+/** Maximum number of cached tables. */
 const TABLES_MAX = 1_000;
 
 interface Topic {
@@ -57,7 +57,9 @@ export class Catalog {
     return this.#topics.map(({ name }) => name);
   }
 
-  /** Asks for the topics again unless it knows all of these, which may be new, or deleted and created again. */
+  /**
+   * Refreshes the topic names unless all of these are cached with their current ids; a topic may be new or recreated.
+   */
   async expect(names: readonly string[]): Promise<void> {
     if (names.length === 0) return;
     const ids = new Map(this.#topics.map(({ name, id }) => [name, id]));
@@ -69,8 +71,8 @@ export class Catalog {
   }
 
   /**
-   * The topic that a table name means: the one with exactly this name, else the only one that differs in capitals, or in characters that
-   * are no letters and digits, for which `_` may stand. `orders_hot` and `orders_cold` are other names of `orders`.
+   * Resolves a table name to a topic: the exact match, otherwise the only topic that differs just in case, or in
+   * non-alphanumeric characters written as `_`. `orders_hot` and `orders_cold` are aliases of `orders`.
    */
   async find(name: string): Promise<Topic | undefined> {
     await this.topicNames();
@@ -88,7 +90,7 @@ export class Catalog {
     return capitals[0] ?? (tier === null ? undefined : this.find(tier[1]!));
   }
 
-  /** The table of a topic, after a look at some of its records; `isFresh`: also if there was one a moment ago. */
+  /** Returns a topic's table after sampling its records. `isFresh`: samples even if the last sample is recent. */
   async table({ name, id }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
     let table = this.#tables.get(name);
     if (table === undefined || table.topicId !== id) {
@@ -109,7 +111,7 @@ export class Catalog {
     return table;
   }
 
-  /** Looks at records. `bytesMax` is that of each range. */
+  /** Infers types from the records in the ranges. `bytesMax` applies to each range. */
   async learn(
     table: TopicTable,
     ranges: readonly ScanRange[],
@@ -134,7 +136,7 @@ export class Catalog {
     }
   }
 
-  /** Looks at the newest `count` records, for fields that the sample does not have. True if these are all. */
+  /** Searches the newest `count` records for fields that the sample lacks. Returns true if that covered the topic. */
   async search(table: TopicTable, count: number, wanted: ReadonlySet<string>, signal: AbortSignal): Promise<boolean> {
     const all = await resolveRange(this.#kafka, table.topic, {});
     const isAll = offsetsIn(all) <= count;
@@ -144,7 +146,7 @@ export class Catalog {
     return isAll;
   }
 
-  /** What there is to read in a topic now, within the bounds. */
+  /** Returns the topic's current offset ranges within the bounds. */
   async ranges(topic: string, { partitions, fromOffset, toOffset, fromMs }: Bounds): Promise<ScanRange[]> {
     const from = fromMs > 0 ? { timestampMs: fromMs } : 'earliest';
     const ranges = await resolveRange(this.#kafka, topic, { from, partitions: partitions && [...partitions] });
@@ -158,7 +160,7 @@ function offsetsIn(ranges: readonly ScanRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-/** The name of a topic's table that needs no quotes. */
+/** Converts a topic name to a table name that needs no quotes. */
 function tableName(topic: string): string {
   return topic.replaceAll(/[^A-Za-z0-9_]/g, '_').toLowerCase();
 }

@@ -2,7 +2,7 @@ import { type MessagePort, Worker } from 'node:worker_threads';
 import { workerFile } from '../../../base/index.ts';
 import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
 
-/** An error of the engine, as it says it. */
+/** An error with the engine's original message. */
 class DuckError extends Error {}
 
 /** The thread with the SQL engine. */
@@ -12,7 +12,7 @@ export class DuckThread {
   readonly #answers = new Map<number, PromiseWithResolvers<readonly (readonly (string | null)[])[]>>();
   readonly #ready = Promise.withResolvers<void>();
   #lastId = 0;
-  /** Gets what the running query sends. */
+  /** Receives the messages of the running query. */
   onMessage: (message: FromDuck) => void = () => {};
 
   constructor(start: Omit<DuckStart, 'signal'>) {
@@ -35,7 +35,7 @@ export class DuckThread {
     );
     this.#worker.on('error', (error) => {
       this.#ready.reject(new Error(`the SQL engine can't start: ${error.message}`, { cause: error }));
-      // A thread that fails later leaves nothing that could go on.
+      // The process cannot continue without this thread.
       if (isReady) process.exit(1);
     });
   }
@@ -44,7 +44,7 @@ export class DuckThread {
     return this.#ready.promise;
   }
 
-  /** Runs a short statement of ours and returns its rows as texts. Throws DuckError. */
+  /** Runs a short internal statement and returns its rows as strings. Throws DuckError. */
   async ask(sql: string, values: readonly string[] = []): Promise<readonly (readonly (string | null)[])[]> {
     const id = ++this.#lastId;
     const answer = Promise.withResolvers<readonly (readonly (string | null)[])[]>();

@@ -6,14 +6,17 @@ import type { SqlFailure } from '../messages.ts';
 export interface EngineFailure {
   readonly type: string;
   readonly message: string;
-  /** In the statement, in bytes. */
+  /** Position in the statement, in bytes. */
   readonly position?: number;
   readonly subtype?: string;
   readonly name?: string;
   readonly candidates?: string;
 }
 
-/** Reads an error of the engine, which is JSON, sometimes behind a word. `prefixBytes` of the statement come before the query. */
+/**
+ * Parses an engine error, which is JSON, sometimes after a leading word. In the statement, `prefixBytes` precede the
+ * query.
+ */
 export function readFailure(text: string, prefixBytes = 0): EngineFailure {
   try {
     const fields = JSON.parse(text.slice(text.indexOf('{'))) as Record<string, string>;
@@ -30,7 +33,7 @@ export function readFailure(text: string, prefixBytes = 0): EngineFailure {
   }
 }
 
-/** A value that its column can't hold. */
+/** A value that does not fit its column's type. */
 export interface Mismatch {
   readonly view: number;
   /** The number of the check that has failed. */
@@ -46,17 +49,17 @@ export function readMismatch({ message }: EngineFailure): Mismatch | undefined {
   return { view: Math.floor(column / COLUMNS_MAX), check: column % COLUMNS_MAX, partition, offset };
 }
 
-/** For a value that was found not to fit before it reached the engine. */
+/** Builds the failure for a type mismatch that was detected before the value reached the engine. */
 export function mismatchFailure(view: number, partition: number, offset: number): EngineFailure {
   return { type: 'Invalid Input', message: `${WIDEN} ${(view + 1) * COLUMNS_MAX - 1} ${partition} ${offset}` };
 }
 
-/** The character of a text at a position in bytes. */
+/** Converts a byte position in a string to a character position. */
 export function positionIn(sql: string, byte: number): number | undefined {
   return byte <= Buffer.byteLength(sql) ? Buffer.from(sql).subarray(0, byte).toString().length : undefined;
 }
 
-/** The failure for the author of the query. `tables` and `columns` are the names that there are. */
+/** Translates an engine failure for the query's author. `tables` and `columns`: the existing names, for hints. */
 export function explainFailure(
   failure: EngineFailure,
   sql: string,
@@ -96,7 +99,7 @@ export function explainFailure(
   return { ...at, status: 400, type: 'QueryError', message: first ?? message, hint: adviceFor(message, rest) };
 }
 
-/** For messages of the engine whose own explanation is long or technical. */
+/** Returns a hint in place of an engine explanation that is long or technical. */
 function adviceFor(message: string, rest: readonly string[]): string | undefined {
   if (message.startsWith('Malformed JSON'))
     return "a text is taken for JSON here: ->> gives the text of a JSON value, as in item->>'name' = 'cup'";
@@ -117,7 +120,7 @@ function columnHint(name: string, columns: readonly string[], candidates: string
   return `there are ${columns.slice(0, COLUMNS_SHOWN).join(', ')}${more}; texts are in single quotes`;
 }
 
-/** The name that takes the fewest changes to become `name`; undefined if none is near. */
+/** The name with the smallest edit distance to `name`; undefined if none is close. */
 export function nearest(name: string, names: readonly string[]): string | undefined {
   let best: string | undefined;
   let least = Math.max(1, Math.floor(name.length / 3)) + 1;

@@ -8,7 +8,7 @@ import type { DuckThread } from './duck-thread.ts';
 import { PageBuilder, type PageNeeds } from './page-builder.ts';
 import { readAhead } from './read-ahead.ts';
 
-/** Pages of one scan that wait for the engine. */
+/** Maximum number of pages of one scan that are queued for the engine. */
 const PAGES_MAX = 2;
 const PARTITIONS_AHEAD = 3;
 
@@ -30,7 +30,7 @@ export class Feeds {
   #scannedBytes = 0;
   #totalRecords = 0;
   readonly #warnings = new Map<string, string>();
-  /** The first failure, as the engine only passes its text on. */
+  /** The first failure; kept here because the engine propagates only its text. */
   failure: Error | undefined;
   failedTopic: string | undefined;
 
@@ -48,7 +48,7 @@ export class Feeds {
     };
   }
 
-  /** About the first key and value of each topic that could not be decoded. */
+  /** Warnings about the first undecodable key and value of each topic. */
   get warnings(): Iterable<string> {
     return this.#warnings.values();
   }
@@ -128,13 +128,13 @@ export class Feeds {
       }
       const last = await builder.take();
       if (last !== undefined) yield last;
-      // Offsets without a record count as well, or the end would never be reached.
+      // Count offsets without a record too, or the progress would never reach the total.
       this.#scannedRecords += to - done;
     }
   }
 }
 
-/** The memory of a page, which is handed over instead of copied. */
+/** The buffers of a page, which are transferred instead of copied. */
 function buffersOf(page: Page): ArrayBuffer[] {
   const arrays = [page.offsets, page.timestamps, page.appendTimes];
   for (const text of [page.key, page.value, page.headers, page.json, page.keyJson])

@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { VarintCursor } from '../../../protocol/index.ts';
 
 /**
- * The headers of a record, which are the bytes [from, to) of it, as a JSON object of texts. Bytes that are no text are in Base64. A name that
- * occurs several times has a JSON array of its values.
+ * Converts a record's headers, at [from, to) of `bytes`, to a JSON object of strings. Values that are not UTF-8 are in
+ * Base64. A repeated name gets a JSON array of its values.
  */
 export function headersJson(bytes: Buffer, from: number, to: number): string {
   const reader = new VarintCursor(bytes, from, to);
@@ -40,7 +40,9 @@ export interface SchemaHeader {
   readonly value: Uint8Array;
 }
 
-/** The headers in which newer serializers name schemas; copies, since the caller overwrites the headers. */
+/**
+ * Returns the headers in which newer serializers name schemas. They are copied, since the caller overwrites the bytes.
+ */
 export function schemaHeaders(bytes: Buffer, from: number, to: number): readonly SchemaHeader[] {
   const reader = new VarintCursor(bytes, from, to);
   const count = reader.varint();

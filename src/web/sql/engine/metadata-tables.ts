@@ -23,7 +23,7 @@ interface MetadataTable {
   read(kafka: KafkaClient): Promise<readonly Row[]>;
 }
 
-/** Groups that are asked at the same time. */
+/** Maximum number of groups queried concurrently. */
 const GROUPS_AT_ONCE = 16;
 const SOURCES = ['', 'topic', 'broker', 'all brokers', 'file or flag', 'default'];
 

@@ -5,23 +5,24 @@ import type { EngineParts } from './parts.ts';
 import { constantOf, isFilled, type Syntax, type SyntaxNode, serialized, visit } from './syntax.ts';
 import type { TopicView } from './views.ts';
 
-/** Below this many offsets a whole topic is read as fast as its end is found. */
+/** For topics with fewer offsets, a full scan is as fast as searching for the start of the newest rows. */
 const WORTHWHILE_RECORDS = 20_000;
 const ROWS_MAX = 10_000;
-/** Of each partition, at first. */
+/** Initial number of records read from the end of each partition. */
 const FIRST_RECORDS = 5_000;
 const GROWTH = 10;
 
 interface Newest {
   readonly column: '_timestamp' | '_offset';
   readonly rowCount: number;
-  /** Selects only that column of the rows. */
+  /** The query, reduced to selecting only `column`. */
   readonly statement: SyntaxNode;
 }
 
 /**
- * For `… order by _timestamp desc limit 10` and the like: reads only the end of a topic, as much as is needed to find that many rows. All
- * records that are as new as the last of them are then read for the query itself, so its result is exact also where times do not ascend.
+ * For `… order by _timestamp desc limit 10` and the like: reads only the end of a topic, as much as is needed to find
+ * that many rows. All records that are as new as the last of them are then read for the query itself, so its result is
+ * exact also where times do not ascend.
  */
 export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: EngineParts, feeds: Feeds): Promise<void> {
   const total = view.ranges.reduce((sum, { from, to }) => sum + to - from, 0);
@@ -44,7 +45,7 @@ export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: Eng
         column === '_offset'
           ? { ...view.bounds, fromOffset: Math.max(view.bounds.fromOffset, Number(from)) }
           : { ...view.bounds, fromMs: Math.max(view.bounds.fromMs, Number(from)) };
-      // What has come since does not belong to this query.
+      // Exclude records that arrived after the query started.
       const ends = new Map(all.map(({ partition, to }) => [partition, to]));
       const found = await catalog.ranges(view.topic, bounds);
       view.ranges = found.flatMap((range) => {
@@ -55,12 +56,12 @@ export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: Eng
     }
     view.ranges = all;
   } catch {
-    // The query itself will say what is wrong, or adapt the columns.
+    // The query itself will report the error, or adapt the columns.
     view.ranges = all;
   }
 }
 
-/** Only for queries whose rows are records, so that fewer records can't change a row. */
+/** Recognizes a query for the newest rows. Each row must be one record, so that reading fewer cannot change a row. */
 function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
   const [table] = tables;
   if (statement.type !== 'SELECT_NODE' || tables.length !== 1 || parts.size > 0) return undefined;

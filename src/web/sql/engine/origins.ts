@@ -1,7 +1,7 @@
-// Follows expressions and aliases back to the column or field that their value comes from. All names are in small letters.
+// Follows expressions and aliases back to the column or field that their value comes from. All names are in lower case.
 import { type SyntaxNode, visit } from './syntax.ts';
 
-/** Their result is their first argument, or an item of it. */
+/** Functions that return their first argument, or an element of it. */
 const PASSING_FUNCTION = /^(unnest|list_extract|list_filter|to_json|map_values)$/;
 
 export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
@@ -22,19 +22,19 @@ export function constantText(node: SyntaxNode | undefined): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** The name of the type that a node casts to, in capitals. */
+/** The name of the type that a node casts to, in upper case. */
 export function castTarget(node: SyntaxNode): string | undefined {
   if (node.class !== 'CAST') return undefined;
   const { id, type_info } = node['cast_type'] as { readonly id: string; readonly type_info?: { name?: string } };
   return (id === 'UNBOUND' ? type_info?.name : id)?.toUpperCase();
 }
 
-/** `value['name']`, `value[1]` and `(value).name`. */
+/** Matches `value['name']`, `value[1]` and `(value).name`. */
 export function isSubscript({ type }: SyntaxNode): boolean {
   return type === 'ARRAY_EXTRACT' || type === 'STRUCT_EXTRACT';
 }
 
-/** The column or field that an expression is, or is an item of. */
+/** The column or field that an expression refers to, directly or through one of its elements. */
 export function originOf(node: SyntaxNode | undefined): string | undefined {
   if (node === undefined) return undefined;
   if (node.type === 'COLUMN_REF') return (node['column_names'] as readonly string[]).at(-1)!.toLowerCase();
@@ -44,7 +44,7 @@ export function originOf(node: SyntaxNode | undefined): string | undefined {
   return PASSING_FUNCTION.test(functionName(node)) ? originOf(first) : undefined;
 }
 
-/** The names that a query gives, each with its expression. That of a lambda's parameter is the list. */
+/** The aliases of a query, each with its expression. A lambda's parameter is an alias of the list. */
 export function aliasesOf(statement: SyntaxNode): (readonly [string, SyntaxNode])[] {
   const aliases: (readonly [string, SyntaxNode])[] = [];
   const add = (name: string | undefined, node: SyntaxNode | undefined): void => {
@@ -66,7 +66,7 @@ export function aliasesOf(statement: SyntaxNode): (readonly [string, SyntaxNode]
   return aliases;
 }
 
-/** Gives a name and all those that it is an alias of. */
+/** Returns a function that maps a name to itself and all names that it is an alias of. */
 export function originsIn(statement: SyntaxNode): (name: string) => ReadonlySet<string> {
   const byName = Map.groupBy(aliasesOf(statement), ([name]) => name);
   return (name) => {

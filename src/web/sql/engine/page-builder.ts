@@ -7,12 +7,12 @@ import type { FieldType } from '../types/field-type.ts';
 import { headersJson, type SchemaHeader, schemaHeaders } from './headers-json.ts';
 import { TextArena } from './text-arena.ts';
 
-/** A page is given away when it has this many rows or bytes; a single batch may have more. */
+/** A page is emitted at this many rows or bytes; a single batch may exceed the limits. */
 const PAGE_ROWS = 16_384;
 const PAGE_BYTES = 1024 * 1024;
 const UNCOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;
 
-/** A key or value that is no UTF-8, in a column that had only text so far. */
+/** A key or value is not valid UTF-8, in a column that had only text so far. */
 export class NoTextError extends Error {
   readonly column: 'key' | 'value';
   constructor(column: 'key' | 'value') {
@@ -57,7 +57,10 @@ export class PageBuilder {
     this.#isCount = needs.columns.size === 0 || (needs.columns.size === 1 && needs.columns.has('partition'));
   }
 
-  /** Adds the records of the batch at `at` whose offsets are in [from, to), and returns a page when there is enough for one. */
+  /**
+   * Adds the records of the batch at `at` whose offsets are in [from, to), and returns a page when there is enough for
+   * one.
+   */
   async add(batches: Buffer, at: number, from: number, to: number): Promise<Page | undefined> {
     const count = batchHeader.recordsCount(batches, at);
     const isWhole = batchHeader.baseOffset(batches, at) >= from && batchHeader.lastOffset(batches, at) < to;
@@ -114,7 +117,8 @@ export class PageBuilder {
     const baseTimestamp = batchHeader.baseTimestamp(batches, at);
     const isAppendTime = batchHeader.isLogAppendTime(batches, at);
     const batchTimestamp = batchHeader.maxTimestamp(batches, at);
-    // Values stay where they are among the other bytes of their batch, which become zeros: the engine only takes valid UTF-8.
+    // Values keep their positions in the batch, and the bytes between them are zeroed, because the engine accepts only
+    // valid UTF-8.
     let bytes = stored;
     let position = 0;
     if (hasValue) {
@@ -188,7 +192,10 @@ export class PageBuilder {
   }
 }
 
-/** The engine refuses half of a surrogate pair, which programs write when they cut a text in an emoji. It becomes U+FFFD. */
+/**
+ * Replaces lone surrogates with U+FFFD. The engine rejects them, and programs write them when they cut a string inside
+ * an emoji.
+ */
 function wellFormed(json: string): string {
   if (!json.includes('\\u')) return json;
   return json.replace(/\\ud[89ab]..\\ud[c-f]..|\\(ud[89a-f]..)|\\\\/gi, (all, half) =>
@@ -201,7 +208,7 @@ function whyUndecoded({ format, value, reason }: Decoded): string | undefined {
   return format === 'text' && /^\s*\{\s*"/.test(value as string) ? 'it is no valid JSON' : undefined;
 }
 
-/** A page that grows. */
+/** A page under construction. */
 class Draft {
   readonly rowsMax: number;
   rowCount = 0;
@@ -234,7 +241,7 @@ class Draft {
   }
 }
 
-/** The position after `length` bytes. Throws if that is behind the end. */
+/** The position after `length` bytes. Throws if that is past the end. */
 function skipTo(position: number, length: number, end: number): number {
   const next = position + length;
   if (length >= 0 && next <= end) return next;

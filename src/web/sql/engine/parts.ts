@@ -5,13 +5,13 @@ import type { FromEngine } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
 
-/** What all queries of an engine process share. */
+/** Components shared by all queries of an engine process. */
 export interface EngineParts {
   readonly duck: DuckThread;
   readonly catalog: Catalog;
   readonly kafka: KafkaClient;
   readonly decoder: Decoder;
-  /** Where the records of a topic are now. */
+  /** Looks up the current location of a topic's records. */
   findSource(topic: string): Promise<ScanSource>;
   send(message: FromEngine): void;
 }

@@ -17,10 +17,13 @@ import { ColumnChoice, timestampNames } from './view-columns.ts';
 import { findTopics, type NamedTopic, Views } from './views.ts';
 import { withTimesInUtc } from './zoned-times.ts';
 
-/** Rows if neither the request nor the query has a limit, and for JSON at most. As in the original. */
+/**
+ * Row limit if neither the request nor the query has one, and the maximum for JSON. Both as in the original Chronik
+ * Stream.
+ */
 const ROWS_DEFAULT = 1_000;
 const JSON_ROWS_MAX = 100_000;
-/** How often a query may start again because a value did not fit its column. */
+/** Maximum number of attempts of a query whose values do not fit their columns. */
 const ATTEMPTS_MAX = 100;
 /** A larger export is computed twice: first without its rows, to find the types. */
 const HELD_BYTES_MAX = 8 * 1024 * 1024;
@@ -28,8 +31,8 @@ const EXPLAIN = /^\s*explain\s+(?:analyze\s+)?/i;
 const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
 
 /**
- * One query, from its text to its last row. A value that does not fit its column makes it start again with wider types, so no row is sent
- * before these are certain.
+ * One query, from its text to its last row. A value that does not fit its column restarts the query with wider types,
+ * so no row is sent before the types are final.
  */
 export class QueryRun {
   readonly #parts: EngineParts;
@@ -40,9 +43,9 @@ export class QueryRun {
   readonly #adaptation: Adaptation;
   #syntax!: Syntax;
   #topics!: ReadonlyMap<string, NamedTopic>;
-  /** Of each table, from the first attempt on: the query sees what was there when it began. */
+  /** Offset ranges of each table, fixed in the first attempt, so that the query sees the data as of its start. */
   readonly #ranges = new Map<string, readonly ScanRange[]>();
-  /** Into the text of the query, the last first. */
+  /** Insertions into the query text, the latest first. */
   readonly #insertions: Lengthened[] = [];
 
   /** `file` is where a Parquet file is written. */
@@ -59,11 +62,14 @@ export class QueryRun {
     this.#adaptation = new Adaptation(parts, signal);
   }
 
-  /** Sends warnings, columns and rows. Returns how many, and whether there were more. Throws SqlError, KafkaError and others. */
+  /**
+   * Sends warnings, columns and rows. Returns the row count and whether the result was truncated. Throws SqlError,
+   * KafkaError and others.
+   */
   async run(): Promise<SqlEnd> {
     const { send } = this.#parts;
     const { format, bytesMax } = this.#query;
-    // Tells that the engine has started, which takes longer than most queries.
+    // Signals that the engine has started, which takes longer than most queries.
     send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
     this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
@@ -85,7 +91,7 @@ export class QueryRun {
     return { rowCount, isTruncated };
   }
 
-  /** Makes attempts until one has types that all its values fit. */
+  /** Repeats the query until all values fit their types. */
   async #settle(format: DuckRun['format'], target: RowTarget): Promise<Result | 'too large'> {
     for (let count = 1; ; count++) {
       this.#signal.throwIfAborted();
@@ -120,7 +126,9 @@ export class QueryRun {
     );
   }
 
-  /** The query for one attempt. Its own text stays, since a column of times may turn out to be text. */
+  /**
+   * Rewrites the query for one attempt. The original text is kept, since a timestamp column may turn out to be text.
+   */
   #withTimesInUtc(uses: Uses): Pick<EngineQuery, 'sql' | 'parameters'> {
     const names = [...this.#topics.values()].flatMap(({ table }) =>
       timestampNames(new ColumnChoice(table, this.#syntax, uses, this.#adaptation.concessions)),
@@ -160,7 +168,7 @@ export class QueryRun {
 
   #rowsMax(): number {
     const { format, rowsMax, sql } = this.#query;
-    // The limit of a query does not count the rows of its plan.
+    // The LIMIT of a query does not apply to the rows of its plan.
     if (EXPLAIN.test(sql)) return Number.POSITIVE_INFINITY;
     if (format !== 'json' && format !== 'cells') return rowsMax ?? Number.POSITIVE_INFINITY;
     return Math.min(rowsMax ?? this.#syntax.limit ?? ROWS_DEFAULT, JSON_ROWS_MAX);

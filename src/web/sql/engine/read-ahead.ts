@@ -1,6 +1,6 @@
 /**
- * Opens one source after the other, and the next ones early enough that their first piece is there when their turn comes: many small
- * partitions would otherwise each cost the time of some requests.
+ * Yields the sources in order, and prefetches the first piece of the next `ahead` ones. Otherwise each of many small
+ * partitions would add the latency of several requests.
  */
 export function* readAhead<Piece>(
   sources: readonly (() => AsyncGenerator<Piece, void>)[],
@@ -26,7 +26,7 @@ function withFirst<Piece>(
   pieces: AsyncGenerator<Piece, void>,
   first: Promise<IteratorResult<Piece, void>>,
 ): AsyncIterable<Piece> {
-  // A failure is told when the turn of the source comes.
+  // A failure is thrown only when this source is read.
   first.catch(() => {});
   return (async function* () {
     const { done, value } = await first;

@@ -1,6 +1,6 @@
 import type { FromEngine } from '../messages.ts';
 
-/** Pieces that may be on their way. */
+/** Maximum number of pieces in flight. */
 const PIECES_MAX = 4;
 
 export interface Piece {
@@ -8,7 +8,7 @@ export interface Piece {
   readonly rowCount: number;
 }
 
-/** Sends the rows of one query to the web process, no faster than they are taken there. */
+/** Sends the rows of one query to the web process, with backpressure. */
 export class RowOutbox {
   readonly #send: (message: FromEngine) => void;
   readonly #signal: AbortSignal;

@@ -2,7 +2,7 @@ import { type EngineFailure, positionIn } from './failures.ts';
 import { type SyntaxNode, visit } from './syntax.ts';
 import { identifier } from './typed-values.ts';
 
-/** A query in which `added` characters were inserted behind `position`. */
+/** A query in which `added` characters were inserted after `position`. */
 export interface Lengthened {
   readonly sql: string;
   readonly position: number;
@@ -10,8 +10,8 @@ export interface Lengthened {
 }
 
 /**
- * The result of `select customer.city` has a column `city`, but the engine does not know that name in `order by city`. This writes out the
- * name that it has missed; undefined if it is no such name.
+ * Expands a short column name that the engine could not resolve: `select customer.city` yields a column `city`, but the
+ * engine rejects `order by city`. Returns undefined if the failure has another cause.
  */
 export function withFullName(sql: string, statement: SyntaxNode, failure: EngineFailure): Lengthened | undefined {
   const position = failure.position === undefined ? undefined : positionIn(sql, failure.position);

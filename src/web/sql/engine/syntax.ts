@@ -4,7 +4,7 @@ import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';
 import { positionIn } from './failures.ts';
 
-/** A node of the syntax tree that the engine makes of a query. */
+/** A node of the engine's syntax tree for a query. */
 export interface SyntaxNode {
   readonly class?: string;
   readonly type?: unknown;
@@ -15,7 +15,7 @@ export interface SyntaxNode {
 export interface TableReference {
   readonly schema: string;
   readonly name: string;
-  /** By which its columns are qualified. */
+  /** The name that qualifies the table's columns. */
   readonly alias: string;
   readonly node: SyntaxNode;
 }
@@ -23,17 +23,17 @@ export interface TableReference {
 export interface Syntax {
   readonly statement: SyntaxNode;
   readonly tables: readonly TableReference[];
-  /** All names and texts in the query, in small letters. */
+  /** All identifiers and string literals in the query, in lower case. */
   readonly words: ReadonlySet<string>;
-  /** It may use columns that it does not name. */
+  /** The query may use columns that it does not name. */
   readonly hasStar: boolean;
-  /** It uses columns without a name or a star: whole rows, by position, or in a natural join. */
+  /** The query uses columns without a name or a star: as whole rows, by position, or in a natural join. */
   readonly hasHiddenUses: boolean;
   /** A star leaves columns out or changes them. */
   readonly choosesColumns: boolean;
   /** DESCRIBE or SUMMARIZE. */
   readonly isDescription: boolean;
-  /** Names that stand for a part of the query (WITH), in small letters. */
+  /** Names of common table expressions (WITH), in lower case. */
   readonly parts: ReadonlySet<string>;
   /** The LIMIT of the whole query, if it is a number. */
   readonly limit: number | undefined;
@@ -47,7 +47,7 @@ interface Serialized {
   readonly statements?: readonly { readonly node: SyntaxNode }[];
 }
 
-/** Other table functions read files, change the state of the engine, or run SQL that is not checked here. */
+/** Allowed table functions. Others read files, change the engine's state, or run SQL that is not checked here. */
 const TABLE_FUNCTIONS = [
   'range',
   'generate_series',
@@ -64,12 +64,12 @@ const TABLE_FUNCTIONS = [
   'pg_timezone_names',
 ];
 
-/** Parses a query. Throws SqlError for mistakes, and for all that is no query. */
+/** Parses a query. Throws SqlError for syntax errors and for statements other than queries. */
 export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax> {
   const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
   const parsed = JSON.parse(text!, keepDigits as never) as Serialized;
   if (parsed.error) {
-    // DuckDB's word for statements that are no queries.
+    // DuckDB's error type for statements other than queries.
     if (parsed.error_type === 'not implemented') {
       const isPivot = /\bpivot\b/i.test(sql);
       throw queryError('only queries work here: nothing can be changed with SQL', {
@@ -87,7 +87,7 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
   return readSyntax(first.node);
 }
 
-/** A part of the tree may become a statement again, whose constants must be the same. */
+/** Keeps numbers exact, because a subtree may be turned back into a statement. */
 function keepDigits(key: string, value: unknown, { source }: { readonly source: string }): unknown {
   const isChanged = typeof value === 'number' && key !== 'query_location' && String(value) !== source;
   return isChanged ? new Decimal(source) : value;
@@ -177,7 +177,7 @@ function limitOf(statement: SyntaxNode): number | undefined {
   return constantOf(limit as SyntaxNode | undefined);
 }
 
-/** The number that an expression is; undefined if it is something else. */
+/** The value of an integer constant; undefined for any other expression. */
 export function constantOf(expression: SyntaxNode | null | undefined): number | undefined {
   if (expression?.type !== 'VALUE_CONSTANT') return undefined;
   const { value, type } = expression['value'] as { readonly value?: unknown; readonly type: { readonly id: string } };
@@ -185,7 +185,7 @@ export function constantOf(expression: SyntaxNode | null | undefined): number | 
   return type.id !== 'DECIMAL' && typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
 }
 
-/** A syntax tree as the engine reads it. Without the places in the text, some of which JavaScript's numbers can't hold. */
+/** Serializes a syntax tree for the engine. Omits text positions, some of which exceed JavaScript's safe integers. */
 export function serialized(node: SyntaxNode): string {
   const tree = { error: false, statements: [{ node, named_param_map: [] }] };
   return JSON.stringify(tree, (key, value: unknown) => (key === 'query_location' ? undefined : value));

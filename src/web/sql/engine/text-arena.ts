@@ -3,7 +3,7 @@ import type { TextColumn } from '../duck/types.ts';
 const FIRST_BYTES = 16 * 1024;
 const encoder = new TextEncoder();
 
-/** Texts or bytes of one column, one behind the other. */
+/** Stores the strings or byte values of one column contiguously. */
 export class TextArena {
   bytes = new Uint8Array(FIRST_BYTES);
   used = 0;
@@ -26,7 +26,7 @@ export class TextArena {
   }
 
   addText(row: number, text: string): void {
-    // No character takes more than three bytes for each unit of its length.
+    // UTF-8 needs at most three bytes for each UTF-16 code unit.
     this.#reserve(text.length * 3);
     const { written } = encoder.encodeInto(text, this.bytes.subarray(this.used));
     this.#starts[row] = this.used;

@@ -19,7 +19,7 @@ import {
 import { fitValue, isObject } from '../types/fit-value.ts';
 import { type Check, sqlNames } from './typed-values.ts';
 
-/** Of all types of a topic. The engine needs longer and longer to plan a query with more. */
+/** Maximum number of type nodes of a topic, nested ones included. More would slow down query planning. */
 const PARTS_MAX = 3_000;
 
 export const DECODED_KEY = '_decoded_key';
@@ -43,19 +43,19 @@ export class TopicTable {
   readonly topicId: string;
   keyType: TextType = 'VARCHAR';
   valueType: TextType = 'VARCHAR';
-  /** The engine can't read the values by itself: some are no JSON, or have decimals. */
+  /** Values must be decoded for the engine, because some are not JSON or contain decimals. */
   isDecoded = false;
   /** Some fields have no column. */
   hasMoreFields = false;
   /** Some keys can only be read when they are decoded. */
   hasEncodedKeys = false;
-  /** The same for values without fields, such as an Avro string. */
+  /** Some values without fields, such as an Avro string, can only be read when they are decoded. */
   hasEncodedScalars = false;
   key: FieldType = NULL;
-  /** Of the whole value; null while all are objects. */
+  /** Type of the whole value; null while all values are objects. */
   value: FieldType = NULL;
   readonly fields = new Map<string, FieldType>();
-  /** Counts the changes. */
+  /** Incremented on each change of the types. */
   version = 0;
   sampledMs = Number.NEGATIVE_INFINITY;
   readonly #decoder: Decoder;
@@ -69,12 +69,14 @@ export class TopicTable {
     this.#schemas = schemas;
   }
 
-  /** The names of the columns, by those of the fields. */
+  /** Maps field names to column names. */
   columnNames(): Map<string, string> {
     return sqlNames(this.fields.keys(), [...RECORD_COLUMNS, DECODED_KEY, DECODED_VALUE]);
   }
 
-  /** Makes the types so wide that the records fit. `wanted` are names in small letters that get a column also beyond the limit. */
+  /**
+   * Widens the types until the records fit. `wanted`: lower-case names that get a column even beyond the field limit.
+   */
   async learn(records: readonly KafkaRecord[], wanted?: ReadonlySet<string>): Promise<void> {
     const { version } = this;
     for (const record of records) {
@@ -93,11 +95,11 @@ export class TopicTable {
       if ([...partsOf(this[root])].length > PARTS_MAX) this[root] = JSON_TEXT;
   }
 
-  /** For a value that fits its type in JavaScript, but not in the engine, such as the integer 1.0. */
+  /** Widens the type of a value that fits it in JavaScript but not in the engine, such as the integer 1.0. */
   widen({ root, path }: Check): void {
     const wider = (type: FieldType): FieldType => {
       if (type.kind === 'integer') return commonType(type, DOUBLE);
-      // The engine takes more for JSON than the decoder does, and the first of two fields with one name.
+      // The engine accepts more as JSON than the decoder does, and uses the first of two fields with the same name.
       return root === 'key' || this.isDecoded ? MIXED : type;
     };
     const [field, ...rest] = path;

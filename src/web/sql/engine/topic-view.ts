@@ -4,19 +4,19 @@ import { identifier, literal, type TypedValues } from './typed-values.ts';
 
 /** The columns that one query gets of a topic. */
 export interface ViewColumns {
-  /** By the names of the fields. */
+  /** Types by field name. */
   readonly fields: ReadonlyMap<string, FieldType>;
-  /** Names of the columns, by those of the fields. */
+  /** Column names by field name. */
   readonly names: ReadonlyMap<string, string>;
   readonly decodedKey: FieldType | undefined;
   readonly decodedValue: FieldType | undefined;
-  /** When a record with a new field makes the query start again: if it is in the result, or if it is read at all. */
+  /** When a record with an unknown field restarts the query: never, if it is in the result, or if it is read at all. */
   readonly newFields: 'ignored' | 'in results' | 'in records';
 }
 
 /**
- * The view that makes a table of a topic. `id` is that of the table function's table. All fields are read in one pass over a value, so those
- * that the query does not name are better left out of `columns`.
+ * Returns the SQL view for a topic. `id` is the table function's parameter. All fields are extracted in one pass over a
+ * value, so `columns` should omit those that the query does not name.
  */
 export function topicView(
   name: string,
@@ -36,7 +36,7 @@ export function topicView(
     ...[...fields.keys()].map((field, index) => `${values[index]} as ${identifier(names.get(field)!)}`),
     'partition as _partition, "offset" as _offset, "timestamp" as _timestamp, key as _key, value as _value',
     `from_json(headers, '"MAP(VARCHAR,VARCHAR)"') as _headers, timestampType as _timestamp_type`,
-    // As a part of a column, the check is only made for the rows that have passed the conditions.
+    // Inside a column expression, the check runs only for rows that pass the conditions.
     `${newFields === 'in results' ? known(topic) : topic} as _topic`,
   ];
   if (decodedKey !== undefined)

@@ -11,18 +11,18 @@ export function literal(text: string): string {
 
 /** A type as one query uses it. */
 export interface UsedStruct extends StructType {
-  /** Names of fields that exist, but that the query does not need. Absent: a new field does not matter either. */
+  /** Existing fields that the query does not need. If absent, new fields are ignored too. */
   readonly otherNames?: readonly string[];
   readonly isPart?: boolean;
 }
 
-/** A place in the values at which the engine checks that they fit. */
+/** A path in the key or value at which the engine checks that values fit their type. */
 export interface Check {
   readonly root: 'key' | 'value';
   readonly path: FieldPath;
 }
 
-/** The names that fields have in SQL: with a number if another has the name already, since the engine ignores capitals. */
+/** Maps field names to SQL names. Duplicates get a numeric suffix, since the engine ignores case. */
 export function sqlNames(fields: Iterable<string>, taken: readonly string[] = []): Map<string, string> {
   const used = new Set(taken);
   const names = new Map<string, string>();
@@ -36,8 +36,8 @@ export function sqlNames(fields: Iterable<string>, taken: readonly string[] = []
 }
 
 /**
- * Writes the expressions that turn JSON text into typed values. Each fails for a value that does not fit exactly, with the number of its
- * check and the place of the record.
+ * Writes the expressions that turn JSON text into typed values. Each fails for a value that does not fit exactly, with
+ * the number of its check and the record's partition and offset.
  */
 export class TypedValues {
   readonly checks: Check[] = [];
@@ -47,7 +47,10 @@ export class TypedValues {
     this.#view = view;
   }
 
-  /** The argument of `from_json` that reads all these fields in one pass, and an expression for each, given the name of its result. */
+  /**
+   * The argument of `from_json` that reads all these fields in one pass, and an expression for each, given the name of
+   * its result.
+   */
   fields(
     fields: ReadonlyMap<string, FieldType>,
     json: string,
@@ -74,15 +77,15 @@ export class TypedValues {
     return this.#value(type, isUnquoted(type) ? `(${json} ->> '$')` : `nullif(${json}::varchar, 'null')`, at);
   }
 
-  /** `value`, unless the object has other fields than these. */
+  /** An expression that yields `value`, and fails if the object has fields other than `names`. */
   withoutOthers(json: string, names: readonly string[], value: string, at: Check): string {
     const hasOthers = `not list_has_all([${names.map(literal).join(', ')}]::varchar[], json_keys(${json}))`;
-    return `case when ${hasOthers} then ${WIDEN_MACRO}(${this.#place(at)}) else ${value} end`;
+    return `case when ${hasOthers} then ${WIDEN_MACRO}(${this.#checkArguments(at)}) else ${value} end`;
   }
 
   /** `text` is null for JSON's null, and a string without its quotes if the type `isUnquoted`. */
   #value(type: FieldType, text: string, at: Check): string {
-    const macro = (name: string): string => `chronik_${name}(${text}, ${this.#place(at)})`;
+    const macro = (name: string): string => `chronik_${name}(${text}, ${this.#checkArguments(at)})`;
     switch (type.kind) {
       case 'text':
         return text;
@@ -107,7 +110,7 @@ export class TypedValues {
   }
 
   #beginning(character: string, text: string, value: string, at: Check): string {
-    const misfit = `${WIDEN_MACRO}(${this.#place(at)})`;
+    const misfit = `${WIDEN_MACRO}(${this.#checkArguments(at)})`;
     return `case when ${text} is null then null when starts_with(${text}, '${character}') then ${value} else ${misfit} end`;
   }
 
@@ -130,15 +133,15 @@ export class TypedValues {
     const json = kind === 'list' ? each : `${each}.value`;
     const shape = isUnquoted(item) && item.kind !== 'text' ? 'VARCHAR' : 'JSON';
     let value = json;
-    // Items of several types stay JSON, which keeps them apart.
+    // Elements of mixed types stay JSON, which preserves each one's type.
     if (item.kind !== 'text') value = this.#value(item, `${json}::varchar`, at);
-    else if (item.isMixed !== true) value = `chronik_string(${json}::varchar, ${this.#place(at)})`;
+    else if (item.isMixed !== true) value = `chronik_string(${json}::varchar, ${this.#checkArguments(at)})`;
     if (kind === 'list') return `list_transform(from_json(${text}, '["${shape}"]'), lambda ${each}: ${value})`;
     const entries = `map_entries(from_json(${text}, '"MAP(VARCHAR, ${shape})"'))`;
     return `map_from_entries(list_transform(${entries}, lambda ${each}: struct_pack(key := ${each}.key, value := ${value})))`;
   }
 
-  #place(at: Check): string {
+  #checkArguments(at: Check): string {
     return `${this.#view * COLUMNS_MAX + this.checks.push(at) - 1}, partition, "offset"`;
   }
 }

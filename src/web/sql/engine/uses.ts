@@ -13,43 +13,46 @@ import { isFilled, type SyntaxNode, visit } from './syntax.ts';
 const JSON_FUNCTION = /^(->>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
   /^(!?~~[*~]?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
-/** They make a text of an object, but take a time or list as it is. */
+/** Functions that convert an object to text, but accept a time or list unchanged. */
 const PRINTING_FUNCTION =
   /^(\|\||concat|concat_ws|string_agg|group_concat|listagg|md5|sha1|sha256|lower|upper|trim|strlen|strpos|instr|position)$/;
-/** They tell a field that is missing from one that is null. */
+/** Functions that distinguish a missing field from a null one. */
 const SHAPE_FUNCTION = /^json_(keys|exists|each|tree|type|contains|structure|pretty)$/;
-/** The texts that the engine can take for a time. */
+/** Strings that the engine can parse as a time. */
 const TIME_TEXT = /^\s*(-?\d+[-/ ]\d+[-/ ]\d|-?infinity|epoch)/i;
 const EQUALITY = /^(COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)|OPERATOR_COALESCE)$/;
 
 type Use =
-  /** Not only a field of it is taken. */
+  /** The value is used as a whole, not only through its fields. */
   | 'whole'
-  /** It is before a dot. */
+  /** A field of the value is accessed with a dot. */
   | 'entered'
   | 'computed'
   | 'json'
   | 'text'
   | 'printed'
   | 'shape'
-  /** It is compared with, or replaced by, a text that is no time. */
+  /** The value is compared with, or replaced by, a string that is not a time. */
   | 'beside text'
-  /** It has a subscript that is no constant. */
+  /** The value has a subscript that is not a constant. */
   | 'looked up';
 
 /**
- * How a query uses names. They are only compared, not resolved, so a name in doubt counts as one whose values are computed with. The uses of
- * an alias count for its origin too. All are in small letters.
+ * Records how a query uses each name. Names are only compared, not resolved, so an ambiguous one counts as computed
+ * with. Uses of an alias also count for its origin. All names are in lower case.
  */
 export class Uses {
   readonly #uses = new Map<string, Set<Use>>();
-  /** By name, the fields that are taken of it, as they are written. */
+  /** The fields accessed under each name, in their original spelling. */
   readonly #fields = new Map<string, Set<string>>();
   readonly #originsOf: (name: string) => ReadonlySet<string>;
-  /** Whole rows go into more than the result. */
+  /** Whole rows are used in a computation, not only passed to the result. */
   #computesRows: boolean;
 
-  /** `hasHiddenUses`: the query uses columns without a name or a star. `needsTypes`: the result keeps them, as Parquet does. */
+  /**
+   * `hasHiddenUses`: the query uses columns without a name or a star. `needsTypes`: the result keeps their types, as
+   * Parquet does.
+   */
   constructor(statement: SyntaxNode, hasHiddenUses: boolean, needsTypes: boolean) {
     const passed = new Set([...(needsTypes ? [] : [statement]), ...innerTables(statement)].flatMap(passedColumns));
     this.#computesRows = hasHiddenUses;
@@ -111,18 +114,18 @@ export class Uses {
     return !this.#computesRows && !this.has(name, 'computed');
   }
 
-  /** Only fields behind a dot are taken of it. */
+  /** Whether the name is used only to access its fields with a dot. */
   isOnlyEntered(name: string): boolean {
     return this.has(name, 'entered') && !this.has(name, 'whole');
   }
 
-  /** The fields that the query takes of it, or of its items. */
+  /** The fields that the query accesses in the named value or its elements. */
   fieldsOf(name: string): Iterable<string> {
     return this.#fields.get(name) ?? [];
   }
 }
 
-/** The arguments of a node that it takes as JSON or text. */
+/** The arguments that a node consumes as JSON or text. */
 function untypedArguments(node: SyntaxNode): (readonly [SyntaxNode, ...Use[]])[] {
   const name = functionName(node);
   const children = childrenOf(node);
@@ -154,7 +157,7 @@ function innerTables(statement: SyntaxNode): SyntaxNode[] {
   return found;
 }
 
-/** The columns and stars of a list that nothing sorts, groups or compares. */
+/** The columns and stars of a select list that are not sorted, grouped or compared. */
 function passedColumns(statement: SyntaxNode): SyntaxNode[] {
   if (statement.type !== 'SELECT_NODE' || statement['aggregate_handling'] !== 'STANDARD_HANDLING') return [];
   if ((statement['group_expressions'] as readonly unknown[]).length > 0) return [];

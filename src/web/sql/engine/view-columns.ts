@@ -18,13 +18,13 @@ import type { Uses } from './uses.ts';
 
 /** Fallbacks that are enabled after earlier attempts of a query have failed. */
 export interface Concessions {
-  /** It gets also the columns that it does not seem to name. */
+  /** Include columns that the query does not appear to name. */
   hasAllColumns: boolean;
   /** A nested field that no record has is null. */
   hasAbsentFields: boolean;
-  /** The engine can't compare nanoseconds with a time that has a zone, such as `now()`. */
+  /** Avoid nanosecond timestamps, which the engine cannot compare with a zoned time such as `now()`. */
   hasNoNanos: boolean;
-  /** A time that is used both as a time and as text is text. */
+  /** Treat a timestamp as text if the query uses it both as a time and as text. */
   hasTextTimes: boolean;
 }
 
@@ -72,7 +72,7 @@ export class ColumnChoice implements ViewColumns {
       );
   }
 
-  /** The type for a column or field that the query takes as it was written; undefined if it needs its own. */
+  /** The text or JSON type for a column or field that the query uses verbatim; undefined if it needs its own type. */
   #asWritten(path: FieldPath, name: string, type: FieldType, isInWhole: boolean): FieldType | undefined {
     const uses = this.#uses;
     if (type.kind === 'timestamp' || type.kind === 'date') {
@@ -85,9 +85,9 @@ export class ColumnChoice implements ViewColumns {
     // The engine reads the numbers in JSON as doubles.
     if (hasDecimals(type, uses.has(name, 'text', 'shape', 'looked up') ? DOUBLE_EXACT_DIGITS : undefined))
       return undefined;
-    // A struct takes only constant names.
+    // A struct allows only constant subscripts.
     if (type.kind === 'struct' && uses.has(name, 'looked up')) return this.#scalar(path, name, JSON_TEXT);
-    // A field without a use of its own is computed with when its object is.
+    // A field that the query does not use directly counts as computed with if its parent object does.
     const hasOwnUse = path.length === 1 || !isInWhole || uses.has(name, 'json', 'text', 'printed');
     if (!hasOwnUse || !uses.isUntyped(name)) return undefined;
     // JSON shows a value as it was written, without nulls for the fields of other records.
@@ -105,7 +105,7 @@ export class ColumnChoice implements ViewColumns {
     if (type.kind !== 'struct' && absent.length === 0) return this.#scalar(path, name, type);
     const known = type.kind === 'struct' ? type.fields : new Map<string, FieldType>();
     const names = sqlNames(known.keys());
-    // A number in a name depends on the other fields.
+    // The numeric suffix of a name depends on the other fields, so none can be omitted then.
     const isPart = !isWhole && [...names].every(([field, its]) => field === its);
     const fields = new Map<string, FieldType>();
     for (const [field, its] of names) {
@@ -122,7 +122,7 @@ export class ColumnChoice implements ViewColumns {
       fields.set(field, this.#used([...path, field], NULL, true));
       this.warnings.add(`no record of ${this.#topic} that was read has ${pathText([...path, field])}, so it is NULL`);
     }
-    // With no field at all, the engine would take it for JSON.
+    // A struct without fields would become JSON.
     if (isPart && fields.size === 0) return this.#used(path, type, true);
     const struct: UsedStruct = {
       kind: 'struct',
@@ -133,7 +133,7 @@ export class ColumnChoice implements ViewColumns {
     return struct;
   }
 
-  /** The names that the query has behind this one, and the type has not. */
+  /** The fields that the query accesses under this name, but that the type lacks. */
   #absentFields(name: string, type: FieldType): string[] {
     if (!this.#concessions.hasAbsentFields || (type.kind !== 'struct' && type.kind !== 'null')) return [];
     const known = type.kind === 'struct' ? [...sqlNames(type.fields.keys()).values()] : [];
@@ -159,7 +159,7 @@ export class ColumnChoice implements ViewColumns {
   }
 }
 
-/** The engine would write such a value in JSON otherwise than it was written. */
+/** Whether the engine's JSON output for this type could differ from the original text. */
 function changesInJson(type: FieldType): boolean {
   return (type.kind === 'timestamp' || type.kind === 'double' || isNested(type)) && !hasDecimals(type);
 }
@@ -168,7 +168,7 @@ function pathText(path: FieldPath): string {
   return path.map((name, index) => (name === null ? '[]' : index === 0 ? name : `.${name}`)).join('');
 }
 
-/** The names, in small letters, of all columns and fields that a query has as timestamps. */
+/** Lower-case names of all columns and fields that are timestamps in a query. */
 export function timestampNames({ fields, names, decodedKey = NULL, decodedValue = NULL }: ViewColumns): string[] {
   const columns = new Map([...fields].map(([field, type]) => [names.get(field)!, type]));
   columns.set(DECODED_KEY, decodedKey).set(DECODED_VALUE, decodedValue);

@@ -15,7 +15,7 @@ import { ColumnChoice, type Concessions } from './view-columns.ts';
 /** Schemas of the engine itself. */
 const OWN_SCHEMAS = new Set(['chronik', 'main', 'temp', 'system', 'memory', 'information_schema', 'pg_catalog']);
 
-/** A topic under one of the names that a query has for it. */
+/** A topic under one of the names by which a query refers to it. */
 export interface NamedTopic {
   readonly table: TopicTable;
   readonly references: readonly TableReference[];
@@ -61,7 +61,7 @@ export class Views {
   readonly #ranges: Map<string, readonly ScanRange[]>;
   readonly #names: string[] = [];
 
-  /** `ranges` keeps what is read of each table, for the next attempt. */
+  /** `ranges` stores each table's offset ranges for the next attempt. */
   constructor(parts: EngineParts, ranges: Map<string, readonly ScanRange[]>) {
     this.#parts = parts;
     this.#ranges = ranges;
@@ -85,7 +85,7 @@ export class Views {
       const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
       table.isDecoded ||= hasDecimals(value);
       const columns = new ColumnChoice(table, syntax, uses, concessions);
-      // Exact decimals are strings in the JSON that the engine reads, so only those that it would compute with are made so.
+      // Exact decimals are passed to the engine as JSON strings, so convert only those that it computes with.
       const isShownOnly = table.fields.size > 0 && !uses.has(DECODED_VALUE, 'json', 'computed');
       const exact = {
         key: exactType(columns.decodedKey ?? NULL),

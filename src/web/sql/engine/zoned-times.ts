@@ -5,10 +5,10 @@ import { aliasesOf, castTarget, childrenOf, functionName, originOf, sidesOf } fr
 import { type SyntaxNode, visit } from './syntax.ts';
 
 const COMPARING = /^(greatest|least|nullif|date_?diff|date_?sub|age|list_contains)$/;
-/** Their result is a timestamp if their first argument is one. */
+/** Functions that return a timestamp if their first argument is one. */
 const KEEPING_FIRST =
   /^(arg_?(min|max)|(min|max)(_by)?|first|last|(any|first|last|nth)_value|lag|lead|median|mode|quantile\w*|list_(min|max))$/;
-/** The same for any of their arguments. */
+/** Functions that return a timestamp if any argument is one. */
 const KEEPING_ANY = /^(date_?trunc|time_bucket|date_add|greatest|least|nullif|[+-])$/;
 
 interface Statement {
@@ -17,8 +17,9 @@ interface Statement {
 }
 
 /**
- * The engine drops the offset of a text such as '2026-03-10T18:30:00+01:00' when it compares that with a timestamp. So texts and parameters
- * that are compared with one of `timestamps`, or with a time computed from it, are given in UTC. Everything keeps its position in the query.
+ * The engine drops the offset of a text such as '2026-03-10T18:30:00+01:00' when it compares that with a timestamp. So
+ * texts and parameters that are compared with one of `timestamps`, or with a time computed from it, are converted to
+ * UTC. Positions in the query text do not change.
  */
 export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestamps: ReadonlySet<string>): Statement {
   let { sql } = query;
@@ -63,7 +64,7 @@ function isTimestamp(node: SyntaxNode, names: ReadonlySet<string>): boolean {
   return (node.type === 'OPERATOR_COALESCE' || KEEPING_ANY.test(functionName(node))) && isOneOf(childrenOf(node));
 }
 
-/** Undefined for all but times with an offset. */
+/** Converts a time with a UTC offset to UTC; undefined for any other value. */
 function inUtc(value: unknown): string | undefined {
   const time = typeof value === 'string' && !value.endsWith('Z') ? parseTime(value) : undefined;
   if (time === undefined) return undefined;

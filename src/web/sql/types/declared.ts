@@ -13,16 +13,16 @@ import {
   objectType,
 } from './field-type.ts';
 
-/** Of the fields of one schema, in which a type can be used many times. Others have the types of their values. */
+/** Maximum number of fields visited in a schema, which can reuse a type many times. Further ones are typed by value. */
 const FIELDS_MAX = 2_000;
-/** How often a type is followed into itself. */
+/** Maximum depth to which a recursive type is expanded. */
 const RECURSIONS_MAX = 3;
-/** These are decoded to other values than their fields. */
+/** Well-known types, whose decoded values differ from their declared fields. */
 const WELL_KNOWN = /^(google\.(protobuf|type)|confluent\.type)\./;
 
 /**
- * What a schema says about the types of its values, which they do not all show: 1.0 is no integer, and 0.10 no double. Strings are left to
- * their values, since they may be times. `name` is that of a Protobuf message.
+ * Derives the type from a schema, since values do not always show it: 1.0 is not an integer, and 0.10 not a double.
+ * Strings are typed by their values, since they may be times. `name` selects a Protobuf message.
  */
 export async function declaredType({ type, schema, references }: StoredSchema, name = ''): Promise<FieldType> {
   if (type === 'AVRO') return new Walk().avro(await avroType(schema, references), 0);
@@ -44,7 +44,7 @@ class Walk {
       case 'map':
         return { kind: 'map', item: this.avro(type.values, depth + 1) };
       case 'union': {
-        // Of a union of unrelated types, often only one is used.
+        // Infer a union of unrelated types from the values, since often only one member is used.
         const common = type.branches.map((each) => this.avro(each, depth)).reduce(commonType, NULL);
         return common.kind === 'text' || common.kind === 'json' ? NULL : common;
       }
@@ -97,7 +97,7 @@ function avroScalar(
   if (logical?.kind === 'decimal') {
     const precision = Number(JSON.stringify(properties.find(([name]) => name === 'precision')?.[1]));
     const declared = decimalType(precision >= logical.scale ? precision - logical.scale : 1, logical.scale);
-    // Few values use all digits of a very long type.
+    // Infer an oversized decimal's digits from the values, which rarely use the full precision.
     return declared.kind === 'decimal' ? declared : decimalType(0, 0);
   }
   if (logical !== undefined) return NULL;

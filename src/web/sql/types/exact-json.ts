@@ -5,7 +5,10 @@ import { type Digits, digitsOf, isNumeric, isObject } from './fit-value.ts';
 /** A value does not fit its decimal field. */
 export class MisfitError extends Error {}
 
-/** A decoded value as JSON for the engine, which would round the numbers of decimal fields to doubles: these are strings. Throws MisfitError. */
+/**
+ * Serializes a decoded value for the engine. Decimal fields become strings, since the engine would round JSON numbers
+ * to doubles. Throws MisfitError.
+ */
 export function exactJson(value: unknown, type: FieldType): string {
   if (value === null || value === undefined) return 'null';
   if (type.kind === 'decimal') {

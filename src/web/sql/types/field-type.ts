@@ -1,4 +1,4 @@
-/** The type of a field of the values. Types never change: a value that does not fit gives a new, wider one. */
+/** The type of a field in record values. Types are immutable: a value that does not fit yields a new, wider type. */
 export type FieldType =
   /** No value was seen yet. */
   | { readonly kind: 'null' }
@@ -10,11 +10,11 @@ export type FieldType =
   /** Digits before and after the point. */
   | { readonly kind: 'decimal'; readonly whole: number; readonly scale: number }
   | { readonly kind: 'date' }
-  /** `isFar`: in a year that a timestamp with nanoseconds does not reach. */
+  /** `isFar`: some values are outside the range of nanosecond timestamps. */
   | { readonly kind: 'timestamp'; readonly hasNanos: boolean; readonly isFar: boolean }
-  /** Everything fits: strings are as they are, all else is JSON text. */
+  /** Holds any value: strings unchanged, everything else as JSON text. */
   | { readonly kind: 'text'; readonly isMixed?: boolean }
-  /** Both objects and arrays, or more than the limits allow. */
+  /** A mix of objects and arrays, or a value that exceeds the limits. */
   | { readonly kind: 'json' }
   | StructType
   | { readonly kind: 'list' | 'map'; readonly item: FieldType };
@@ -34,7 +34,7 @@ export const TEXT: FieldType = { kind: 'text' };
 export const MIXED: FieldType = { kind: 'text', isMixed: true };
 export const JSON_TEXT: FieldType = { kind: 'json' };
 
-/** An object with more names is a map. */
+/** An object with more fields is typed as a map. */
 export const FIELDS_MAX = 500;
 /** Values nested deeper than this have the type JSON. */
 export const DEPTH_MAX = 12;
@@ -49,7 +49,7 @@ export function isNested(type: FieldType): boolean {
   return type.kind === 'struct' || type.kind === 'list' || type.kind === 'map' || type.kind === 'json';
 }
 
-/** The narrowest type that values of both fit. It is `a` itself if `b` adds nothing. */
+/** The narrowest type that holds the values of both types. Returns `a` itself if `b` adds nothing. */
 export function commonType(a: FieldType, b: FieldType): FieldType {
   if (a === b || b.kind === 'null') return a;
   if (a.kind === 'null') return b;
@@ -80,7 +80,7 @@ function commonNumber(a: NumberType, b: NumberType): FieldType {
   const both = [a, b];
   if (both.some((each) => each.kind === 'double' && each.isRounded === true)) return ROUNDED;
   if (both.every((each) => each.kind === 'double' || (each.kind === 'integer' && each.bits === 53))) return DOUBLE;
-  // The digits of doubles are found when they come.
+  // The digits that doubles need are unknown here; the type is widened when their values are read.
   const whole = both.map((each) =>
     each.kind === 'integer' ? INTEGER_DIGITS[each.bits] : each.kind === 'decimal' ? each.whole : 1,
   );
@@ -111,7 +111,7 @@ export function objectType(fields: ReadonlyMap<string, FieldType>): FieldType {
   return hasNames ? { kind: 'struct', fields } : mapOf(fields);
 }
 
-/** The text of a statement ends at a zero, and has only whole characters. */
+/** A name in a statement must be well-formed Unicode without NUL, which would end the statement's text. */
 export function isPossibleName(name: string): boolean {
   return !name.includes('\0') && name.isWellFormed();
 }
@@ -120,22 +120,22 @@ function mapOf(fields: ReadonlyMap<string, FieldType>): FieldType {
   return { kind: 'map', item: [...fields.values()].reduce(commonType, NULL) };
 }
 
-/** The way to a part of a value: names of fields, and null for the items of a list or map. */
+/** Path to a part of a value: field names, and null for the items of a list or map. */
 export type FieldPath = readonly (string | null)[];
 
-/** The type and all that are nested in it. */
+/** Yields the type and all nested types, with their paths. */
 export function* partsOf(type: FieldType, path: FieldPath = []): Generator<readonly [FieldPath, FieldType], void> {
   yield [path, type];
   if ('item' in type) yield* partsOf(type.item, [...path, null]);
   else if (type.kind === 'struct') for (const [name, each] of type.fields) yield* partsOf(each, [...path, name]);
 }
 
-/** `beyondDigits`: only those with more digits count. */
+/** `beyondDigits`: counts only decimals with more digits than this. */
 export function hasDecimals(type: FieldType, beyondDigits = -1): boolean {
   return [...partsOf(type)].some(([, each]) => each.kind === 'decimal' && each.whole + each.scale > beyondDigits);
 }
 
-/** The type with another one at `path`. */
+/** Returns the type with the part at `path` replaced. */
 export function withPart(type: FieldType, path: FieldPath, change: (part: FieldType) => FieldType): FieldType {
   const [name, ...rest] = path;
   if (name === undefined) return change(type);

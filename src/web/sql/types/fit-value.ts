@@ -19,7 +19,7 @@ const INT64_MAX = 2n ** 63n - 1n;
 const INT128_MAX = 2n ** 127n - 1n;
 /** Programs print a double with up to this many digits. */
 const DOUBLE_DIGITS = 17;
-/** The years that 64 bits of nanoseconds reach. */
+/** The range of years that 64-bit nanosecond timestamps cover. */
 const NANOS_FROM_MS = Date.UTC(1678, 0);
 const NANOS_TO_MS = Date.UTC(2262, 0);
 const NO_FIELDS: FieldType = { kind: 'struct', fields: new Map() };
@@ -34,7 +34,7 @@ export function isNumeric(value: unknown): value is number | bigint | Decimal {
   return Number.isFinite(value) || typeof value === 'bigint' || value instanceof Decimal;
 }
 
-/** The narrowest type for a decoded value and all values of `type`. It is `type` itself if the value fits. */
+/** The narrowest type for a decoded value and all values of `type`. Returns `type` itself if the value fits. */
 export function fitValue(type: FieldType, value: unknown, depth = 1): FieldType {
   if (value === null || value === undefined) return type;
   const isArray = Array.isArray(value);
@@ -56,7 +56,9 @@ export function fitValue(type: FieldType, value: unknown, depth = 1): FieldType 
   return fields === undefined ? own : objectType(fields);
 }
 
-/** Some values only have a type if others, or a schema, gave it to their field: that is `known`. */
+/**
+ * Infers the type of a scalar. Some types apply only if `known`, the type from earlier values or a schema, has them.
+ */
 function scalarType(value: unknown, known: FieldType): FieldType {
   if (typeof value === 'boolean') return BOOLEAN;
   if (typeof value === 'string') return stringType(value, known);
@@ -87,9 +89,9 @@ function stringType(text: string, known: FieldType): FieldType {
 }
 
 export interface Digits {
-  /** From the first to the last that is not zero. */
+  /** The digits without leading and trailing zeros. */
   readonly significant: string;
-  /** How many of them are before the point; can be negative, or more than there are. */
+  /** Position of the decimal point in `significant`; may be negative or beyond its end. */
   readonly point: number;
   /** How many digits the number needs before and after the point. */
   readonly whole: number;
