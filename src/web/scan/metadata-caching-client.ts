@@ -4,7 +4,7 @@ import type { MetadataResponse } from '../../protocol/index.ts';
 /** Leaders and topics are looked up again after this time. */
 const METADATA_MS = 500;
 
-/** For many short reads: asks for the metadata of the same topics once in a while, and not for each read. */
+/** A client for many short reads, which caches topic metadata briefly instead of requesting it for each read. */
 export class MetadataCachingClient extends KafkaClient {
   readonly #answers = new Map<string, { readonly answer: Promise<MetadataResponse>; readonly sinceMs: number }>();
 
@@ -16,7 +16,7 @@ export class MetadataCachingClient extends KafkaClient {
     for (const [other, { sinceMs }] of this.#answers) if (nowMs - sinceMs >= METADATA_MS) this.#answers.delete(other);
     const answer = super.metadata(topics);
     this.#answers.set(key, { answer, sinceMs: nowMs });
-    // What is missing may be there in a moment.
+    // Do not cache errors or missing leaders, which may be resolved in a moment.
     const forget = (): void => void this.#answers.delete(key);
     answer.then((found) => {
       if (

@@ -14,16 +14,17 @@ import { withClient } from './shared-client.ts';
 import type { ScanSource } from './types.ts';
 
 interface BatchesPartition extends TopicPartition {
-  /** Also batches of transactions that are open or were aborted, up to the high watermark. */
+  /** Includes batches of open and aborted transactions, up to the high watermark. */
   readonly readUncommitted?: boolean;
 }
 
 type KnownPartition = Pick<SearchablePartition, 'topic' | 'topicId' | 'partition' | 'dataDir' | 'flushedOffset'>;
 
 /**
- * Reads the record batches of [from, to), oldest first, as raw bytes: each buffer has one or many whole batches (see iterateBatches) and
- * belongs to the caller. The first may begin before `from`, the last may end behind `to`. As for a consumer with read_committed, there are no
- * control batches and none of aborted transactions, and nothing that is not committed. Records that were deleted are left out. Throws KafkaError.
+ * Reads the record batches of [from, to), oldest first, as raw bytes: each buffer has one or many whole batches (see
+ * iterateBatches) and belongs to the caller. The first may begin before `from`, the last may end after `to`. As for a
+ * consumer with read_committed, there are no control batches and none of aborted transactions, and nothing that is not
+ * committed. Records that were deleted are left out. Throws KafkaError.
  */
 export function readBatches(
   source: ScanSource,
@@ -88,7 +89,9 @@ async function* readRange(
   }
 }
 
-/** Replaces batches that are damaged in a file by those of the leader, and leaves out those that were deleted meanwhile. */
+/**
+ * Replaces batches that are damaged in a file by those of the leader, and leaves out those that were deleted meanwhile.
+ */
 async function* intact(reader: PartitionReader, batches: Buffer): AsyncGenerator<Buffer, void> {
   let from = 0;
   for (const at of iterateBatches(batches)) {

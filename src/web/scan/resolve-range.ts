@@ -2,8 +2,8 @@ import { EARLIEST, existingTopics, findOffsets, type KafkaClient, LATEST } from 
 import type { ScanRange } from './types.ts';
 
 /**
- * A place in each partition: its start or end, an offset, the first record that is at least as new as a time, or this many offsets before
- * the end.
+ * A position in each partition: its start or end, an offset, the first record at or after a time, or a number of
+ * offsets before the end.
  */
 export type RangePoint =
   | 'earliest'
@@ -15,7 +15,7 @@ export type RangePoint =
 export interface RangeOptions {
   /** Default: earliest. */
   readonly from?: RangePoint | undefined;
-  /** Not included. Default: latest. */
+  /** Exclusive. Default: latest. */
   readonly to?: RangePoint | undefined;
   /** Default: all. */
   readonly partitions?: readonly number[] | undefined;
@@ -23,8 +23,8 @@ export interface RangeOptions {
 }
 
 /**
- * The offsets between two points, for each partition in order, as a scan needs them. Ranges never reach beyond what is there, and may be
- * empty. Throws KafkaError, such as for a topic that does not exist.
+ * Resolves two positions to an offset range for each partition, in partition order. Ranges are clamped to the log and
+ * may be empty. Throws KafkaError, for example for an unknown topic.
  */
 export async function resolveRange(kafka: KafkaClient, topic: string, options: RangeOptions): Promise<ScanRange[]> {
   const { from = 'earliest', to = 'latest', readUncommitted = false } = options;

@@ -75,7 +75,7 @@ async function finish(taskId: number): Promise<void> {
   try {
     tell({ kind: 'finished', taskId, summary: matcher?.summary?.() });
   } catch {
-    // Something that cannot be sent; the owner waits for an answer all the same.
+    // The summary cannot be cloned, but the owner still waits for a response.
     tell({ kind: 'finished', taskId, summary: undefined });
   }
 }
@@ -91,7 +91,7 @@ parentPort!.on('message', (message: ToWorker) => {
   else
     clients
       .use(message.order.task.source.address, (kafka) => scanSlice(kafka, message.order))
-      // What a matcher returned may be something that cannot be sent, which fails too.
+      // Sending also fails if the matcher returned a value that cannot be cloned.
       .then((result) => tell({ kind: 'done', result }, [result.packed.bytes.buffer]))
       .catch(fail);
 });

@@ -8,7 +8,7 @@ import type { ScanEvent, ScanRange, ScanRequest } from './types.ts';
 import type { ScanTask } from './work/messages.ts';
 
 const EVENT_MS = 250;
-/** How often the log starts are looked up, because retention and DeleteRecords go on. */
+/** Interval for refreshing the log start offsets, since retention and DeleteRecords continue during a scan. */
 const STARTS_MS = 1_000;
 
 /** With more partitions, a scan begins with those that have the newest records. */
@@ -21,15 +21,21 @@ const NOTHING_YET: ScanEvent = {
 };
 
 export interface ScannerOptions {
-  /** Of a scan's hits that wait for others, or for the reader of the events. Beyond it, only what they wait for goes on. */
+  /**
+   * Maximum size of a scan's buffered hits, which wait for other partitions or for the reader of the events. Beyond it,
+   * only the partitions that block them are scanned.
+   */
   readonly waitingBytesMax?: number;
-  /** Default: those of the process. */
+  /** Default: the threads shared by the process. */
   readonly threads?: ScanThreads;
 }
 
 const createThreads = ({ schemas }: WebHost): ScanThreads => new ScanThreads(schemas);
 
-/** Looks for records in topics, for one user: in worker threads, and in the segment files of this machine as far as possible. */
+/**
+ * Looks for records in topics, for one user: in worker threads, and in the segment files of this machine as far as
+ * possible.
+ */
 export class Scanner {
   readonly #services: WebServices;
   readonly #threads: ScanThreads;
@@ -42,8 +48,8 @@ export class Scanner {
   }
 
   /**
-   * Returns hits and progress, at least every 250 ms, until an event is complete; or nothing more when `signal` is aborted. While nobody takes
-   * the events, the scan pauses. Throws KafkaError and HttpError, such as for a matcher that throws: then the message names the record.
+   * Yields hits and progress at least every 250 ms, until an event is complete or `signal` aborts. The scan pauses
+   * while events are not consumed. Throws KafkaError and HttpError; if a matcher throws, the message names the record.
    */
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<ScanEvent, void> {
     const entering = this.#threads.enter();
@@ -68,7 +74,7 @@ export class Scanner {
     });
     const stop = (): void => {
       run.stop();
-      // At once, and not when somebody asks for the next event.
+      // Release the workers now, without waiting for the caller to request the next event.
       void pool.remove(run, false);
     };
     const startsTimer = setInterval(() => this.#noteStarts(run, request.topic), STARTS_MS);
@@ -99,7 +105,7 @@ export class Scanner {
     }
   }
 
-  /** Looks up what is there. Throws KafkaError. */
+  /** Looks up the offsets and files of the topic. Throws KafkaError. */
   async #prepare({ topic, ranges, order, matcher, hitsMax, readUncommitted = false }: ScanRequest): Promise<ScanRun> {
     const { kafka } = this.#services;
     const isNewestFirst = order === 'newest';
@@ -107,12 +113,12 @@ export class Scanner {
     const [description] = await existingTopics(kafka, [topic]);
     const { topicId } = description!;
     const find = (timestamp: number) => findOffsets(kafka, topic, partitions, timestamp, readUncommitted);
-    // Few partitions show their newest records sooner than the broker can look them up.
+    // With few partitions, reading their newest records is faster than asking the broker for the newest timestamps.
     const looksUpNewest = isNewestFirst && partitions.length > PARTITIONS_AT_ONCE;
     const [starts, ends, newest, source] = await Promise.all([
       find(EARLIEST),
       find(LATEST),
-      // Up to the high watermark: below it, the broker may have to read a whole segment for this.
+      // Use the high watermark: with a lower limit, the broker may have to read a whole segment.
       looksUpNewest ? findOffsets(kafka, topic, partitions, MAX_TIMESTAMP, true) : new Map<number, never>(),
       topicSource(this.#services, topicId),
     ]);
@@ -152,7 +158,7 @@ export class Scanner {
   }
 }
 
-/** Returns events without anything until the work is done. Undefined if the signal was aborted before. */
+/** Yields empty events until the work is done. Returns undefined if the signal aborts first. */
 async function* whileWaiting<Result>(
   work: Promise<Result>,
   signal: AbortSignal,

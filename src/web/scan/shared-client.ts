@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../client/index.ts';
 import { MetadataCachingClient } from './metadata-caching-client.ts';
 import type { ScanSource } from './types.ts';
 
-/** Readers often follow each other, so their connections stay open for this long. */
+/** Idle time before connections are closed; readers often come in quick succession. */
 const IDLE_MS = 1_000;
 
 interface Shared {
@@ -11,7 +11,7 @@ interface Shared {
   timer: NodeJS.Timeout | undefined;
 }
 
-/** Clients of those who read from the same source at the same time, or soon after each other. */
+/** Clients shared by concurrent or consecutive readers of the same source. */
 const shared = new WeakMap<ScanSource, Shared>();
 
 /** Lets `work` use a client for this source. */

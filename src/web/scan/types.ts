@@ -1,16 +1,16 @@
 import type { ClusterAddress } from '../../client/index.ts';
 
-/** Enough to read records from any thread or process, and plain data, so that it can be sent there. */
+/** All that is needed to read records. Plain data, so that it can be sent to any thread or process. */
 export interface ScanSource {
-  /** A broker that tells where the leaders are, with the login of the user. */
+  /** A bootstrap broker, with the user's credentials. */
   readonly address: ClusterAddress;
   /** Folder of the logs on this machine; null if there are none. */
   readonly dataDir: string | null;
-  /** The node whose folder that is. */
+  /** The node that owns `dataDir`. */
   readonly nodeId: number;
   /**
-   * For each partition of the topic that this node has: its records before this offset are in segment files. See `scanSource`. Without it,
-   * the newest segment is read through the leader.
+   * For each partition of the topic that this node has: its records before this offset are in segment files. See
+   * `scanSource`. Without it, the newest segment is read through the leader.
    */
   readonly flushedOffsets?: Readonly<Record<number, number>>;
 }
@@ -24,7 +24,7 @@ export interface ScanRange {
 
 export interface ScanRequest {
   readonly topic: string;
-  /** At most one for each partition; see resolveRange. What is not there, or not committed yet, is left out. */
+  /** At most one for each partition; see resolveRange. Missing and uncommitted records are skipped. */
   readonly ranges: readonly ScanRange[];
   /** By time over all partitions, as long as the times within each partition ascend. */
   readonly order: 'newest' | 'oldest';
@@ -34,7 +34,7 @@ export interface ScanRequest {
   readonly hitsMax: number;
   /** By partition: records before this offset are not needed. The caller may raise them between events. */
   readonly starts?: ReadonlyMap<number, number> | undefined;
-  /** Also records of transactions that are open or were aborted. */
+  /** Includes records of open and aborted transactions. */
   readonly readUncommitted?: boolean | undefined;
 }
 
@@ -45,20 +45,20 @@ export interface ScanHit {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
-  /** What the matcher returned with it. */
+  /** The extra value that the matcher returned for this hit. */
   readonly extra?: unknown;
 }
 
 export interface ScanProgress {
-  /** Offsets that are done, of `totalRecords`. Those without a record count as well. */
+  /** Number of offsets scanned, out of `totalRecords`. Offsets without a record count too. */
   readonly scannedRecords: number;
   /** Size of the batches that were read. */
   readonly scannedBytes: number;
   readonly totalRecords: number;
   readonly hits: number;
-  /** The last record that was looked at. */
+  /** The last scanned record. */
   readonly place: { readonly partition: number; readonly offset: number; readonly timestampMs: number } | null;
-  /** Batches that cannot be decoded, and why the first of them can't. Consumers fail there. */
+  /** Number of undecodable batches, with position and reason of the first. Consumers fail at these batches. */
   readonly unreadable?: {
     readonly count: number;
     readonly partition: number;
@@ -68,7 +68,7 @@ export interface ScanProgress {
 }
 
 export interface ScanEvent {
-  /** Those since the last event, in the order of the request. */
+  /** New hits since the last event, in the requested order. */
   readonly hits: readonly ScanHit[];
   readonly progress: ScanProgress;
   /** Newest summary of each worker's matcher, if matchers have one. */

@@ -3,7 +3,7 @@ import { MetadataCachingClient } from './metadata-caching-client.ts';
 
 const IDLE_MS = 60_000;
 
-/** The Kafka clients of a worker thread, which works for all users: one for each login. */
+/** The Kafka clients of a worker thread, which serves all users: one for each set of credentials. */
 export class UserClients {
   readonly #clientId: string;
   readonly #clients = new Map<string, { readonly kafka: KafkaClient; uses: number; timer?: NodeJS.Timeout }>();

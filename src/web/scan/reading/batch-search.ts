@@ -7,21 +7,21 @@ const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 /** Each step halves the range at least every second time, so this is enough for any file. */
 const STEPS_MAX = 64;
 
-interface Place {
+interface BatchPosition {
   readonly offset: number;
   readonly position: number;
 }
 
 /**
- * Finds the position of a batch of which the header is known. Without an index, it guesses from the offsets of what lies around the guess.
- * Undefined if the file does not have exactly this batch at the place of its offset.
+ * Finds the file position of the batch with this header. Without an index, it interpolates from the offsets found near
+ * each guess. Returns undefined if the file does not have exactly this batch at its offset.
  */
 export async function findBatch(file: SegmentFile, header: Buffer): Promise<number | undefined> {
   const wanted = batchHeader.baseOffset(header, 0);
-  // A batch begins at `low`, and all before `low` and from `high` on have other offsets.
+  // Invariant: a batch begins at `low`, and the wanted one is neither before `low` nor at or after `high`.
   const indexed = file.indexedPosition(wanted);
-  let low: Place = { offset: file.baseOffset, position: indexed };
-  let high: Place = { offset: file.endOffset, position: file.sizeBytes };
+  let low: BatchPosition = { offset: file.baseOffset, position: indexed };
+  let high: BatchPosition = { offset: file.endOffset, position: file.sizeBytes };
   let window = Buffer.allocUnsafeSlow(Math.min(WINDOW_BYTES, file.sizeBytes));
   for (let step = 0; step < STEPS_MAX; step++) {
     if (low.position >= high.position || wanted < low.offset || wanted >= high.offset) return undefined;
@@ -38,21 +38,26 @@ export async function findBatch(file: SegmentFile, header: Buffer): Promise<numb
     const found = walk(bytes, first, header, wanted);
     if (found.isMatch) return position + found.at;
     if (found.offset < wanted) low = { offset: found.offset, position: position + found.at };
-    // Bytes within a record can look like a header, so only the batch at `low` proves something. The caller can do without an answer.
+    // Bytes within a record can look like a header, so only the batch at `low` is reliable. The caller can fall back to
+    // the leader.
     else if (isAtLow || found.at > first) return undefined;
     else high = { offset: found.offset, position };
   }
   return undefined;
 }
 
-/** Where the batch with offset `wanted` should begin; every other time the middle, for logs whose records have very different sizes. */
-function guess(low: Place, high: Place, wanted: number, step: number, windowBytes: number): number {
+/**
+ * Estimates the position of offset `wanted`. Every other step bisects instead, for logs with very uneven record sizes.
+ */
+function guess(low: BatchPosition, high: BatchPosition, wanted: number, step: number, windowBytes: number): number {
   const share = step % 2 === 1 ? 0.5 : (wanted - low.offset) / (high.offset - low.offset);
   const position = Math.floor(low.position + share * (high.position - low.position) - windowBytes / 2);
   return Math.max(low.position, position);
 }
 
-/** Position of the first bytes that can be the header of a batch with an offset in (above, below); -1 if there are none. */
+/**
+ * Position of the first bytes that can be the header of a batch with an offset in (above, below); -1 if there are none.
+ */
 function firstHeader(bytes: Buffer, above: number, below: number): number {
   const { HEADER_BYTES, MAGIC, MAGIC_AT } = batchHeader;
   for (let from = MAGIC_AT; ; ) {
@@ -72,7 +77,7 @@ function firstHeader(bytes: Buffer, above: number, below: number): number {
 
 interface Walked {
   readonly at: number;
-  /** Of the batch at `at`, or of the next one if only its position is known: then it has at least this offset. */
+  /** Base offset of the batch at `at`; a lower bound if only the position of that batch is known. */
   readonly offset: number;
   readonly isMatch: boolean;
 }

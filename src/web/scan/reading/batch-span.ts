@@ -7,21 +7,23 @@ export const TRANSACTION_BITS = 0x30;
 /** The whole batches at the start of a buffer, as their headers describe them. */
 export interface BatchSpan {
   readonly sizeBytes: number;
-  /** After the last record; where the span began, if there is none. */
+  /** The offset after the last record; the span's start offset if it is empty. */
   readonly nextOffset: number;
   /** Position of the last batch. */
   readonly lastAt: number;
-  /** The attributes of all batches, joined by "or". */
+  /** Bitwise OR of the attributes of all batches. */
   readonly attributes: number;
-  /** Size of a batch that begins behind the span and is not whole; 0 if there is none. */
+  /** Size of the incomplete batch after the span; 0 if there is none. */
   readonly largerBatchBytes: number;
-  /** Why the span ends: with the bytes, at a batch that begins at or after the end offset, or at something that cannot be a batch. */
+  /**
+   * Why the span ends: the bytes ran out, a batch begins at or after the end offset, or the data is not a valid batch.
+   */
   readonly end: 'bytes' | 'offset' | 'broken';
 }
 
 /**
- * Finds the whole batches in the first `length` bytes, up to the first one that begins at or after `toOffset`. Offsets must ascend from
- * `fromOffset`.
+ * Finds the whole batches in the first `length` bytes, up to the first one that begins at or after `toOffset`. Offsets
+ * must ascend from `fromOffset`.
  */
 export function spanBatches(bytes: Buffer, length: number, fromOffset: number, toOffset: number): BatchSpan {
   let at = 0;
@@ -63,7 +65,7 @@ export function spanBatches(bytes: Buffer, length: number, fromOffset: number, t
   return { sizeBytes: at, nextOffset, lastAt, attributes, largerBatchBytes, end };
 }
 
-/** Without the checks of Buffer.readInt32BE, which take most of the time when batches are small. */
+/** Avoids the checks of Buffer.readInt32BE, which take most of the time when batches are small. */
 function int32(bytes: Buffer, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Fetched, Fetcher, type ReadNetwork } from '../../../client/index.ts';
 
-/** After each read, the leader has as much time for others as the read took, but no more than this. */
+/** Maximum pause after a read. The pause is as long as the read took, so that the leader can serve others. */
 const PAUSE_MS_MAX = 20;
 
 export interface ReadPartition {

@@ -7,33 +7,35 @@ import { LeaderReader, type ReadPartition } from './leader-reader.ts';
 import type { ReadFile, SegmentFile } from './segment-file.ts';
 import { SegmentFolder } from './segment-folder.ts';
 
-/** Read at once from a file: fits into the processor's cache, so that the bytes need not come from memory again. */
+/** Size of a file read; small enough for the bytes to stay in the processor's cache. */
 const PIECE_BYTES = 512 * 1024;
-/** With transactions, the leader is asked once for each piece. */
+/** Larger read size for transactional data, since each piece costs a request to the leader. */
 const TRANSACTIONS_PIECE_BYTES = 8 * 1024 * 1024;
-/** Of the first read from the leader, whose last batch is then looked for in the files. More where there are no files. */
+/**
+ * Size of the first read from the leader, whose last batch is then located in the files. Larger without local files.
+ */
 const FIRST_READ_BYTES = 64 * 1024;
 const FIRST_REMOTE_BYTES = 1024 * 1024;
-/** A guess for short ranges, so that not much more is read. */
+/** Estimated record size, which avoids reading far beyond a short range. */
 const RECORD_BYTES = 1_000;
-/** Small, so that other requests of the broker hardly wait for it. */
+/** Maximum size of a read from the leader; small, so that it hardly delays the broker's other requests. */
 const LEADER_READ_BYTES_MAX = 1024 * 1024;
-/** Larger ones are read from the leader, which has limits of its own. */
+/** Larger batches are read from the leader, which has its own limits. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024;
 /** After this many files in which a batch of the leader is not found, everything comes from the leader. */
 const MISSES_MAX = 8;
-/** Each waits half a second. */
+/** Maximum number of consecutive empty reads; each waits half a second. */
 const EMPTY_READS_MAX = 30;
 
-/** Batches that follow each other, without those that a consumer does not get. */
+/** Consecutive batches, without those that a consumer would not receive. */
 export interface Piece {
   /** Views of whole batches. With `reusesBuffers`, valid until the next piece is read. */
   readonly views: readonly Buffer[];
-  /** The attributes of all batches, joined by "or". */
+  /** Bitwise OR of the attributes of all batches. */
   readonly attributes: number;
   /** Size of all batches that were read. */
   readonly sizeBytes: number;
-  /** Where the next piece begins. */
+  /** The offset at which the next piece begins. */
   readonly nextOffset: number;
 }
 
@@ -42,14 +44,14 @@ export interface LocalLog {
   /** See SegmentFolder. */
   readonly flushedOffset: number;
   readonly read: ReadFile;
-  /** Whether a piece may take the memory of the one before it. */
+  /** Whether a piece may reuse the buffer of the previous one. */
   readonly reusesBuffers: boolean;
 }
 
 /**
- * Reads a range of a partition that is committed, oldest first: from this machine's segment files as far as possible, else from the leader.
- * Each file, and each start within one, must have a batch that the leader has just sent. So it is known to belong to this log and not to an
- * earlier topic of the same name, and no index is needed.
+ * Reads a committed range of a partition, oldest first: from local segment files where possible, otherwise from the
+ * leader. Reading in a file always starts from a batch that the leader has just sent. This proves that the file belongs
+ * to this log, not to an earlier topic of the same name, and needs no index.
  */
 export class PartitionReader {
   readonly #leader: LeaderReader;
@@ -88,7 +90,7 @@ export class PartitionReader {
     }
   }
 
-  /** Records before it were deleted, as far as the leader has said it. */
+  /** The highest log start offset that the leader has reported. */
   get logStartOffset(): number {
     return this.#logStartOffset;
   }
@@ -113,7 +115,7 @@ export class PartitionReader {
     this.#file = undefined;
   }
 
-  /** Undefined at the end of the file, and at something that does not fit: the leader knows how it goes on. */
+  /** Returns undefined at the end of the file and at unexpected data; reading then continues from the leader. */
   async #readFile(): Promise<Piece | undefined> {
     const file = this.#file;
     if (file === undefined) return undefined;
@@ -157,7 +159,7 @@ export class PartitionReader {
     this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
     if (records.length === 0) {
       if (nextOffset > from) this.#offset = nextOffset;
-      // Else the leader is so new that it does not know yet what is committed.
+      // Otherwise the leader is new and does not know the high watermark yet.
       else if (++this.#emptyReads > EMPTY_READS_MAX)
         throw new Error(`offset ${from} can't be read: the leader says that the log ends before it`);
       return undefined;
@@ -166,18 +168,18 @@ export class PartitionReader {
     const span = spanBatches(records, records.length, 0, this.#toOffset);
     if (span.sizeBytes === 0) {
       if (span.end === 'broken') throw new Error(`the leader returns something else than a batch for offset ${from}`);
-      // The next record is behind the range.
+      // The next record is beyond the range.
       this.#offset = this.#toOffset;
       return undefined;
     }
     this.#offset = span.nextOffset;
     this.#leaderBytes = Math.min(this.#leaderBytes * 4, LEADER_READ_BYTES_MAX);
-    if (this.#offset < this.#toOffset) await this.#findPlace(records.subarray(span.lastAt));
+    if (this.#offset < this.#toOffset) await this.#seekAfter(records.subarray(span.lastAt));
     return this.#piece(records.subarray(0, span.sizeBytes), span.attributes, () => aborted);
   }
 
-  /** Lets the next piece come from the file that has this batch, from behind it. */
-  async #findPlace(batch: Buffer): Promise<void> {
+  /** Locates this batch in a segment file, so that the next piece is read from the file, right after the batch. */
+  async #seekAfter(batch: Buffer): Promise<void> {
     if (this.#misses >= MISSES_MAX) return;
     const file = this.#folder?.open(batchHeader.baseOffset(batch, 0));
     if (file === undefined) return;

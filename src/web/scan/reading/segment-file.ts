@@ -10,7 +10,7 @@ export type ReadFile = (
   position: number,
 ) => number | Promise<number>;
 
-/** For threads that do nothing else: costs less, and blocks. */
+/** Synchronous read: cheaper, for threads that do nothing else. */
 export const readBlocking: ReadFile = (descriptor, target, length, position) => {
   let done = 0;
   while (done < length) {
@@ -56,14 +56,14 @@ export class SegmentFile {
     this.#inode = ino;
   }
 
-  /** Whether the server has neither removed nor replaced it. */
+  /** Whether the server has neither removed nor replaced the file. */
   get isCurrent(): boolean {
     return statSync(this.#path, { throwIfNoEntry: false })?.ino === this.#inode;
   }
 
   /**
-   * Position of a batch before `offset`, from the `.index` file, which has the last offset and the position of some batches. The newest
-   * segment has none: then 0.
+   * Position of a batch before `offset`, from the `.index` file, which has the last offset and the position of some
+   * batches. Returns 0 for the newest segment, which has no index.
    */
   indexedPosition(offset: number): number {
     const entry = Buffer.alloc(INDEX_ENTRY_BYTES);

@@ -11,8 +11,8 @@ export class SegmentFolder {
   readonly #read: ReadFile;
 
   /**
-   * `flushedOffset`: the server says that everything before it is in segments. With -1 (unknown), only segments that have a successor are
-   * read: these are complete.
+   * `flushedOffset`: the server says that everything before it is in segments. With -1 (unknown), only segments that
+   * have a successor are read: these are complete.
    */
   constructor(path: string, flushedOffset: number, read: ReadFile) {
     this.#path = path;

@@ -1,7 +1,7 @@
 import type { ScanHit } from '../types.ts';
 import type { PartitionSlices } from './partition-slices.ts';
 
-/** Puts the hits of all partitions in order by time. A hit waits until no partition can have one that comes before it. */
+/** Merges the hits of all partitions by time. A hit is held back until no partition can yield one that precedes it. */
 export class HitMerge {
   readonly #partitions: readonly PartitionSlices[];
   readonly #isNewestFirst: boolean;
@@ -25,7 +25,7 @@ export class HitMerge {
   take(countMax: number): ScanHit[] {
     const hits: ScanHit[] = [];
     let bound = this.#bound();
-    // The next one is the last.
+    // Sorted in reverse, so that the partition with the next hit is last.
     const ready = this.#partitions
       .filter(({ nextHitMs }) => nextHitMs !== undefined)
       .sort((a, b) => (this.#isNewestFirst ? a.nextHitMs! - b.nextHitMs! : b.nextHitMs! - a.nextHitMs!));
@@ -54,7 +54,7 @@ export class HitMerge {
     ready.splice(low, 0, partition);
   }
 
-  /** The first time at which a partition may still have a hit that is not known. */
+  /** The first time, in scan order, at which a partition may still have an undiscovered hit. */
   #bound(): number {
     let bound = this.#isNewestFirst ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
     for (const partition of this.#partitions) {

@@ -2,7 +2,9 @@ import type { ScanHit, ScanRange } from '../types.ts';
 import { unpackHits } from '../work/hit-pack.ts';
 import type { SliceResult } from '../work/messages.ts';
 
-/** What a slice should take: long enough that its start costs little, short enough for progress and for a fast end. */
+/**
+ * Target duration of a slice: long enough to amortize its start, short enough for progress reports and a quick stop.
+ */
 const SLICE_MS = 100;
 const SLICE_BYTES = 32 * 1024 * 1024;
 const GROWTH_MAX = 8;
@@ -15,7 +17,7 @@ interface Slice {
   taken: number;
   /** Size of the keys, values and headers of the hits. */
   bytes: number;
-  /** Largest timestamp at the end where the scan goes on; -1 if unknown. */
+  /** Largest timestamp of the slice's last batch in scan order; -1 if unknown. */
   edgeMs: number;
 }
 
@@ -33,7 +35,10 @@ export class PartitionSlices {
   waitingHits = 0;
   waitingBytes = 0;
 
-  /** `firstOffsets`: the size of the first slice. `edgeMs`: no record is newer, or with the oldest first older, as far as known. */
+  /**
+   * `firstOffsets`: size of the first slice. `edgeMs`: known bound of the timestamps, upper if newest first, else
+   * lower.
+   */
   constructor(range: ScanRange, isNewestFirst: boolean, firstOffsets: number, edgeMs: number) {
     this.#sliceOffsets = firstOffsets;
     this.partition = range.partition;
@@ -48,13 +53,13 @@ export class PartitionSlices {
     return slice?.state === 'done' ? slice.hits[slice.taken]!.timestampMs : undefined;
   }
 
-  /** Bound for the timestamps of everything that was not looked at; only meaningful without `nextHitMs`. */
+  /** Bound of the timestamps of all unscanned records; only meaningful without `nextHitMs`. */
   get edgeMs(): number {
     this.#first();
     return this.#edgeMs;
   }
 
-  /** The same for what no slice has begun with, as far as known. */
+  /** Best known bound of the timestamps of the records that no slice covers yet. */
   get frontierMs(): number {
     const last = this.#slices.findLast(({ state, edgeMs }) => state === 'done' && edgeMs >= 0);
     return last?.edgeMs ?? this.#edgeMs;
@@ -133,7 +138,7 @@ export class PartitionSlices {
     slice.bytes = result.packed.sizeBytes;
     this.waitingHits += hits.length;
     this.waitingBytes += slice.bytes;
-    // What was too much at once comes next.
+    // Schedule the unfinished part of the slice next.
     const at = this.#slices.indexOf(slice) + 1;
     if (done.from > from) this.#add({ partition, from, to: done.from }, at);
     else if (done.to < to) this.#add({ partition, from: done.to, to }, at);

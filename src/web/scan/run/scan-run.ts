@@ -4,12 +4,12 @@ import { HitMerge } from './hit-merge.ts';
 import { PartitionSlices } from './partition-slices.ts';
 import type { SliceGiver } from './worker-pool.ts';
 
-/** In one event. */
+/** Maximum number of hits in one event. */
 const HITS_MAX = 1_000;
-/** The first hit waits for the first slice of every partition, so these are small together. */
+/** Total size of the first slices; small, because the first hit waits for the first slice of every partition. */
 const FIRST_SLICES_OFFSETS = 1_000;
 const FIRST_SLICE_OFFSETS_MIN = 100;
-/** For a matcher that is run to the end of the ranges anyway. */
+/** Size of the first slices if the matcher must scan the whole ranges anyway. */
 const FIRST_WHOLE_SCAN_OFFSETS = 4_000;
 
 export interface RunOptions {
@@ -28,7 +28,7 @@ export class ScanRun implements SliceGiver {
   readonly #partitions: readonly PartitionSlices[];
   readonly #merge: HitMerge;
   readonly #waitingBytesMax: number;
-  /** The newest of each matcher, by the worker that it runs in. */
+  /** The latest summary of each worker's matcher. */
   readonly #summaries = new Map<unknown, unknown>();
   #hitsLeft: number;
   #progress: ScanProgress;
@@ -86,13 +86,13 @@ export class ScanRun implements SliceGiver {
     clearTimeout(timer);
   }
 
-  /** Nobody waits for results any more. */
+  /** Stops the scan when its results are no longer needed. */
   stop(): void {
     this.#isStopped = true;
     this.#wake();
   }
 
-  /** The next hits in order. Throws what has ended the scan. */
+  /** Returns the next hits in order. Throws the error that ended the scan, if any. */
   takeHits(): readonly ScanHit[] {
     if (this.#failure !== undefined) throw this.#failure;
     const hits = this.#merge.take(Math.min(this.#hitsLeft, HITS_MAX));
@@ -127,7 +127,7 @@ export class ScanRun implements SliceGiver {
     };
   }
 
-  /** The one that the next hits wait for; with several workers also others. */
+  /** Chooses the partition that blocks the next hits; with several workers, other partitions too. */
   #nextPartition(): PartitionSlices | undefined {
     const waitingBytes = this.#partitions.reduce((sum, each) => sum + each.waitingBytes, 0);
     const isFull = waitingBytes > this.#waitingBytesMax;
@@ -135,7 +135,7 @@ export class ScanRun implements SliceGiver {
     let best: PartitionSlices | undefined;
     for (const each of this.#partitions) {
       if (!each.hasSlice || (isFull && each.running > 0)) continue;
-      // Without a next hit, others may wait for this partition, however many later hits it has.
+      // A partition without a next hit may block others, however many later hits it has.
       if (each.nextHitMs !== undefined && (isFull || each.waitingHits >= this.#hitsLeft)) continue;
       if (best === undefined || this.#isBetter(each, best)) best = each;
     }

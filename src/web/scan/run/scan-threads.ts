@@ -2,20 +2,20 @@ import { Limiter } from '../../../base/index.ts';
 import { HttpError, type SchemaSource } from '../../api/index.ts';
 import { WorkerPool } from './worker-pool.ts';
 
-/** Scans that share the threads at the same time. Others wait in order. */
+/** Maximum number of concurrent scans. Others wait in a queue. */
 const RUNNING_MAX = 8;
 const WAITING_MAX = 64;
-/** A matcher that takes longer for one record ends its scan. */
+/** Time limit for matching one record; exceeding it fails the scan. */
 const MATCH_MS_MAX = 10_000;
 
-/** The threads of a web process, which all its scanners share, and how many scans may use them. */
+/** The worker threads that all scanners of a web process share, and the limit on concurrent scans. */
 export class ScanThreads {
   readonly pool: WorkerPool;
   readonly #limiter = new Limiter(RUNNING_MAX);
   #scans = 0;
   #lastTaskId = 0;
 
-  /** `threads` defaults to one less than there are cores, and at most 6. */
+  /** `threads` defaults to the number of cores minus one, at most 6. */
   constructor(
     schemas: SchemaSource,
     { matchMsMax = MATCH_MS_MAX, threads }: { readonly matchMsMax?: number; readonly threads?: number } = {},
@@ -36,7 +36,7 @@ export class ScanThreads {
     return this.#limiter.enter() ?? Promise.resolve();
   }
 
-  /** Matchers are kept by the number of their scan. */
+  /** Allocates the id of a scan, under which workers keep its matcher. */
   nextTaskId(): number {
     return ++this.#lastTaskId;
   }

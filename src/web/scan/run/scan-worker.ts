@@ -4,9 +4,9 @@ import { HttpError, type SchemaSource, schemaMethods } from '../../api/index.ts'
 import { CallWatch } from '../work/call-watch.ts';
 import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
 
-/** Of a worker's JavaScript heap, MB. Buffers are limited by the sizes of slices and batches. */
+/** Limit of a worker's JavaScript heap. Buffers are limited by the sizes of slices and batches. */
 const HEAP_MB_MAX = 512;
-/** How long a matcher may take for one record when nobody waits for the result any more. */
+/** Time limit for matching one record after the scan was cancelled. */
 const CANCELLED_CALL_MS_MAX = 1_000;
 
 /** The owner's side of a worker thread, which runs one slice at a time. */
@@ -22,7 +22,10 @@ export class ScanWorker {
   #isEnding = false;
   #call: { readonly number: number; readonly sinceMs: number } | undefined;
 
-  /** `callMsMax`: how long a matcher may take for one record. `onEnd` is called when the thread has ended, for whatever reason. */
+  /**
+   * `callMsMax`: how long a matcher may take for one record. `onEnd` is called when the thread has ended, for whatever
+   * reason.
+   */
   constructor(schemas: SchemaSource, callMsMax: number, onEnd: () => void) {
     this.#channel = new Channel((message) => this.#tell(message), schemaMethods(schemas));
     this.#callMsMax = callMsMax;
@@ -47,7 +50,7 @@ export class ScanWorker {
     });
   }
 
-  /** Whether it can't take a slice now. */
+  /** Whether the worker cannot take a slice now. */
   get isBusy(): boolean {
     return this.#running !== undefined || this.#isEnding;
   }
@@ -60,7 +63,7 @@ export class ScanWorker {
     try {
       this.#tell({ kind: 'slice', order });
     } catch (error) {
-      // The matcher's parameter is something that cannot be sent.
+      // The matcher's parameter cannot be cloned for the thread.
       this.#settle(error as Error);
     }
     return outcome.promise;
@@ -79,7 +82,7 @@ export class ScanWorker {
     });
   }
 
-  /** Ends the thread if its matcher does not come back. Call it now and then. */
+  /** Terminates the thread if its matcher exceeds the time limit. Call it periodically. */
   check(nowMs: number): void {
     const running = this.#running;
     const { call } = this.#watch;

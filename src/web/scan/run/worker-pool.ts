@@ -3,10 +3,10 @@ import type { SchemaSource } from '../../api/index.ts';
 import type { SliceOrder, SliceResult } from '../work/messages.ts';
 import { ScanWorker } from './scan-worker.ts';
 
-/** More threads would only wait for the memory. */
+/** More threads would not help, since memory bandwidth is the limit. */
 const THREADS_MAX = 6;
 const CHECK_MS = 250;
-/** Without work for this long, the threads end. */
+/** Idle threads exit after this time. */
 const IDLE_MS = 60_000;
 
 /** Gives out slices, and takes their results. */
@@ -17,19 +17,19 @@ export interface SliceGiver {
   fail(error: Error): void;
 }
 
-/** Worker threads that several scans share: each gets its turn. */
+/** Worker threads that several scans share round-robin. */
 export class WorkerPool {
   readonly #schemas: SchemaSource;
   readonly #matchMsMax: number;
   readonly #sizeMax: number;
   readonly #workers = new Set<ScanWorker>();
-  /** In the order of their turns. */
+  /** In round-robin order. */
   #scans: SliceGiver[] = [];
   #timer: NodeJS.Timeout | undefined;
   #lastUsedMs = 0;
   #isClosed = false;
 
-  /** `threads`: how many there may be; undefined: what leaves the server a core. */
+  /** `threads`: maximum number of threads. The default leaves one core to the server. */
   constructor(schemas: SchemaSource, matchMsMax: number, threads: number | undefined) {
     this.#schemas = schemas;
     this.#matchMsMax = matchMsMax;

@@ -9,11 +9,11 @@ import {
 } from '../../../protocol/index.ts';
 import { COMPRESSION_BITS } from '../reading/batch-span.ts';
 
-/** No producer can send a batch that is larger without compression. */
+/** No producer can send a batch whose uncompressed size is larger. */
 const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
 const noHeaders: readonly RecordHeader[] = [];
 
-/** The batch at `at`, and if that is compressed, the same without compression. Throws RecordsError. */
+/** Returns the batch at `at`, decompressed if necessary. Throws RecordsError. */
 export function uncompressedBatch(batches: Buffer, at: number): Buffer {
   const { HEADER_BYTES, LOG_OVERHEAD_BYTES } = batchHeader;
   const batch = batches.subarray(at, at + batchHeader.sizeBytes(batches, at));
@@ -28,13 +28,15 @@ export function uncompressedBatch(batches: Buffer, at: number): Buffer {
   return whole;
 }
 
-/** One record after the other of a batch, in the same object. Decodes and allocates only what is asked for. */
+/**
+ * Cursor over the records of a batch that reuses one object. Decodes and allocates only the fields that are accessed.
+ */
 export class BatchRecords implements KafkaRecord {
   offset = -1;
   timestamp = -1;
   readonly #baseOffset: number;
   readonly #baseTimestamp: number;
-  /** The time of all records, or -1 if each has its own. */
+  /** The log append time of all records, or -1 if each has its own timestamp. */
   readonly #appendTimestamp: number;
   readonly #cursor: VarintCursor;
   #left: number;
@@ -95,7 +97,7 @@ export class BatchRecords implements KafkaRecord {
     cursor.position = this.#valueAt + Math.max(0, this.#valueBytes);
     const count = cursor.varint();
     if (count === 0) return noHeaders;
-    // Each takes at least two bytes for its lengths.
+    // Each header takes at least two bytes for its lengths.
     if (count < 0 || count * 2 > this.#end - cursor.position) throw this.#malformed();
     const headers: RecordHeader[] = [];
     for (let index = 0; index < count; index++) {

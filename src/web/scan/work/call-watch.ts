@@ -3,7 +3,7 @@ const IS_CALLING = 1;
 const CANCELLED = 2;
 const FIELDS = 3;
 
-/** Memory that a worker shares with its owner: which record its matcher is busy with, and whether the scan is still wanted. */
+/** Memory that a worker shares with its owner: the record being matched, and whether the scan was cancelled. */
 export class CallWatch {
   readonly memory: SharedArrayBuffer;
   readonly #flags: Int32Array;
@@ -17,7 +17,7 @@ export class CallWatch {
 
   // --- in the worker ---
 
-  /** The matcher gets the record at `offset`. */
+  /** Marks the start of a matcher call for the record at `offset`. */
   begin(offset: number): void {
     this.#offset[0] = offset;
     this.#flags[CALLS] = (this.#flags[CALLS]! + 1) | 0;

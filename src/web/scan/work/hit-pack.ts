@@ -8,19 +8,22 @@ const FIELDS = 4;
 const KEY = 2;
 const VALUE = 3;
 
-/** What a hit or a header takes once it is unpacked, besides its bytes; rounded up. */
+/** Memory overhead of an unpacked hit or header, rounded up. */
 const OBJECT_BYTES = 500;
 
 const noHeaders: ScanHit['headers'] = [];
 
-/** What few hits have, by the hit's place. */
+/** Rarely used fields of a hit, stored by the hit's index. */
 interface HitRest {
   readonly extra?: unknown;
-  /** Names, and lengths of the values. */
+  /** Header names, and the lengths of their values. */
   readonly headers: readonly (readonly [string, number])[];
 }
 
-/** Hits in a form that is sent quickly between threads: the keys, values and header values follow each other in one buffer. */
+/**
+ * Hits in a form that is sent quickly between threads: the keys, values and header values follow each other in one
+ * buffer.
+ */
 export interface PackedHits {
   readonly count: number;
   /** See HitPacker. */

@@ -2,7 +2,7 @@ import type { ChannelMessage } from '../../../base/index.ts';
 import type { ScanRange, ScanSource } from '../types.ts';
 import type { PackedHits } from './hit-pack.ts';
 
-/** What a worker must know about a scan. */
+/** Parameters of a scan that a worker needs. */
 export interface ScanTask {
   readonly id: number;
   readonly source: ScanSource;
@@ -21,11 +21,11 @@ export interface SliceOrder {
 }
 
 export interface SliceResult {
-  /** The part that is done, which can be smaller: what is missing was too much at once. */
+  /** The completed range; smaller than requested if the slice reached a limit. */
   readonly range: ScanRange;
   /** Oldest first. */
   readonly packed: PackedHits;
-  /** Size of the batches, and of their records without compression. */
+  /** Size of the batches as stored, and uncompressed. */
   readonly bytes: number;
   readonly uncompressedBytes: number;
   readonly elapsedMs: number;
@@ -38,7 +38,7 @@ export interface SliceResult {
 }
 
 export interface Failure {
-  /** As an HTTP status. */
+  /** An HTTP status code. */
   readonly status: number;
   readonly message: string;
 }

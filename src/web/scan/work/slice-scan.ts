@@ -7,21 +7,21 @@ import { HitPacker } from './hit-pack.ts';
 import type { SliceOrder, SliceResult } from './messages.ts';
 import type { WatchedMatcher } from './watched-matcher.ts';
 
-/** Of batches that a matcher may skip together. Strings of this size are cheap to make, and larger ones are not. */
+/** Maximum size of the batches passed to `canSkip` together. Strings up to this size are cheap to create. */
 const RUN_BYTES = 64 * 1024;
-/** Oldest first, a slice ends early after this time, or with this many bytes of hits. */
+/** In an oldest-first scan, a slice ends early after this time, or at this many bytes of hits. */
 const SLICE_MS_MAX = 200;
 const HIT_BYTES_MAX = 8 * 1024 * 1024;
-/** Newest first, the oldest hits are dropped instead; their part of the slice is done again later. */
+/** In a newest-first scan, the oldest hits beyond this size are dropped, and their range is scanned again later. */
 const NEWEST_HIT_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Looks through a part of a partition. */
+/** Scans one slice of a partition. */
 export class SliceScan {
   readonly #order: SliceOrder;
   readonly #reader: PartitionReader;
   readonly #matcher: WatchedMatcher;
   readonly #hits = new HitPacker();
-  /** The part that is done. */
+  /** The completed range. */
   #from: number;
   #to: number;
   #isFull = false;
@@ -40,7 +40,7 @@ export class SliceScan {
     this.#to = order.range.from;
   }
 
-  /** Throws KafkaError, CancelledError, and HttpError with what the matcher has thrown. */
+  /** Throws KafkaError, CancelledError, and HttpError if the matcher throws. */
   async run(): Promise<SliceResult> {
     const { range } = this.#order;
     for (;;) {
@@ -63,7 +63,7 @@ export class SliceScan {
     };
   }
 
-  /** Newest first, a slice has to reach its end. */
+  /** Always false in a newest-first scan, where a slice must reach its end. */
   get #isLate(): boolean {
     return !this.#order.task.isNewestFirst && performance.now() - this.#startMs > SLICE_MS_MAX;
   }
@@ -103,7 +103,7 @@ export class SliceScan {
     for (let at = 0; at < view.length && !this.#isFull; at += batchHeader.sizeBytes(view, at)) {
       this.#lastTimestampMs = batchHeader.maxTimestamp(view, at);
       try {
-        // Batches can be small and many, so there is only something to wait for if the matcher takes its time.
+        // Await only if the matcher is asynchronous, since there can be many small batches.
         const waiting = this.#scanBatch(view, at, maySkip);
         if (waiting !== undefined) await waiting;
         if (!this.#isFull && this.#isLate) {

@@ -3,12 +3,15 @@ import { HttpError } from '../../api/index.ts';
 import type { Match, Matcher } from '../matcher.ts';
 import type { CallWatch } from './call-watch.ts';
 
-/** The scan is not wanted any more. */
+/** The scan was cancelled. */
 export class CancelledError extends Error {
   override readonly name = 'CancelledError';
 }
 
-/** Calls a matcher so that the owner of the worker sees which record takes too long. Errors name the record, with status 400. */
+/**
+ * Calls a matcher so that the owner of the worker sees which record takes too long. Errors name the record, with status
+ * 400.
+ */
 export class WatchedMatcher {
   readonly #matcher: Matcher | undefined;
   readonly #watch: CallWatch;
