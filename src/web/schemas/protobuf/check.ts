@@ -1,7 +1,7 @@
 import { InvalidSchemaError } from '../errors.ts';
 import type { Enum, Message, ProtoFile } from './types.ts';
 
-/** Checks what a compiler would refuse and what would make data ambiguous. */
+/** Rejects definitions that a compiler would reject, or that would make data ambiguous. */
 export function checkFile({ messages, enums, syntax }: ProtoFile): void {
   for (const each of enums) checkEnum(each, syntax);
   for (const each of messages) checkMessage(each, syntax);

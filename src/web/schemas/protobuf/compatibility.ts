@@ -20,8 +20,8 @@ export interface Side {
   readonly names: Names;
 }
 
-/** A message in both schemas: its path for people, and its full names. */
-interface Place {
+/** A message in both schemas: its path for error messages, and its full names. */
+interface MessagePair {
   readonly path: string;
   readonly reader: string;
   readonly writer: string;
@@ -31,13 +31,16 @@ interface Place {
 interface FieldType {
   /** A scalar type, `enum` or `message`. */
   readonly kind: string;
-  /** Of a message or enum, without its package. */
+  /** Name of a message or enum, without its package. */
   readonly name: string;
   readonly message?: Message | undefined;
   readonly scope: string;
 }
 
-/** Whether a reader understands the encoded messages of a writer, by Confluent's rules and those of Protobuf's language guide. */
+/**
+ * Whether a reader understands the encoded messages of a writer, by Confluent's rules and those of Protobuf's language
+ * guide.
+ */
 export class ProtobufCompatibility {
   readonly #reader: Side;
   readonly #writer: Side;
@@ -63,7 +66,7 @@ export class ProtobufCompatibility {
     this.#messages(this.#reader.file.messages, this.#writer.file.messages, { path: '#', reader: own, writer: other });
   }
 
-  #messages(readers: readonly Message[], writers: readonly Message[], outer: Place): void {
+  #messages(readers: readonly Message[], writers: readonly Message[], outer: MessagePair): void {
     const byName = new Map(readers.map((each) => [each.name, each]));
     for (const writer of writers.filter((each) => !isMapEntry(each))) {
       const { name } = writer;
@@ -80,7 +83,7 @@ export class ProtobufCompatibility {
     }
   }
 
-  #message(reader: Message, writer: Message, place: Place): void {
+  #message(reader: Message, writer: Message, place: MessagePair): void {
     this.#assumptions.run(`${place.reader} ${place.writer}`, () => {
       this.#found.step(place.path);
       this.#fields(reader, writer, place);
@@ -91,7 +94,7 @@ export class ProtobufCompatibility {
     });
   }
 
-  #fields(reader: Message, writer: Message, { path, reader: readerScope, writer: writerScope }: Place): void {
+  #fields(reader: Message, writer: Message, { path, reader: readerScope, writer: writerScope }: MessagePair): void {
     const written = new Map(writer.fields.map((field) => [field.number, field]));
     for (const field of reader.fields) {
       this.#found.step(path);
@@ -136,7 +139,7 @@ export class ProtobufCompatibility {
     this.#message(reader.message!, writer.message!, place);
   }
 
-  /** Of the fields of a oneof only the last one is kept, so fields that could be there together must not move into one. */
+  /** A oneof keeps only its last field, so fields that could be set together must not move into one. */
   #oneofs(reader: Message, writer: Message, path: string): void {
     const written = new Map(writer.fields.map((field) => [field.number, field]));
     for (const { name } of reader.oneofs) {
@@ -155,7 +158,7 @@ export class ProtobufCompatibility {
     }
     const numbers = new Set(reader.fields.map(({ number }) => number));
     for (const { name } of writer.oneofs) {
-      // A oneof may go as a whole. One that is renamed, or dissolved, is still there.
+      // Removing a whole oneof is allowed. A renamed or dissolved oneof does not count as removed.
       const isKept = writer.fields.some(({ oneof, number }) => oneof === name && numbers.has(number));
       if (!isKept && !reader.oneofs.some((each) => each.name === name)) continue;
       const removed = writer.fields.find(({ oneof, number }) => oneof === name && !numbers.has(number));
@@ -188,7 +191,8 @@ function changeOf(
   if (own.kind === 'message' && own.name !== other.name) return ['FIELD_NAMED_TYPE_CHANGED', from, to];
   if ((reader.isGroup === true) !== (writer.isGroup === true)) return ['FIELD_KIND_CHANGED', from, to];
   if (reader.label === writer.label || REPEATABLE.has(own.kind)) return undefined;
-  // Confluent only compares labels that are written. But a reader of a single number does not understand a packed list either.
+  // Confluent only compares labels that are written. But a reader of a single number does not understand a packed list
+  // either.
   const isRefused = wasPacked || (reader.label !== '' && writer.label !== '');
   return isRefused ? ['FIELD_NUMERIC_LABEL_CHANGED', from, to] : undefined;
 }

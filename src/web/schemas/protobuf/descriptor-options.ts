@@ -26,7 +26,7 @@ export function descriptorTypes(): protobuf.Root {
   return types;
 }
 
-/** The options in a descriptor, as they would be written. Those of other extensions are not known. */
+/** Converts a descriptor's options to their source form. Options of unknown extensions are dropped. */
 export function toOptions(typeName: string, options: object | undefined): Option[] {
   if (options === undefined) return [];
   const type = descriptorTypes().lookupType(`google.protobuf.${typeName}`);
@@ -66,7 +66,7 @@ function toValue(field: protobuf.Field, value: unknown): OptionValue {
   return { kind: field.type === 'string' || field.type === 'bytes' ? 'string' : 'plain', text: String(value) };
 }
 
-/** Options as a message for a descriptor; undefined if there are none that can be there. */
+/** Converts options to a descriptor's options message; undefined if none can be represented there. */
 export function toOptionMessage(typeName: string, options: readonly Option[]): object | undefined {
   if (options.length === 0) return undefined;
   const type = descriptorTypes().lookupType(`google.protobuf.${typeName}`);

@@ -4,7 +4,7 @@ export const MESSAGE = 11;
 export const ENUM = 14;
 export const EDITIONS: Readonly<Record<string, number>> = { '2023': 1000, '2024': 1001 };
 
-/** The messages of descriptor.proto as protobufjs gives them, as far as they are used here. */
+/** The used parts of descriptor.proto's messages, as protobufjs returns them. */
 export interface FieldDescriptor {
   name: string;
   number: number;
@@ -64,7 +64,7 @@ export interface FileDescriptor {
   options?: object;
 }
 
-/** The name of a field in JSON, if it has no other one. */
+/** The default JSON name of a field. */
 export function jsonNameOf(name: string): string {
   return name.replace(/_+(.?)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -18,7 +18,7 @@ class ProtobufSchema implements ParsedSchema {
   readonly text: string;
   readonly #side: Side;
   readonly #referenced: ReadonlyMap<string, ProtoFile>;
-  /** With maps as `map<…>`, whichever way they were written. */
+  /** The schema with all maps normalized to `map<…>`, for comparisons. */
   readonly #compared: Side;
 
   constructor(file: ProtoFile, referenced: ReadonlyMap<string, ProtoFile>, isNewSchema: boolean) {
@@ -34,7 +34,10 @@ class ProtobufSchema implements ParsedSchema {
     return printProto(normalize(withMaps(this.#side.file, 'drop'), this.#side.names));
   }
 
-  /** A text and the descriptor that a compiler makes of it are the same schema, unless their messages have different indexes. */
+  /**
+   * A text and the descriptor that a compiler makes of it are the same schema, unless their messages have different
+   * indexes.
+   */
   identity(): string {
     return printProto(inOneSpelling(withMaps(this.#side.file, 'drop last'), this.#side.names));
   }

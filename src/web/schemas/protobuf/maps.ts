@@ -1,15 +1,15 @@
 import type { Field, Message, ProtoFile } from './types.ts';
 
 /**
- * A compiler turns a map into a list of messages with a key and a value, and texts that come from a descriptor have it that way.
- * Records name their message by indexes that count these messages, so only the last ones can go without a change of meaning.
+ * A compiler turns a map into a repeated entry message with a key and a value, and so do texts generated from a
+ * descriptor. Message indexes in records count these entries, so only trailing ones can be dropped safely.
  */
 export function isMapEntry({ options, fields }: Message): boolean {
   const isMarked = options.some(({ name, value }) => name === 'map_entry' && 'text' in value && value.text === 'true');
   return isMarked && fields.length === 2 && fields.every(({ number }) => number <= 2);
 }
 
-/** The file with all maps as `map<key, value>`. `entries`: what happens to the messages for their entries. */
+/** Rewrites all maps as `map<key, value>`. `entries`: whether their entry messages are kept or dropped. */
 export function withMaps(file: ProtoFile, entries: 'keep' | 'drop' | 'drop last'): ProtoFile {
   const rewrite = (message: Message): Message => {
     const byName = new Map(message.messages.filter(isMapEntry).map((each) => [each.name, each]));

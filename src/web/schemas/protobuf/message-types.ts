@@ -6,9 +6,9 @@ import { parseProto } from './parse.ts';
 import { type Enum, type Field, type Message, type Option, type ProtoFile, SCALARS } from './types.ts';
 import { wellKnownFiles } from './well-known.ts';
 
-/** A message type, as decoding and encoding need it. Types are made when a field that has them is first used. */
+/** A message type for decoding and encoding. Types are created lazily, when a field of that type is first used. */
 export interface MessageType {
-  /** With its package, without a dot at the beginning. */
+  /** The full name, without a leading dot. */
   readonly name: string;
   readonly fields: readonly MessageField[];
   readonly byId: ReadonlyMap<number, MessageField>;
@@ -16,9 +16,9 @@ export interface MessageType {
 
 export interface MessageField {
   readonly id: number;
-  /** As in the schema. */
+  /** The name in the schema. */
   readonly name: string;
-  /** As in Protobuf's JSON. */
+  /** The name in Protobuf's JSON mapping. */
   readonly jsonName: string;
   /** A scalar type of Protobuf, `message` or `enum`. A message whose schema is not there is `bytes`. */
   readonly type: string;
@@ -28,9 +28,9 @@ export interface MessageField {
   readonly isPacked: boolean;
   /** Type of the keys of a map. */
   readonly keyType: string | undefined;
-  /** It can be absent; others have a default value then. */
+  /** The field can be absent. Fields without presence get a default value instead. */
   readonly hasPresence: boolean;
-  /** In the group encoding of proto2. */
+  /** The field uses the group encoding of proto2. */
   readonly isDelimited: boolean;
 }
 
@@ -38,7 +38,7 @@ export interface MessageField {
 interface Scope {
   readonly name: string;
   readonly syntax: string;
-  /** Of the file and the messages around it, the innermost last. */
+  /** Options of the file and the enclosing messages, the innermost last. */
   readonly options: readonly Option[];
 }
 
@@ -72,7 +72,9 @@ export class ProtobufTypes {
     }
   }
 
-  /** The message at these indexes: the position among the messages of the file, then among those inside it, and so on. */
+  /**
+   * The message at these indexes: the position among the messages of the file, then among those inside it, and so on.
+   */
   at(indexes: readonly number[]): MessageType | undefined {
     let { messages, package: name } = this.#file;
     for (const index of indexes) {
@@ -98,7 +100,7 @@ export class ProtobufTypes {
     return indexes;
   }
 
-  /** By its full name. */
+  /** Finds a message type by its full name. */
   find(name: string): MessageType | undefined {
     const own = this.#messages.get(name);
     if (own === undefined || this.#made.has(name)) return this.#made.get(name);
@@ -153,7 +155,7 @@ export class ProtobufTypes {
       jsonName: option('json_name') ?? jsonNameOf(field.name),
       type,
       message: () => this.find(typeName!)!,
-      // Of several names for a number the first one counts.
+      // If a number has several names, the first one wins.
       symbols: new Map(values?.toReversed().map(({ number, name }) => [number, name])),
       isRepeated,
       isPacked: isPacked === 'true',

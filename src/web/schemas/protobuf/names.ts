@@ -2,7 +2,7 @@ import { InvalidSchemaError } from '../errors.ts';
 import { type Enum, type Message, type ProtoFile, SCALARS } from './types.ts';
 import { wellKnownFiles } from './well-known.ts';
 
-/** What a full name stands for. Well-known types have no definition here: they do not change. */
+/** The definition behind a full name. Well-known types have none here, since they do not change. */
 export type Definition =
   | { readonly kind: 'message'; readonly message?: Message; readonly file?: ProtoFile }
   | { readonly kind: 'enum'; readonly enum?: Enum };
@@ -11,11 +11,13 @@ export type Definition =
 export class Names {
   readonly #definitions = new Map<string, Definition>();
 
-  /** The fields that extend other messages, among them those for options; whether they are repeated. */
+  /** Extension fields, including custom options, and whether each is repeated. */
   readonly #extensions = new Map<string, boolean>();
   readonly #isStrict: boolean;
 
-  /** Unless it is strict, the last definition of a name counts: other registries have stored schemas with two. */
+  /**
+   * Without `isStrict`, the last definition of a name wins, since other registries have stored schemas with duplicates.
+   */
   constructor(files: Iterable<ProtoFile>, isStrict: boolean) {
     this.#isStrict = isStrict;
     for (const file of files) {
@@ -33,7 +35,7 @@ export class Names {
     return resolveName(name, scope, (fullName) => this.#definitions.has(fullName));
   }
 
-  /** The type with its package and a dot at the beginning, so that all ways to write it lead to one text. */
+  /** Returns the fully qualified name with a leading dot, so that all spellings of a type yield the same text. */
   qualify(name: string, scope: string): string {
     if (SCALARS.has(name)) return name;
     const fullName = this.resolve(name, scope);
@@ -78,7 +80,7 @@ export class Names {
   }
 }
 
-/** Protobuf's rule for names: the innermost scope that defines one counts. */
+/** Resolves a name by Protobuf's rule: the innermost scope that defines it wins. */
 export function resolveName(name: string, scope: string, isDefined: (fullName: string) => boolean): string | undefined {
   if (name.startsWith('.')) return isDefined(name.slice(1)) ? name.slice(1) : undefined;
   for (let outer = scope; outer !== ''; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {

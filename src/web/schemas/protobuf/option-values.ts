@@ -5,7 +5,7 @@ type Entry = readonly [name: string, value: OptionValue];
 /** Options that may be given several times, and then are a list. */
 const REPEATED = new Set(['targets', 'edition_defaults', 'declaration']);
 
-/** Each option once: `(a).b = 1, (a).c = 2` is `(a) = { b: 1, c: 2 }`. Options that are lists stay as they are. */
+/** Merges options by name: `(a).b = 1, (a).c = 2` becomes `(a) = { b: 1, c: 2 }`. Repeated options are unchanged. */
 export function mergeOptions(options: readonly Option[], isRepeated = (_name: string): boolean => false): Option[] {
   const whole = options.map(({ name, value }): Option => {
     const [, first = name, rest = ''] = /^(\([^)]*\))\.([\w.]+)$/.exec(name) ?? [];
@@ -44,7 +44,7 @@ export function fieldsOf(value: OptionValue | undefined): Entry[] {
   return value?.kind === 'message' ? grouped(value.fields, listOf) : [];
 }
 
-/** In the order of their names, and with one way to write each value. */
+/** Sorts options by name and normalizes their values. */
 export function normalizeOptions(options: readonly Option[]): Option[] {
   const key = ({ name }: Option): string => name.replace(/[()]/g, '');
   return options

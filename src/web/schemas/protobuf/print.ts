@@ -13,7 +13,7 @@ import {
   type Service,
 } from './types.ts';
 
-/** Written like options, after the real ones. */
+/** Pseudo-options use option syntax, and are printed after the real options. */
 const PSEUDO_OPTIONS = ['default', 'json_name'];
 const ESCAPES: Readonly<Record<string, string>> = {
   '\x07': 'a',
@@ -25,7 +25,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\v': 'v',
 };
 
-/** The text of a .proto file without its comments, laid out as Confluent's registry does: the GUID of a schema is a hash of it. */
+/**
+ * The text of a .proto file without its comments, laid out as Confluent's registry does: the GUID of a schema is a hash
+ * of it.
+ */
 export function printProto(file: ProtoFile): string {
   const keyword = file.syntax.startsWith('proto') ? 'syntax' : 'edition';
   const imports = (kind: string): string[] =>

@@ -59,7 +59,7 @@ export function readDescriptor(text: string): ProtoFile {
 
 function readMessage(message: MessageDescriptor, syntax: string): Message {
   const { name, field = [], nestedType = [], oneofDecl = [] } = message;
-  // The compiler makes a oneof for each optional field of proto3.
+  // The compiler adds a synthetic oneof for each optional field of proto3.
   const synthetic = new Set(field.filter((each) => each.proto3Optional === true).map((each) => each.oneofIndex));
   const fields = field.map((each): Field => {
     const oneof = synthetic.has(each.oneofIndex) ? undefined : oneofDecl[each.oneofIndex ?? -1]?.name;
@@ -71,7 +71,7 @@ function readMessage(message: MessageDescriptor, syntax: string): Message {
     oneofs: oneofDecl
       .filter((_, index) => !synthetic.has(index))
       .map((each) => ({ name: each.name, options: toOptions('OneofOptions', each.options) })),
-    // The messages for the entries of maps stay: indexes in records count them.
+    // Keep the map entry messages, because message indexes in records count them.
     messages: nestedType.map((each) => readMessage(each, syntax)),
     enums: (message.enumType ?? []).map(readEnum),
     extensions: readExtensions(message.extension, syntax),
@@ -113,7 +113,7 @@ function readEnum({ name, value = [], reservedRange, reservedName = [], options 
       number: each.number ?? 0,
       options: toOptions('EnumValueOptions', each.options),
     })),
-    // Unlike those of messages, these ranges include their end.
+    // Unlike message ranges, enum ranges include their end.
     reserved: { ranges: readRanges(reservedRange, 0), names: reservedName },
     options: toOptions('EnumOptions', options),
   };

@@ -3,7 +3,10 @@ import type { Names } from './names.ts';
 import { mergeOptions, normalizeOptions } from './option-values.ts';
 import type { Enum, Extension, Field, Message, Option, ProtoFile, Range, Reserved } from './types.ts';
 
-/** Callbacks that rewrite the parts of a file, innermost first. `scope` is the full name of the message or package around a part. */
+/**
+ * Callbacks that rewrite the parts of a file, innermost first. `scope` is the full name of the message or package
+ * around a part.
+ */
 interface Rewriting {
   type?(name: string, scope: string): string;
   options?(options: readonly Option[], scope: string): readonly Option[];
@@ -59,7 +62,7 @@ function rewrite(file: ProtoFile, rules: Rewriting): ProtoFile {
   return { ...optioned(file, scope), ...definitions(file, scope), services };
 }
 
-/** Without the differences between a text and its descriptor. The order of fields and messages stays. */
+/** Removes the differences between a source text and its descriptor. Keeps the order of fields and messages. */
 export function inOneSpelling(file: ProtoFile, names: Names): ProtoFile {
   const isImplied = ({ name, value }: Option, field: Field): boolean =>
     name === 'json_name' && 'text' in value && value.text === jsonNameOf(field.name);
@@ -111,7 +114,7 @@ export function normalize(file: ProtoFile, names: Names): ProtoFile {
   );
 }
 
-/** For clients that cannot read extensions, and options other than those of Protobuf and Confluent. */
+/** Removes extensions, and options other than Protobuf's and Confluent's, for clients that cannot read them. */
 export function withoutExtensions(file: ProtoFile): ProtoFile {
   return rewrite(file, {
     options: (options) => options.filter(({ name }) => !name.startsWith('(') || name.startsWith('(confluent.')),

@@ -6,7 +6,7 @@ import type { Field, Message, Option, OptionValue, ProtoFile } from './types.ts'
 const MESSAGE_META = '(confluent.message_meta)';
 const FIELD_META = '(confluent.field_meta)';
 
-interface Place {
+interface TagTarget {
   /** `Outer.Inner` or `Outer.Inner.field`, without the package. */
   readonly path: string;
   readonly isField: boolean;
@@ -14,7 +14,7 @@ interface Place {
 }
 
 export function protobufTags({ messages }: ProtoFile): Tagged[] {
-  return placesIn(messages, '')
+  return tagTargetsIn(messages, '')
     .map(({ path, isField, part }) => ({
       path,
       isField,
@@ -25,7 +25,7 @@ export function protobufTags({ messages }: ProtoFile): Tagged[] {
 
 export function withProtobufTags(file: ProtoFile, added: readonly Tagged[], removed: readonly Tagged[]): ProtoFile {
   const parts = new Map<string, Message | Field>();
-  for (const { path, isField, part } of placesIn(file.messages, '')) {
+  for (const { path, isField, part } of tagTargetsIn(file.messages, '')) {
     parts.set(`${isField} ${path}`, part);
     // A path may name the oneof of its field.
     if ('oneof' in part && part.oneof !== undefined)
@@ -44,11 +44,11 @@ export function withProtobufTags(file: ProtoFile, added: readonly Tagged[], remo
   return { ...file, messages: file.messages.map(message) };
 }
 
-function placesIn(messages: readonly Message[], scope: string): Place[] {
+function tagTargetsIn(messages: readonly Message[], scope: string): TagTarget[] {
   return messages.flatMap((message) => {
     const path = `${scope}${message.name}`;
     const fields = message.fields.map((part) => ({ path: `${path}.${part.name}`, isField: true, part }));
-    return [{ path, isField: false, part: message }, ...fields, ...placesIn(message.messages, `${path}.`)];
+    return [{ path, isField: false, part: message }, ...fields, ...tagTargetsIn(message.messages, `${path}.`)];
   });
 }
 

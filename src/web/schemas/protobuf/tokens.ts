@@ -33,7 +33,7 @@ export class Tokens {
     return this.#next >= this.#tokens.length;
   }
 
-  /** A word that follows, the next one with 0; undefined for a string, and at the end. */
+  /** Returns an upcoming word (0 is the next); undefined for a string and at the end. */
   peek(ahead = 0): string | undefined {
     const token = this.#tokens[this.#next + ahead];
     return token === undefined || token.isString ? undefined : token.text;
@@ -61,7 +61,7 @@ export class Tokens {
     return word;
   }
 
-  /** Strings that follow each other are one. */
+  /** Reads a string, concatenating adjacent literals. */
   string(): string {
     if (!this.isString) throw this.error('expected a string');
     let text = '';

@@ -14,7 +14,7 @@ export interface Option {
 
 export interface Field {
   readonly label: '' | 'optional' | 'required' | 'repeated';
-  /** A scalar type, or a name as it is written. Of a map: the type of the values. */
+  /** A scalar type, or a type name as written. For a map, the type of its values. */
   readonly type: string;
   /** Type of the keys, if it is a map. */
   readonly keyType?: string | undefined;
@@ -22,7 +22,7 @@ export interface Field {
   readonly number: number;
   /** Name of the oneof that it belongs to. */
   readonly oneof?: string | undefined;
-  /** Its type is a message that is defined in the same place (proto2). */
+  /** The field is a proto2 group, whose message type is defined inline. */
   readonly isGroup?: boolean;
   readonly options: readonly Option[];
 }
@@ -38,7 +38,7 @@ export interface Extension {
 export interface Reserved {
   readonly ranges: readonly Range[];
   readonly names: readonly string[];
-  /** The same by statement, if they were read from a text. */
+  /** The ranges and names grouped by `reserved` statement, if they were parsed from text. */
   readonly statements?: readonly Reserved[];
 }
 
@@ -56,7 +56,7 @@ export interface Message {
   readonly messages: readonly Message[];
   readonly enums: readonly Enum[];
   readonly extensions: readonly Extension[];
-  /** By statement. */
+  /** Grouped by `extensions` statement. */
   readonly extensionRanges: readonly (readonly Range[])[];
   readonly reserved: Reserved;
   readonly options: readonly Option[];

@@ -1,8 +1,8 @@
-// Files that every Protobuf compiler and Confluent's serializers bring along: they are imported without a reference.
+// Files that every Protobuf compiler and Confluent's serializers include, and that can be imported without a reference.
 import { parseProto } from './parse.ts';
 import type { ProtoFile } from './types.ts';
 
-/** By path, which also gives the package. All are proto3. */
+/** Definitions by import path, which also determines the package. All are proto3. */
 const DEFINITIONS: Readonly<Record<string, string>> = {
   'google/protobuf/any.proto': `message Any { string type_url = 1; bytes value = 2; }`,
   'google/protobuf/api.proto': `import "google/protobuf/source_context.proto"; import "google/protobuf/type.proto";
@@ -83,7 +83,10 @@ const DEFINITIONS: Readonly<Record<string, string>> = {
   'confluent/type/decimal.proto': `message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }`,
 };
 
-/** Files of which only the names are known, so that their values stay bytes: package, file, messages, and enums after a slash. */
+/**
+ * Files whose type names are known but not their definitions, so that their values stay bytes. Each line has package,
+ * file, messages, and enums after a slash.
+ */
 const NAMES_ONLY = `
 google.protobuf descriptor.proto FileDescriptorSet FileDescriptorProto DescriptorProto FieldDescriptorProto FileOptions MessageOptions FieldOptions OneofOptions EnumOptions EnumValueOptions ServiceOptions MethodOptions ExtensionRangeOptions UninterpretedOption SourceCodeInfo GeneratedCodeInfo FeatureSet
 confluent meta.proto Meta Rule
