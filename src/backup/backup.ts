@@ -38,7 +38,7 @@ export interface BackupOptions {
   readonly topics: readonly string[] | null;
   /** Groups whose committed offsets are saved. */
   readonly groups: readonly string[];
-  /** Partitions copied at the same time. */
+  /** Number of partitions backed up concurrently. */
   readonly parallel: number;
   readonly clock: Clock;
   readonly random: Random;
@@ -50,7 +50,7 @@ export interface BackedUpTopic {
   readonly topic: string;
   readonly topicId: string;
   readonly partitions: readonly CopiedPartition[];
-  /** Records after the start of an open transaction, which come with the next backup. */
+  /** Records after the start of an open transaction, which the next backup will include. */
   readonly pendingRecords: number;
 }
 
@@ -60,8 +60,8 @@ export interface Backup {
 }
 
 /**
- * Copies topics to a store: only what it does not have yet. `connect` opens one client for each partition that is copied at the same
- * time, which share no connection. An abort keeps what was done.
+ * Backs up topics to a store incrementally. `connect` opens a separate client for each partition that is backed up
+ * concurrently. An abort keeps the progress made.
  */
 export async function backUp(connect: () => KafkaClient, store: ObjectStore, options: BackupOptions): Promise<Backup> {
   const clients = Array.from({ length: options.parallel }, connect);
@@ -69,7 +69,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   try {
     const topics = await chosenTopics(client, options.topics);
     const savedMs = options.clock.wallMs();
-    // Before the ends of the partitions are asked for: so no group is ahead of its records.
+    // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
     const groups = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
     const { notes, sources, pending } = await findSources(client, await topicNotes(client, topics, savedMs));
     await checkIds(client, notes);
@@ -103,7 +103,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   }
 }
 
-/** What the store has of the partitions. Checked before anything is written, so that a refusal leaves the backup as it is. */
+/** Reads the existing manifests of the partitions. Checks them before any write, so that a refusal changes nothing. */
 async function continuedCopies(
   clients: readonly KafkaClient[],
   store: ObjectStore,
@@ -154,7 +154,7 @@ async function groupNotes(
   return used;
 }
 
-/** Offsets and settings can only be asked for by name. */
+/** Throws if a topic was recreated meanwhile, since offsets and settings can only be requested by name. */
 async function checkIds(client: KafkaClient, notes: readonly TopicNote[]): Promise<void> {
   const names = notes.map(({ topic }) => topic);
   const present = await existingTopics(client, names);
@@ -179,7 +179,7 @@ async function topicNotes(
     configs: portable(
       Object.fromEntries(
         settings[index]!.filter(
-          // With another policy than where it is restored, a topic would lose records.
+          // Always save the cleanup policy: under another default policy, the restored topic would lose records.
           ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
         ).map((setting) => [setting.name, setting.value ?? '']),
       ),
@@ -204,7 +204,7 @@ async function findSources(
   // In this order, records that are written meanwhile do not count as pending.
   const before = await offsets(client, partitions, LATEST, false);
   const stable = await offsets(client, partitions, LATEST, true);
-  // A transaction that is committed below one stable offset has all its records below these.
+  // A transaction that is committed below any of the stable offsets has all its records below these high watermarks.
   const after = await offsets(client, partitions, LATEST, false);
   const starts = await offsets(client, partitions, EARLIEST, false);
   const pending = new Map<string, number>();

@@ -6,7 +6,7 @@ import { newestManifest } from './manifests.ts';
 import { readTopicNote, type TopicNote } from './notes.ts';
 import { inParallel } from './workers.ts';
 
-/** Comes after every character of a key. */
+/** Sorts after every character of a key. */
 const LAST = '~';
 const MANIFESTS_AT_ONCE = 8;
 
@@ -19,11 +19,11 @@ interface TopicId {
 export interface SavedTopic {
   readonly note: TopicNote;
   readonly manifests: readonly RemoteManifest[];
-  /** Partitions of which the store has nothing. Their manifests are empty ones. */
+  /** Partitions that are missing from the store. Their manifests are empty. */
   readonly missing: readonly number[];
 }
 
-/** The topics in a store. Asks once for each, not for each object. */
+/** Lists the topics in a store, with one request for each topic instead of listing all objects. */
 async function* savedTopics(store: ObjectStore): AsyncGenerator<TopicId> {
   for (let key = await firstKey(store, TOPICS_PREFIX, ''); key !== undefined; ) {
     const id = parseTopicKey(key);
@@ -51,7 +51,10 @@ export async function savedGenerations(
   return generationsByName(all);
 }
 
-/** Damage is reported when the topic is read, unless it keeps the newest of several from being known. */
+/**
+ * Time of a topic's last backup. Damage throws only if the time is needed to find the newest of several generations;
+ * otherwise it is reported when the topic is read.
+ */
 async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, signal?: AbortSignal): Promise<number> {
   try {
     const note = await readTopicNote(store, id);
@@ -62,7 +65,7 @@ async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, sign
   }
 }
 
-/** Reads what the store has of a topic. */
+/** Reads a topic's note and manifests from the store. */
 export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedTopic> {
   const { topic, topicId } = id;
   const note = await readTopicNote(store, id);
@@ -83,7 +86,7 @@ export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: A
     segments: [],
   } as const;
   return {
-    // A cluster that keeps its topics here writes no notes.
+    // A cluster that tiers into this store writes no notes.
     note: note ?? {
       topic,
       topicId,

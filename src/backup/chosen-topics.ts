@@ -10,9 +10,9 @@ const NAMED_MAX = 20;
 
 /** A saved topic that is to be restored. */
 export interface ChosenTopic extends SavedTopic {
-  /** With the offsets of this topic only. */
+  /** Saved groups, with the offsets of this topic only. */
   readonly groups: readonly GroupNote[];
-  /** What the user should know if it is restored. */
+  /** Notices to show the user if the topic is restored. */
   readonly notes: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface Choice {
   readonly onFailure: (topic: string, error: unknown) => void;
 }
 
-/** Finds the topics that the user means. Throws BackupError if the store does not have one. */
+/** Finds the selected topics. Throws BackupError if the store lacks one of them. */
 export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<readonly ChosenTopic[]> {
   const found = await savedGenerations(store, choice.topics, choice.signal);
   if (found.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
@@ -118,7 +118,7 @@ function withoutDeleted(saved: SavedTopic): SavedTopic {
   return { ...saved, manifests };
 }
 
-/** The number of offsets at the end of a partition that the last backup should have copied, and has not. */
+/** Number of offsets at the end of a partition that the last backup should have saved but did not. */
 export function uncopiedOffsets({ ranges }: TopicNote, { partition, endOffset }: RemoteManifest): number {
   return Math.max(0, (ranges?.[partition]?.endOffset ?? 0) - endOffset);
 }

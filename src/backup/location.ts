@@ -9,18 +9,18 @@ import {
 import { TOPICS_PREFIX } from '../tiering/index.ts';
 import { LocationError } from './errors.ts';
 
-/** Backups have a folder of their own, so that a cluster that tiers into the same bucket does not take them for its orphans. */
+/** Backups have their own folder, so that a cluster that tiers into the same bucket does not treat them as orphans. */
 const FOLDER = 'backup';
 
-/** How to reach a bucket. What the address says itself goes before. */
+/** Access settings for a bucket. Parameters in the URL take precedence. */
 export type BucketAccess = Pick<ObjectStoreSettings, 'endpoint' | 'region' | 'keys' | 'mayAskInstance'>;
 
-/** Opens the place to which backups are written: a folder of this machine, or s3://bucket/prefix. */
+/** Opens a backup location for writing: a local folder, or s3://bucket/prefix. */
 export function openBackup(location: string, access: BucketAccess = {}): Promise<ObjectStore> {
   return open(addressOf(location, FOLDER), access);
 }
 
-/** The same for reading; also finds the topics of a cluster that tiers into this place. */
+/** Opens a backup location for reading. Also finds the topics of a cluster that tiers into this location. */
 export async function openSource(location: string, access: BucketAccess = {}): Promise<ObjectStore> {
   const backup = await openBackup(location, access);
   for await (const _ of backup.list(TOPICS_PREFIX)) return backup;
@@ -33,7 +33,7 @@ export async function openSource(location: string, access: BucketAccess = {}): P
   return backup;
 }
 
-/** Sends nothing yet: what fails here is the address. */
+/** Sends no request yet, so a failure means that the URL is invalid. */
 async function open(url: string, access: BucketAccess): Promise<ObjectStore> {
   const named = URL.parse(url)?.searchParams;
   const { endpoint, region, ...rest } = access;
@@ -50,7 +50,7 @@ async function open(url: string, access: BucketAccess): Promise<ObjectStore> {
   }
 }
 
-/** The address of `folder` in a place that may have settings behind a question mark. */
+/** The URL of `folder` inside a location, which may have a query string. */
 function addressOf(location: string, folder: string): string {
   if (!/^[a-z][a-z\d+.-]+:\/\//i.test(location)) return pathToFileURL(join(resolve(location), folder)).href;
   const [address, ...settings] = location.split('?');

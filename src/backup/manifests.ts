@@ -8,9 +8,9 @@ import {
   type RemoteManifest,
 } from '../tiering/index.ts';
 
-/** Objects that no manifest names are left to whoever may be writing them for this long. */
+/** Grace period before objects that no manifest references are removed, since another run may be writing them. */
 const UNNAMED_MS = 60 * 60 * 1_000;
-/** Runs that begin in the same second count from different numbers. */
+/** Range of random counter bases, which keep the object names of runs that start in the same second apart. */
 const RUNS_MAX = 1_000_000;
 const OBJECTS_MAX = 100_000;
 
@@ -41,13 +41,13 @@ export async function newestManifest(
   return { manifest, writer: parseObjectKey(newest)!, keys };
 }
 
-/** Names for the objects of one run, later than those of `before`. Each is used once. */
+/** Generates unique object names for one run, which sort after those of `before`. */
 export function* objectNames(before: ObjectWriter | undefined, nowMs: number, random: number): Generator<ObjectWriter> {
   const term = Math.max(Math.floor(nowMs / 1_000), (before?.term ?? 0) + 1);
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
 }
 
-/** Removes what interrupted runs have left. */
+/** Removes the unreferenced segments that interrupted runs left behind. */
 export async function removeUnnamed(
   store: ObjectStore,
   id: PartitionId,

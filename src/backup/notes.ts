@@ -9,7 +9,7 @@ const VERSION = 1;
 const GROUPS = 'groups/';
 const TOPIC = 'topic.json';
 
-/** What a topic is besides its records. */
+/** Saved metadata of a topic. */
 export interface TopicNote {
   readonly topic: string;
   readonly topicId: string;
@@ -18,9 +18,9 @@ export interface TopicNote {
   /** The topic's own settings, and its cleanup policy wherever that is set. */
   readonly configs: Readonly<Record<string, string>>;
   readonly clusterId: string;
-  /** When the newest backup of it began. */
+  /** Start time of the topic's newest backup. */
   readonly savedMs: number;
-  /** By partition, at that time. Release 0.2 did not write them. */
+  /** Offset ranges by partition at `savedMs`. Absent in notes of release 0.2. */
   readonly ranges?: readonly SavedRange[];
 }
 
@@ -31,7 +31,7 @@ export interface SavedRange {
   readonly highWatermark: number;
 }
 
-/** What a group has committed in one topic. */
+/** The committed offsets of a group in one topic. */
 export interface GroupNote {
   readonly group: string;
   /** Absent in notes of release 0.2, which have the offsets of all topics of one run. */
@@ -44,7 +44,7 @@ export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<voi
   return write(store, topicPrefix(note) + TOPIC, note);
 }
 
-/** Undefined for a topic of a cluster that tiers, which has none. */
+/** Returns undefined for a tiered topic of a cluster, which has no note. */
 export function readTopicNote(
   store: ObjectStore,
   id: { readonly topic: string; readonly topicId: string },
@@ -53,7 +53,7 @@ export function readTopicNote(
 }
 
 export function writeGroupNote(store: ObjectStore, note: Required<GroupNote>): Promise<void> {
-  // Names of groups can have any characters and length.
+  // Hash the group name, which can have any characters and length.
   const name = createHash('sha256').update(note.group).digest('hex').slice(0, 32);
   return write(store, `${GROUPS}${name}-${note.topicId}.json`, note);
 }
@@ -85,7 +85,7 @@ async function read<Note>(store: ObjectStore, key: string): Promise<Note | undef
   return content as Note;
 }
 
-/** Empty, and so with a wrong checksum, if it is no JSON object. */
+/** Returns an empty object for invalid JSON, which then fails the checksum test. */
 function parse(bytes: Buffer): Record<string, unknown> {
   try {
     return Object(JSON.parse(bytes.toString()));

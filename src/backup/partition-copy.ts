@@ -10,17 +10,17 @@ import { isCompacted } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
-/** What a run has added to the backup of a partition. */
+/** The result of one backup run for a partition. */
 export interface CopiedPartition {
   readonly partition: number;
-  /** What the backup has now. */
+  /** The backup's offset range after the run. */
   readonly startOffset: number;
   readonly endOffset: number;
   readonly addedRecords: number;
   readonly addedBytes: number;
   /** Ranges of offsets that the log did not have, although it is not compacted. */
   readonly missing: readonly (readonly [from: number, to: number])[];
-  /** What the partition has was copied again, because compaction had removed records that were not in the backup yet. */
+  /** The partition was backed up again from its start, because compaction removed records that were not saved yet. */
   readonly isReplaced: boolean;
 }
 
@@ -33,10 +33,10 @@ export interface CopyContext {
 }
 
 /**
- * Continues the backup of a partition where the last one, `found`, ended. An abort keeps what was done.
+ * Continues the backup of a partition where the last one, `found`, ended. An abort keeps the progress made.
  *
- * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. Then what the
- * partition has is copied anew, and replaces that part of the old copy when it is complete.
+ * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. The
+ * partition is then saved again from its start, and replaces that part of the old backup once it is complete.
  */
 export async function copyPartition(
   source: PartitionSource,
@@ -46,16 +46,16 @@ export async function copyPartition(
 ): Promise<CopiedPartition> {
   const reader = new SourceReader(log, source, context);
   const adding = new PartitionWriter(source, context, found, false);
-  const added = await new PartitionCopy(source, context, adding).run(reader);
+  const added = await new PartitionBackup(source, context, adding).run(reader);
   if (added !== undefined) return added;
   // The attempt may have written manifests.
   const replaced = await newestManifest(context.store, source, context.signal);
   const replacing = new PartitionWriter(source, context, replaced, true);
   await replacing.keepDeleted(context.signal);
-  return (await new PartitionCopy(source, context, replacing).run(reader))!;
+  return (await new PartitionBackup(source, context, replacing).run(reader))!;
 }
 
-class PartitionCopy {
+class PartitionBackup {
   readonly #source: PartitionSource;
   readonly #transfer: Transfer;
   readonly #writer: PartitionWriter;
@@ -71,7 +71,7 @@ class PartitionCopy {
     this.#isCompacted = isCompacted(source.configs);
   }
 
-  /** Undefined if the earlier copy cannot be continued; it is still valid then. */
+  /** Returns undefined if the earlier backup cannot be continued; that backup remains valid. */
   async run(reader: SourceReader): Promise<CopiedPartition | undefined> {
     const writer = this.#writer;
     const { partition, startOffset } = this.#source;
@@ -123,7 +123,7 @@ class PartitionCopy {
     this.#writer.skipDeleted(to);
   }
 
-  /** The backup can end within the offsets that a restored cluster has lost. */
+  /** Skips a placeholder for offsets that a restored cluster lost, if the backup ends within those offsets. */
   #withoutSaved(bytes: Buffer): Buffer {
     if (batchHeader.baseOffset(bytes, 0) >= this.#writer.nextOffset || !standsForLost(bytes, 0)) return bytes;
     this.#skip(batchHeader.lastOffset(bytes, 0) + 1);

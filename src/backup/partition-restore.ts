@@ -11,7 +11,7 @@ import { readIndex, readSegment } from './segment-reader.ts';
 import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
-/** A partition in the cluster, into which a backup goes. */
+/** A partition of the cluster into which a backup is restored. */
 export interface RestoreTarget {
   readonly topic: string;
   readonly partition: number;
@@ -44,7 +44,7 @@ export interface PartitionResult {
   readonly unverified: readonly Transaction[];
 }
 
-/** What a partition has of a backup before anything is added. `deletedTo`: the start of the topic at its last backup. */
+/** A partition's result before any record is restored. `deletedTo`: its log start offset at the last backup. */
 export function nothingAdded(manifest: RemoteManifest, deletedTo: number): RestoredPartition {
   const { partition, startOffset, endOffset } = manifest;
   const missing = missingIn(manifest, deletedTo);
@@ -80,7 +80,7 @@ export async function restorePartition(
       if (!batchHeader.isControl(missing, at)) addedRecords += batchHeader.recordsCount(missing, at);
   }
   check.confirm();
-  // An earlier restore may have brought them.
+  // An earlier restore may have written the deleted records.
   if (context.withoutDeleted === true && addedBytes === 0 && target.startOffset < Math.min(startOffset, end))
     await log.restore(Buffer.alloc(0), startOffset, end);
   return { added: { addedRecords, addedBytes }, unverified: copy.unverified };
@@ -97,7 +97,7 @@ class SavedBatches {
     this.#context = context;
   }
 
-  /** From the batch with `offset` on, or from an earlier one. */
+  /** Yields batches starting at or before the one that contains `offset`. */
   async *from(offset: number): AsyncGenerator<Buffer> {
     const { store, signal } = this.#context;
     const { startOffset, endOffset, segments: all } = this.#manifest;
@@ -124,7 +124,7 @@ class SavedBatches {
   }
 }
 
-/** A log that has records must have those of the backup: then an earlier restore was interrupted, or is complete. */
+/** Verifies that a non-empty target log holds the backup's records, from an interrupted or completed restore. */
 class TargetCheck {
   /** Offset of the first batch to compare. */
   readonly firstNeeded: number;
@@ -182,10 +182,12 @@ class TargetCheck {
   }
 }
 
-/** Each run begins a segment, so what was deleted between two runs is missing between segments. */
+/**
+ * Offset ranges missing from a backup. Each run starts a segment, so deletions between runs are gaps between segments.
+ */
 function missingIn(manifest: RemoteManifest, deletedTo: number): (readonly [number, number])[] {
   const { configs, startOffset, endOffset, segments } = manifest;
-  // Later gaps are those of compaction.
+  // In a compacted topic, later gaps come from compaction.
   const limit = isCompacted(configs) ? deletedTo : endOffset;
   const starts = [...segments.map(({ baseOffset }) => baseOffset), endOffset];
   return starts

@@ -16,9 +16,11 @@ import { objectNames, type PartitionId, removeUnnamed, type StoredManifest } fro
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 
-/** Size of the objects. With one being written while the next is collected, a partition takes about 40 MiB of memory. */
+/**
+ * Size of segment objects. One is uploaded while the next is collected, so a partition takes about 40 MiB of memory.
+ */
 const SEGMENT_BYTES = 16 * 1024 * 1024;
-/** Interval of manifests, and so the work that an interruption costs at most. */
+/** Interval between manifests, which bounds the work lost by an interruption. */
 const MANIFEST_MS = 10_000;
 
 interface Written extends PartitionId {
@@ -32,11 +34,13 @@ interface WriterContext {
   readonly random: Random;
 }
 
-/** Writes the batches of a partition as segments, and manifests that name them. Only what a manifest names counts. */
+/**
+ * Writes a partition's batches as segments, and manifests that list them. Unlisted segments are not part of the backup.
+ */
 export class PartitionWriter {
-  /** The copy to which the batches are added; undefined if there is none with records. */
+  /** The backup to which the batches are added; undefined if there is none with records. */
   readonly #continued: RemoteManifest | undefined;
-  /** Of the earlier copy, only what the source has deleted is kept. The rest stays until `finish`. */
+  /** Keeps only the part of the earlier backup that the source has deleted. The rest stays until `finish`. */
   readonly isReplacing: boolean;
   readonly #source: Written;
   readonly #context: WriterContext;
@@ -70,7 +74,10 @@ export class PartitionWriter {
     this.#nextOffset = continued?.endOffset ?? source.startOffset;
   }
 
-  /** Whether the source still has offsets of an earlier run, for whose values a missed record may have been the tombstone. */
+  /**
+   * Whether the source still has offsets of an earlier run, for whose values a missed record may have been the
+   * tombstone.
+   */
   get needsEveryRecord(): boolean {
     return (this.#continued?.endOffset ?? 0) > this.#source.startOffset;
   }
@@ -79,7 +86,7 @@ export class PartitionWriter {
     return this.#continued?.startOffset ?? this.#source.startOffset;
   }
 
-  /** The backup has, or will have, everything before. */
+  /** All earlier offsets are saved or queued for saving. */
   get nextOffset(): number {
     return this.#nextOffset;
   }
@@ -100,7 +107,7 @@ export class PartitionWriter {
     if (this.#collector.recordsBytes > 0) await this.#store();
   }
 
-  /** Adds checked batches. `aborted`: as the broker returned them with these. */
+  /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   async add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): Promise<void> {
     this.#collector.add(bytes, positions, aborted);
     this.#tracker.expect(aborted);
@@ -124,7 +131,7 @@ export class PartitionWriter {
     this.#nextOffset = Math.max(this.#nextOffset, offset);
   }
 
-  /** Writes the rest. `read`: returns the batches after the end, which tell what became of open transactions. */
+  /** Writes the remainder. `read` returns the batches after the end, which show the outcome of open transactions. */
   async finish(read: (offset: number) => Promise<Buffer>): Promise<void> {
     try {
       await this.#tracker.lookAhead(this.#nextOffset, read);
@@ -141,7 +148,7 @@ export class PartitionWriter {
     if (!this.isReplacing) await this.#flush();
   }
 
-  /** Waits for the upload that has begun. A later run removes its object. */
+  /** Waits for the running upload. A later run removes its object. */
   async abandon(): Promise<void> {
     await this.#upload;
   }
@@ -200,7 +207,7 @@ export class PartitionWriter {
   }
 }
 
-/** The whole segments of a copy before an offset; undefined if it starts there or later. */
+/** The whole segments of a backup before an offset; undefined if the backup starts at or after it. */
 function before(saved: RemoteManifest, endOffset: number): RemoteManifest | undefined {
   if (saved.startOffset >= endOffset) return undefined;
   const { isUsed, broken } = ledgerOf(saved);

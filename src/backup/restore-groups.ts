@@ -4,11 +4,11 @@ import type { GroupNote } from './notes.ts';
 export interface RestoredGroup {
   readonly group: string;
   readonly partitions: number;
-  /** Partitions in which the group keeps its own, different offset. */
+  /** Number of partitions in which the group keeps its own, different offset. */
   readonly kept: number;
-  /** Offsets that were beyond the end of the backup, and are at its end now. */
+  /** Number of offsets that were beyond the end of the backup, and were reset to its end. */
   readonly setBack: number;
-  /** Why its offsets are not as in the backup. */
+  /** Why the group's offsets could not be restored. */
   readonly error: string | null;
 }
 
@@ -21,8 +21,8 @@ export interface TopicWithGroups {
 }
 
 /**
- * Commits saved offsets. A group keeps an offset of its own in a partition that had records already: it has read on since the
- * backup, or since an earlier restore.
+ * Commits saved offsets. A group keeps an offset of its own in a partition that had records already: it has consumed
+ * further since the backup, or since an earlier restore.
  */
 export async function restoreGroups(client: KafkaClient, topics: readonly TopicWithGroups[]): Promise<RestoredGroup[]> {
   const saved = topics.flatMap((topic) => topic.groups.map((note) => ({ topic, note })));

@@ -40,12 +40,12 @@ const PERMISSIONS =
 export interface RestoreOptions {
   /** Names of topics in the backup; null: all. */
   readonly topics: readonly string[] | null;
-  /** For one topic: the number or id of one of those that had its name. Default: the newest. */
+  /** For a single topic: the generation number or topic id, among the topics that had its name. Default: the newest. */
   readonly generation?: string | undefined;
-  /** Another name, for one topic. */
+  /** For a single topic: the name under which it is restored. */
   readonly as?: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
-  /** -1: as before. */
+  /** -1: the saved replication factor. */
   readonly replicationFactor: number;
   /** Whether committed offsets of groups are restored too. */
   readonly groups: boolean;
@@ -55,7 +55,7 @@ export interface RestoreOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
-  /** What somebody should know, although nothing failed. */
+  /** Receives notices for the user that are not failures. */
   readonly onNote: (text: string) => void;
 }
 
@@ -70,7 +70,7 @@ export interface RestoredTopic {
 export interface Restore {
   readonly topics: readonly RestoredTopic[];
   readonly groups: readonly RestoredGroup[];
-  /** Committed transactions that are not visible completely, or may not be. */
+  /** Committed transactions that are, or may be, only partly visible. */
   readonly transactions: readonly AffectedTransaction[];
   /** Topics that are not restored, or not completely. */
   readonly failed: readonly { readonly topic: string; readonly error: string }[];
@@ -78,15 +78,15 @@ export interface Restore {
 
 interface TopicResult {
   readonly restored: RestoredTopic;
-  /** Those at whose end the last backup had not arrived. */
+  /** Number of partitions whose last backup did not reach their end. */
   readonly incompletePartitions: number;
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
 }
 
 /**
- * Restores topics with the offsets that their records had. Continues what was interrupted. A topic that fails does not keep the
- * others from being restored. `connect`: see `backUp`.
+ * Restores topics with their original offsets, and resumes an interrupted restore. A failed topic does not stop the
+ * others. `connect`: see `backUp`.
  */
 export async function restore(
   connect: () => KafkaClient,
@@ -106,7 +106,7 @@ export async function restore(
   };
   try {
     const chosen = await chooseTopics(store, { ...options, onFailure });
-    // Before a topic is created in vain.
+    // Check support first, so that no topic is created in vain.
     requireRestore(await client.anyBroker());
     for (const saved of chosen)
       for (const { startOffset, endOffset } of saved.manifests) options.transfer.expect(endOffset - startOffset);

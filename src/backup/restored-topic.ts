@@ -14,7 +14,7 @@ import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
 import { SOURCE_TOPIC } from './saved-settings.ts';
 
-/** Old records must not be deleted while the restore is going on, or it could not be continued. */
+/** Retention is disabled during a restore, since deleting old records would prevent resuming it. */
 const WHILE_RESTORING = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const UNITS_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000 };
 
@@ -23,9 +23,9 @@ type Settings = Readonly<Record<string, string>>;
 export interface TopicTarget {
   readonly name: string;
   readonly saved: Settings;
-  /** Those of the user, which replace saved ones. */
+  /** Settings from the user, which override saved ones. */
   readonly given: Settings;
-  /** -1: as before, as far as there are brokers. */
+  /** -1: the saved replication factor, limited to the number of brokers. */
   readonly replicationFactor: number;
   /** Age of the oldest records, roughly. */
   readonly ageMs: number;
@@ -34,7 +34,7 @@ export interface TopicTarget {
 
 export interface PreparedTopic {
   readonly topicId: string;
-  /** Gives the topic its own settings, when the records are there. */
+  /** Applies the topic's final settings, after its records are restored. */
   complete(): Promise<void>;
 }
 
@@ -59,7 +59,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const isRestoring = Object.entries(WHILE_RESTORING).every(([setting, value]) =>
     own.some((each) => each.name === setting && each.configSource === SOURCE_TOPIC && each.value === value),
   );
-  // Somebody's own topic, empty or restored before: its settings are their choice.
+  // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
   const wanted = {
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
@@ -93,7 +93,7 @@ function checkExisting(existing: MetadataResponseTopic, { partitions }: TopicNot
     onNote(`${name} exists with ${replicas} replicas, so --replication-factor has no effect`);
 }
 
-/** Returns its id, and the settings that the cluster has taken. */
+/** Returns the topic's id, and the settings that the cluster accepted. */
 async function createTopic(
   client: KafkaClient,
   { partitions, replicationFactor: savedFactor }: TopicNote,
@@ -101,7 +101,7 @@ async function createTopic(
   { name, saved, given, replicationFactor: wantedFactor, onNote }: TopicTarget,
 ): Promise<{ readonly topicId: string; readonly settings: Settings }> {
   let factor = wantedFactor > 0 ? wantedFactor : savedFactor > 0 ? Math.min(savedFactor, brokers) : -1;
-  // The event loops of a node are brokers for clients, but have one replica together.
+  // Clients see each event loop of a node as a broker, but the node can hold only one replica.
   for (; wantedFactor < 1 && factor > 1; factor--) {
     const [result] = await createTopics(client, [{ name, partitions, replicationFactor: factor, settings: [] }], true);
     if (result!.errorCode !== ErrorCode.INVALID_REPLICATION_FACTOR) break;
@@ -118,7 +118,7 @@ async function createTopic(
   return { topicId: await client.retry(() => awaitTopic(client, name, result!.topicId)), settings };
 }
 
-/** Returns the id of a new topic. Throws an error that passes while the broker that is asked does not know it yet. */
+/** Returns the id of a new topic. Throws a retriable error while the responding broker does not know the topic yet. */
 async function awaitTopic(client: KafkaClient, name: string, topicId: string | undefined): Promise<string> {
   const [topic] = (await client.metadata([name])).topics;
   const isSame = topicId === undefined || topicId === ZERO_UUID || topic?.topicId === topicId;
@@ -126,7 +126,7 @@ async function awaitTopic(client: KafkaClient, name: string, topicId: string | u
   throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, name);
 }
 
-/** What retention.ms is without a setting of the topic. Brokers may have it in minutes or hours. */
+/** The default of retention.ms for a topic without that setting. Brokers may configure it in minutes or hours. */
 function defaultRetentionMs(settings: readonly Setting[]): number {
   const synonyms = settings.find(({ name }) => name === 'retention.ms')?.synonyms ?? [];
   const first = synonyms.find(({ source, value }) => source !== SOURCE_TOPIC && value !== null);
@@ -139,7 +139,7 @@ function durationText(ms: number): string {
   return `${(ms / unitMs).toFixed(1)} ${name}`;
 }
 
-/** The settings that this cluster takes: another one, or another release, may not have all of them. */
+/** The settings that this cluster accepts; the backup may come from a cluster or release that supports others. */
 async function acceptedSettings(
   client: KafkaClient,
   topic: { readonly name: string; readonly partitions: number; readonly replicationFactor: number },

@@ -11,13 +11,13 @@ const ADVICE = 'the topic has lost records since. Use another folder for the bac
 export interface SameLogContext {
   readonly store: ObjectStore;
   readonly signal: AbortSignal;
-  /** The last backup was made of another cluster, from which this one was restored. */
+  /** The last backup came from another cluster, from which this one was restored. */
   readonly isOtherCluster: boolean;
 }
 
 /**
- * Throws BackupError unless a partition continues its backup. A cluster that was restored has the same topic ids, and may
- * lack records of the backup, or have given their offsets to others.
+ * Throws BackupError unless a partition continues its backup. A cluster that was restored has the same topic ids, and
+ * may lack records of the backup, or have reused their offsets.
  */
 export async function checkSameLog(
   saved: RemoteManifest,
@@ -43,14 +43,14 @@ export async function checkSameLog(
     return;
   const last = isMissing ? undefined : await batchAt(store, saved.segments.at(-1)!, offset, signal);
   if (last !== undefined && isSameBatch(last, present) && standsForLost(last, 0) === standsForLost(present, 0)) return;
-  // A restore puts markers and an empty batch in the place of lost records.
+  // A restore replaces lost records with markers and an empty batch.
   if (!isMissing && !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0)
     throw new BackupError(`${name} has other records at offset ${offset} than its backup: ${ADVICE}`);
-  // Gaps make a backup follow its topic, which would destroy the only copy of the lost records.
+  // At a gap the backup would be replaced from the topic, which would destroy the only copy of the lost records.
   if (isOtherCluster && (isMissing || isCompacted(configs))) throw lost();
 }
 
-/** Whether a restore has put this batch in the place of lost records. Compaction leaves empty ones only for producers. */
+/** Whether a batch is a restore's placeholder for lost records. Empty batches left by compaction have a producer id. */
 export function standsForLost(bytes: Buffer, at: number): boolean {
   return batchHeader.recordsCount(bytes, at) === 0 && batchHeader.producerId(bytes, at) === -1;
 }

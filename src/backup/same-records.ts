@@ -20,15 +20,15 @@ export async function batchAt(
   return Buffer.alloc(0);
 }
 
-/** Without the batches that end before `offset`. */
+/** Drops the batches that end before `offset`. */
 export function batchesFrom(bytes: Buffer, offset: number): Buffer {
   for (const at of iterateBatches(bytes)) if (batchHeader.lastOffset(bytes, at) >= offset) return bytes.subarray(at);
   return bytes.subarray(bytes.length);
 }
 
 /**
- * Whether the first batch of `present` is the first one of `saved`, or what compaction has left of it. A restore replaces leader
- * epoch and producer, and with them the checksum.
+ * Whether the first batch of `present` is the first one of `saved`, or what compaction has left of it. A restore
+ * replaces leader epoch and producer, and with them the checksum.
  */
 export function isSameBatch(saved: Buffer, present: Buffer): boolean {
   if (Math.min(saved.length, present.length) < batchHeader.HEADER_BYTES) return false;

@@ -1,13 +1,13 @@
 type Settings = Readonly<Record<string, string>>;
 
-/** The source of a setting that was made for the topic itself. */
+/** ConfigSource of a setting made on the topic itself. */
 export const SOURCE_TOPIC = 1;
 
 export function isCompacted(settings: Settings): boolean {
   return settings['cleanup.policy']?.includes('compact') === true;
 }
 
-/** A restored topic has the records itself, and would be read-only with one of these. */
+/** Settings that are not restored: they would make the topic read-only, although it holds the records itself. */
 const SOURCES = ['remote.source', 'link.source'];
 
 export function portable(settings: Settings): Settings {

@@ -9,7 +9,7 @@ import {
 
 const decompression = { uncompressedBytesMax: 128 * 1024 * 1024, gapsAllowed: true };
 
-/** What becomes an object: whole batches, then their index. */
+/** The content of a segment object: whole batches, then their index. */
 export interface CollectedSegment extends Omit<RemoteSegment, 'key' | 'copiedMs'> {
   readonly parts: readonly Buffer[];
 }
@@ -23,7 +23,7 @@ interface TimedBatch {
 interface Aborted {
   readonly producerId: number;
   readonly firstOffset: number;
-  /** Offset of the marker, once it was met. */
+  /** Offset of the marker; Infinity until it is read. */
   lastOffset: number;
 }
 
@@ -36,14 +36,14 @@ export class SegmentCollector {
   #baseOffset = 0;
   #nextOffset = 0;
   #newest: TimedBatch | undefined;
-  /** Those that the broker has named, until a segment after their marker begins. */
+  /** Aborted transactions reported by the broker, kept until a segment after their marker begins. */
   #aborted: Aborted[] = [];
 
   get recordsBytes(): number {
     return this.#recordsBytes;
   }
 
-  /** Adds checked batches. `aborted`: as the broker returned them with these. */
+  /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): void {
     for (const { producerId, firstOffset } of aborted) {
       const isKnown = this.#aborted.some((each) => each.producerId === producerId && each.firstOffset === firstOffset);

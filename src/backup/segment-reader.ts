@@ -9,12 +9,12 @@ import {
 } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 
-/** Read at a time, with as much again on its way. */
+/** Size of one read; the next piece is prefetched. */
 const PIECE_BYTES = 4 * 1024 * 1024;
 
 /**
- * Reads the batches of a segment, whole ones, a few MiB at a time, and checks everything that is known of them. Throws BackupError with
- * file and position at the first that is wrong.
+ * Reads and verifies the batches of a segment, a few MiB of whole batches at a time. Throws BackupError with file and
+ * position at the first invalid one.
  */
 export async function* readSegment(
   store: ObjectStore,
@@ -66,7 +66,7 @@ function indexError(store: ObjectStore, { key, recordsBytes }: RemoteSegment, pr
   return new BackupError(`${store.description}/${key}, byte ${recordsBytes}: ${problem}`);
 }
 
-/** Checks that the index of a segment is the one of its batches. */
+/** Checks that the index of a segment matches its batches. */
 export async function checkIndex(
   store: ObjectStore,
   segment: RemoteSegment,
@@ -134,7 +134,7 @@ class SegmentCheck {
       if (!(error instanceof RecordsError)) throw error;
       throw this.error(position, `is damaged after offset ${this.#next - 1}: ${error.message}`);
     }
-    // What was deleted last may have ended within the first batch.
+    // The first batch may begin earlier, if the last deletion ended within it.
     const offset = position === 0 ? batchHeader.lastOffset(bytes, at) : batchHeader.baseOffset(bytes, at);
     if (offset < this.#next) throw this.error(position, `has offset ${offset} where ${this.#next} or more must follow`);
     this.#next = batchHeader.lastOffset(bytes, at) + 1;

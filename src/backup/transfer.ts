@@ -1,4 +1,4 @@
-/** How far a backup or restore is, counted in offsets, since nobody knows the sizes before. */
+/** Progress of a backup or restore, counted in offsets, since sizes are not known in advance. */
 export class Transfer {
   #totalOffsets = 0;
   #doneOffsets = 0;
@@ -18,7 +18,7 @@ export class Transfer {
     this.#totalOffsets += offsets;
   }
 
-  /** What an earlier run has done is no work of this one. */
+  /** Removes from the total the offsets that an earlier run has transferred. */
   skip(offsets: number): void {
     this.#totalOffsets -= offsets;
   }

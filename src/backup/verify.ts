@@ -28,7 +28,7 @@ export interface VerifiedPartition {
   readonly bytes: number;
   /** Offsets without records in a topic that is not compacted. */
   readonly missingOffsets: number;
-  /** Offsets at the end that the last backup should have copied: it was interrupted, has failed, or is running. */
+  /** Offsets at the end that the last backup has not saved, because it was interrupted, failed, or is still running. */
   readonly uncopiedOffsets: number;
   /** The first problem, with file and position. */
   readonly error: string | null;
@@ -36,7 +36,7 @@ export interface VerifiedPartition {
 
 type Checked = Omit<VerifiedPartition, 'uncopiedOffsets'>;
 
-/** One of the topics that had a name; `generation` counts them from 1, oldest first. */
+/** A saved topic. `generation` numbers the topics that had the same name, from 1, oldest first. */
 export interface ListedTopic extends SavedTopic {
   readonly generation: number;
 }

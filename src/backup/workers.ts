@@ -1,4 +1,4 @@
-/** Works on `items`, `count` at a time. After a failure no more are begun; the others end first. */
+/** Processes `items`, `count` at a time. After a failure, starts no more and waits for the running ones. */
 export async function inParallel<Item>(
   count: number,
   items: Iterable<Item>,
