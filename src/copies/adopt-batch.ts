@@ -1,17 +1,21 @@
 import { batchHeader, buildBatch } from '../protocol/index.ts';
 
 const NONE = -1;
-/** No cluster gives out ids like these: its own begin at 0. Each copy of a copy adds it once more. */
+/**
+ * Added to the producer ids of another cluster, again with each further transfer. A cluster allocates its own ids from
+ * 0 and never reaches this value.
+ */
 const FOREIGN_PRODUCERS = 2 ** 46;
 
 /**
- * Returns a batch of another cluster as this one stores it; may change it in place. Its producer must not be taken for one of this
- * cluster: a new producer with the id of an old one would have its first records refused or, worse, taken for a repetition.
- * Consumers only need the producers of transactions, so all other batches do without. `sequence`: for a batch of a transaction.
+ * Adapts a batch of another cluster for storage here, possibly in place. Its producer id must not collide with a local
+ * one: a new producer with that id would have its first records rejected or, worse, dropped as duplicates. Consumers
+ * need producer ids only for transactions, so other batches lose theirs. `sequence`: the base sequence for a
+ * transactional batch.
  */
 export function adoptBatch(batch: Buffer, sequence = batchHeader.baseSequence(batch, 0)): Buffer {
   if (batchHeader.recordsCount(batch, 0) === 0) {
-    // What compaction leaves of a batch that must keep its offsets.
+    // An empty batch left by compaction; only its offsets must be kept.
     const baseOffset = batchHeader.baseOffset(batch, 0);
     return buildBatch([], { baseOffset, lastOffsetDelta: batchHeader.lastOffsetDelta(batch, 0) });
   }

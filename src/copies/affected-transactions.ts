@@ -5,9 +5,9 @@ const CLOCK_SKEW_MS = 1_000;
 
 /**
  * Why a report names a committed transaction:
- * - `hidden`: it was not complete in the copy of this partition, so it is aborted there;
+ * - `hidden`: it was not complete in the stored log of this partition, so it is aborted there;
  * - `split`: it is visible here, and may have had records that another partition lacks;
- * - `unverified`: it is visible, and the copy does not say whether it had more records here.
+ * - `unverified`: it is visible, and the stored log does not say whether it had more records here.
  */
 export type TransactionState = 'hidden' | 'split' | 'unverified';
 
@@ -22,17 +22,17 @@ export interface RestoredTransactions {
   readonly topic: string;
   readonly partition: number;
   readonly ledger: Ledger;
-  /** The records that the copy lacks were written at this time or later; undefined if it lacks none. */
+  /** Lower bound of the write time of the records that the stored log lacks; undefined if it lacks none. */
   readonly missingSinceMs: number | undefined;
-  /** What the other partitions lack was only known while this one ended here. */
+  /** The end of this partition when the losses of the others were last known; any later commit may be split. */
   readonly knownEnd?: number;
   readonly unverified?: readonly Transaction[];
 }
 
 /**
- * The committed transactions that a restore does not show completely, or may not. Nothing in a partition says where else a
- * transaction wrote, but it was committed after all its records were written: so only those can be split that were committed
- * after the first missing record of another partition.
+ * The committed transactions that a restore does not show completely, or may not. Nothing in a partition says where
+ * else a transaction wrote, but it was committed after all its records were written: so only those can be split that
+ * were committed after the first missing record of another partition.
  */
 export function affectedTransactions(partitions: readonly RestoredTransactions[]): AffectedTransaction[] {
   const sinceMs = ({ missingSinceMs }: RestoredTransactions): number => missingSinceMs ?? Number.POSITIVE_INFINITY;
@@ -63,9 +63,9 @@ export function affectedTransactions(partitions: readonly RestoredTransactions[]
   });
 }
 
-/** A time before which none of the records was written that follow a copy with these segments. */
+/** Lower bound of the write time of all records that follow these segments. */
 export function lastWriteMs(segments: readonly { readonly maxTimestamp: number; readonly copiedMs: number }[]): number {
   const last = segments.findLast(({ maxTimestamp }) => maxTimestamp >= 0);
-  // A later timestamp is not the time of writing.
+  // A timestamp later than the upload cannot be the write time.
   return last === undefined || last.maxTimestamp > last.copiedMs + CLOCK_SKEW_MS ? 0 : last.maxTimestamp;
 }

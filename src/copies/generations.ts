@@ -1,8 +1,8 @@
-/** One of the topics that had the same name, one after the other. Only the id tells them apart. */
+/** One of the successive topics with the same name, which differ in their id. */
 export interface Generation {
   readonly topic: string;
   readonly topicId: string;
-  /** When it was last copied. */
+  /** Time of the topic's last backup or upload. */
   readonly copiedMs: number;
 }
 
@@ -21,12 +21,12 @@ export function chooseGeneration<Each extends Generation>(
   return generations.find(({ topicId }, at) => topicId === asked || String(at + 1) === asked);
 }
 
-/** The generation that had the name at a time when it was about to be copied. */
+/** The generation that had the name at `timeMs`: the first one saved at or after that time. */
 export function generationAt<Each extends Generation>(generations: readonly Each[], timeMs: number): Each | undefined {
   return generations.find(({ copiedMs }) => copiedMs >= timeMs);
 }
 
-/** When the newest segment of these partitions was copied; 0 without any. */
+/** Upload time of the newest segment of these partitions; 0 if there is none. */
 export function lastCopiedMs(
   partitions: readonly { readonly segments: readonly { readonly copiedMs: number }[] }[],
 ): number {

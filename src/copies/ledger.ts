@@ -6,26 +6,26 @@ export interface Transaction {
 }
 
 /**
- * What became of a transaction whose marker a copy does not have:
+ * Outcome of a transaction whose marker is not in the stored log:
  * - `aborted`: it was aborted;
- * - `whole`: it was committed, and the copy has all its records of this partition;
- * - `partial`: the copy lacks some of its records, or may lack them.
+ * - `whole`: it was committed, and all its records of this partition are stored;
+ * - `partial`: some of its records are not stored, or may not be.
  */
 export type Outcome = 'aborted' | 'whole' | 'partial';
 
-/** A transaction whose marker comes after the end of the copy. */
+/** A transaction whose marker comes after the end of the stored log. */
 export interface OpenTransaction extends Transaction {
   readonly outcome: Outcome;
   /** Offset of its next batch in the source, records or marker; -1 if that is not known. */
   readonly nextOffset: number;
-  /** The last offset up to `firstOffset` at which a copy can end without splitting a committed transaction. */
+  /** The last offset up to `firstOffset` at which the stored log can end without splitting a committed transaction. */
   readonly wholeOffset: number;
 }
 
-/** A transaction whose next batch was deleted in the source before it could be copied. */
+/** A transaction whose next batch was deleted in the source before it could be stored. */
 export interface BrokenTransaction extends Transaction {
   readonly outcome: Outcome;
-  /** The first offset that the copy lacks. */
+  /** The first offset that the stored log lacks. */
   readonly gapOffset: number;
 }
 
@@ -34,15 +34,18 @@ export interface Commit extends Transaction {
   readonly markerMs: number;
 }
 
-/** What the batches of a copy do not say about its transactions. Written with the copy, while the source can be asked. */
+/**
+ * Transaction state that cannot be derived from the batches of a stored log (a backup, or the uploaded segments of a
+ * tiered topic). Written with the manifest, while the source is still available.
+ */
 export interface Ledger {
-  /** Transactions that began earlier may be missing: release 0.2 copied these records, without a ledger. */
+  /** Transactions that began earlier may be missing: release 0.2 stored these records, without a ledger. */
   readonly knownFrom: number;
-  /** False: no batch of the copy belongs to a transaction. */
+  /** False if no stored batch is transactional. */
   readonly isUsed: boolean;
   readonly open: readonly OpenTransaction[];
   readonly broken: readonly BrokenTransaction[];
-  /** The newest ones, oldest first; at most {@link COMMITS_MAX}. */
+  /** The newest commits, oldest first; at most {@link COMMITS_MAX}. */
   readonly commits: readonly Commit[];
 }
 
@@ -50,7 +53,7 @@ export const COMMITS_MAX = 64;
 
 export const EMPTY_LEDGER: Ledger = { knownFrom: 0, isUsed: false, open: [], broken: [], commits: [] };
 
-/** The ledger of a copy, which says that nothing is known if it was written without one. */
+/** The ledger of a stored log. If it was written without one, returns a ledger that marks all offsets as unknown. */
 export function ledgerOf(copy: {
   readonly startOffset: number;
   readonly endOffset: number;

@@ -7,9 +7,9 @@ interface Ending extends Transaction {
 }
 
 /**
- * Turns the batches of a copy into those of a complete log. Every transaction gets the marker that the copy lacks: it is
- * committed if the source committed it and the copy has all its records, and aborted otherwise. The result depends only on the
- * copy, so an interrupted restore can continue.
+ * Turns the batches of a stored log (a backup or uploaded segments) into a complete log. Adds the missing marker of
+ * each transaction: a commit if the source committed it and all its records are stored, otherwise an abort. The result
+ * depends only on the stored log, so an interrupted restore can resume.
  */
 export class RestoredLog {
   readonly #ledger: Ledger;
@@ -19,7 +19,9 @@ export class RestoredLog {
   #broken: Ledger['broken'];
   #nextOffset: number;
   #timestampMs: number;
-  /** Committed transactions without a marker that the ledger does not know: they may lack records. Set by {@link end}. */
+  /**
+   * Committed transactions without a marker that the ledger does not know: they may lack records. Set by {@link end}.
+   */
   unverified: readonly Transaction[] = [];
 
   /** `from`: the base offset of the first batch. `timestampMs`: for markers that follow no batch. */
@@ -32,8 +34,8 @@ export class RestoredLog {
 
   /** To be called before the batches of each segment. */
   beginSegment(): void {
-    // Without a ledger, the marker of any of them may have been deleted before the next segment was copied. Ending one that
-    // continues does no harm, since both parts get the same outcome.
+    // Without a ledger, the marker of any open transaction may have been deleted before the next segment was stored.
+    // Ending a transaction that continues is harmless, since both parts get the same outcome.
     const unknown = this.#tracker.ledger.open.filter(({ firstOffset }) => firstOffset < this.#ledger.knownFrom);
     const abortedFirst = unknown.map(asItEnded).sort((a, b) => Number(isCommit(a)) - Number(isCommit(b)));
     for (const each of abortedFirst) this.#due.set(each.producerId, each);
@@ -63,8 +65,8 @@ export class RestoredLog {
   }
 
   /**
-   * Returns the last batches: markers, and an empty batch up to `continueAt`, so that lost offsets are not used again and
-   * consumers get past them. `endOffset`: the end of the copy.
+   * Returns the last batches: markers, and an empty batch up to `continueAt`, so that lost offsets are not used again
+   * and consumers get past them. `endOffset`: the end of the stored log.
    */
   end(endOffset: number, continueAt = endOffset): Buffer {
     const batches = this.#markersBefore(endOffset);
@@ -74,13 +76,13 @@ export class RestoredLog {
     const endings = [...known.values(), ...unknown].sort((a, b) => a.producerId - b.producerId);
     if (endings.length > 0) this.#nextOffset = Math.max(this.#nextOffset, endOffset);
     for (const each of endings) batches.push(this.#marker(each));
-    // Offsets below the end of the copy were deleted or compacted, not lost.
+    // Offsets below the end of the stored log were deleted or compacted, not lost.
     const lostFrom = Math.max(this.#nextOffset, Math.min(endOffset, continueAt - 1));
     if (lostFrom < continueAt) batches.push(buildEmptyBatch(lostFrom, continueAt));
     return Buffer.concat(batches);
   }
 
-  /** The markers that are due, as far as there are unused offsets before `offset`. */
+  /** Builds as many pending markers as there are unused offsets before `offset`. */
   #markersBefore(offset: number): Buffer[] {
     const markers: Buffer[] = [];
     if (offset <= this.#nextOffset) return markers;
@@ -106,7 +108,7 @@ export class RestoredLog {
   }
 }
 
-/** A copy has only decided records: what its indexes do not list as aborted was committed. */
+/** Only decided transactions are stored, so one that the segment indexes do not list as aborted was committed. */
 function asItEnded(transaction: Ending): Ending {
   return transaction.outcome === 'aborted' ? transaction : { ...transaction, outcome: 'whole' };
 }

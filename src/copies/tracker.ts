@@ -9,12 +9,14 @@ export interface AbortedTransaction {
   readonly lastOffset?: number;
 }
 
-/** Returns whole batches of the source from an offset on, those of open transactions too; nothing at its end. */
+/**
+ * Reads whole batches of the source from an offset, including open transactions. Returns an empty buffer at the end.
+ */
 export type ReadSource = (offset: number) => Promise<Buffer>;
 
 type Tracked = { -readonly [Field in keyof OpenTransaction]: OpenTransaction[Field] };
 
-/** Follows the transactions in the batches of a partition, and keeps the ledger of a copy up to date. */
+/** Follows the transactions in the batches of a partition, and keeps the ledger of its stored log up to date. */
 export class TransactionTracker {
   readonly #knownFrom: number;
   #isUsed: boolean;
@@ -25,7 +27,7 @@ export class TransactionTracker {
   /** By producer id, the newest first. */
   #aborted = new Map<number, AbortedTransaction[]>();
 
-  /** Continues at the end of the copy that has this ledger. */
+  /** Continues at the end of the stored log that has this ledger. */
   constructor({ knownFrom, isUsed, open, broken, commits }: Ledger) {
     this.#knownFrom = knownFrom;
     this.#isUsed = isUsed;
@@ -34,7 +36,7 @@ export class TransactionTracker {
     this.#commits = [...commits];
   }
 
-  /** The ledger of a copy that ends here. Without {@link lookAhead}, no open transaction counts as whole. */
+  /** The ledger of a stored log that ends here. Without {@link lookAhead}, no open transaction counts as whole. */
   get ledger(): Ledger {
     return {
       knownFrom: this.#knownFrom,
@@ -67,7 +69,7 @@ export class TransactionTracker {
     else if (batchHeader.recordsCount(bytes, at) > 0) this.#addRecords(bytes, at);
   }
 
-  /** The source has deleted the offsets in [from, to), and the copy continues after them. */
+  /** The source has deleted the offsets in [from, to), and the stored log continues after them. */
   skip(from: number, to: number): void {
     for (const { nextOffset, wholeOffset: _, ...transaction } of this.#open.values()) {
       if (nextOffset >= to) continue;
@@ -76,7 +78,7 @@ export class TransactionTracker {
     }
   }
 
-  /** Finds the next batch of each open transaction in the source: a marker means that the copy has all its records. */
+  /** Finds the next batch of each open transaction in the source: a marker means that all its records are stored. */
   async lookAhead(endOffset: number, read: ReadSource): Promise<void> {
     const wanted = new Map([...this.#open].filter(([, { nextOffset }]) => nextOffset < endOffset));
     for (let offset = endOffset; wanted.size > 0; ) {
@@ -92,7 +94,8 @@ export class TransactionTracker {
         else if (open.outcome === 'whole') open.outcome = 'partial';
       }
     }
-    // The source has decided them all. A marker is only gone if compaction has removed the records too.
+    // All these transactions are decided in the source, so a missing marker means that compaction removed their records
+    // too.
     for (const producerId of wanted.keys()) this.#open.delete(producerId);
   }
 
@@ -119,7 +122,7 @@ export class TransactionTracker {
     const { firstOffset = offset, wholeOffset = offset } = open ?? {};
     this.#open.set(producerId, { producerId, producerEpoch, firstOffset, outcome, nextOffset: -1, wholeOffset });
     if (open === undefined || outcome === 'aborted') return;
-    // A copy that ends where a later transaction begins would split this one.
+    // A stored log that ends where a later transaction begins would split this one.
     for (const other of this.#open.values()) {
       if (other.firstOffset > firstOffset) other.wholeOffset = Math.min(other.wholeOffset, wholeOffset);
     }
