@@ -34,7 +34,9 @@ export interface RecoveryOptions {
   readonly logger: Logger;
 }
 
-/** Restores clusters and topics from object stores. Every node helps; the one that gets the command leads the work. */
+/**
+ * Restores clusters and topics from object stores. All nodes take part; the one that receives the command coordinates.
+ */
 export class Recovery implements ClusterRecovery {
   readonly #options: RecoveryOptions;
   #isBusy = false;
@@ -48,7 +50,7 @@ export class Recovery implements ClusterRecovery {
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
     const { store, metadata, sources } = this.#options;
-    // Two of them on different nodes would do everything twice.
+    // Only the controller restores, since restores on two nodes would do everything twice.
     if (!request.dryRun && metadata.controllerId !== metadata.nodeId) {
       throw new ApiError(ErrorCode.NOT_CONTROLLER, `Ask the controller, node ${metadata.controllerId}.`);
     }

@@ -10,15 +10,15 @@ import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
 import { findPartitions, findTopicIds, newestManifest } from './source-topic.ts';
 
 /**
- * How far the leader epochs of an attached topic are ahead of its source. Clients that have seen an epoch in a record ignore
- * leaders of lower ones, so the source must never catch up.
+ * How far the leader epochs of an attached topic are ahead of its source. Clients that have seen an epoch in a record
+ * ignore leaders of lower ones, so the source must never catch up.
  */
 const EPOCHS_AHEAD = 1_000_000;
 /** Kafka's default for transaction.max.timeout.ms. */
 const HOLD_BACK_MS = 900_000;
 
 export interface AttachOptions {
-  /** That of this cluster. */
+  /** This cluster's store. */
   readonly store: ObjectStore;
   readonly sources: AttachedSources;
   readonly metadata: Metadata;
@@ -27,8 +27,8 @@ export interface AttachOptions {
 }
 
 /**
- * Completes a new topic with `remote.source`: partitions and records are those that the source has now. Writes a manifest
- * for each to this cluster's store. Rejects with ApiError.
+ * Completes a new topic that has `remote.source` with the source's current partitions and records. Writes a manifest
+ * for each partition to this cluster's store. Rejects with ApiError.
  */
 export async function attachTopic(options: AttachOptions, topic: NewTopic): Promise<NewTopic> {
   try {
@@ -78,8 +78,8 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
 }
 
 /**
- * What an attached partition shows with this manifest of its source, of which `key` is a copy. `shownTo`: the end that it has
- * already.
+ * The head of an attached partition for a manifest of its source. `key`: the manifest's key in this cluster's store.
+ * `shownTo`: the end offset that is already visible.
  */
 export function headOf(manifest: RemoteManifest, key: string, shownTo = 0): RemoteHead {
   const { startOffset, segments } = manifest;
@@ -89,7 +89,10 @@ export function headOf(manifest: RemoteManifest, key: string, shownTo = 0): Remo
   return { startOffset, endOffset, sizeBytes, manifest: key, epochs, beginAt: endOffset };
 }
 
-/** Records are held back until the store has the rest of their transaction, but transactions can overlap without end. */
+/**
+ * Holds records back until the store has the rest of their transaction, but at most for HOLD_BACK_MS, since
+ * transactions can overlap indefinitely.
+ */
 function endWithWholeTransactions(manifest: RemoteManifest): Offset {
   const { endOffset, segments } = manifest;
   const end = wholeEnd(ledgerOf(manifest), endOffset);

@@ -4,7 +4,7 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import { parseTopicKey } from '../../tiering/index.ts';
 import { parseSourceAddress } from './source-address.ts';
 
-/** Stores of other clusters that are open at the same time; the one opened first is closed. */
+/** Maximum number of open stores of other clusters; beyond it, the one opened first is closed. */
 const STORES_MAX = 32;
 
 /** The stores of other clusters whose topics are attached here. */
@@ -12,7 +12,7 @@ export class AttachedSources {
   readonly #openStore: (url: string) => Promise<ObjectStore>;
   readonly #stores = new Map<string, Promise<ObjectStore>>();
   #metadata: Metadata | undefined;
-  /** Addresses of stores by the ids that the topics have there. Undefined after a change of topics. */
+  /** Store URLs by source topic id. Reset to undefined when topics change. */
   #addresses: Map<Uuid, string> | undefined;
   #stopListening: (() => void) | undefined;
 
@@ -20,7 +20,7 @@ export class AttachedSources {
     this.#openStore = openStore;
   }
 
-  /** Keys of attached topics lead nowhere until then. */
+  /** Starts following the metadata. Until then, the keys of attached topics cannot be resolved. */
   follow(metadata: Metadata): void {
     this.#metadata = metadata;
     this.#stopListening = metadata.onChange(({ kind }) => {
@@ -40,7 +40,7 @@ export class AttachedSources {
     return opening;
   }
 
-  /** `own`, but reads the segments of attached topics where they are. */
+  /** Wraps `own` so that segments of attached topics are read from their source stores. */
   routed(own: ObjectStore): ObjectStore {
     return {
       description: own.description,

@@ -11,14 +11,14 @@ import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
 import { findPartitions, newestManifest } from './source-topic.ts';
 
-/** A partition whose leader can change what its log says of the store. */
+/** A partition whose leader can update its remote head. */
 export interface HeadedPartition extends Partition {
   readonly remoteHead: RemoteHead | undefined;
   proposeRemoteHead(head: RemoteHead): Promise<boolean>;
 }
 
 export interface AttachedTopicsOptions {
-  /** That of this cluster, which has copies of the manifests. */
+  /** This cluster's store, which holds duplicates of the sources' manifests. */
   readonly store: ObjectStore;
   readonly sources: AttachedSources;
   readonly metadata: Metadata;
@@ -33,7 +33,7 @@ export class AttachedTopics {
   readonly #options: AttachedTopicsOptions;
   readonly #task: IntervalTask;
   readonly #stopListening: () => void;
-  /** The last manifest of the source that was looked at, by the leader's term. */
+  /** Key of the last source manifest processed for each partition, with the leader's term at that time. */
   readonly #seen = new WeakMap<HeadedPartition, { readonly term: number; readonly key: string }>();
   readonly #failing = new Set<string>();
   #counter = 0;
@@ -93,7 +93,7 @@ export class AttachedTopics {
     await this.#removeOlder(manifestsPrefix(own), key);
   }
 
-  /** The source was deleted with its objects. Its records come back if it was only out of reach. */
+  /** Empties a partition whose source objects were deleted. The records return if the source was only unreachable. */
   async #dropRecords(partition: HeadedPartition): Promise<void> {
     const head = partition.remoteHead;
     if (head === undefined || head.startOffset === head.endOffset) return;

@@ -1,12 +1,12 @@
 import type { Uuid } from '../../base/index.ts';
 
 /**
- * Where the records of an attached topic are: the value of its setting `remote.source`. Users write
+ * Location of an attached topic's records: the value of its setting `remote.source`. Users write
  * `s3://bucket/prefix#orders`; the id is added when the topic is created, since the other cluster may create another
  * topic with that name.
  */
 export interface SourceAddress {
-  /** Address of the store. */
+  /** URL of the store. */
   readonly url: string;
   readonly topic: string;
   readonly topicId: Uuid;

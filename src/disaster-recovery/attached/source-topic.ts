@@ -3,7 +3,7 @@ import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { manifestsPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
 
-/** How often to look for a manifest that is not replaced while it is read. */
+/** Maximum attempts to read the newest manifest, which may be replaced between listing and reading. */
 const ATTEMPTS_MAX = 5;
 
 /** The ids of all topics with this name that the store has. Rejects with ObjectStoreError. */
@@ -19,7 +19,7 @@ export async function findPartitions(
   return (await foldersIn(store, topicPrefix(topic))).map(Number).sort((a, b) => a - b);
 }
 
-/** The names between `prefix` and the next `/`. Asks once for each instead of listing everything in them. */
+/** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
 async function foldersIn(store: ObjectStore, prefix: string): Promise<readonly string[]> {
   const folders: string[] = [];
   for (let after = ''; ; ) {

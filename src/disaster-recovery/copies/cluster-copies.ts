@@ -12,7 +12,7 @@ import { OffsetCopies } from './offset-copies.ts';
 import { SchemaCopies } from './schema-copies.ts';
 import { serveWatermarks } from './watermark-reports.ts';
 
-/** A stopping node writes its last copies for this long at most, milliseconds. */
+/** Time limit for the last snapshots of a stopping node. */
 const LAST_WRITE_MS = 2_000;
 
 export interface ClusterCopiesOptions {
@@ -28,8 +28,8 @@ export interface ClusterCopiesOptions {
 }
 
 /**
- * Keeps a copy of the metadata and of the committed offsets in the object store, from which a lost cluster can be
- * restored. Each node does its part: what it coordinates and, on the controller, the rest.
+ * Keeps snapshots of the metadata and the committed offsets in the object store, from which a lost cluster can be
+ * restored. Each node writes those of the groups that it coordinates; the controller writes the rest.
  */
 export class ClusterCopies {
   readonly #options: ClusterCopiesOptions;
@@ -61,8 +61,8 @@ export class ClusterCopies {
   }
 
   /**
-   * Copies once more what has changed, so that nothing is missing after an orderly stop. To be called while the node still leads
-   * its partitions. Resolves after {@link LAST_WRITE_MS} at the latest.
+   * Writes final snapshots of any changes, so that nothing is missing after an orderly stop. To be called while the
+   * node still leads its partitions. Resolves after {@link LAST_WRITE_MS} at the latest.
    */
   async finish(): Promise<void> {
     const late = Promise.withResolvers<void>();

@@ -20,7 +20,7 @@ export interface ControllerCopiesOptions {
   readonly logger: Logger;
 }
 
-/** The copies that the controller writes, during one term. */
+/** The snapshots that the controller writes during one term. */
 export class ControllerCopies {
   readonly #options: ControllerCopiesOptions;
   readonly #alive: CopySeries;
@@ -39,7 +39,7 @@ export class ControllerCopies {
     this.#watermarkCopies = series('watermarks');
   }
 
-  /** Copies what has changed. Rejects with ObjectStoreError. */
+  /** Writes the snapshots whose content has changed. Rejects with ObjectStoreError. */
   async write(signal: AbortSignal): Promise<void> {
     const { metadata, clock, intervalMs } = this.#options;
     const { clusterId } = metadata;
@@ -54,7 +54,7 @@ export class ControllerCopies {
 
   async #writeWatermarks(signal: AbortSignal): Promise<void> {
     const { metadata, clock } = this.#options;
-    // The last leader of a partition may be gone, so what earlier controllers knew still counts.
+    // Start from the watermarks of earlier controllers, since the last leader of a partition may be gone.
     this.#watermarks ??= await this.#earlierWatermarks();
     const watermarks = this.#watermarks;
     for (const nodeId of metadata.brokers.keys()) {
@@ -70,7 +70,7 @@ export class ControllerCopies {
     try {
       return await askForWatermarks(this.#options.calls, nodeId, watermarks);
     } catch (error) {
-      // It may be stopping, or run an older release. What is known of its partitions stays.
+      // The node may be stopping, or run an older release. Its partitions keep their last known watermarks.
       this.#options.logger.debug({ nodeId, err: error }, 'a node does not tell its high watermarks');
       return false;
     }
@@ -93,7 +93,7 @@ export class ControllerCopies {
     }
   }
 
-  /** The metadata at one moment, as events. Starts again if they change between two steps. */
+  /** A consistent snapshot of the metadata, as events. Restarts if the metadata changes between two steps. */
   async #snapshot(): Promise<readonly MetadataEvent[]> {
     const { metadata, clock } = this.#options;
     const steps = new Steps(clock);

@@ -1,12 +1,12 @@
 import type { ObjectStore } from '../../object-store/index.ts';
 import { versionName } from '../format/keys.ts';
 
-/** After this many versions, the store is asked again for old ones: one may have arrived late. */
-const LOOK_AFTER = 100;
+/** Old versions are listed again after this many writes, since a delayed write may have arrived late. */
+const RELIST_AFTER_WRITES = 100;
 
 /**
- * The versions of one copy during a leader's term. Each is an object of its own; the last name counts. The older ones are
- * deleted once a newer one is there.
+ * The versions of one snapshot during a leader's term. Each is a separate object, and the one whose key sorts last is
+ * current. Older versions are deleted once a newer one is stored.
  */
 export class CopySeries {
   readonly #store: ObjectStore;
@@ -25,8 +25,8 @@ export class CopySeries {
   async write(body: Buffer, signal: AbortSignal): Promise<void> {
     const counter = this.#counter++;
     const key = `${this.#prefix}${versionName({ term: this.#term, counter })}`;
-    if (counter % LOOK_AFTER === 0) await this.#findOld(key);
-    // It may be there even if this fails.
+    if (counter % RELIST_AFTER_WRITES === 0) await this.#findOld(key);
+    // The object may be stored even if the request fails.
     this.#old.push(key);
     await this.#store.put(key, body, signal);
     const old = this.#old.filter((each) => each !== key);

@@ -13,14 +13,14 @@ export interface OffsetCopiesOptions {
   readonly clock: Clock;
 }
 
-/** The copy of one partition of `__consumer_offsets` during a term of its coordinator. */
+/** The snapshot of one partition of `__consumer_offsets` during a term of its coordinator. */
 interface Copied {
   readonly leaderEpoch: number;
   readonly series: CopySeries;
   highWatermark: number;
 }
 
-/** Copies the committed offsets of the groups that this node coordinates. */
+/** Writes snapshots of the committed offsets of the groups that this node coordinates. */
 export class OffsetCopies {
   readonly #options: OffsetCopiesOptions;
   readonly #copied = new Map<number, Copied>();
@@ -29,7 +29,7 @@ export class OffsetCopies {
     this.#options = options;
   }
 
-  /** Copies what has changed. Rejects with ObjectStoreError. */
+  /** Writes the snapshots whose offsets have changed. Rejects with ObjectStoreError. */
   async write(signal: AbortSignal): Promise<void> {
     const all = [...this.#options.groups.coordinatedGroups()];
     const present = new Set(all.map(({ partition }) => partition));
@@ -53,7 +53,7 @@ export class OffsetCopies {
     if (known?.leaderEpoch === leaderEpoch) return known;
     const { store, metadata } = this.#options;
     const series = new CopySeries(store, copyPrefix(metadata.clusterId, 'offsets', partition), leaderEpoch);
-    // An empty partition needs no copy.
+    // An empty partition needs no snapshot.
     const copied = { leaderEpoch, series, highWatermark: 0 };
     this.#copied.set(partition, copied);
     return copied;

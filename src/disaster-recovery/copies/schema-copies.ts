@@ -6,7 +6,7 @@ import { copyPrefix, schemasNumber } from '../format/keys.ts';
 import { CopySeries } from './copy-series.ts';
 
 const READ_BYTES = 1_048_576;
-/** A larger topic needs `remote.storage.enable`. That of thousands of schemas has a few megabytes. */
+/** Maximum snapshot size; a larger topic needs `remote.storage.enable`. Thousands of schemas take a few megabytes. */
 const COPY_BYTES_MAX = 268_435_456;
 
 export interface SchemaCopiesOptions {
@@ -18,8 +18,8 @@ export interface SchemaCopiesOptions {
 }
 
 /**
- * Copies the whole topic of the schema registry whenever it has changed: without its few records, those of other topics
- * cannot be read. The leader of its only partition does this.
+ * Writes a snapshot of the schema registry's whole topic whenever it changes, because records of other topics cannot be
+ * decoded without it. Runs on the leader of its only partition.
  */
 export class SchemaCopies {
   readonly #options: SchemaCopiesOptions;
@@ -42,7 +42,7 @@ export class SchemaCopies {
     if (topicId !== this.#topicId || leaderEpoch !== this.#term || this.#series === undefined) {
       this.#topicId = topicId;
       this.#term = leaderEpoch;
-      // Also an empty topic is copied, or the copy of its predecessor would be restored.
+      // Write a snapshot of an empty topic too, or that of its predecessor would be restored.
       this.#copiedEnd = -1;
       this.#series = new CopySeries(
         store,

@@ -7,10 +7,12 @@ import type { Watermarks } from '../format/watermarks-copy.ts';
 const METHOD = 'recovery.watermarks';
 const TIMEOUT_MS = 5_000;
 
-/** Partition, leader epoch, log start offset and high watermark, for each partition of the topic that the node leads. */
+/**
+ * Partition, leader epoch, log start offset and high watermark, for each partition of the topic that the node leads.
+ */
 type Report = readonly (readonly [topicId: Uuid, numbers: readonly number[]])[];
 
-/** Answers how far the partitions have been written that this node leads. */
+/** Serves the watermarks of the partitions that this node leads. */
 export function serveWatermarks(calls: NodeCalls, partitions: PartitionDirectory): void {
   calls.serve(METHOD, (): Report => {
     const topics = new Map<Uuid, number[]>();
@@ -25,7 +27,7 @@ export function serveWatermarks(calls: NodeCalls, partitions: PartitionDirectory
   });
 }
 
-/** Asks a node and notes its answer. Returns whether anything is new. Rejects if it cannot be reached. */
+/** Requests a node's watermarks and merges them. Returns whether any changed. Rejects if the node is unreachable. */
 export async function askForWatermarks(calls: NodeCalls, nodeId: NodeId, watermarks: Watermarks): Promise<boolean> {
   const report = await calls.call<null, Report>(nodeId, METHOD, null, TIMEOUT_MS);
   let isNew = false;

@@ -1,12 +1,12 @@
 import type { Uuid } from '../../base/index.ts';
 import { CopyError, parseLine } from './packed-lines.ts';
 
-/** Shows that a cluster runs. */
+/** A heartbeat object, which shows that a cluster is running. */
 export interface Alive {
   readonly clusterId: Uuid;
-  /** By the clock of the controller's node. */
+  /** Write time, by the controller's clock. */
   readonly writtenMs: number;
-  /** After this time, the next one follows. */
+  /** Time until the next heartbeat. */
   readonly intervalMs: number;
 }
 

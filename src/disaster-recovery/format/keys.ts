@@ -3,9 +3,9 @@ import type { Uuid } from '../../base/index.ts';
 /*
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
  * clusters/<cluster id>/watermarks/<version>            high watermarks and leader epochs of all partitions
- * clusters/<cluster id>/offsets/<partition>/<version>   committed offsets of the groups in a partition of __consumer_offsets
+ * clusters/<cluster id>/offsets/<partition>/<version>   committed offsets in one partition of __consumer_offsets
  * clusters/<cluster id>/schemas/<number>/<version>      the batches of the schema registry's topic; see schemasNumber
- * clusters/<cluster id>/alive/<version>                 written again and again while the cluster runs
+ * clusters/<cluster id>/alive/<version>                 heartbeat, rewritten while the cluster runs
  * clusters/<cluster id>/successors/<cluster id>         another cluster was restored from this one, and owns its topics
  */
 
@@ -16,15 +16,17 @@ const KINDS = ['metadata', 'watermarks', 'offsets', 'schemas', 'alive'] as const
 
 export type CopyKind = (typeof KINDS)[number];
 
-/** Begins the keys of one kind of copy of a cluster; `partition` for offsets, and a number for schemas. */
+/**
+ * Key prefix of one kind of snapshot. `partition`: the partition for offsets, or the {@link schemasNumber} for schemas.
+ */
 export function copyPrefix(clusterId: Uuid, kind: CopyKind, partition?: number): string {
   const folder = `${CLUSTERS}${clusterId}/${kind}/`;
   return partition === undefined ? folder : `${folder}${partition}/`;
 }
 
 /**
- * Stands for the id of the schema registry's topic. Terms begin anew when it is created again, so its versions need a folder of
- * their own. Release 0.2 wrote them without one.
+ * Derives a folder number from the id of the schema registry's topic. Terms restart when the topic is recreated, so
+ * each incarnation needs its own folder. Release 0.2 wrote its versions without one.
  */
 export function schemasNumber(topicId: Uuid): number {
   return Buffer.from(topicId, 'base64url').readUIntBE(0, 6);
@@ -40,7 +42,7 @@ export function successorKey(clusterId: Uuid, successorId: Uuid): string {
   return successorsPrefix(clusterId) + successorId;
 }
 
-/** The leader that wrote a version, by its term, and how many it had written before. */
+/** Version of a snapshot: the term of the leader that wrote it, and the number of that leader's earlier writes. */
 export interface CopyVersion {
   readonly term: number;
   readonly counter: number;
@@ -54,7 +56,7 @@ export function versionName({ term, counter }: CopyVersion): string {
   return `${String(term).padStart(DIGITS, '0')}-${String(counter).padStart(DIGITS, '0')}`;
 }
 
-/** The key of a copy, in parts. */
+/** The parsed key of a snapshot. */
 export interface CopyKey extends CopyVersion {
   readonly key: string;
   readonly clusterId: Uuid;
@@ -66,7 +68,7 @@ export interface CopyKey extends CopyVersion {
 const COPY = new RegExp(`^${CLUSTERS}([\\w-]+)/(${KINDS.join('|')})/(?:(\\d+)/)?(\\d{16})-(\\d{16})$`);
 const SUCCESSOR = new RegExp(`^${CLUSTERS}([\\w-]+)/${SUCCESSORS}/([\\w-]+)$`);
 
-/** Undefined if `key` is not that of a copy. */
+/** Returns undefined if `key` is not the key of a snapshot. */
 export function parseCopyKey(key: string): CopyKey | undefined {
   const [, clusterId, kind, partition, term, counter] = COPY.exec(key) ?? [];
   if (clusterId === undefined) return undefined;

@@ -16,7 +16,7 @@ function* linesOf(events: readonly MetadataEvent[]): Iterable<string> {
   }
 }
 
-/** Returns the metadata as they were. Throws CopyError. */
+/** Decodes a metadata snapshot. Throws CopyError. */
 export function decodeMetadataCopy(body: Buffer): MetadataState {
   const state = new MetadataState();
   for (const line of unpackLines(FORMAT, body)) {

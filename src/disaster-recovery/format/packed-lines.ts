@@ -1,25 +1,25 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { type Clock, Steps } from '../../base/index.ts';
 
-/** Text that is compressed at once, characters: one to three milliseconds. */
+/** Characters compressed in one step, which takes one to three milliseconds. */
 const PIECE_LENGTH = 131_072;
-/** Far more than the offsets of a million consumers need. */
+/** Limit of the uncompressed size; far more than the offsets of a million consumers need. */
 const UNPACKED_BYTES_MAX = 1_073_741_824;
 
-/** A copy that cannot be read. The message says why. */
+/** A snapshot cannot be read. The message says why. */
 export class CopyError extends Error {
   override readonly name = 'CopyError';
 }
 
-/** What a copy contains, and the version of its lines. */
+/** The kind of a snapshot, and the version of its line format. */
 export interface CopyFormat {
   readonly name: string;
   readonly version: number;
 }
 
 /**
- * Compresses lines of text with gzip, so that `zcat` shows them. The first line names the format, the last one counts the
- * others. Pauses between pieces for other work; `lines` must not depend on anything that changes meanwhile.
+ * Compresses lines of text with gzip, so that `zcat` shows them. The first line names the format, the last one counts
+ * the others. Pauses between pieces for other work; `lines` must not depend on anything that changes meanwhile.
  */
 export async function packLines(format: CopyFormat, lines: Iterable<string>, clock: Clock): Promise<Buffer> {
   const steps = new Steps(clock);

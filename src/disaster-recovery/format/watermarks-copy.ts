@@ -2,12 +2,15 @@ import type { Clock, Uuid } from '../../base/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { type CopyFormat, packLines, parseLine, unpackLines } from './packed-lines.ts';
 
-/** Each line is one topic: `[id, [epoch, log start offset and high watermark of partition 0, the same of partition 1, …]]`. */
+/**
+ * Each line is one topic: `[id, [epoch, log start offset and high watermark of partition 0, the same of partition 1,
+ * …]]`.
+ */
 const FORMAT: CopyFormat = { name: 'chronik-watermarks', version: 1 };
 const NUMBERS = 3;
 const UNKNOWN: Watermark = { leaderEpoch: -1, startOffset: -1, highWatermark: -1 };
 
-/** From where and how far a partition could be read, as its leader of this epoch said. */
+/** The readable offset range of a partition, as reported by its leader in this epoch. */
 export interface Watermark {
   readonly leaderEpoch: LeaderEpoch;
   readonly startOffset: Offset;
@@ -24,7 +27,7 @@ export class Watermarks {
     return highWatermark < 0 ? undefined : { leaderEpoch, startOffset, highWatermark };
   }
 
-  /** Returns whether this says more than what was known. None of the numbers ever goes back. */
+  /** Merges a watermark and returns whether anything advanced. None of the numbers ever decreases. */
   note(topicId: Uuid, partition: number, watermark: Watermark): boolean {
     const known = this.get(topicId, partition) ?? UNKNOWN;
     const { leaderEpoch, startOffset, highWatermark } = watermark;

@@ -4,9 +4,9 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { SurveyedCluster } from './survey.ts';
 
 /**
- * The cluster to restore: the one that is asked for, or else the only one that is neither this cluster nor restored as
- * another one already. One without topics does not count if another has some: it was started to restore that. Without
- * any, one of which nothing is known but its topics. Throws ApiError.
+ * Chooses the cluster to restore: the requested one, or else the only one that is neither this cluster nor already
+ * restored into another. A cluster without topics is ignored if another has some, since it was only started as a
+ * restore target. If there is no candidate, returns a cluster of which only the topics are known. Throws ApiError.
  */
 export function chooseCluster(
   clusters: ReadonlyMap<Uuid, SurveyedCluster>,

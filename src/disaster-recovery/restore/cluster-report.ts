@@ -13,8 +13,8 @@ import type { SettingCounts } from './restore-settings.ts';
 import type { Losses } from './succession.ts';
 
 /**
- * `unverified`: by topic id and partition, as restoreTopic has returned them. `present`: the topics that an earlier attempt has
- * created; for them counts what that has found.
+ * Computes the losses of a restore. `unverified`: the results of restoreTopic, by topic id and partition. `present`:
+ * topics created by an earlier attempt, whose losses are taken from `earlier`.
  */
 export function lossesOf(
   { topics }: RestorePlan,

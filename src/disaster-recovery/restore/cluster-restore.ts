@@ -24,14 +24,14 @@ import { type Losses, markSuccessor, readSuccession, type Succession } from './s
 import { surveyClusters } from './survey.ts';
 import { topicsToReplace } from './target-check.ts';
 
-/** Topics, and groups, that are restored at the same time. */
+/** Number of topics or groups restored concurrently. */
 const AT_ONCE = 8;
 const NAMED_MAX = 10;
 
 export interface ClusterRestoreOptions {
-  /** That of this cluster. */
+  /** This cluster's store. */
   readonly store: ObjectStore;
-  /** The one with the copies, which may be the same. */
+  /** The store with the lost cluster's snapshots and segments; may be the same as `store`. */
   readonly source: ObjectStore;
   readonly metadata: Metadata;
   readonly controller: Controller;
@@ -46,12 +46,12 @@ export interface ClusterRestoreOptions {
   readonly signal: AbortSignal;
 }
 
-/** One run of `chronik cluster restore`. All of it can be repeated: what is there already is skipped. */
+/** One run of `chronik cluster restore`. Idempotent: skips whatever is already restored. */
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
   readonly #isSameStore: boolean;
   readonly #notes: string[] = [];
-  /** Ids of the empty topics that make room for restored ones, by name. */
+  /** Ids of the empty topics that restored ones replace, by name. */
   readonly #replaced = new Map<string, Uuid>();
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
@@ -90,9 +90,9 @@ export class ClusterRestore {
     if (!request.dryRun) {
       await skipProducerIds(lost.metadata, metadata, controller);
       this.#done++;
-      // Deleting a topic deletes the offsets that have its name.
+      // Delete first, since deleting a topic also deletes the committed offsets for its name.
       for (const id of this.#replaced.values()) await controller.deleteTopic(id);
-      // Before their topics exist, so that no consumer finds a topic and not its offset.
+      // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));
     }
@@ -116,7 +116,7 @@ export class ClusterRestore {
       if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
       return false;
     });
-    // The default of the lost cluster is restored too.
+    // Use the lost cluster's default policy, since it is restored too.
     const policy = metadata?.dynamicConfigs(ResourceType.Broker, '').get('log.cleanup.policy');
     const defaults = policy === undefined ? [] : [['cleanup.policy', policy] as const];
     const isCompacted = (configs: ReadonlyMap<string, string>): boolean =>
@@ -169,7 +169,7 @@ export class ClusterRestore {
     return markSuccessor(store, clusterId, metadata.clusterId, succession);
   }
 
-  /** Users and topics that were deleted since must not come back. */
+  /** Refuses to repeat a completed restore, which would bring back users and topics deleted since. */
   async #refuseSecondTime(clusterId: Uuid): Promise<(Succession & { readonly state: 'begun' }) | undefined> {
     const { store, metadata } = this.#options;
     const succession = await readSuccession(store, clusterId, metadata.clusterId);
@@ -192,7 +192,7 @@ export class ClusterRestore {
     this.#unverified.set(topic.id, await restoreTopic({ ...this.#options, store: source, ownStore: store }, topic));
   }
 
-  /** Works on some at a time. What fails is noted, and the others go on. */
+  /** Processes items in concurrent batches. A failure is recorded and does not stop the others. */
   async *#each<Item extends { readonly name: string } | { readonly group: string }>(
     kind: string,
     items: readonly Item[],

@@ -8,20 +8,20 @@ import type { LogPlan } from './log-plan.ts';
 import { finishLog, type RefillOptions, sendBatches, type TopicToFill } from './refill.ts';
 
 /**
- * The setting `remote.source` of a topic whose batches are being appended. It refuses producers, and keeps the objects in
- * the store until all batches were read.
+ * The setting `remote.source` of a topic whose batches are being appended. This value rejects producers, and keeps the
+ * objects in the store until all batches were read.
  */
 export const RESTORING = 'restore';
 
 export interface FillOptions extends RefillOptions {
-  /** Where the segments are. */
+  /** The store that holds the segments. */
   readonly store: ObjectStore;
   readonly signal: AbortSignal;
 }
 
 /**
- * Appends what the plan says to a new log, or continues that. Returns the transactions that may be incomplete. Rejects with
- * ApiError, ObjectStoreError or RemoteFormatError.
+ * Appends the planned batches to a new log, or resumes doing so. Returns the transactions that may be incomplete.
+ * Rejects with ApiError, ObjectStoreError or RemoteFormatError.
  */
 export async function fillLog(
   options: FillOptions,
@@ -39,7 +39,7 @@ export async function fillLog(
   };
   const log = new RestoredLog(ledger, beginAt, lastWriteMs(plan.kept));
   for (const segment of appended) {
-    // The ledger has what earlier segments would tell.
+    // Skip segments that are already appended if the ledger covers their transactions.
     if (segment.nextOffset < logEnd && ledger.knownFrom <= startOffset) continue;
     log.beginSegment();
     let hasIndex = false;

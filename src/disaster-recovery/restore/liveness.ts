@@ -7,17 +7,16 @@ import { type ListedCopy, listClusters } from '../source/cluster-listing.ts';
 
 /** A cluster that has not written for this many intervals is not running. */
 const INTERVALS = 2;
-/** Added to it, for a slow store. */
+/** Additional time, to allow for a slow store. */
 const GRACE_MS = 2_000;
-/** Time between two looks. */
-const LOOK_MS = 1_000;
-/** If the object cannot be read. */
+const POLL_INTERVAL_MS = 1_000;
+/** Heartbeat interval to assume if the heartbeat object cannot be read. */
 const INTERVAL_DEFAULT_MS = 60_000;
 
 export interface LivenessOptions {
   readonly store: ObjectStore;
   readonly clusterId: Uuid;
-  /** The clock of the store. */
+  /** Returns the current time by the store's clock. */
   readonly storeMs: () => number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -36,7 +35,7 @@ export async function* watchLiveness(options: LivenessOptions): AsyncGenerator<n
     const leftMs = first.modifiedMs + silentMs - storeMs();
     if (leftMs <= 0 || signal.aborted) return false;
     if (isFirst) yield Math.ceil(leftMs / 1_000);
-    await new Promise<void>((resolve) => clock.setTimer(Math.min(leftMs, LOOK_MS), resolve));
+    await new Promise<void>((resolve) => clock.setTimer(Math.min(leftMs, POLL_INTERVAL_MS), resolve));
     const newest = await newestAlive(options);
     if (newest !== undefined && newest.key !== first.key) return true;
   }

@@ -9,7 +9,7 @@ export interface Extent {
   readonly endOffset: Offset;
   /** The ledger at `endOffset`. */
   readonly ledger: Ledger;
-  /** Offsets below were given to records, and must not be given to others. */
+  /** Offsets below this one were assigned to records, and must not be reused. */
   readonly continueAt: Offset;
 }
 
@@ -17,15 +17,15 @@ export interface Extent {
 export interface LogPlan extends Extent {
   readonly kept: readonly RemoteSegment[];
   readonly appended: readonly RemoteSegment[];
-  /** Where the new log itself begins. */
+  /** The offset at which the new local log begins. */
   readonly beginAt: Offset;
   /** Whether anything is appended: segments, markers of transactions, or a batch in place of lost records. */
   readonly isRefilled: boolean;
 }
 
 /**
- * The index of a segment in the store cannot be changed, so a transaction is hidden by appending its batches and an abort
- * marker. `appendsAll`: the nodes need all records, as for compaction.
+ * The index of a segment in the store cannot be changed, so a transaction is hidden by appending its batches and an
+ * abort marker. `appendsAll`: the nodes need all records, as for compaction.
  */
 export function planLog(extent: Extent, appendsAll: boolean): LogPlan {
   const { manifest, startOffset, endOffset, ledger, continueAt } = extent;
@@ -57,8 +57,8 @@ export function keptManifest({ manifest, startOffset, ledger, kept, appended, be
 }
 
 /**
- * The head with which the log begins. `manifestKey`: where {@link keptManifest} is. Leader epochs go on above `leaderEpoch`,
- * since clients ignore lower ones.
+ * The head with which the log begins. `manifestKey`: where {@link keptManifest} is. Leader epochs continue above
+ * `leaderEpoch`, since clients ignore lower ones.
  */
 export function firstHead(plan: LogPlan, manifestKey: string, leaderEpoch: LeaderEpoch): RemoteHead {
   const lastEpoch = Math.max(leaderEpoch, plan.manifest.epochs.at(-1)?.[0] ?? 0);

@@ -9,7 +9,7 @@ import { RpcError } from '../../transport/index.ts';
 const APPEND = 'recovery.append';
 const FINISH = 'recovery.finish';
 const CALL_TIMEOUT_MS = 30_000;
-/** How long a partition may be without a leader. */
+/** Maximum time to wait for a partition's leader. */
 const LEADER_WAIT_MS = 60_000;
 const RETRY_MS = 500;
 
@@ -63,7 +63,8 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
       const { logStartOffset, highWatermark } = partition.status;
       const startOffset = Math.min(request.startOffset, highWatermark);
       if (startOffset > logStartOffset) await partition.deleteRecordsBefore(startOffset);
-      // Only closed segments are copied, and the objects that these batches came from are about to be deleted.
+      // Close the segment: only closed ones are uploaded, and the source objects of these batches are about to be
+      // deleted.
       await partition.closeSegment();
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
@@ -95,8 +96,8 @@ export interface TopicToFill {
 }
 
 /**
- * Sends batches to the leader of a partition, whichever node that is, and returns the end of its log. An empty buffer only
- * asks for it. Rejects with ApiError.
+ * Sends batches to the leader of a partition, whichever node that is, and returns the end of its log. An empty buffer
+ * only queries the end. Rejects with ApiError.
  */
 export function sendBatches(
   options: RefillOptions,
@@ -107,7 +108,7 @@ export function sendBatches(
   return askLeader(options, APPEND, topic, partition, { batches: batches.toString('base64') });
 }
 
-/** To be called after the last batch. The log starts at `startOffset` then, also within a batch. */
+/** Call after the last batch. Moves the log start to `startOffset`, which may be inside a batch. */
 export function finishLog(
   options: RefillOptions,
   topic: TopicToFill,
@@ -131,7 +132,7 @@ async function askLeader<Result>(
       const asked = { topic: name, topicId: id, partition, ...request };
       if (leaderId !== -1) return await calls.call<PartitionRequest, Result>(leaderId, method, asked, CALL_TIMEOUT_MS);
     } catch (error) {
-      const mayPass = error instanceof RpcError || (error instanceof ApiError && PASSING.has(error.code));
+      const mayPass = error instanceof RpcError || (error instanceof ApiError && RETRIABLE.has(error.code));
       if (!mayPass) throw error;
     }
     if (clock.monotonicMs() > deadlineMs) {
@@ -141,8 +142,8 @@ async function askLeader<Result>(
   }
 }
 
-/** The request is repeated after these errors; batches that the log has are skipped. */
-const PASSING: ReadonlySet<number> = new Set([
+/** Retriable errors. A retry is safe, because batches that the log already has are skipped. */
+const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NOT_ENOUGH_REPLICAS,

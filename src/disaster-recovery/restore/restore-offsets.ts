@@ -7,7 +7,7 @@ import { RpcError } from '../../transport/index.ts';
 
 const METHOD = 'recovery.offsets';
 const CALL_TIMEOUT_MS = 15_000;
-/** How long a group may be without a coordinator; a new cluster first creates the topic for it. */
+/** Maximum time to wait for a group's coordinator; a new cluster must first create the offsets topic. */
 const COORDINATOR_WAIT_MS = 60_000;
 const RETRY_MS = 200;
 

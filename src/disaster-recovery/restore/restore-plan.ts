@@ -10,7 +10,7 @@ import { type StoredPartition, type StoredTopics, startOf } from '../source/stor
 import { RESTORING } from './fill-log.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
-/** How far a partition had been written, as far as that is known. */
+/** The last known leader epoch and offset range of a partition. */
 interface LastKnown {
   readonly leaderEpoch: LeaderEpoch;
   readonly startOffset: Offset;
@@ -45,8 +45,8 @@ export interface RestorePlan {
 
 const LATE = 'The last records were not copied yet.';
 
-/** The facts about a topic, from the metadata or, without them, from its manifests. */
-interface TopicFacts {
+/** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
+interface TopicInfo {
   readonly name: string;
   readonly id: Uuid;
   readonly configs: ReadonlyMap<string, string>;
@@ -58,7 +58,7 @@ interface TopicFacts {
 export interface PlanOptions {
   readonly source: ClusterSource;
   readonly stored: StoredTopics;
-  /** The topic of the schema registry, which has a copy of its own. */
+  /** The topic of the schema registry, which has a snapshot of its own. */
   readonly schemaTopic: string;
   /** Whether a topic with these settings is compacted. */
   readonly isCompacted: (configs: ReadonlyMap<string, string>) => boolean;
@@ -67,13 +67,13 @@ export interface PlanOptions {
 /** Decides what the restored cluster will contain. Pure. */
 export function planRestore({ source, stored, schemaTopic, isCompacted }: PlanOptions): RestorePlan {
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
-  const facts = source.metadata === undefined ? factsOfManifests(partitionsOf) : factsOfMetadata(source.metadata);
+  const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups);
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, configs, replicationFactor } = topic;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
-    // Partitions may have been added after the metadata was copied.
+    // Partitions may have been added after the metadata snapshot.
     const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
     const partitions = Array.from({ length }, (_, partition) => {
       const watermark = source.watermarks.get(id, partition);
@@ -93,14 +93,14 @@ export function planRestore({ source, stored, schemaTopic, isCompacted }: PlanOp
 }
 
 function planPartition(
-  { name: topic, configs }: TopicFacts,
+  { name: topic, configs }: TopicInfo,
   partition: number,
   stored: StoredPartition | undefined,
   last: LastKnown,
   isCompacted: boolean,
 ): PlannedPartition {
   const facts = { topic, partition, leaderEpoch: last.leaderEpoch, lostAtStart: 0 };
-  // It is attached again, and only needs higher leader epochs.
+  // An attached topic is attached again, and only needs higher leader epochs.
   if (configs.has('remote.source')) {
     return { ...facts, startOffset: 0, endOffset: 0, lastKnownEnd: -1, continueAt: 0, problem: '' };
   }
@@ -122,7 +122,7 @@ function planPartition(
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
 }
 
-/** The copy of the schemas has the whole log, and is newer than its segments in the store. */
+/** The schema snapshot holds the whole log, and is newer than the topic's segments in the store. */
 function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPartition {
   const batches = [...iterateBatches(schemas)];
   const endOffset = batchHeader.lastOffset(schemas, batches.at(-1)!) + 1;
@@ -145,8 +145,10 @@ function whyNotStored(configs: ReadonlyMap<string, string>): string {
   return isTiered ? 'The store has nothing usable of it.' : 'The topic was not copied (remote.storage.enable).';
 }
 
-/** Without the offsets of other topics with these names: the copies of offsets and metadata are not of the same moment. */
-function offsetsOf(topics: readonly TopicFacts[], groups: readonly GroupOffsets[]): readonly GroupOffsets[] {
+/**
+ * Drops offsets that belong to other topics of the same name, since offsets and metadata are saved at different times.
+ */
+function offsetsOf(topics: readonly TopicInfo[], groups: readonly GroupOffsets[]): readonly GroupOffsets[] {
   const ids = new Map(topics.map(({ name, id }) => [name, id]));
   const isRestored = ({ topic, topicId }: CopiedOffset): boolean =>
     topicId === ZERO_UUID ? ids.has(topic) : ids.get(topic) === topicId;
@@ -155,7 +157,7 @@ function offsetsOf(topics: readonly TopicFacts[], groups: readonly GroupOffsets[
     .filter(({ offsets }) => offsets.length > 0);
 }
 
-/** The end of what any group has consumed: its offsets may be newer than the copied high watermarks. */
+/** The highest committed offset of each partition, which may be newer than the saved high watermark. */
 function largestCommitted(groups: readonly GroupOffsets[]): ReadonlyMap<string, Offset> {
   const largest = new Map<string, Offset>();
   const note = ({ topic, partition, offset }: CopiedOffset): void => {
@@ -166,14 +168,14 @@ function largestCommitted(groups: readonly GroupOffsets[]): ReadonlyMap<string, 
   return largest;
 }
 
-/** Without the mark of a restore that the lost cluster had not finished. The copy of a link becomes an ordinary topic. */
+/** Removes the marker of an unfinished restore and the link settings, so that a mirror becomes an ordinary topic. */
 function settled(configs: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const own = withoutLink(configs);
   if (own.get('remote.source') === RESTORING) own.delete('remote.source');
   return own;
 }
 
-function factsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): TopicFacts[] {
+function topicsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): TopicInfo[] {
   return metadata
     .topics()
     .filter(({ internal }) => !internal)
@@ -187,8 +189,8 @@ function factsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): Topi
     }));
 }
 
-/** Of topics with the same name, the one whose records are the newest was the last. */
-function factsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartition[]>): TopicFacts[] {
+/** Describes topics by their manifests. Among topics with the same name, the most recently uploaded one wins. */
+function topicsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartition[]>): TopicInfo[] {
   const all = [...partitionsOf].map(([topicId, partitions]) => {
     const manifests = partitions.map(({ manifest }) => manifest);
     return { topic: manifests[0]!.topic, topicId, copiedMs: lastCopiedMs(manifests), configs: manifests[0]!.configs };

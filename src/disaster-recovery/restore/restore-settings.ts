@@ -2,9 +2,9 @@ import { ResourceType } from '../../config/index.ts';
 import { type Controller, LINK_RESOURCE, type Metadata, type MetadataState } from '../../metadata/index.ts';
 import { SecurityResource } from '../../security/index.ts';
 
-/** Producer ids are given out in blocks, and the copy may be older than the last ones. */
+/** Safety margin, since producer ids are allocated in blocks and the snapshot may predate the last ones. */
 const PRODUCER_IDS_MARGIN = 1_000_000;
-/** Above all ids that were ever given out, if no copy says which. */
+/** A value above all producer ids ever allocated, used if there is no snapshot. */
 const PRODUCER_IDS_UNKNOWN = 2 ** 40;
 
 export interface SettingCounts {
@@ -15,7 +15,7 @@ export interface SettingCounts {
 }
 
 /**
- * Sets what the lost cluster had set for brokers, groups, users and others. What is set in this cluster already stays, such
+ * Restores the lost cluster's settings for brokers, groups, users and other resources. Existing settings are kept, such
  * as the user that runs the restore. Rejects with ApiError.
  */
 export async function restoreSettings(
@@ -28,12 +28,12 @@ export async function restoreSettings(
   for (const event of lost?.snapshot() ?? []) {
     if (event.kind !== 'configs-changed') continue;
     const { resourceType, resourceName } = event;
-    // A link could not continue restored copies: their logs end with markers that the source does not have.
+    // A link could not resume restored mirrors: their logs end with markers that the source does not have.
     if (resourceType === LINK_RESOURCE) continue;
-    // The user may have signed out after the copy was made.
+    // The user may have signed out after the snapshot.
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';
-    // The user without a name stands for a secret of the cluster.
+    // The entry with an empty user name holds a cluster secret, not a user.
     if (kind !== 'users' || resourceName !== '') counts[kind]++;
     if (isDryRun) continue;
     const present = metadata.dynamicConfigs(resourceType, resourceName);
@@ -51,8 +51,8 @@ const KINDS: ReadonlyMap<number, keyof SettingCounts> = new Map([
 ]);
 
 /**
- * Skips all producer ids of the lost cluster: the restored records have them, and a new producer with the same id would be
- * taken for one of them.
+ * Skips all producer ids of the lost cluster: the restored records have them, and a new producer with the same id would
+ * be mistaken for an old one.
  */
 export async function skipProducerIds(
   lost: MetadataState | undefined,

@@ -86,7 +86,7 @@ async function fillSchemas(
   await finishLog(options, topic, partition, startOffset);
 }
 
-/** This copy ends at the high watermark, so a transaction without its marker was not decided. */
+/** The schema snapshot ends at the high watermark, so a transaction without a marker was still undecided. */
 function ledgerOfSchemas(schemas: Buffer): Ledger {
   const tracker = new TransactionTracker(EMPTY_LEDGER);
   tracker.addAll(schemas);

@@ -3,16 +3,16 @@ import type { RestoreReport } from '../../cluster/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { successorKey } from '../format/keys.ts';
 
-/** Stands for a lost cluster of which there are only topics. */
+/** Placeholder id for a lost cluster of which only topics remain. */
 const UNKNOWN = 'unknown';
 
-/** What an attempt has found lost. Restored topics are copied again, after which the store no longer shows it. */
+/** The losses that an attempt found. Saved because the store no longer shows them once restored topics are uploaded. */
 export type Losses = Pick<RestoreReport, 'partitions' | 'transactions'>;
 
-/** A restore, as the object says that marks it: the state in its first line, and the losses as JSON after it. */
+/** Content of a restore's marker object: the state in the first line, followed by the losses as JSON. */
 export type Succession = { readonly state: 'done' } | { readonly state: 'begun'; readonly losses?: Losses };
 
-/** Says in the store that a cluster owns the topics of a lost one: should that come back, it leaves them alone. */
+/** Records in the store that a cluster owns the topics of a lost one, which leaves them alone if it comes back. */
 export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, succession: Succession): Promise<void> {
   const losses =
     succession.state === 'begun' && succession.losses !== undefined ? JSON.stringify(succession.losses) : '';

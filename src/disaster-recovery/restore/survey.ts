@@ -6,15 +6,15 @@ import { readSuccession } from './succession.ts';
 
 export interface SurveyedCluster extends ListedCluster {
   /**
-   * Those of {@link ListedCluster.successors} that have everything. One with fewer topics may have been lost before it had
-   * copies of them all.
+   * The {@link ListedCluster.successors} that are complete. One with fewer topics may have been lost before its
+   * snapshots covered them all.
    */
   readonly heirs: readonly Uuid[];
-  /** How many topics it had; undefined if that is not known. */
+  /** Number of topics that the cluster had; undefined if unknown. */
   readonly topics: number | undefined;
 }
 
-/** Learns what tells lost clusters from those that were only started to restore one. Rejects with ObjectStoreError. */
+/** Reads the data that distinguishes lost clusters from mere restore targets. Rejects with ObjectStoreError. */
 export async function surveyClusters(
   store: ObjectStore,
   clusters: ReadonlyMap<Uuid, ListedCluster>,

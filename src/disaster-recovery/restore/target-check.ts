@@ -7,9 +7,9 @@ import type { RestorePlan } from './restore-plan.ts';
 const NAMED_MAX = 5;
 
 /**
- * Returns the topics that must make room for restored ones: those that have the same name and no records, as that of the
- * schema registry. Throws ApiError if the cluster has topics of its own. `continues`: an earlier attempt has begun, so only
- * those count whose names are needed.
+ * Returns the topics that restored ones replace: empty topics with the same name, such as the schema registry's. Throws
+ * ApiError if the cluster has topics of its own. `continues`: an earlier attempt has begun, so only topics whose names
+ * conflict are considered.
  */
 export function topicsToReplace(
   plan: RestorePlan,

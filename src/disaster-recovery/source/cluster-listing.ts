@@ -3,11 +3,11 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import { CLUSTERS, type CopyKey, parseCopyKey, parseSuccessorKey } from '../format/keys.ts';
 
 export interface ListedCopy extends CopyKey {
-  /** By the clock of the store. */
+  /** Modification time, by the store's clock. */
   readonly modifiedMs: number;
 }
 
-/** What a store has of a cluster, apart from its topics. */
+/** A cluster's snapshots and successors in a store. */
 export interface ListedCluster {
   readonly clusterId: Uuid;
   /** By kind, and for offsets by partition; the newest first. */
@@ -16,12 +16,12 @@ export interface ListedCluster {
   readonly successors: readonly Uuid[];
 }
 
-/** The place of a copy in {@link ListedCluster.copies}. */
+/** The key of a snapshot's series in {@link ListedCluster.copies}. */
 export function seriesOf({ kind, partition }: Pick<CopyKey, 'kind' | 'partition'>): string {
   return partition === -1 ? kind : `${kind}/${partition}`;
 }
 
-/** The clusters of which the store has copies, or only the one that is asked for. Rejects with ObjectStoreError. */
+/** Lists the clusters that have snapshots in the store, or only the given one. Rejects with ObjectStoreError. */
 export async function listClusters(store: ObjectStore, clusterId?: Uuid): Promise<ReadonlyMap<Uuid, ListedCluster>> {
   const clusters = new Map<Uuid, { clusterId: Uuid; copies: Map<string, ListedCopy[]>; successors: Uuid[] }>();
   const of = (id: Uuid) => {

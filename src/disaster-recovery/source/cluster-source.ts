@@ -9,22 +9,22 @@ import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
 import { type ListedCluster, type ListedCopy, seriesOf } from './cluster-listing.ts';
 
-/** The copies of a lost cluster, read and checked. */
+/** The snapshots of a lost cluster, read and checked. */
 export interface ClusterSource {
   readonly clusterId: Uuid;
-  /** Undefined if no copy can be read: then only the topics in the store are known. */
+  /** Undefined if no snapshot can be read: then only the topics in the store are known. */
   readonly metadata: MetadataState | undefined;
-  /** When the metadata was copied, by the clock of the store; -1 without them. */
+  /** Time of the metadata snapshot, by the store's clock; -1 if there is none. */
   readonly copiedMs: number;
   readonly watermarks: Watermarks;
   readonly groups: readonly GroupOffsets[];
   /** The batches of the schema registry's topic. */
   readonly schemas: Buffer | undefined;
-  /** Copies that cannot be read, each as a sentence. */
+  /** One sentence for each snapshot that cannot be read. */
   readonly problems: readonly string[];
 }
 
-/** Reads the newest usable copy of everything. Rejects with ObjectStoreError. */
+/** Reads the newest usable snapshot of each kind. Rejects with ObjectStoreError. */
 export async function readClusterSource(
   store: ObjectStore,
   cluster: ListedCluster,
@@ -49,7 +49,7 @@ export async function readClusterSource(
   };
 }
 
-/** The copies of the topic with this id, else those that were written last. */
+/** The snapshot series of the topic with this id, or else the most recently written series. */
 function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined): string {
   const own = topicId === undefined ? '' : seriesOf({ kind: 'schemas', partition: schemasNumber(topicId) });
   if (copies.has(own)) return own;
@@ -57,7 +57,7 @@ function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined): str
   return all.sort(([, [a]], [, [b]]) => b!.modifiedMs - a!.modifiedMs)[0]?.[0] ?? '';
 }
 
-/** The newest usable copy of the metadata. Those that are not usable are added to `problems`. */
+/** The newest usable metadata snapshot. Unusable ones are reported in `problems`. */
 export function readMetadataCopy(
   store: ObjectStore,
   { copies }: ListedCluster,

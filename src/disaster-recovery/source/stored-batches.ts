@@ -5,12 +5,15 @@ import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts'
 import { batchHeader, ErrorCode, RecordsError, validateBatch } from '../../protocol/index.ts';
 import { decodeSegmentIndex, RemoteFormatError, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
 
-/** Bytes of one request, and about the size of what is returned at a time. */
+/** Size of one read request, and approximately of each returned buffer. */
 const READ_BYTES = 2_097_152;
-/** Base offset and length, which tell the size of a batch. */
+/** Size of base offset and length, the header fields needed to know a batch's size. */
 const SIZE_KNOWN_BYTES = 12;
 
-/** Reads the batches of a partition from `from` on, in whole batches whose checksums are right. Rejects with ObjectStoreError. */
+/**
+ * Reads the batches of a partition from `from` on, in whole batches whose checksums are right. Rejects with
+ * ObjectStoreError.
+ */
 export async function* storedBatches(
   store: ObjectStore,
   { manifest }: { readonly manifest: RemoteManifest },

@@ -10,7 +10,7 @@ import {
   topicPrefix,
 } from '../../tiering/index.ts';
 
-/** Manifests that are read at the same time. */
+/** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
 
 /** A partition in the store, by its newest usable manifest. */
@@ -18,7 +18,7 @@ export interface StoredPartition {
   readonly id: LogId;
   readonly manifestKey: string;
   readonly manifest: RemoteManifest;
-  /** The first offset from which on nothing is missing: that of the manifest, or later if objects are gone. */
+  /** Start of the gapless range: the manifest's start offset, or later if objects are missing. */
   readonly startOffset: Offset;
 }
 
@@ -31,13 +31,13 @@ interface Listing {
 
 export interface StoredTopics {
   readonly partitions: readonly StoredPartition[];
-  /** What cannot be used, each as a sentence. */
+  /** One sentence for each unusable object. */
   readonly problems: readonly string[];
 }
 
 /**
- * Finds the partitions of the topics that `isWanted`, or only those of `topic`. The newest manifest counts whose objects
- * are all there. Rejects with ObjectStoreError.
+ * Finds the partitions of the topics that `isWanted`, or only those of `topic`. Uses the newest manifest whose objects
+ * all exist. Rejects with ObjectStoreError.
  */
 export async function findStoredPartitions(
   store: ObjectStore,
@@ -77,8 +77,8 @@ async function* listPartitions(store: ObjectStore, prefix: string): AsyncIterabl
 }
 
 /**
- * Where a restored partition starts, and what is lost before that because objects are missing: how many offsets, and a
- * sentence or ''. `deletedTo`: the log start, which may be newer than the manifest.
+ * Returns the start offset of a restored partition, the number of earlier offsets lost to missing objects, and a
+ * sentence about that loss or ''. `deletedTo`: the log start offset, which may be newer than the manifest.
  */
 export function startOf(
   stored: StoredPartition,
@@ -116,7 +116,7 @@ async function newestUsable(
   return partial;
 }
 
-/** The offset from which on all objects are there, whole. */
+/** The offset from which all segment objects exist and are complete. */
 function completeFrom(manifest: RemoteManifest, present: ReadonlyMap<string, number>): Offset {
   const isMissing = ({ key, recordsBytes, indexBytes }: RemoteManifest['segments'][number]): boolean =>
     present.get(key) !== recordsBytes + indexBytes;

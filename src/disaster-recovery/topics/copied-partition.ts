@@ -3,12 +3,12 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import { encodeManifest, manifestKey, partitionPrefix } from '../../tiering/index.ts';
 import { firstHead, keptManifest, type LogPlan } from '../restore/log-plan.ts';
 
-/** Objects that are copied at the same time. */
+/** Number of objects copied concurrently. */
 const COPIES_AT_ONCE = 8;
 
 /**
- * Copies the segments that stay in the store to the partition `id`, and writes a manifest for them. `onKey` is told each new
- * key before it is written, for cleaning up. Rejects with ObjectStoreError.
+ * Copies the segments that stay in the store to the partition `id`, and writes a manifest for them. Calls `onKey` with
+ * each new key before writing it, so that the caller can clean up. Rejects with ObjectStoreError.
  */
 export async function copyKeptSegments(
   store: ObjectStore,

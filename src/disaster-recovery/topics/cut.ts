@@ -15,13 +15,13 @@ import { abortedIn, storedBatches } from '../source/stored-batches.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 134_217_728;
 
-/** Where the copy of a partition ends. */
+/** The end of a partition in a point-in-time restore. */
 export interface Cut {
   readonly endOffset: Offset;
   readonly ledger: Ledger;
   /** Timestamp of the first batch that is left out; undefined if the store ends before the point. */
   readonly nextMs: TimestampMs | undefined;
-  /** Records before the point in that batch. */
+  /** Number of records in that batch that are before the restore point. */
   readonly leftOut: number;
   /** A later batch or segment is completely before the point in time. */
   readonly isOutOfOrder: boolean;
@@ -30,8 +30,9 @@ export interface Cut {
 }
 
 /**
- * Finds the first batch that is not completely before the point. Transactions that are open there count as incomplete; to
- * know them, a partition with transactions is read from its start. Rejects with ObjectStoreError or RemoteFormatError.
+ * Finds the first batch that is not completely before the point. Transactions that are open there count as incomplete;
+ * to know them, a partition with transactions is read from its start. Rejects with ObjectStoreError or
+ * RemoteFormatError.
  */
 export async function findCut(
   store: ObjectStore,
@@ -77,7 +78,7 @@ function atEnd(manifest: RemoteManifest, startOffset: Offset, point: RestorePoin
   const stored = ledgerOf(manifest);
   const known = new Set(stored.open.map(({ producerId }) => producerId));
   const unknown = scanned.open.filter(({ producerId }) => !known.has(producerId));
-  // Their markers are at the end of the store or later.
+  // The markers of the open transactions are at or after the end of the stored log.
   const wereOpen = offsetOf(point) <= manifest.endOffset;
   const committed = wereOpen ? 'partial' : 'whole';
   const open = [

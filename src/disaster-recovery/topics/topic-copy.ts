@@ -14,7 +14,7 @@ import { findStoredPartitions, type StoredPartition, startOf } from '../source/s
 import { copyKeptSegments } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
 
-/** The copy keeps its records until somebody says otherwise: they may be older than the topic's retention. */
+/** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
 
 export interface TopicCopyOptions extends FillOptions {
@@ -31,7 +31,7 @@ interface PlannedCopy {
   readonly transactions: RestoredTransactions;
 }
 
-/** Copies a topic as it was at a point, as a topic of its own. Rejects with ApiError or ObjectStoreError. */
+/** Restores a topic as of a point in time or an offset, as a new topic. Rejects with ApiError or ObjectStoreError. */
 export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<RestoreStep> {
   const { store, metadata, controller, random, request, signal } = options;
   const source = sourceOf(options);
@@ -90,7 +90,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
   } finally {
-    // Nobody knows a half of a copy as such.
+    // Remove a partial result, since it would look like a complete one.
     if (state === 'copying') await store.remove(keys).catch(() => {});
     if (state === 'created') await controller.deleteTopic(topic.id).catch(() => {});
   }
@@ -142,7 +142,7 @@ async function planCopy(
   };
 }
 
-/** The store learns of deleted records later than the leaders. A node that is away leads nothing for long. */
+/** Asks the leaders, which know of deleted records before the store. An unreachable node soon loses its leaderships. */
 async function currentWatermarks({ metadata, calls }: TopicCopyOptions): Promise<Watermarks> {
   const watermarks = new Watermarks();
   await Promise.allSettled([...metadata.brokers.keys()].map((nodeId) => askForWatermarks(calls, nodeId, watermarks)));
