@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 
-/** IP addresses that begin with the same bits; a single address has all of them. */
+/** An IP network, defined by its prefix bits. For a single address, the prefix has all bits. */
 export interface IpNetwork {
   readonly version: 4 | 6;
   /** The leading bits, in zeros and ones. */
@@ -43,7 +43,7 @@ function bitsOfIpv6(address: string): string {
   return head + tail.padStart(128 - head.length, '0');
 }
 
-/** The same text for all spellings of one address; undefined for networks and other texts. */
+/** Canonical key for all spellings of an IP address; undefined for networks and other texts. */
 export function addressKey(text: string): string | undefined {
   return text.includes('/') ? undefined : readIpNetwork(text)?.prefix;
 }

@@ -3,13 +3,13 @@ import type { ConnectionOptions } from 'node:tls';
 import { ConfigError, type LiveConfig } from '../config/index.ts';
 import { connectionOptionsOf } from './tls/ssl-settings.ts';
 
-/** Below `console.url`. It is registered at providers, so it must not change. */
+/** Path relative to `console.url`. Must not change, since it is registered at identity providers. */
 export const OIDC_CALLBACK_PATH = '_session/callback';
 
 /** Single sign-on for the console, with OpenID Connect. */
 export interface OidcSettings {
   readonly issuer: URL;
-  /** For the login page. */
+  /** The provider's name on the login page. */
   readonly name: string;
   readonly clientId: string;
   /** Undefined for a public client. */

@@ -8,19 +8,19 @@ interface AclClient {
   readonly host: string;
 }
 
-/** Decisions that a client has got so far, since the ACLs last changed. */
+/** A client's cached decisions since the ACLs last changed. */
 interface Decisions {
   readonly principal: Principal;
   readonly version: number;
   readonly known: Map<string, boolean>;
 }
 
-/** Decisions kept for one client. One that asks for more names has a new list begun. */
+/** Maximum number of cached decisions for a client; its cache is cleared at the limit. */
 const DECISIONS_MAX = 10_000;
-/** Any name of a resource will do: it shows whether the client is a super user or everything is allowed. */
+/** An arbitrary resource name, used to test whether the client is a super user or everything is allowed. */
 const SOME_NAME = 'hardcode';
 
-/** Decides from ACLs what clients may do. Remembers decisions, because a client asks for the same few again and again. */
+/** Authorizes clients by ACLs. Caches decisions, because a client repeats the same few checks. */
 export class AclAuthorizer {
   readonly #acls: AclSet;
   readonly #policy: () => AclPolicy;

@@ -7,7 +7,7 @@ import { AclSet } from './acl-set.ts';
 
 const METADATA_TOPIC = '__meta';
 
-/** May this principal do that? */
+/** A request to check whether a principal may perform an operation on a resource. */
 export interface AccessQuestion {
   /** As in `User:alice`. */
   readonly principal: string;
@@ -24,11 +24,11 @@ export interface AccessDecision {
   readonly reason: string;
   /** The ACL that decides, if one does. */
   readonly acl: AclRule | undefined;
-  /** The ACLs that give the opposite answer to members of their `Group:`, or without a host in the question, to clients from theirs. */
+  /** ACLs that would reverse the decision for members of their `Group:` or, if no host is given, for their host. */
   readonly exceptions: readonly AclRule[];
 }
 
-/** Returns what is wrong with a question, in a sentence; undefined if nothing is. */
+/** Returns why an access check is invalid, as a sentence; undefined if it is valid. */
 export function questionProblem({ principal, host, operation }: AccessQuestion): string | undefined {
   if (!principal.includes(':')) return `the principal must have a type, as in User:${principal}`;
   if (operation === AclOperation.All) return 'ask about single operations: no request needs All';
@@ -38,8 +38,8 @@ export function questionProblem({ principal, host, operation }: AccessQuestion):
 }
 
 /**
- * Answers with the brokers' own authorizer. The deciding ACL is found by asking it about single ACLs, so no rule of matching is
- * repeated here. Without a policy, the brokers have no authorizer.
+ * Checks access with the brokers' own authorizer. Finds the deciding ACL by testing ACLs singly, so that no matching
+ * rule is duplicated here. An undefined policy means that the brokers have no authorizer.
  */
 export function checkAccess(
   question: AccessQuestion,
@@ -84,7 +84,7 @@ function decide(question: AccessQuestion, acls: readonly AclRule[], policy: AclP
 
 type Decided = Omit<AccessDecision, 'exceptions'>;
 
-/** The permissions of which a broker needs one for this request. */
+/** The permissions of which a broker requires at least one for this request. */
 function alternativesOf(question: AccessQuestion): readonly AccessQuestion[] {
   const { operation, resourceType, resourceName } = question;
   if (resourceType !== AclResource.Topic) return [question];

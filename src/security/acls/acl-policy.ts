@@ -2,7 +2,7 @@ import type { LiveConfig } from '../../config/index.ts';
 
 /** Settings of Kafka's StandardAuthorizer. */
 export interface AclPolicy {
-  /** May do everything; as in `User:admin`. */
+  /** Principals that may do everything, such as `User:admin`. */
   readonly superUsers: ReadonlySet<string>;
   /** Whether resources without any ACL are open for everyone. */
   readonly allowIfNoAcl: boolean;

@@ -39,7 +39,7 @@ function operationsOf(preset: AclPreset): Partial<Record<Part, readonly AclOpera
     case 'consumer':
       return { topics: [Read], groups: [Read], schemas: [Read] };
     case 'console-reader':
-      // Read on a group would allow changing its offsets.
+      // No Read on groups, since it would allow changing their offsets.
       return {
         topics: [Read, DescribeConfigs],
         groups: [Describe, DescribeConfigs],

@@ -5,16 +5,16 @@ import { AclPermission, type AclRule, aclKey, PatternType, WILDCARD } from './ac
 const EVERYONE = 'User:*';
 const { All, Read, Write, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = AclOperation;
 
-/** Operations whose permission includes another one. Only allowing does: who may not read may still describe. */
+/** The operations that imply another one. Applies only to Allow: a principal that is denied Read may still describe. */
 const IMPLIED_BY: ReadonlyMap<number, readonly AclOperation[]> = new Map([
   [Describe, [Describe, Read, Write, Delete, Alter]],
   [DescribeConfigs, [DescribeConfigs, AlterConfigs]],
 ]);
 
-/** `none`: no ACL is about the resource at all, whoever its principal is. */
+/** `none`: no ACL of any principal matches the resource. */
 export type Verdict = 'allowed' | 'denied' | 'none';
 
-interface Question {
+interface AccessRequest {
   readonly principal: string;
   /** Another name of the same user. */
   readonly formerPrincipal?: string | undefined;
@@ -24,15 +24,15 @@ interface Question {
   readonly operation: AclOperation;
 }
 
-/** A rule with its host as a network; undefined for `*` and for texts that are no address. */
+/** A rule with its host parsed as a network; undefined for `*` and for hosts that are not IP addresses. */
 type Entry = AclRule & { readonly network: IpNetwork | undefined };
-type Asked = Question & { readonly address: IpNetwork | undefined };
+type ParsedRequest = AccessRequest & { readonly address: IpNetwork | undefined };
 
 /** The ACLs of one kind of resource. */
 class ResourceAcls {
   readonly literal = new Map<string, Entry[]>();
   readonly prefixed = new Map<string, Entry[]>();
-  /** Lengths of the prefixes: only these beginnings of a name need to be looked up. */
+  /** The prefix lengths in use; only these prefixes of a name need to be looked up. */
   readonly prefixLengths = new Map<number, number>();
 
   *about(name: string): Iterable<readonly Entry[]> {
@@ -47,7 +47,7 @@ class ResourceAcls {
   }
 }
 
-/** ACLs, arranged so that a decision looks only at those about its resource. */
+/** ACLs, indexed so that a decision examines only those that match its resource. */
 export class AclSet {
   readonly #keys = new Set<string>();
   readonly #byResource = new Map<AclResource, ResourceAcls>();
@@ -96,8 +96,8 @@ export class AclSet {
     if (isPrefix) count(resource.prefixLengths, acl.resourceName.length, -1);
   }
 
-  /** Decides about one resource, as Kafka's StandardAuthorizer does: denying comes before allowing. */
-  decide(question: Question, resource: AclResource, name: string): Verdict {
+  /** Authorizes access to one resource as Kafka's StandardAuthorizer does: Deny takes precedence over Allow. */
+  decide(question: AccessRequest, resource: AclResource, name: string): Verdict {
     const asked = { ...question, address: readIpNetwork(question.host) };
     let isAllowed = false;
     let isNamed = false;
@@ -114,10 +114,10 @@ export class AclSet {
   }
 
   /**
-   * Whether there is any resource of the kind, existing or not, for which the operation is allowed. As in Kafka, implied operations do
-   * not count here.
+   * Whether there is any resource of the kind, existing or not, for which the operation is allowed. As in Kafka,
+   * implied operations do not count here.
    */
-  allowsAny(question: Question, resource: AclResource): boolean {
+  allowsAny(question: AccessRequest, resource: AclResource): boolean {
     const asked = { ...question, address: readIpNetwork(question.host) };
     const acls = this.#byResource.get(resource);
     if (acls === undefined) return false;
@@ -148,14 +148,14 @@ function count(counts: Map<number, number>, key: number, change: number): void {
   else counts.set(key, next);
 }
 
-function isAbout(rule: Entry, { principal, formerPrincipal, groups, host, address }: Asked): boolean {
+function isAbout(rule: Entry, { principal, formerPrincipal, groups, host, address }: ParsedRequest): boolean {
   const isNamed = rule.principal === principal || rule.principal === EVERYONE || rule.principal === formerPrincipal;
   if (!isNamed && groups?.includes(rule.principal) !== true) return false;
   if (rule.host === WILDCARD || rule.host === host) return true;
   return address !== undefined && rule.network !== undefined && isInNetwork(address, rule.network);
 }
 
-function applies(rule: Entry, asked: Asked): boolean {
+function applies(rule: Entry, asked: ParsedRequest): boolean {
   const { operation } = asked;
   if (!isAbout(rule, asked)) return false;
   if (rule.operation === operation || rule.operation === All) return true;

@@ -9,11 +9,11 @@ export type PatternType = (typeof PatternType)[keyof typeof PatternType];
 export const AclPermission = { Deny: 2, Allow: 3 } as const;
 export type AclPermission = (typeof AclPermission)[keyof typeof AclPermission];
 
-/** The name or host that stands for all. */
+/** The wildcard for resource names and hosts. */
 export const WILDCARD = '*';
-/** Code of every enumeration in a filter that matches all values. */
+/** The code that matches any value, in every enumeration of a filter. */
 const ANY = 1;
-/** In a filter: patterns that apply to a resource of the name, literally, by prefix or because they apply to all. */
+/** Filter pattern type that selects all patterns that apply to a name: literal, prefixed and wildcard. */
 export const MATCH = 2;
 
 /** One rule: who may, or may not, do what with which resources. */
@@ -29,7 +29,7 @@ export interface AclRule {
   readonly permission: AclPermission;
 }
 
-/** The fields of a new ACL as a client sends them, with any codes. */
+/** The fields of a new ACL as a client sends them, with unvalidated codes. */
 export type AclFields = { readonly [Field in keyof AclRule]: AclRule[Field] extends number ? number : string };
 
 /** Null and the code 1 match everything. */
@@ -61,7 +61,7 @@ export function problemOf(acl: AclFields): string | undefined {
   return undefined;
 }
 
-/** Whether the filter's codes are known: a client could otherwise delete more than it means. */
+/** Whether the filter's codes are known: a client could otherwise delete more than it intends. */
 export function isValidFilter({ resourceType, patternType, operation, permission }: AclFilter): boolean {
   const isKnown = (values: object, code: number): boolean => code === ANY || isOneOf(values, code);
   return (
@@ -106,13 +106,13 @@ export function principalName({ type, name }: Principal): string {
   return `${type}:${name}`;
 }
 
-/** All names by which rules can mean the principal, its own first. */
+/** All names under which ACLs can refer to the principal, its current name first. */
 export function principalNames(principal: Principal): readonly string[] {
   const { type, formerName } = principal;
   return [principalName(principal), ...(formerName === undefined ? [] : [`${type}:${formerName}`])];
 }
 
-/** Whether any client can come from the host of an ACL. */
+/** Whether the host of an ACL is valid: the wildcard, an IP address or a network. */
 export function isAclHost(host: string): boolean {
   return host === WILDCARD || readIpNetwork(host) !== undefined;
 }

@@ -1,6 +1,6 @@
 import { addressKey } from '../ip-network.ts';
 
-/** Whom a quota is for, with Kafka's names. Null is the default for all that have no quota of their own. */
+/** The subject of a quota, with Kafka's entity types. A null name is the default for all without their own quota. */
 export type QuotaEntity = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>;
 
 export const QuotaKey = {
@@ -15,10 +15,10 @@ export type QuotaKey = (typeof QuotaKey)[keyof typeof QuotaKey];
 const TYPES = ['user', 'client-id', 'ip'] as const;
 const CLIENT_KEYS: readonly string[] = [QuotaKey.Produced, QuotaKey.Consumed, QuotaKey.RequestTime, QuotaKey.Mutations];
 const IP_KEYS: readonly string[] = [QuotaKey.Connections];
-/** In bytes or connections; the others can have fractions. */
+/** Quotas that must be integers (bytes or connections); the others may be fractional. */
 const WHOLE: readonly string[] = [QuotaKey.Produced, QuotaKey.Consumed, QuotaKey.Connections];
 
-/** The same text for the same entity, whatever the order of its parts. */
+/** Canonical name of an entity, independent of the order of its parts. */
 export function entityName(entity: QuotaEntity): string {
   return JSON.stringify(TYPES.flatMap((type) => (entity[type] === undefined ? [] : [[type, entity[type]]])));
 }
@@ -55,8 +55,8 @@ export function quotaProblem(entity: QuotaEntity, key: string, value: number): s
 }
 
 /**
- * The entities whose quotas can apply to a client, the one that counts first (KIP-13, KIP-55), each with the name of the counter that its
- * clients share: a quota for a user is for all of the user's clients together.
+ * The entities whose quotas can apply to a client, in order of precedence (KIP-13, KIP-55), each with the name of the
+ * counter that its clients share: a quota for a user is for all of the user's clients together.
  */
 export function entitiesOf(
   user: string,

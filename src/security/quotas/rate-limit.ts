@@ -1,18 +1,18 @@
 interface RateLimitOptions {
-  /** A client that has used nothing for this long can use as much at once. */
+  /** Burst capacity, in seconds of the rate. */
   readonly burstSeconds: number;
-  /** Longest pause: a single request that takes more of the rate is forgiven the rest. */
+  /** Maximum throttle time; debt beyond it is forgiven. */
   readonly debtSeconds: number;
 }
 
-/** For time and connections. */
+/** Defaults for request time and connection quotas. */
 const USUAL: RateLimitOptions = { burstSeconds: 1, debtSeconds: 10 };
 
-/** Keeps a use at a rate per second, with pauses after each use that was too early. */
+/** A token bucket: limits usage to a rate per second by pausing a client after it exceeds its credit. */
 export class RateLimit {
   rate: number;
   readonly #options: RateLimitOptions;
-  /** What can be used now; negative: a debt. */
+  /** Available credit; negative if the client is in debt. */
   #credit: number;
   #countedMs: number;
 

@@ -2,7 +2,7 @@ import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import type { IssuerKeys } from './issuer-keys.ts';
 import { SaslError, type SaslIdentity } from './mechanism.ts';
 
-/** Signatures that need a private key. With a shared secret, everyone who can check a token could make one. */
+/** Only asymmetric algorithms: with a shared secret, everyone who can verify a token could forge one. */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 
 export interface AccessTokenRules {
@@ -29,7 +29,7 @@ export class AccessTokens {
     const { userClaim } = this.#rules;
     try {
       const payload = await this.#verify(token, await this.#keys.current()).catch(async (error) => {
-        // An issuer whose keys have no ids shows a new key only by a signature that does not fit.
+        // If the issuer's keys have no ids, a signature failure is the only sign of a new key.
         if (!['ERR_JWKS_NO_MATCHING_KEY', 'ERR_JWS_SIGNATURE_VERIFICATION_FAILED'].includes(error.code)) throw error;
         return this.#verify(token, await this.#keys.refreshed());
       });

@@ -5,22 +5,22 @@ import type { JWTVerifyGetKey } from 'jose';
 import type { Clock, Logger } from '../../base/index.ts';
 import { askIssuer } from './issuer-request.ts';
 
-/** Between two requests, so that tokens with invented keys cannot flood the issuer. */
+/** Minimum time between two requests, so that tokens with made-up key ids cannot flood the issuer. */
 const REQUEST_PAUSE_MS = 1_000;
-/** How long a login waits for newer keys if there are older ones. */
-const PATIENCE_MS = 2_000;
+/** Maximum time that authentication waits for a key refresh if cached keys exist. */
+const REFRESH_WAIT_MS = 2_000;
 const WARNING_PAUSE_MS = 60_000;
 
 export interface KeySource {
-  /** Where the public keys of the issuer are (JWKS): http:, https: or file:. */
+  /** URL of the issuer's public keys (JWKS): http:, https: or file:. */
   readonly keys: URL;
   /** Keys are fetched again after this time, or when a token names an unknown one. */
   readonly keysMsMax: number;
-  /** For https:. Called for each request, so that a renewed trust store counts. */
+  /** TLS options for https: URLs. Called for each request, so that a renewed trust store takes effect. */
   readonly tls?: () => ConnectionOptions;
 }
 
-/** The public keys of an issuer of tokens. As in Kafka, the latest ones stay in use while no others can be got. */
+/** The public keys of a token issuer. As in Kafka, the last loaded keys stay in use while a refresh fails. */
 export class IssuerKeys {
   readonly #source: KeySource;
   readonly #clock: Clock;
@@ -41,23 +41,23 @@ export class IssuerKeys {
     this.#logger = logger;
   }
 
-  /** Rejects if there have never been any. */
+  /** Returns the current keys. Rejects if none were ever loaded. */
   async current(): Promise<JWTVerifyGetKey> {
     const loading = this.refreshIfDue();
     if (this.#keys === undefined || this.#isFile) await loading;
-    // During an outage, logins do not wait for each attempt.
-    else if (loading !== undefined && this.#failure === undefined) await this.#atMost(PATIENCE_MS, loading);
-    if (this.#keys === undefined) throw new Error(`there are no keys from ${this.#place}: ${this.#failure}`);
+    // During an outage, authentication does not wait for each refresh attempt.
+    else if (loading !== undefined && this.#failure === undefined) await this.#atMost(REFRESH_WAIT_MS, loading);
+    if (this.#keys === undefined) throw new Error(`there are no keys from ${this.#displayUrl}: ${this.#failure}`);
     return this.#keys;
   }
 
-  /** For a token with an unknown key: the issuer may have a new one. */
+  /** Reloads the keys for a token with an unknown key, since the issuer may have added one. */
   async refreshed(): Promise<JWTVerifyGetKey> {
     await this.#load();
     return this.#keys!;
   }
 
-  /** To be called at the start and now and then, so that the keys are recent when an outage begins. Never rejects. */
+  /** Call at startup and periodically, so that the keys are recent when an outage begins. Never rejects. */
   refreshIfDue(): Promise<void> | undefined {
     const isDue = this.#isFile || this.#clock.monotonicMs() - this.#loadedMs >= this.#source.keysMsMax;
     return isDue ? this.#load() : undefined;
@@ -71,8 +71,8 @@ export class IssuerKeys {
     return this.#source.keys.protocol === 'file:';
   }
 
-  /** Without a password that the address may have. */
-  get #place(): string {
+  /** The URL for messages, without any password that it contains. */
+  get #displayUrl(): string {
     const { protocol, host, pathname } = this.#source.keys;
     return `${protocol}//${host}${pathname}`;
   }
@@ -127,7 +127,7 @@ export class IssuerKeys {
     const effect = this.#keys === undefined ? 'all tokens are refused' : 'the former keys stay in use';
     this.#logger.warn(
       {},
-      `cannot get the keys of the issuer from ${this.#place}: ${this.#failure}; ${effect} until that works`,
+      `cannot get the keys of the issuer from ${this.#displayUrl}: ${this.#failure}; ${effect} until that works`,
     );
   }
 
@@ -142,7 +142,7 @@ export class IssuerKeys {
   }
 }
 
-/** The parser's own message would quote the text, which may be a secret that was named by mistake. */
+/** Hides the parser's message, which would quote the text: the file may be a secret that was configured by mistake. */
 function keySetOf(text: string) {
   try {
     return JSON.parse(text.replace(/^\ufeff/, ''));

@@ -8,12 +8,12 @@ const TIMEOUT_MS = 5_000;
 export interface IssuerRequest {
   readonly tls?: ConnectionOptions | undefined;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Makes it a POST. */
+  /** Form body; makes the request a POST. */
   readonly form?: URLSearchParams;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Asks an issuer of tokens. Not with `fetch`, which cannot be given an authority to trust. Rejects if there is no answer. */
+/** Sends a request to a token issuer. Avoids `fetch`, which cannot be given a custom CA. Rejects without a response. */
 export async function askIssuer(
   url: URL,
   { tls, headers, form, signal }: IssuerRequest,

@@ -3,8 +3,8 @@ import { ADMIN, CLIENT } from '../setup/secure-folder.ts';
 const OPENING = 'PLAIN still uses the password in a JAAS entry';
 
 /**
- * Tells whoever changes the SCRAM credentials of `user` that a password in the configuration stays. The answer to
- * AlterUserScramCredentials carries it as its message, which Kafka's clients ignore if there is no error.
+ * Notice that a password in the configuration stays valid when the SCRAM credentials of `user` change. The
+ * AlterUserScramCredentials response carries it as its message, which Kafka's clients ignore if there is no error.
  */
 export function jaasPasswordNotice(user: string, listeners: readonly string[], secureFolder: string): string {
   const advice =
@@ -14,7 +14,7 @@ export function jaasPasswordNotice(user: string, listeners: readonly string[], s
   return `${OPENING} for ${user} (listeners: ${listeners.join(', ')}). ${advice}, and restart the nodes; see docs/security.md`;
 }
 
-/** The notice within the message of an answer, if there is one. */
+/** The notice within the message of a response, if there is one. */
 export function jaasPasswordNoticeIn(message: string | null): string | undefined {
   return message?.includes(OPENING) ? message.slice(message.indexOf(OPENING)) : undefined;
 }

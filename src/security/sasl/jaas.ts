@@ -8,7 +8,7 @@ export interface LoginModule {
 const SKIPPED = /^(?:\s+|\/\/[^\n]*|\/\*.*?\*\/)*/s;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')/s;
 const NAME = /^[^\s=;{}"'/]+/;
-/** Java takes only words without quotes. */
+/** An unquoted value. Java accepts only plain words here. */
 const BARE_VALUE = /^[^\s;"]+/;
 const FLAG = /^(?:required|requisite|sufficient|optional)\b/i;
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
@@ -16,8 +16,8 @@ const FORM = 'it must be: CLASS required NAME="VALUE" …; with a semicolon at t
 
 /**
  * Parses the value of sasl.jaas.config, which names one module:
- * `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";`. Returns a sentence that
- * says what is wrong, without its values, which are secret.
+ * `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";`. Returns a
+ * sentence that says what is wrong, without its values, which are secret.
  */
 export function parseJaas(text: string): LoginModule | string {
   const words = new Words(text);
@@ -25,7 +25,10 @@ export function parseJaas(text: string): LoginModule | string {
   return typeof module === 'string' || words.take(/^;*\s*$/) !== undefined ? module : 'it must name one login module';
 }
 
-/** Parses a JAAS file: `KafkaServer { MODULE; MODULE; };`. Returns the modules of each section, or what is wrong in a sentence. */
+/**
+ * Parses a JAAS file: `KafkaServer { MODULE; MODULE; };`. Returns the modules of each section, or what is wrong in a
+ * sentence.
+ */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> | string {
   const words = new Words(text);
   const sections = new Map<string, LoginModule[]>();
@@ -59,7 +62,7 @@ function readModule(words: Words): LoginModule | string {
   return { name, options };
 }
 
-/** Divides a text as Java's StreamTokenizer does for JAAS: with both kinds of quotes, escapes and comments. */
+/** Tokenizes text as Java's StreamTokenizer does for JAAS: with both kinds of quotes, escapes and comments. */
 class Words {
   readonly #text: string;
   #position = 0;
@@ -83,7 +86,7 @@ class Words {
   word(bare: RegExp): string | undefined {
     const quoted = this.take(QUOTED);
     if (quoted === undefined) return this.take(bare)?.[0];
-    // A line break before the closing quote comes from a secret that a template has put in.
+    // Drop a line break before the closing quote: it comes from a secret that a template inserted.
     return (quoted[1] ?? quoted[2]!)
       .replace(/\r?\n$/, '')
       .replaceAll(/\\([0-3][0-7]{2}|[0-7]{1,2}|.)/gs, (_, escaped: string) =>

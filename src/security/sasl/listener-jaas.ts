@@ -7,7 +7,7 @@ const FILE_SETTING = 'java.security.auth.login.config';
 const SECTION = 'KafkaServer';
 const MODULES: Readonly<Record<string, string>> = { PLAIN: 'PlainLoginModule', OAUTHBEARER: 'OAuthBearerLoginModule' };
 
-/** The options of the login module for one mechanism on one listener. Knows which of them nobody has asked for. */
+/** The options of the login module for one mechanism on one listener. Tracks which options were never read. */
 export class JaasOptions {
   readonly #options: ReadonlyMap<string, string>;
   readonly #unread: Set<string>;
@@ -44,7 +44,7 @@ export function listenerJaas(config: LiveConfig, listener: string, mechanism: st
 }
 
 function jaasSetting(config: LiveConfig, listener: string, mechanism: string): string {
-  // One that does not name its mechanism has the users of PLAIN.
+  // A sasl.jaas.config without a mechanism in its name applies only to PLAIN.
   return mechanism === 'PLAIN'
     ? config.listenerText(listener, 'sasl.jaas.config', mechanism)
     : (config.ownListenerText(`${listener}.${mechanism}`, 'sasl.jaas.config') ?? '');
@@ -54,7 +54,7 @@ function ownSection(listener: string): string {
   return `${listener.toLowerCase()}.${SECTION}`;
 }
 
-/** Names the server sections of the JAAS file that no listener reads. `mechanisms`: those of each listener with logins. */
+/** Warns about server sections of the JAAS file that no listener reads. `mechanisms`: by SASL listener. */
 export function warnOfUnusedSections(
   config: LiveConfig,
   mechanisms: ReadonlyMap<string, readonly string[]>,
@@ -63,7 +63,7 @@ export function warnOfUnusedSections(
   const readers = [...mechanisms]
     .filter(([listener, offered]) => offered.some((each) => jaasSetting(config, listener, each) === ''))
     .map(([listener]) => ownSection(listener));
-  // A file that nobody reads, or that cannot be read, is named as a whole.
+  // A file that is unused or unreadable is reported elsewhere, as a whole.
   const path = readers.length === 0 ? '' : config.string(FILE_SETTING);
   if (path === '') return;
   const sections = readJaasFile(path);
@@ -77,7 +77,7 @@ export function warnOfUnusedSections(
   }
 }
 
-/** A file that cannot be used does not stop the start: KAFKA_OPTS may be set for Kafka's tools on the same machine. */
+/** An unusable file only causes a warning, since KAFKA_OPTS may be set for Kafka's tools on the same machine. */
 function optionsInFile(path: string, listener: string, mechanism: string, warn: Warn): ReadonlyMap<string, string> {
   const options = new Map<string, string>();
   if (path === '') return options;
@@ -95,7 +95,7 @@ function optionsInFile(path: string, listener: string, mechanism: string, warn: 
       warn(`${module.name} in the JAAS file ${path} has no effect: Java classes cannot run here.`);
     if (kind !== (MODULES[mechanism] ?? 'ScramLoginModule')) continue;
     for (const [name, value] of module.options) {
-      // Java would put a system property there; the text itself must not become a password.
+      // Java would substitute a system property; the literal placeholder must not become a password.
       if (/\$\{.+\}/.test(value))
         warn(`${name} in the JAAS file ${path} has no effect: write its value instead of \${…}.`);
       else if (!options.has(name)) options.set(name, value);
@@ -104,7 +104,7 @@ function optionsInFile(path: string, listener: string, mechanism: string, warn: 
   return options;
 }
 
-/** Returns the sections, or what is wrong in a sentence. */
+/** Returns the sections, or an error message. */
 export function readJaasFile(path: string): ReadonlyMap<string, readonly LoginModule[]> | string {
   try {
     return parseJaasFile(decodeText(readFileSync(path), path, 'latin1'));

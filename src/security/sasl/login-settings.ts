@@ -8,12 +8,12 @@ import { type JaasOptions, listenerJaas } from './listener-jaas.ts';
 import type { ScramName } from './scram.ts';
 
 const USER_OPTION = 'user_';
-/** Kafka needs these for the token with which a broker itself would log in. */
+/** Options that Kafka needs only for a broker's own token. */
 const OWN_LOGIN_OPTION = /^unsecuredLogin/;
 
 /** The settings of one mechanism on one listener. */
 export type LoginSettings = {
-  /** A login lasts as long at most; 0: no limit. */
+  /** Maximum lifetime of an authenticated session; 0: no limit. */
   readonly lifetimeMsMax: number;
 } & (
   | { readonly mechanism: 'PLAIN'; readonly passwords: ReadonlyMap<string, string> }
@@ -21,7 +21,7 @@ export type LoginSettings = {
   | { readonly mechanism: ScramName }
 );
 
-/** Reads how clients log in on a listener. Throws ConfigError. */
+/** Reads the SASL settings of a listener. Throws ConfigError. */
 export function loginSettings(config: LiveConfig, listener: string, warn: Warn = () => {}): readonly LoginSettings[] {
   const mechanisms = splitList(config.listenerText(listener, 'sasl.enabled.mechanisms'));
   if (mechanisms.length === 0)
@@ -51,7 +51,7 @@ export function configuredPasswords(
   });
 }
 
-/** Names the options that `read` has not asked for. */
+/** Calls `read` with the JAAS options, then warns about those that it did not read. */
 function withJaas<Result>(
   config: LiveConfig,
   listener: string,
@@ -62,7 +62,7 @@ function withJaas<Result>(
   const jaas = listenerJaas(config, listener, mechanism, warn);
   const result = read(jaas);
   let unread = jaas.unread.filter((name) => !OWN_LOGIN_OPTION.test(name));
-  // The usual form in Kafka: brokers log in among each other as one of these users.
+  // Common in Kafka: username and password name one of these users, for inter-broker authentication.
   if (mechanism === 'PLAIN' && jaas.names.includes(USER_OPTION + jaas.get('username')))
     unread = unread.filter((name) => name !== 'username' && name !== 'password');
   if (unread.length > 0) {
@@ -86,7 +86,7 @@ function keySource(text: (name: string) => string, jaas: JaasOptions, listener: 
   }
   const keysMsMax = Number(text('sasl.oauthbearer.jwks.endpoint.refresh.ms'));
   if (keys.protocol !== 'https:') return { keys, keysMsMax };
-  // As in Kafka, the login module says whom to trust. The content of a store decides its type.
+  // As in Kafka, the login module configures the trust store. A store's type is detected from its content.
   for (const name of ['ssl.truststore.type', 'ssl.keystore.type']) jaas.get(name);
   const tls = () =>
     connectionOptionsOf({ text: (name) => jaas.get(name), readFile: (path) => readFileSync(path), warn });

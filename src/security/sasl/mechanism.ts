@@ -1,32 +1,33 @@
-/** The mechanism with which the web process logs in for a browser's session. Listeners do not list it. */
+/** The SASL mechanism with which the web process authenticates a browser session. Listeners do not advertise it. */
 export const SESSION_MECHANISM = 'CHRONIK-SESSION';
 
-/** What one message of a client leads to. */
+/** The result of processing one client message. */
 export type SaslStep =
   | { readonly kind: 'continue'; readonly reply: Buffer }
   | { readonly kind: 'done'; readonly reply: Buffer; readonly identity: SaslIdentity };
 
-/** Who has logged in. */
+/** The authenticated user. */
 export interface SaslIdentity {
   readonly user: string;
-  /** When the login ends, in milliseconds since 1970, such as that of a token. Undefined: never by itself. */
+  /** Expiry of the authentication, such as that of a token, in milliseconds since 1970. Undefined: never. */
   readonly expiresMs?: number | undefined;
   /** The password was a delegation token, or the ticket of a session. */
   readonly hasToken?: boolean;
   /** See Principal. */
   readonly groups?: readonly string[];
-  /** For a login that can be revoked. Asked before each request. */
+  /** Returns true once the authentication is revoked. Called before each request. */
   readonly hasEnded?: () => boolean;
 }
 
-/** One login with a SASL mechanism, from the client's first message to the last. */
+/** One SASL authentication, from the client's first message to the last. */
 export interface SaslExchange {
-  /** Throws {@link SaslError} if the login is refused. */
+  /** Throws {@link SaslError} if authentication fails. */
   next(message: Buffer): SaslStep | Promise<SaslStep>;
 }
 
 /**
- * A login that is refused. `message` is for the server's log; `clientMessage` is what the client may know: not whether the user exists.
+ * An authentication failure. `message` is for the server's log; `clientMessage` is sent to the client, and must not
+ * reveal whether the user exists.
  */
 export class SaslError extends Error {
   override readonly name = 'SaslError';
@@ -37,5 +38,5 @@ export class SaslError extends Error {
   }
 }
 
-/** Creates an exchange for each login. */
+/** Creates an exchange for each authentication. */
 export type SaslMechanism = () => SaslExchange;

@@ -1,10 +1,10 @@
 import { SaslError, type SaslExchange, type SaslIdentity, type SaslStep } from './mechanism.ts';
 
-/** Separates the fields of a message, and is the whole answer of a client that has read why its token is refused. */
+/** Field separator. A client also sends it alone to acknowledge the error response to its token. */
 const SEPARATOR = '\x01';
 const REFUSAL = '{"status":"invalid_token"}';
 
-/** A login with an access token (RFC 7628). */
+/** SASL authentication with an access token (RFC 7628). */
 export class OAuthBearerExchange implements SaslExchange {
   readonly #identify: (token: string) => Promise<SaslIdentity>;
   #refusal: SaslError | undefined;
@@ -33,7 +33,7 @@ export class OAuthBearerExchange implements SaslExchange {
       return { kind: 'done', reply: Buffer.alloc(0), identity };
     } catch (error) {
       if (!(error instanceof SaslError) || error.clientMessage !== undefined) throw error;
-      // The client learns the reason from an answer, which it confirms before the login fails.
+      // Send the reason as a challenge, which the client acknowledges before authentication fails.
       this.#refusal = new SaslError(error.message, REFUSAL);
       return { kind: 'continue', reply: Buffer.from(REFUSAL) };
     }

@@ -1,10 +1,10 @@
 import { SaslError, type SaslExchange, type SaslStep } from './mechanism.ts';
 
-/** A login with a plain password (RFC 4616). To be offered only where the connection is encrypted, or in tests. */
+/** SASL authentication with a plain password (RFC 4616). Offer it only on encrypted connections, or in tests. */
 export class PlainExchange implements SaslExchange {
   readonly #isPasswordOf: (user: string, password: string) => boolean | Promise<boolean>;
 
-  /** `isPasswordOf` must take the same time for all wrong answers. */
+  /** `isPasswordOf` must take the same time for all wrong credentials. */
   constructor(isPasswordOf: (user: string, password: string) => boolean | Promise<boolean>) {
     this.#isPasswordOf = isPasswordOf;
   }

@@ -1,10 +1,10 @@
 import type { SaslExchange, SaslIdentity, SaslStep } from './mechanism.ts';
 import { type ScramCredential, ScramExchange, type ScramOptions } from './scram.ts';
 
-/** With the extension tokenauth, Kafka's clients say that their name and password are a delegation token (KIP-48). */
+/** Matches a first message with the extension `tokenauth`: name and password are a delegation token (KIP-48). */
 const TOKEN_LOGIN = /^[ny],[^,]*,n=([^,]*),r=[^,]*(?:,.*)?,tokenauth=true(?:,|$)/i;
 
-/** A delegation token as a user that can log in. */
+/** The SCRAM credential of a delegation token, and the identity that it authenticates. */
 export interface ScramToken {
   readonly credential: ScramCredential;
   readonly identity: SaslIdentity;
@@ -15,7 +15,7 @@ interface ScramTokenOptions extends ScramOptions {
   readonly tokenOf: (id: string) => Promise<ScramToken | undefined>;
 }
 
-/** A login of a user with a password, or of somebody with a delegation token, which is as good as the password of its owner. */
+/** SCRAM authentication with a password or a delegation token. A token authenticates as its owner. */
 export class ScramTokenExchange implements SaslExchange {
   readonly #options: ScramTokenOptions;
   #exchange: ScramExchange | undefined;

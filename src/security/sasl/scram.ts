@@ -6,7 +6,7 @@ import { SaslError, type SaslExchange, type SaslStep } from './mechanism.ts';
 export const ScramMechanism = { 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 } as const;
 export type ScramName = keyof typeof ScramMechanism;
 
-/** What the server keeps of a password (RFC 5802): enough to check it, not to log in with it. */
+/** The stored form of a password (RFC 5802): sufficient to verify it, but not to authenticate with it. */
 export interface ScramCredential {
   readonly salt: Buffer;
   readonly storedKey: Buffer;
@@ -22,7 +22,7 @@ const SALT_BYTES = 20;
 
 const hashOf = (name: ScramName): string => (name === 'SCRAM-SHA-256' ? 'sha256' : 'sha512');
 
-/** A password as it is, which is what Kafka's clients salt; then, if that differs, as release 0.2 stored it (NFKC). */
+/** The forms of a password to try: unchanged, as Kafka's clients salt it, then in NFKC, as release 0.2 stored it. */
 export function passwordSpellings(password: string): readonly string[] {
   return [...new Set([password, password.normalize('NFKC')])];
 }
@@ -68,8 +68,8 @@ export function scramCredentialOf(
 }
 
 /**
- * Whether a credential belongs to a password. Takes as long without a credential, so that the time does not tell which users exist.
- * Does not block the event loop.
+ * Whether a password matches a credential. Takes as long without a credential, so that timing does not reveal which
+ * users exist. Does not block the event loop.
  */
 export async function isScramPassword(
   name: ScramName,
@@ -86,19 +86,19 @@ export interface ScramOptions {
   readonly name: ScramName;
   /** Undefined if the user does not exist or has no password for this mechanism. */
   readonly credentialOf: (user: string) => ScramCredential | undefined;
-  /** Of this node. Unknown users get a salt that follows from it, so that nobody can find out which users exist. */
+  /** This node's secret. Unknown users get a salt derived from it, so that nobody can find out which users exist. */
   readonly secret: Buffer;
 }
 
 interface Begun {
   readonly user: string;
   readonly credential: ScramCredential | undefined;
-  /** Begin of the text that both sides sign. */
+  /** Beginning of the message that both sides sign. */
   readonly signed: string;
   readonly nonce: string;
 }
 
-/** The server's side of a login with a salted password (RFC 5802, without channel binding). */
+/** The server's side of SCRAM authentication (RFC 5802, without channel binding). */
 export class ScramExchange implements SaslExchange {
   readonly #options: ScramOptions;
   #begun: Begun | undefined;
@@ -112,7 +112,7 @@ export class ScramExchange implements SaslExchange {
   }
 
   #first(message: string): SaslStep {
-    // The client has no channel binding (n), or would have it and believes that the server has not (y).
+    // The client does not support channel binding (n), or believes that the server does not (y).
     const match = /^[ny],(?:a=([^,]*))?,(n=([^,]*),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/s.exec(message);
     if (match === null) throw new SaslError('the first SCRAM message is invalid');
     const [, authorizationId, bare, name, clientNonce] = match as unknown as string[];
@@ -137,7 +137,8 @@ export class ScramExchange implements SaslExchange {
     const match = /^(c=([^,]*),r=([^,]*)(?:,.*)?),p=([^,]*)$/s.exec(message);
     if (match === null) throw new SaslError('the last SCRAM message is invalid');
     const [, withoutProof, , theirNonce, proof] = match as unknown as string[];
-    // As Kafka 3.9, and unlike 4: librdkafka before 2.6.1, which Linux distributions still have, puts its own part in front once more.
+    // Accept a prefix, as Kafka 3.9 does and Kafka 4 does not: librdkafka before 2.6.1, which Linux distributions still
+    // ship, prepends its own nonce a second time.
     if (!theirNonce!.endsWith(nonce)) throw new SaslError('the client answers with the nonce of another login');
     const hash = hashOf(this.#options.name);
     if (credential === undefined)

@@ -9,11 +9,11 @@ export interface KeyedCertificate {
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 const AUTHORITY_DAYS = 10 * 365;
-/** The longest that Apple's clients accept from an authority that a user has installed. */
+/** Maximum validity that Apple's clients accept for certificates from a user-installed CA. */
 const CERTIFICATE_DAYS = 825;
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** Creates an authority that signs certificates. */
+/** Creates a self-signed CA. */
 export async function createAuthority(name: string): Promise<KeyedCertificate> {
   const x509 = await load();
   const keys = await crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
@@ -31,7 +31,10 @@ export async function createAuthority(name: string): Promise<KeyedCertificate> {
   return { certificate: certificate.toString('pem'), key: await keyText(keys.privateKey) };
 }
 
-/** Issues a certificate for a server with these names and addresses, or for a client without any. It is valid for both roles. */
+/**
+ * Issues a certificate for a server with these names and addresses, or for a client without any. It is valid for both
+ * roles.
+ */
 export async function issueCertificate(
   authority: KeyedCertificate,
   name: string,
@@ -68,7 +71,7 @@ async function load(): Promise<typeof import('@peculiar/x509')> {
   return import('@peculiar/x509');
 }
 
-/** From yesterday, because the clocks of clients may be behind. */
+/** Validity starts yesterday, because the clocks of clients may be behind. */
 function period(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
   const nowMs = Date.now();
   return { notBefore: new Date(nowMs - DAY_MS), notAfter: new Date(nowMs + days * DAY_MS) };

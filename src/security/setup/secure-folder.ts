@@ -18,10 +18,10 @@ const AUTHORITY = 'authority.pem';
 const AUTHORITY_KEY = 'authority-key.pem';
 export const CLIENT = 'admin.properties';
 const KCAT = 'admin.kcat';
-/** Stands above an address that follows the server's. */
+/** Comment above a bootstrap address that the server keeps up to date. */
 const FOLLOWED = '# The server updates the next line while this comment is here.';
 
-/** Creates an authority that signs the certificates of nodes, and an administrator, unless `folder` has them. */
+/** Creates a CA that signs the certificates of nodes, and an administrator, unless `folder` has them. */
 async function prepareAuthority(folder: string): Promise<KeyedCertificate> {
   const [certificate, key] = [join(folder, AUTHORITY), join(folder, AUTHORITY_KEY)];
   if (existsSync(key)) return { certificate: await readFile(certificate, 'utf8'), key: await readFile(key, 'utf8') };
@@ -34,14 +34,14 @@ async function prepareAuthority(folder: string): Promise<KeyedCertificate> {
   await write(certificate, authority.certificate);
   await write(join(folder, CLIENT), clientSettings(authority, admin, password));
   await write(join(folder, KCAT), kcatSettings(certificate, password));
-  // Last: it shows that the others are complete.
+  // Write the CA's key last, since its presence shows that the other files are complete.
   await write(key, authority.key);
   return authority;
 }
 
 /**
- * Writes to `folder` what a node with these names and addresses needs. `cluster` is the folder of the authority, which is created if there
- * is none; the two may be the same.
+ * Writes the files for a node with these host names and addresses to `folder`. `cluster` is the CA's folder, which is
+ * created if missing; the two may be the same.
  */
 export async function secureNode(folder: string, cluster: string, hosts: readonly string[]): Promise<void> {
   const authority = await prepareAuthority(cluster);
@@ -53,8 +53,8 @@ export async function secureNode(folder: string, cluster: string, hosts: readonl
 }
 
 /**
- * The settings of a server with the certificates and the administrator in `folder`, which is created for these hosts if it is not there.
- * Throws ConfigError.
+ * The settings of a server with the certificates and the administrator in `folder`, which is created for these hosts if
+ * it is not there. Throws ConfigError.
  */
 export async function secureSettings(folder: string, hosts: readonly string[]): Promise<ReadonlyMap<string, string>> {
   try {
@@ -84,12 +84,12 @@ export async function secureSettings(folder: string, hosts: readonly string[]): 
 }
 
 /**
- * Writes where the cluster is into the administrator's files in `folder`, unless they say so already. `isFollowed`: the next call
- * replaces the address.
+ * Writes the bootstrap address into the administrator's files in `folder`, unless they already have a fixed one.
+ * `isFollowed`: the next call may replace the address.
  */
 export async function noteBootstrap(folder: string, address: string, isFollowed: boolean): Promise<void> {
   for (const path of [CLIENT, KCAT].map((file) => join(folder, file))) {
-    // Byte for byte, in whichever encoding of ASCII it is.
+    // Latin-1 preserves the bytes of any ASCII-compatible encoding.
     const text = await readFile(path, 'latin1');
     const rest = text.replace(new RegExp(`^${FOLLOWED}\nbootstrap\\.servers=.*\n`, 'm'), '');
     if (text.includes('\0') || readProperties(rest).some(({ name }) => name === 'bootstrap.servers')) continue;

@@ -4,15 +4,15 @@ import { distinguishedName, formerDistinguishedName } from './distinguished-name
 import { readMappingRules } from './mapping-rules.ts';
 
 /**
- * Returns a function that says whose a trusted certificate is, after ssl.principal.mapping.rules; or in a sentence why it is nobody's.
- * Throws ConfigError.
+ * Returns a function that maps a trusted certificate to its principal by ssl.principal.mapping.rules, or to an error
+ * message if no rule matches. Throws ConfigError.
  */
 export function certificateOwner(rules: string): (certificate: X509Certificate) => Principal | string {
   const { userOf, formerUserOf } = readMappingRules(rules);
   return (certificate) => {
     const [subject, formerSubject] = [distinguishedName(certificate), formerDistinguishedName(certificate)];
     const formerName = formerUserOf(formerSubject);
-    // Rules that were written for the former spelling of a name still admit it.
+    // Rules written for the spelling of release 0.2 still match.
     const name = userOf(subject) ?? (formerSubject === subject ? undefined : formerName);
     if (name === undefined) return `no rule of ssl.principal.mapping.rules matches its certificate, ${subject}`;
     return formerName === undefined || formerName === name

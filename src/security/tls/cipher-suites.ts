@@ -3,24 +3,26 @@ const STANDARD_NAME = /^(?:TLS|SSL)_(\w+?)_WITH_(\w+)$/;
 /** Java lists this signal among its suites. */
 const RENEGOTIATION_SIGNAL = 'TLS_EMPTY_RENEGOTIATION_INFO_SCSV';
 
-/** What ssl.cipher.suites allows, in OpenSSL's names. */
+/** The suites that ssl.cipher.suites allows, with OpenSSL's names. */
 export interface CipherSuites {
   readonly ofTls12: readonly string[];
   readonly ofTls13: readonly string[];
-  /** As they were given. */
+  /** Unsupported suites, spelled as configured. */
   readonly unsupported: readonly string[];
-  /** A list for OpenSSL says nothing about TLS 1.3 unless it names suites of it; one for Java names all that are allowed. */
+  /**
+   * The list uses Java's names, and so is exhaustive. An OpenSSL list restricts TLS 1.3 only if it names such suites.
+   */
   readonly isForJava: boolean;
 }
 
-/** Sorts suites in Java's or OpenSSL's names by the version of TLS. */
+/** Groups suites, given with Java's or OpenSSL's names, by TLS version. */
 export function readCipherSuites(given: readonly string[]): CipherSuites {
   const known = new Set(process.getBuiltinModule('node:tls').getCiphers());
   const [ofTls12, ofTls13, unsupported]: [string[], string[], string[]] = [[], [], []];
   for (const name of given.flatMap((each) => each.split(':'))) {
     if (name === RENEGOTIATION_SIGNAL) continue;
     const translated = opensslName(name);
-    // Such as HIGH or !SHA1: they stand for several suites.
+    // Expressions such as HIGH or !SHA1 stand for several suites.
     const isExpression = !/[-_]/.test(name) || /^[!+@-]|\+/.test(name);
     if (!isExpression && !known.has(translated.toLowerCase())) unsupported.push(name);
     else (translated.startsWith('TLS_') ? ofTls13 : ofTls12).push(translated);

@@ -8,18 +8,18 @@ const KEY_USAGE = '2.5.29.15';
 const DIGITAL_SIGNATURE = 0x80;
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
-/** Says in a sentence why the certificate of a client is refused although OpenSSL has verified it; undefined if it is not. */
+/** Returns why a client certificate is rejected although OpenSSL has verified it; undefined if it is accepted. */
 export type CertificateCheck = (certificate: X509Certificate) => string | undefined;
 
-/** What Java demands of the certificates of clients, and OpenSSL does not. */
+/** Checks the requirements for client certificates that Java enforces and OpenSSL does not. */
 export function clientCertificateCheck({ ca }: TlsOptions): CertificateCheck {
   const trusted = parsed(ca);
-  // Certificates of version 1 have no extensions by which they could call themselves authorities.
+  // Version 1 certificates are exempt: they have no extensions that could mark them as CAs.
   const nonAuthorities = trusted.filter((each) => !each.ca && extensionsOf(each).size > 0);
   return (certificate) => {
     if (trusted.some(({ raw }) => raw.equals(certificate.raw))) return undefined;
     if (!maySign(certificate)) return 'the keyUsage of its certificate lacks digitalSignature';
-    // Only the direct issuer: node:tls does not give the rest of a client's chain here.
+    // Check only the direct issuer: node:tls does not expose the rest of a client's chain here.
     const issuer = nonAuthorities.find((each) => isIssuedBy(certificate, each));
     if (issuer === undefined) return undefined;
     return `its certificate comes from ${issuer.subject.replaceAll('\n', ',')}, which lacks basicConstraints=CA:TRUE`;
@@ -27,8 +27,8 @@ export function clientCertificateCheck({ ca }: TlsOptions): CertificateCheck {
 }
 
 /**
- * Why a listener that requires certificates refuses its own, which the console shows to it, and what to do; undefined if no reason is
- * known.
+ * Explains why a listener that requires client certificates rejects its own, which the console presents to it, and what
+ * to do. Returns undefined if no reason is known.
  */
 export function ownCertificateRefusal(
   listener: string,
@@ -38,7 +38,7 @@ export function ownCertificateRefusal(
   const chain = parsed(readTrustStore(Buffer.from(String(cert))));
   const trusted = parsed(ca ?? process.getBuiltinModule('node:tls').getCACertificates());
   const isTrusted = chain.some((link) => trusted.some((each) => each.raw.equals(link.raw) || isIssuedBy(link, each)));
-  // Node's keyUsage is the extended one.
+  // Node's `keyUsage` holds the extended key usage.
   const isForClients = chain[0]!.keyUsage?.includes(CLIENT_AUTH) ?? true;
   if (isTrusted && isForClients) return undefined;
   const remedies = [

@@ -1,8 +1,8 @@
-/** One element of DER, the encoding of certificates and key stores: its tag, and what is inside. */
+/** One element of DER, the encoding of certificates and key stores: its tag and content. */
 export interface DerElement {
   readonly tag: number;
   readonly content: Buffer;
-  /** With tag and length. */
+  /** The whole element, including tag and length. */
   readonly encoded: Buffer;
 }
 
@@ -11,8 +11,8 @@ const CONSTRUCTED = 0x20;
 const INDEFINITE_LENGTH = 0x80;
 
 /**
- * Reads the elements that follow each other in `bytes`. Takes the indefinite lengths of BER too, which Bouncy Castle writes. Throws
- * RangeError if they are cut off.
+ * Reads the consecutive elements in `bytes`. Also accepts BER's indefinite lengths, which Bouncy Castle writes. Throws
+ * RangeError if the input is truncated.
  */
 export function readDer(bytes: Buffer): DerElement[] {
   const elements: DerElement[] = [];
@@ -39,7 +39,7 @@ export function octets({ tag, content }: DerElement): Buffer {
   return (tag & CONSTRUCTED) === 0 ? content : Buffer.concat(readDer(content).map(octets));
 }
 
-/** The element inside an element, and inside that one, by their positions. Throws RangeError if there is none. */
+/** Returns the nested element at a path of child indexes. Throws RangeError if there is none. */
 export function derAt(bytes: Buffer, ...path: readonly number[]): DerElement {
   let inside = bytes;
   let found: DerElement | undefined;

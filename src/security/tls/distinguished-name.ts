@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
 import { type DerElement, DerTag, derAt, objectId, readDer } from './der.ts';
 
-/** The attributes that RFC 2253 has names for. Java writes all others as numbers, such as a mail address. */
+/** The attributes that RFC 2253 has names for. Java writes others, such as an email address, as numeric OIDs. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',
@@ -18,9 +18,12 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 const BYTE_STRINGS: ReadonlySet<number> = new Set([12, 19, 20, 22, 27]);
 const BMP_STRING = 30;
 
-/** The subject as Java's X500Principal writes it (RFC 2253): the most specific part first, as in `CN=shop,O=Acme\, Inc.`. */
+/**
+ * The subject as Java's X500Principal writes it (RFC 2253): the most specific part first, as in `CN=shop,O=Acme\,
+ * Inc.`.
+ */
 export function distinguishedName({ raw }: X509Certificate): string {
-  // Version, if it is not the first one; serial number, algorithm, issuer, validity, subject.
+  // The fields are: version (absent in version 1), serial number, algorithm, issuer, validity, subject.
   const subject = derAt(raw, 0, 0, derAt(raw, 0, 0, 0).tag === DerTag.Context0 ? 5 : 4);
   return readDer(subject.content)
     .reverse()

@@ -1,4 +1,4 @@
-/** Java's classes for ASCII. */
+/** Java's POSIX character classes, which match only ASCII. */
 const POSIX_CLASSES: Readonly<Record<string, string>> = {
   Lower: '[a-z]',
   Upper: '[A-Z]',
@@ -25,9 +25,9 @@ const ESCAPES: Readonly<Record<string, string>> = {
   H: '[^\\t\\p{Zs}]',
 };
 
-/** A regular expression of Java, for JavaScript. */
+/** A Java regular expression, translated to JavaScript. */
 export interface JavaPattern {
-  /** For the flag v. The group with the number N in Java has the name gN. */
+  /** Pattern source for the flag v. Java's group number N becomes the named group gN. */
   readonly source: string;
   readonly groupCount: number;
   /** The numbers of the groups that have names. */
@@ -49,7 +49,7 @@ class Translation {
   #atomicCount = 0;
 
   constructor(pattern: string) {
-    // Java resolves quotations first too.
+    // Resolve \Q…\E quoting first, as Java does.
     this.#rest = pattern.replaceAll(/\\Q(.*?)(?:\\E|$)|\\./gs, (escaped, quoted?: string) =>
       quoted === undefined ? escaped : [...quoted].map((each) => `\\x{${hex(each)}}`).join(''),
     );
@@ -67,7 +67,7 @@ class Translation {
     return match;
   }
 
-  /** Up to the end of the group. `(?i)` holds from its place on, so each atom gets its flags itself. */
+  /** Translates up to the end of the group. `(?i)` applies from its position on, so each atom carries its own flags. */
   #alternatives(inherited: string): string {
     let [source, flags] = ['', inherited];
     while (this.#rest !== '' && !this.#rest.startsWith(')')) {
@@ -85,7 +85,7 @@ class Translation {
     return mode === '+' ? this.#atomic(`(?:${atom})${count}`) : `(?:${atom})${count}${mode}`;
   }
 
-  /** What a lookahead has matched is never given back. */
+  /** Emulates an atomic group with a lookahead, which never backtracks. */
   #atomic(source: string): string {
     const name = `a${++this.#atomicCount}`;
     return `(?:(?=(?<${name}>${source}))\\k<${name}>)`;

@@ -13,7 +13,9 @@ export function isJks(bytes: Buffer): boolean {
   return bytes.length >= 4 && bytes.readUInt32BE(0) === MAGIC;
 }
 
-/** Reads Java's own format of key stores. As in Java, certificates can be read without the password. Throws StoreError. */
+/**
+ * Reads Java's own format of key stores. As in Java, certificates can be read without the password. Throws StoreError.
+ */
 export function readJks(bytes: Buffer, password: string): StoreContent {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const content = bytes.subarray(0, -HASH_BYTES);
@@ -47,7 +49,7 @@ export function readJks(bytes: Buffer, password: string): StoreContent {
   return { keys, trusted };
 }
 
-/** The key is combined with a stream of hashes that begins with the password and a salt, and ends with a checksum. */
+/** Decrypts a key. It is XORed with a hash chain seeded by the password and a salt, and followed by a checksum. */
 function decryptedKey(entry: Buffer, password: string): Buffer {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const hash = (...parts: readonly Buffer[]): Buffer => {

@@ -1,14 +1,14 @@
 import { ConfigError } from '../../config/index.ts';
 import { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 
-/** Returns the user for a distinguished name, or undefined if it does not fit. */
+/** Returns the user for a distinguished name, or undefined if the rule does not match. */
 type Rule = (name: string) => string | undefined;
 
-/** ssl.principal.mapping.rules: the first rule that fits counts. */
+/** ssl.principal.mapping.rules: the first matching rule wins. */
 export interface MappingRules {
-  /** As Kafka's SslPrincipalMapper applies them. */
+  /** Applies the rules as Kafka's SslPrincipalMapper does. */
   readonly userOf: Rule;
-  /** As release 0.2 did: with JavaScript's patterns and replacements. */
+  /** Applies the rules as release 0.2 did, with JavaScript's patterns and replacements. */
   readonly formerUserOf: Rule;
 }
 
@@ -64,7 +64,9 @@ function javaRule(pattern: JavaPattern, replacement: string): Rule {
   };
 }
 
-/** A reference takes as many digits as name a group; one to a group that does not exist is plain text. */
+/**
+ * Expands a replacement. A reference takes as many digits as form a valid group number; otherwise it is literal text.
+ */
 function expanded(replacement: string, match: RegExpExecArray, { groupCount, names }: JavaPattern): string {
   const group = (number: number | undefined): string =>
     number === 0 ? match[0] : (match.groups?.[`g${number}`] ?? '');
@@ -84,7 +86,7 @@ function formerRule(source: string, replacement: string): Rule {
     const pattern = new RegExp(`^(?:${source})$`);
     return (name) => (pattern.test(name) ? name.replace(pattern, replacement) : undefined);
   } catch {
-    // Release 0.2 did not start with this rule.
+    // Release 0.2 refused to start with this rule, so it never matched.
     return () => undefined;
   }
 }

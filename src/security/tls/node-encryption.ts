@@ -6,9 +6,9 @@ import { certificateOwner } from './certificate-owner.ts';
 import { protocolOf } from './port-protocol.ts';
 import { tlsClientOptions, tlsContext, tlsFilesVersion, type Warn } from './server-options.ts';
 
-/** How nodes encrypt their connections to each other. Both ends show a certificate. */
+/** How nodes encrypt their connections to each other. Both ends present a certificate. */
 export interface NodeEncryption {
-  /** While a cluster changes over: nodes without encryption are accepted, and reached. */
+  /** During a migration to TLS: also accepts and opens unencrypted connections. */
   readonly isOptional: boolean;
   /** Throws ConfigError. */
   client(): ConnectionOptions;
@@ -20,7 +20,7 @@ export interface NodeEncryption {
   refusal(socket: Pick<TLSSocket, 'getPeerX509Certificate'>): string | undefined;
 }
 
-/** The listener whose settings are those between nodes: the one that Kafka has between controllers. */
+/** The listener whose settings apply between nodes: Kafka's controller listener. */
 export function nodeListener(config: LiveConfig): string {
   return config.list('controller.listener.names')[0]?.toUpperCase() ?? 'CONTROLLER';
 }
@@ -42,7 +42,7 @@ export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption 
     isOptional: config.boolean('raft.ssl.optional'),
     client() {
       const context = tlsContext(config, listener);
-      // A trust store alone says who is a node.
+      // If a trust store is set, it alone defines which certificates nodes may have.
       const ca = context.ca ?? tlsClientOptions(config, listener).ca;
       return {
         ...context,
@@ -57,7 +57,7 @@ export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption 
       const certificate = socket.getPeerX509Certificate();
       const owner = certificate === undefined ? 'it has no certificate' : ownerOf(certificate);
       if (typeof owner === 'string') return owner;
-      // Clients may have certificates of the same authority. As in Kafka, nodes are super users.
+      // Clients may have certificates from the same CA. As in Kafka, nodes are super users.
       const names = principalNames(owner);
       if (policy === undefined || names.some((name) => policy.superUsers.has(name))) return undefined;
       return `${names[0]} is not in super.users, as nodes have to be`;

@@ -8,8 +8,8 @@ export interface PemPart {
 }
 
 /**
- * The parts of a PEM file as OpenSSL wants them, whatever editors, exports and settings have done to line ends, indentation and the text
- * around them. Empty for files of other formats.
+ * Extracts and normalizes the blocks of a PEM file for OpenSSL, tolerating changed line ends, indentation and
+ * surrounding text. Empty for files of other formats.
  */
 export function readPem(bytes: Buffer): PemPart[] {
   const parts = textOf(bytes).matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs);

@@ -21,7 +21,7 @@ const OLDER_CIPHERS: Readonly<Record<string, Cipher>> = {
   '1.2.840.113549.1.12.1.5': { name: 'rc2', keyBytes: 16 },
   '1.2.840.113549.1.12.1.6': { name: 'rc2', keyBytes: 5 },
 };
-/** By the identifiers of the hashes and of their HMACs. */
+/** Hash names by the OIDs of the hashes and of their HMACs. */
 const HASHES: Readonly<Record<string, string>> = {
   '1.3.14.3.2.26': 'sha1',
   '2.16.840.1.101.3.4.2.4': 'sha224',
@@ -34,7 +34,7 @@ const HASHES: Readonly<Record<string, string>> = {
   '1.2.840.113549.2.10': 'sha384',
   '1.2.840.113549.2.11': 'sha512',
 };
-/** Java's limit. It uses 10,000 itself. */
+/** Java's limit; its own default is 10,000. */
 const ITERATIONS_MAX = 5_000_000;
 const Purpose = { Key: 1, Vector: 2, Checksum: 3 } as const;
 const WRONG_PASSWORD = 'the password is missing or wrong';
@@ -50,7 +50,7 @@ export function decrypt(algorithm: DerElement, encrypted: Buffer, password: stri
       decipher === undefined
         ? decryptRc2(key, vector, encrypted)
         : Buffer.concat([decipher.update(encrypted), decipher.final()]);
-    // The padding alone fits one wrong password in 256.
+    // Also check the DER length: the padding alone is valid for one wrong password in 256.
     if (derAt(plain, 0).encoded.length === plain.length) return plain;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') throw error;
@@ -58,7 +58,10 @@ export function decrypt(algorithm: DerElement, encrypted: Buffer, password: stri
   throw new WrongPassword(WRONG_PASSWORD);
 }
 
-/** Throws StoreError unless the checksum `mac` of `content` was made with the password. Decrypting shows that for unknown kinds. */
+/**
+ * Throws StoreError unless the MAC of `content` matches the password. Skips unknown algorithms, for which decryption
+ * detects a wrong password.
+ */
 export function verifyChecksum(mac: DerElement, content: Buffer, password: string): void {
   const hash = HASHES[objectId(derAt(mac.content, 0, 0, 0).content)];
   if (hash === undefined) return;

@@ -19,8 +19,8 @@ interface Bag {
 }
 
 /**
- * Reads a PKCS#12 store (RFC 7292). Node's own reader refuses older ciphers and stores without a key, and trusts the authorities that
- * it finds beside a key. Throws StoreError, or RangeError if the bytes are no such store.
+ * Reads a PKCS#12 store (RFC 7292). Node's own reader refuses older ciphers and stores without a key, and trusts the
+ * CAs that it finds beside a key. Throws StoreError, or RangeError if the bytes are no such store.
  */
 export function readPkcs12(bytes: Buffer, password: string): StoreContent {
   // PFX: version, a ContentInfo with an octet string that holds a sequence of ContentInfos, MAC.
@@ -43,7 +43,7 @@ export function readPkcs12(bytes: Buffer, password: string): StoreContent {
         chain: certificates.toSorted((a, b) => isOwn(b) - isOwn(a)).map(certificateOf),
       };
     }),
-    // OpenSSL marks none. Then a file that is named as a trust store can only mean all.
+    // OpenSSL marks no certificates as trusted. Without marks, trust all certificates of the file.
     trusted: (marked.length > 0 ? marked : certificates).map(certificateOf),
   };
 }

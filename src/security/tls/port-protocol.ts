@@ -7,8 +7,8 @@ import {
 } from '../../config/index.ts';
 
 /**
- * What listener.security.protocol.map says about a listener or another port. Without an entry: the protocol of that name, or
- * PLAINTEXT. Throws ConfigError.
+ * The security protocol of a listener or another port, from listener.security.protocol.map. Without an entry: the
+ * protocol of that name, or PLAINTEXT. Throws ConfigError.
  */
 export function protocolOf(config: LiveConfig, listener: string): SecurityProtocol {
   const mapped = protocolMap(config.string('listener.security.protocol.map')).get(listener);

@@ -13,7 +13,7 @@ import { protocolOf } from './port-protocol.ts';
 import { algorithmsOf, keyStoreOf, type SslSettings, trustStoreOf } from './ssl-settings.ts';
 import { readTrustStore } from './stores.ts';
 
-/** Receives a sentence about a setting that has no effect, or not the one that its author may expect. */
+/** Receives a warning about a setting that has no effect, or an unexpected one. */
 export type Warn = (sentence: string) => void;
 
 /** The settings of a listener for encryption, as node:tls takes them. Throws ConfigError. */
@@ -27,7 +27,7 @@ export function tlsOptions(config: LiveConfig, listener: string, warn: Warn = ()
 }
 
 function clientAuthOf(config: LiveConfig, listener: string): string | undefined {
-  // As in Kafka, the setting for all listeners is not for those whose users log in (KIP-684).
+  // As in Kafka, the setting without a listener prefix does not apply to SASL listeners (KIP-684).
   return protocolOf(config, listener) === 'SASL_SSL'
     ? config.ownListenerText(listener, 'ssl.client.auth')
     : config.listenerText(listener, 'ssl.client.auth');
@@ -54,7 +54,10 @@ export function tlsContext(config: LiveConfig, listener: string, warn: Warn = ()
   return { ...own, ca: trustStoreOf(settings), ...algorithmsOf(settings) };
 }
 
-/** A key or certificate in a setting wins over a file, unless the file is set for this listener only, or while the server runs. */
+/**
+ * Whether a store file overrides an inline key or certificate. The inline value wins, unless the file is set for this
+ * listener only, or dynamically.
+ */
 function isReplacedByFile(config: LiveConfig, listener: string, name: string): boolean {
   const store = /^(ssl\.\w+store)\.(key|certificate\.chain|certificates)$/.exec(name)?.[1];
   if (store === undefined) return false;
@@ -66,12 +69,12 @@ function isReplacedByFile(config: LiveConfig, listener: string, name: string): b
 }
 
 /**
- * How the web process connects to this listener on its own node and on others. The trust store may be for clients only, so the
- * listener's own certificates count too. Can be sent to another thread. Throws ConfigError.
+ * TLS options with which the web process connects to this listener on any node. The listener's own certificates are
+ * trusted too, since the trust store may cover only clients. Can be sent to another thread. Throws ConfigError.
  */
 export function tlsClientOptions(config: LiveConfig, listener: string): ConnectionOptions {
   const { key, cert, ca } = tlsContext(config, listener);
-  // An optional certificate is refused if it is shown and not trusted.
+  // Present a certificate only if required: an optional one that is not trusted would be rejected.
   const own = clientAuthOf(config, listener) === 'required' ? { key, cert } : {};
   const others = ca ?? process.getBuiltinModule('node:tls').getCACertificates();
   return { ...own, allowPartialTrustChain: true, ca: [...others, ...readTrustStore(Buffer.from(cert))] };
@@ -87,7 +90,7 @@ export function tlsFilesVersion(config: LiveConfig, listener: string): string {
   return hash('sha256', JSON.stringify(parts));
 }
 
-/** Kubernetes and `cp -p` replace a file without a later time of modification. */
+/** Uses more than the modification time, which Kubernetes and `cp -p` may not advance when they replace a file. */
 function fileVersion(path: string): string {
   try {
     const { ino, size, mtimeMs, ctimeMs } = statSync(path);

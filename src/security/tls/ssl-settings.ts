@@ -7,12 +7,12 @@ import { readKeyStore, readTrustStore } from './stores.ts';
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
 
-/** Kafka's settings ssl.*, as a listener, a client or a login module has them. */
+/** Access to Kafka's ssl.* settings of a listener, a client or a login module. */
 export interface SslSettings {
   /** Undefined if the setting is not given. */
   text(name: string): string | undefined;
   readFile(path: string): Buffer;
-  /** Receives a sentence about a part of a value that has no effect. */
+  /** Receives a warning about a part of a value that has no effect. */
   warn(sentence: string): void;
 }
 
@@ -35,7 +35,7 @@ export function keyStoreOf({ text, readFile, warn }: SslSettings): KeyStore | un
   );
 }
 
-/** Undefined if none is set: then the public authorities are trusted. Throws ConfigError. */
+/** Returns undefined if no trust store is set; the public CAs are then trusted. Throws ConfigError. */
 export function trustStoreOf({ text, readFile }: SslSettings): string[] | undefined {
   const certificates = text('ssl.truststore.certificates');
   if (certificates) return reading('ssl.truststore.certificates', () => readTrustStore(inline(certificates)));
@@ -70,10 +70,10 @@ export function algorithmsOf({
   return { minVersion: versions[0]!, maxVersion: versions.at(-1)!, ...ciphers };
 }
 
-/** How to connect to a server with these settings. Throws ConfigError. */
+/** TLS options for connecting to a server with these settings. Throws ConfigError. */
 export function connectionOptionsOf(settings: SslSettings): ConnectionOptions {
   const ca = trustStoreOf(settings);
-  // An empty algorithm means in Kafka that the name in the certificate does not matter.
+  // As in Kafka, an empty algorithm disables host name verification.
   const isNameChecked = settings.text('ssl.endpoint.identification.algorithm') !== '';
   return {
     ...keyStoreOf(settings),
@@ -83,7 +83,10 @@ export function connectionOptionsOf(settings: SslSettings): ConnectionOptions {
   };
 }
 
-/** Variables often have \n as two characters. */
+/**
+ * Environment variables often contain
+ *  as two characters.
+ */
 function inline(pem: string): Buffer {
   return Buffer.from(pem.replaceAll('\\n', '\n'));
 }

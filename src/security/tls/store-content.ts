@@ -1,15 +1,15 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { StoreError } from './store-error.ts';
 
-/** What a JKS or PKCS#12 file has. Certificates are in DER. */
+/** The content of a JKS or PKCS#12 file. Certificates are in DER. */
 export interface StoreContent {
   readonly keys: readonly {
     /** Returns the key in PKCS#8. Throws StoreError. */
     decrypt(password: string): Buffer;
-    /** The certificate of the key first, then those among which its issuers are. */
+    /** The key's certificate first, then the candidates for its issuers. */
     readonly chain: readonly Buffer[];
   }[];
-  /** Certificates that are there to be trusted, not because they belong to a key. */
+  /** Trusted certificates, as opposed to those in a key's chain. */
   readonly trusted: readonly Buffer[];
 }
 
@@ -33,7 +33,7 @@ export function keyWithChain(key: KeyObject, certificates: readonly X509Certific
   return { key: key.export({ format: 'pem', type: 'pkcs8' }).toString(), cert: chain.join('') };
 }
 
-/** From PEM or DER. Throws StoreError. */
+/** Parses a certificate in PEM or DER. Throws StoreError. */
 export function readCertificate(encoded: string | Buffer): X509Certificate {
   try {
     return new X509Certificate(encoded);

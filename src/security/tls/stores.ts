@@ -7,10 +7,10 @@ import { type KeyStore, keyWithChain, readCertificate, type StoreContent } from 
 import { StoreError, WrongPassword } from './store-error.ts';
 
 const OTHER_FORMAT = 'it is not a PEM, PKCS#12 or JKS file, or it is damaged';
-/** What OpenSSL reads after a TRUSTED CERTIFICATE: it is trusted for servers and for clients (X509_CERT_AUX). */
+/** Suffix of a TRUSTED CERTIFICATE (X509_CERT_AUX) that makes OpenSSL trust it for servers and clients. */
 const TRUST_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
-/** The private key and certificates of a server or client. Finds out the format by itself. Throws StoreError. */
+/** The private key and certificates of a server or client. Detects the format. Throws StoreError. */
 export function readKeyStore(
   bytes: Buffer,
   { password = '', keyPassword }: { readonly password?: string | undefined; readonly keyPassword?: string | undefined },
@@ -19,7 +19,7 @@ export function readKeyStore(
   const pem = readPem(bytes);
   if (pem.length > 0) return withPasswords([keyPassword ?? password], (each) => readPemKeyStore(pem, each));
   const { keys } = readBinary(bytes, password, 'ssl.keystore.password');
-  // The key of the authority may be in the same file.
+  // Prefer a key that is not a CA's, which may be in the same file.
   const entry = keys.find(({ chain: [own] }) => own !== undefined && !readCertificate(own).ca) ?? keys[0];
   if (entry === undefined) throw new StoreError('it has no private key');
   const key = withPasswords([keyPassword ?? password, password], entry.decrypt);
@@ -40,12 +40,12 @@ export function readTrustStore(bytes: Buffer, password = ''): string[] {
   return [...new Set(found.map((each) => trustAnchor(readCertificate(each))))];
 }
 
-/** As in Java, the certificate of a key counts too, but not its issuers. */
+/** As in Java, the certificate of a key is trusted too, but not its issuers. */
 function trustedOf({ keys, trusted }: StoreContent): readonly Buffer[] {
   return [...trusted, ...keys.flatMap(({ chain }) => chain.slice(0, 1))];
 }
 
-/** Java trusts every authority of a trust store; OpenSSL only those that signed themselves, unless they are marked. */
+/** Marks a certificate as trusted. Java trusts every CA in a trust store; OpenSSL only self-signed or marked ones. */
 function trustAnchor(certificate: X509Certificate): string {
   if (certificate.subject === certificate.issuer) return certificate.toString();
   const lines = Buffer.concat([certificate.raw, TRUST_FOR_TLS])
@@ -63,7 +63,7 @@ function readBinary(bytes: Buffer, password: string, setting: string): StoreCont
   }
 }
 
-/** Settings lose the line break at the end of a secret, but the program that wrote the store may have kept it. */
+/** Tries each password with a trailing line break too: settings drop it, but the store's writer may have kept it. */
 function withPasswords<Result>(passwords: readonly string[], open: (password: string) => Result): Result {
   let failure: unknown;
   for (const password of new Set(passwords.flatMap((each) => [each, `${each}\n`]))) {

@@ -1,24 +1,27 @@
 import { createHmac } from 'node:crypto';
 import type { Principal } from '../../api/index.ts';
 
-/** With it, programs log in as its owner for a while without the owner's password (KIP-48). Times in milliseconds since 1970. */
+/**
+ * A token with which programs authenticate as its owner for a limited time, without the owner's password (KIP-48).
+ * Times are in milliseconds since 1970.
+ */
 export interface DelegationToken {
   readonly id: string;
   readonly owner: Principal;
-  /** Who has asked for it. */
+  /** The principal that requested the token. */
   readonly requester: Principal;
-  /** Who may extend and end it, besides these two. */
+  /** Principals that may renew and expire the token, besides the owner and the requester. */
   readonly renewers: readonly Principal[];
   readonly issuedMs: number;
-  /** Until then it is valid. */
+  /** The current expiry time. */
   readonly expiresMs: number;
-  /** It cannot be extended beyond this time. */
+  /** The latest time to which the token can be renewed. */
   readonly lastMs: number;
 }
 
 /**
- * The secret part of a token, which is its password too, in Base64. Follows from its id, so that no node stores it: all have
- * delegation.token.secret.key.
+ * The HMAC of a token, which in Base64 is its password. Derived from the id and delegation.token.secret.key, which all
+ * nodes have, so that it is never stored.
  */
 export function tokenSecret(id: string, key: string): Buffer {
   return createHmac('sha512', key).update(id).digest();
@@ -37,7 +40,7 @@ export function isSamePrincipal(a: Principal, b: Principal): boolean {
   return a.type === b.type && a.name === b.name;
 }
 
-/** Whether somebody owns the token, has asked for it, or may renew it. */
+/** Whether a principal is the token's owner, its requester, or one of its renewers. */
 export function isAboutToken({ owner, requester, renewers }: DelegationToken, who: Principal): boolean {
   return [owner, requester, ...renewers].some((each) => isSamePrincipal(each, who));
 }
