@@ -110,7 +110,7 @@ export class ActiveController {
     channel.serve('controller.replica-damaged', (replica: DamagedReplica, from) =>
       reports.removeDamaged(from, replica),
     );
-    // The channel adds the position of the controller to each answer, which is all that this request asks for.
+    // The channel adds the position of the controller to each response, which is all that this request asks for.
     channel.serve('controller.position', () => undefined);
     channel.serve('controller.confirm', () => metadata.propose([{ kind: 'confirmed' }]));
   }

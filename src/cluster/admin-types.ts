@@ -21,7 +21,7 @@ export interface MemberStatus {
   readonly isController: boolean;
   /** Role in the Raft group of `__meta`. */
   readonly metadataRole: 'voter' | 'learner' | 'none';
-  /** Its log of the metadata is missing or damaged. It is rebuilt as soon as a majority of the voters has the metadata. */
+  /** The member's metadata log is missing or damaged. It is rebuilt once a majority of the voters has the metadata. */
   readonly hasLostMetadata: boolean;
   readonly partitions: number;
   readonly partitionsLed: number;
@@ -38,7 +38,7 @@ export interface ImpairedPartition extends TopicPartition {
 }
 
 export interface ReassignmentProgress extends Reassignment {
-  /** How many entries each replica that is being added still lacks. Undefined if the leader did not answer. */
+  /** Lag in entries of each replica that is being added. Undefined if the leader did not respond. */
   readonly lagEntries: ReadonlyMap<NodeId, number | undefined>;
 }
 

@@ -111,7 +111,7 @@ export class Administration implements ClusterAdmin {
     const { state } = metadata;
     const topic = state.topic(partition.topic);
     const replicas = topic === undefined ? [] : (state.assignment(topic.id, partition.partition)?.replicas ?? []);
-    // The event loop of the node that has the partition.
+    // Target the event loop of that node that holds the replica.
     const member =
       replicas.find((replica) => replica === nodeId) ?? replicas.find((replica) => state.ownerOf(replica) === nodeId);
     return controller.transferLeader(partition, member ?? nodeId, timeoutMs);

@@ -11,12 +11,12 @@ const RETRY_MS = 100;
 const HELLO_TIMEOUT_MS = 1_000;
 const JOIN_TIMEOUT_MS = 15_000;
 const LOG_INTERVAL_MS = 5_000;
-/** Interval at which a problem is logged again that only the operator can solve. */
+/** Interval for logging again a problem that only the operator can solve. */
 const PROBLEM_LOG_INTERVAL_MS = 60_000;
-/** How long peers must refuse this node, with no peer answering, before it gives up. */
+/** How long peers must refuse this node, with no peer responding, before it gives up. */
 const REFUSED_MS = 2_000;
 
-/** What a node answers to one that looks for its cluster. */
+/** A node's response to a node that is looking for its cluster. */
 export interface Hello {
   readonly directoryId: string;
   /** The members in its configuration. */
@@ -45,7 +45,7 @@ export interface BootstrapOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly isClosed: () => boolean;
-  /** Receives what this node is waiting for, in a sentence. */
+  /** Receives a sentence that describes what this node is waiting for. */
   readonly onWaiting: (reason: string) => void;
 }
 
@@ -60,16 +60,16 @@ export type BootstrapResult =
  *
  * Creating a cluster needs no election. The initial log is the same on all initial members, so each writes it by itself
  * as soon as it knows that all configured nodes are reachable, empty, and configured with the same nodes. It asks all
- * of them twice: every answer of the second round is newer than every answer of the first, so if a node loses its data
- * folder in between, another one notices before anything can be committed with the lost folder. A node that finds an
- * existing cluster, and is not one of its initial members, joins it instead.
+ * of them twice: every response of the second round is newer than every response of the first, so if a node loses its
+ * data folder in between, another one notices before anything can be committed with the lost folder. A node that finds
+ * an existing cluster, and is not one of its initial members, joins it instead.
  *
  * Nothing has to be undone after a crash: the initial members are saved before the log is created, and joining may be
  * repeated.
  */
 export class Bootstrap {
   readonly #options: BootstrapOptions;
-  /** Set as soon as they are decided, before they are saved. */
+  /** Set as soon as the initial members are decided, before they are saved. */
   #initialMembers: readonly InitialMember[];
   #isSettled: boolean;
   #hasMetadata: boolean;
@@ -204,7 +204,9 @@ export class Bootstrap {
     return hellos;
   }
 
-  /** Throws ClusterError if no peer answers and some have refused this node for `REFUSED_MS`: waiting does not help. */
+  /**
+   * Throws ClusterError if no peer responds and some have refused this node for `REFUSED_MS`: waiting does not help.
+   */
   #checkRefusals(hellos: Hellos): void {
     const { node, transport, clock } = this.#options;
     const { nodeId } = node.record;

@@ -5,7 +5,7 @@ import { initialVoters } from './metadata-voters.ts';
 
 const RETRY_MS = 500;
 
-/** What the first controller of a cluster writes about it. */
+/** The initial members and feature level that the first controller of a cluster writes. */
 export interface NewCluster {
   readonly members: readonly NewMember[];
   readonly featureLevel: number;

@@ -23,7 +23,7 @@ import { ReplicaReconciler } from './replica-reconciler.ts';
 
 const CALL_TIMEOUT_MS = 5_000;
 
-/** What {@link Cluster.start} returns once the node is part of its cluster. */
+/** The components that {@link Cluster.start} returns once the node has joined its cluster. */
 export interface ClusterNode {
   readonly metadata: Metadata;
   readonly controller: Controller;

@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly logsOnDisk: readonly LogId[];
   readonly config: ServerConfig;
   readonly rack: string | null;
-  /** The node whose further event loop this is; undefined for a node. */
+  /** The node to which this additional event loop belongs; undefined for a node's first event loop. */
   readonly owner?: NodeId | undefined;
   readonly clock: Clock;
   readonly random: Random;

@@ -29,7 +29,7 @@ export interface StatusReporterOptions {
 
 /** The lag of the follower on `nodeId`. */
 type Lag = readonly [topicId: Uuid, partition: number, nodeId: NodeId, lagEntries: number, lagMs: number];
-/** The lags that each node reported; undefined for one that did not answer. */
+/** The lags that each node reported; undefined for one that did not respond. */
 type Lags = ReadonlyMap<NodeId, readonly Lag[] | undefined>;
 
 type NamedPartition = PartitionImage & { readonly topic: string };
@@ -94,7 +94,7 @@ export class StatusReporter {
     const own = [...lags.values()].flatMap((each) => each ?? []).filter(([, , node]) => node === nodeId);
     const isKnown = [...lags.values()].some((each) => each !== undefined);
     let state: MemberState = 'up';
-    // Without a controller no node is fenced in the metadata, so show a node that does not answer as fenced.
+    // Without a controller no node is fenced in the metadata, so show a node that does not respond as fenced.
     const isSilent = metadata.controllerId === -1 && lags.get(nodeId) === undefined;
     if (draining) state = 'draining';
     else if (fenced || isSilent) state = 'fenced';
@@ -186,7 +186,7 @@ function together(first: MemberStatus, other: MemberStatus): MemberStatus {
     a === undefined || b === undefined ? undefined : Math.max(a, b);
   return {
     ...first,
-    // One that is being emptied for good says nothing about the node.
+    // Ignore a draining event loop, which says nothing about the state of the node.
     state: first.state === 'up' && other.state === 'fenced' ? 'fenced' : first.state,
     isController: first.isController || other.isController,
     hasLostMetadata: first.hasLostMetadata || other.hasLostMetadata,

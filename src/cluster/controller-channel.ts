@@ -29,7 +29,7 @@ export interface CallOptions {
 
 interface Positioned<Result> {
   readonly value: Result;
-  /** End offset of the metadata that the controller had applied when it answered. */
+  /** End offset of the metadata that the controller had applied when it responded. */
   readonly end: number;
 }
 
@@ -119,7 +119,7 @@ export class ControllerChannel {
     });
   }
 
-  /** Resolves when another node than `leaderId` becomes the controller before the answer arrives. */
+  /** Resolves when another node than `leaderId` becomes the controller before the response arrives. */
   #otherController(leaderId: NodeId, asked: Promise<unknown>): Promise<undefined> {
     const { election } = this.#options;
     return new Promise((resolve) => {

@@ -6,7 +6,7 @@ import type { Partition } from '../replication/index.ts';
 export interface ControllerTask {
   /** Called for every epoch in which this node is the controller. */
   begin(): void;
-  /** Called when it stops being the controller. */
+  /** Called when this node stops being the controller. */
   end(): void;
 }
 

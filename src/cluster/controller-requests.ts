@@ -13,7 +13,7 @@ export interface NewTopicRequest {
   readonly options: { readonly validateOnly: boolean; readonly internal?: boolean };
 }
 
-/** The answer to a {@link NewTopicRequest}. */
+/** The response to a {@link NewTopicRequest}. */
 export type NewTopicReply = Omit<TopicImage, 'configs'> & { readonly configs: readonly (readonly [string, string])[] };
 
 export interface PartitionsRequest {
@@ -32,7 +32,7 @@ export interface ConfigsRequest {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly changes: readonly (readonly [string, string | null])[];
-  /** Controllers of older releases ignore it. */
+  /** Ignored by controllers of older releases. */
   readonly basis: readonly (readonly [string, string | null])[];
   readonly validateOnly: boolean;
 }

@@ -66,7 +66,7 @@ export class Fencing implements ControllerTask {
   #fence(peer: NodeId, reason: string): void {
     if (this.#inProgress.has(peer)) return;
     this.#inProgress.add(peer);
-    // If the event was not written, this node is not the controller any more, or the next check tries again.
+    // Ignore a failed write: either this node is no longer the controller, or the next check retries.
     const done = (): void => void this.#inProgress.delete(peer);
     this.#options.members.fence(peer, reason).then(done, done);
   }

@@ -26,12 +26,12 @@ export interface LocalReplicaEvents {
   readonly onReleased: (partition: Partition) => void;
 }
 
-/** What a replica was opened with. */
+/** The target with which a replica was opened. */
 export interface ReplicaTarget {
   /** The members that its group should have. */
   readonly members: readonly NodeId[];
   readonly replicationFactor: number;
-  /** Whether it has initial voters, so that it may start its group. */
+  /** Whether the replica has initial voters, so that it may start its group. */
   readonly mayStartGroup: boolean;
 }
 
@@ -56,7 +56,7 @@ export class LocalReplica {
     this.#checkDamage();
   }
 
-  /** Whether the log is damaged and the group has given it up, so that an empty one may take its place. */
+  /** Whether the log is damaged and the group has given it up, so that an empty one may replace it. */
   get mustBeRebuilt(): boolean {
     return this.#damage === 'released';
   }

@@ -5,8 +5,8 @@ export type MetadataAnswers = ReadonlyMap<NodeId, { readonly hasMetadata?: boole
 
 /**
  * Returns an error message, with remedies, if all members have lost the metadata, so that none can accept another one
- * any more. Undefined if a member still has it or has not answered. While a majority has the metadata, a node that lost
- * its data folder receives everything from the others.
+ * any more. Undefined if a member still has it or has not responded. While a majority has the metadata, a node that
+ * lost its data folder receives everything from the others.
  */
 export function lostMetadataProblem(members: readonly NodeId[], answers: MetadataAnswers): string | undefined {
   if (!members.every((member) => answers.has(member))) return undefined;

@@ -23,7 +23,7 @@ export interface MemberAddressesOptions {
 /**
  * Sets the peers that this node connects to: all members in its metadata, including those that joined later, but not
  * those that were removed. The controller may be a node that is neither in the configuration nor in the metadata of
- * this node, which receives newer metadata only when it can answer that node. So it asks the known members for the
+ * this node, which receives newer metadata only when it can respond to that node. So it asks the known members for the
  * address of the controller.
  */
 export class MemberAddresses {

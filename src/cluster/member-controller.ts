@@ -119,7 +119,7 @@ export class MemberController {
       const members = [...metadata.state.members.values()].filter((each) => [each.nodeId, each.owner].includes(nodeId));
       const member = members.find((each) => each.nodeId === nodeId);
       if (member === undefined) throw new ApiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `There is no node ${nodeId}.`);
-      // An event loop is removed with its node, and does not stay alone.
+      // Do not cancel the removal of an event loop while its node is being removed.
       if (!draining && member.owner !== undefined && metadata.state.members.get(member.owner)?.draining === true)
         return;
       if (draining) for (const each of members) this.#checkRemovable(each, members);
@@ -140,7 +140,8 @@ export class MemberController {
       const { metadata, logger } = this.#options;
       const member = metadata.state.members.get(nodeId);
       if (member === undefined || !member.draining) return;
-      // Changes nothing, but is applied after any assignment to this node that was proposed before it started draining.
+      // Write a no-op as a barrier: it is applied after any assignment to this node proposed before it started
+      // draining.
       await metadata.propose([{ kind: 'broker-draining', nodeId, draining: true }]);
       if (holdsAny()) return;
       logger.info({ nodeId }, `node ${nodeId} was removed from the cluster`);
@@ -262,7 +263,7 @@ export class MemberController {
     throw new ApiError(ErrorCode.INVALID_REGISTRATION, unsupportedLevel(nodeId, { min, max }, featureLevel));
   }
 
-  /** `leaving`: it, and the others that are removed with it. */
+  /** `leaving`: the member and all others that are removed with it. */
   #checkRemovable(member: Member, leaving: readonly Member[]): void {
     const { state } = this.#options.metadata;
     const { nodeId } = member;
@@ -286,7 +287,7 @@ export class MemberController {
 
   /**
    * Raises the feature level to the highest one that all members support. Releases that do not support it cannot be
-   * used any more after that. A member that is down counts as it was when it last registered.
+   * used any more after that. For a member that is down, its last registration applies.
    */
   async #raiseFeatureLevel(): Promise<void> {
     const { metadata, logger } = this.#options;

@@ -16,9 +16,7 @@ export interface MembershipWatchOptions {
   readonly directoryId: Uuid;
   /** The configured nodes; the metadata of this node may not contain any yet. */
   readonly peers: readonly NodeId[];
-  /**
-   * Whether this node has been in a cluster. Its own metadata does not tell while it does not know what is committed.
-   */
+  /** Whether this node has been in a cluster. Its metadata cannot tell that until the commit index is known. */
   readonly hasCluster: () => boolean;
   readonly config: LiveConfig;
   readonly calls: NodeCalls;
@@ -34,14 +32,14 @@ export interface MembershipWatchOptions {
 
 interface Membership {
   readonly isMember: boolean;
-  /** End offset of the metadata that the answering node has applied. */
+  /** End offset of the metadata that the responding node has applied. */
   readonly end: number;
 }
 
 /**
- * Detects that this node was removed from the cluster. The metadata log does not tell it, since the node left the group
- * of `__meta` before its removal was written. So a node that has had no controller for some time asks the others, and
- * trusts the one with the most metadata, if that is more than its own log contains.
+ * Detects that this node was removed from the cluster. Its metadata log never shows that, since the node leaves the
+ * group of `__meta` before its removal is written. So a node that has had no controller for some time asks the others,
+ * and trusts the one with the most metadata, if that is more than its own log contains.
  */
 export class MembershipWatch {
   readonly #options: MembershipWatchOptions;

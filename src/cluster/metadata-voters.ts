@@ -10,7 +10,7 @@ export function initialVoters(members: readonly NodeId[]): readonly NodeId[] {
   return [...members].sort((a, b) => a - b).slice(0, METADATA_VOTERS_MAX);
 }
 
-/** Only the first event loop of a node votes: a node that fails takes no more than one vote with it. */
+/** Only the first event loop of a node votes, so that a node failure costs at most one vote. */
 export function mayVote(member: Member | undefined): boolean {
   return member?.owner === undefined;
 }

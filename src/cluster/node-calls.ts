@@ -3,7 +3,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import { RpcError, type Transport } from '../transport/index.ts';
 
-/** The answer to a call between nodes. Calls are JSON, since they are rare and will get more fields. */
+/** The response to a call between nodes. Calls are JSON, since they are rare and will get more fields. */
 type Answer = { readonly result: unknown } | { readonly error: { readonly code: number; readonly message: string } };
 
 type Handler<Request, Result> = (request: Request, from: NodeId) => Promise<Result> | Result;

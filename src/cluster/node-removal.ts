@@ -59,7 +59,7 @@ export class NodeRemoval implements ControllerTask {
     this.#timer = undefined;
   }
 
-  /** Schedules the next check of draining nodes: after every change, and every `LOOK_EVERY_MS`. */
+  /** Schedules the next check of draining nodes: after every change, and every `CHECK_EVERY_MS`. */
   #schedule(delayMs: number): void {
     if (this.#draining().length === 0 || this.#isRunning) return;
     this.#timer?.cancel();
@@ -107,7 +107,7 @@ export class NodeRemoval implements ControllerTask {
     const staying = [...state.members.values()].filter(({ draining }) => !draining);
     const nodes: readonly PlacementNode[] = staying.filter(({ fenced }) => !fenced);
     const nodeCount = countNodes(staying);
-    // A replica waits for a fenced member that could take it, until that is back or is being removed too.
+    // If only a fenced member could take the replica, wait until that member is back or is being removed too.
     const canMove = (replicas: readonly NodeId[]): boolean =>
       nodeCount < replicas.length ||
       nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined;
@@ -157,9 +157,7 @@ function count(counts: Map<NodeId, number>, node: NodeId): void {
   counts.set(node, (counts.get(node) ?? 0) + 1);
 }
 
-/**
- * Puts the replica first that is the preferred leader of the fewest partitions, and counts this partition for it too.
- */
+/** Moves the replica with the fewest preferred leaderships to the front, and increments its count. */
 function leastBusyFirst(replicas: readonly NodeId[], leads: Map<NodeId, number>): readonly NodeId[] {
   const [first, ...rest] = replicas.toSorted((a, b) => (leads.get(a) ?? 0) - (leads.get(b) ?? 0));
   count(leads, first!);

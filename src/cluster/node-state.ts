@@ -15,7 +15,7 @@ export interface InitialMember {
   readonly directoryId: Uuid;
 }
 
-/** What a node must know about itself before it can read any log. */
+/** The identity that a node needs before it can read any log. */
 export interface NodeRecord {
   /** '' until this node has read it from the metadata. */
   readonly clusterId: string;
@@ -99,7 +99,7 @@ export interface NodeStateOptions {
 /** The identity of this node, for itself and for its peers. Must be open before the transport starts. */
 export class NodeState {
   readonly #options: NodeStateOptions;
-  /** The levels of clusters in which this node can be. */
+  /** The cluster feature levels at which this node can run. */
   readonly #featureLevel: FeatureLevels;
   #record: NodeRecord;
   /** The last save; the next one waits for it. */

@@ -4,7 +4,7 @@ import type { Offset } from '../log/index.ts';
 import type { Progress } from './admin-types.ts';
 
 export interface ClusterRestoreRequest {
-  /** Address of the object store with the copies; '': that of this cluster. */
+  /** URL of the object store with the lost cluster's data; '': this cluster's store. */
   readonly from: string;
   /** The lost cluster; '': the only one in the store. */
   readonly clusterId: Uuid;
@@ -12,17 +12,17 @@ export interface ClusterRestoreRequest {
   readonly dryRun: boolean;
 }
 
-/** What was found of a partition. Without records, `startOffset` and `endOffset` are equal. */
+/** The restored range of a partition. Without records, `startOffset` and `endOffset` are equal. */
 export interface RestoredPartition {
   readonly topic: string;
   readonly partition: number;
   readonly startOffset: Offset;
   readonly endOffset: Offset;
-  /** The end that the partition had when it was last copied; -1 if that is not known. */
+  /** The last known end offset of the partition; -1 if unknown. */
   readonly lastKnownEnd: Offset;
-  /** How many offsets below `startOffset` the partition had, whose objects are missing. */
+  /** Number of offsets below `startOffset` that are lost because their objects are missing. */
   readonly lostAtStart: number;
-  /** Empty, or why it is not complete, as a sentence. */
+  /** Why the partition is incomplete, as a sentence; empty if it is complete. */
   readonly problem: string;
 }
 
@@ -34,15 +34,15 @@ export interface RestoredGroup {
   readonly setBack: number;
 }
 
-/** What a restored cluster has, and what it lacks. */
+/** Report of what was restored and what was lost. */
 export interface RestoreReport {
   /** The lost cluster. */
   readonly clusterId: Uuid;
-  /** When its metadata was copied last, by the clock of the store; -1 if there is no copy. */
+  /** Time of its last metadata snapshot, by the store's clock; -1 if there is none. */
   readonly copiedMs: number;
   /** Sorted by topic and partition. */
   readonly partitions: readonly RestoredPartition[];
-  /** Committed transactions that are not visible completely, or may not be. */
+  /** Committed transactions that are, or may be, only partly visible. */
   readonly transactions: readonly AffectedTransaction[];
   readonly groups: readonly RestoredGroup[];
   readonly users: number;
@@ -66,7 +66,7 @@ export type RestorePoint = { readonly offset: Offset } | { readonly timestampMs:
 
 export interface TopicRestoreRequest {
   readonly topic: string;
-  /** Name of the copy. */
+  /** Name of the new topic. */
   readonly as: string;
   readonly to: RestorePoint;
 }
@@ -77,6 +77,6 @@ export interface TopicRestoreRequest {
  */
 export interface ClusterRecovery {
   restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
-  /** Copies a topic within the store, up to a point, as a topic of its own. */
+  /** Restores a topic up to a point as a new topic, within the same store. */
   restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
 }

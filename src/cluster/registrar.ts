@@ -48,7 +48,7 @@ export class Registrar {
     for (;;) {
       try {
         await this.#call();
-        // The controller may have fenced this node before its answer arrived.
+        // The controller may have fenced this node before its response arrived.
         this.#runLater();
         return;
       } catch (error) {

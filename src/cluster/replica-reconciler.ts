@@ -21,7 +21,7 @@ import { StrayLogs } from './stray-logs.ts';
 
 /** Topics whose replicas are opened at the same time at startup. */
 const TOPICS_AT_ONCE = 64;
-/** Replicas of a topic that are opened together. Beginning and ending that for a thousand blocks the event loop for 30 ms. */
+/** Number of a topic's replicas that are opened together. A batch of 1,000 would block the event loop for 30 ms. */
 const REPLICAS_AT_ONCE = 128;
 /** Delay before a damaged log is replaced again after a disk error. */
 const REBUILD_AGAIN_MS = 1_000;
@@ -45,10 +45,7 @@ export interface ReplicaReconcilerOptions {
  */
 export class ReplicaReconciler {
   readonly #options: ReplicaReconcilerOptions;
-  /**
-   * Openings and deletions, one after the other for each topic name, since a topic that is created again takes the
-   * place of the deleted one.
-   */
+  /** Serializes openings and deletions for each topic name, since a recreated topic uses the deleted one's folders. */
   readonly #queue = new KeyedQueue();
   /** Reconciliations that have not started, by topic id. Each covers all changes that come before it starts. */
   readonly #scheduled = new Map<Uuid, Promise<void>>();

@@ -16,7 +16,7 @@ export interface StrayLogsOptions {
   readonly confirm: (() => Promise<void>) | undefined;
   /** Whether the local metadata assigns the log to this node. */
   readonly isAssigned: (id: LogId) => boolean;
-  /** Opens the log again, which has been assigned to this node after all. */
+  /** Reopens a log that turned out to be assigned to this node. */
   readonly reopen: (id: LogId) => Promise<void>;
   /** Runs a deletion after the openings and deletions of the topic that were started before. */
   readonly inOrder: (topic: string, work: () => Promise<void>) => Promise<void>;
@@ -80,7 +80,7 @@ export class StrayLogs {
 
   async #deleteConfirmed(): Promise<void> {
     const { confirm, isAssigned, reopen, inOrder, logger } = this.#options;
-    // Logs that are added while this waits for the answer need a later one.
+    // Logs that are added while this waits for the confirmation need a later one.
     const logs = [...this.#logs.values()];
     try {
       await confirm?.();
