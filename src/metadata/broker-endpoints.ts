@@ -12,8 +12,9 @@ export function readListeners(text: string): ReadonlyMap<string, Endpoint> {
 }
 
 /**
- * The broker with the address for clients of a listener; undefined if it has no such listener, and must not be named to them. A broker
- * of an older release has one address for all. Requests of nodes have the listener '', and get that address.
+ * Returns the broker with its address for clients of a listener; undefined if it lacks that listener and must not be
+ * advertised to them. A broker of an older release has one address for all listeners. Requests from nodes have the
+ * listener '', and get that address.
  */
 export function brokerFor(broker: BrokerImage, listener: string): BrokerImage | undefined {
   const { listeners } = broker;

@@ -6,7 +6,7 @@ const STEP = 1_000_000;
 /** A member of the cluster: a node, or a further event loop of one, which fails together with it. */
 export interface EventLoop {
   readonly nodeId: NodeId;
-  /** The node that it belongs to. Missing: it is a node itself. */
+  /** The node to which this event loop belongs; absent for a node's first event loop. */
   readonly owner?: NodeId;
 }
 
@@ -14,7 +14,7 @@ export function ownerOf({ nodeId, owner = nodeId }: EventLoop): NodeId {
   return owner;
 }
 
-/** The id of an event loop of a node. They count from 1, and the first one has the id of the node. */
+/** The member id of a node's event loop. Loops are numbered from 1, and the first has the node's id. */
 export function loopId(nodeId: NodeId, loop: number): NodeId {
   return nodeId + (loop - 1) * STEP;
 }

@@ -6,7 +6,7 @@ import { ClusterError } from './cluster-error.ts';
 
 /**
  * A metadata change, as recorded in `__meta`. Events stay readable: a kind never changes its meaning. A new kind, or a
- * field that must not be ignored, is written only from a feature level on that releases without it do not support.
+ * field that must not be ignored, requires a new feature level.
  */
 export type MetadataEvent =
   | {
@@ -79,7 +79,7 @@ export type MetadataEvent =
       Assignment,
       'target' | 'hasInitialVoters'
     > & { readonly target: readonly NodeId[] | null; readonly founding?: boolean })
-  /** Changes nothing. Its commit proves that the writer was the controller, and shows how far the log reaches. */
+  /** A no-op. Its commit proves that the writer was the controller, and shows how far the log reaches. */
   | { readonly kind: 'confirmed' }
   /** Raises the feature level to one that all members support. */
   | { readonly kind: 'feature-level'; readonly level: number }

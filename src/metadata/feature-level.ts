@@ -15,8 +15,8 @@ export const OVERTAKEN_MOVES_LEVEL = 3;
 export const PLACED_ENTRIES_LEVEL = 3;
 
 /**
- * From this level on, no release can open this node's data folder that reads only checkpoints of version 1. So they may
- * be written in version 2.
+ * From this level on, no release that reads only version 1 checkpoints can open this node's data folder, so checkpoints
+ * may be written in version 2.
  */
 export const BINARY_CHECKPOINTS_LEVEL = 4;
 
@@ -30,12 +30,15 @@ export const NODE_ZERO_LEVEL = 4;
 export const TRANSACTIONS_LEVEL = 5;
 
 /**
- * From this level on, all members know what an object store has of a partition: the entries in its log, and the topics in
- * the metadata.
+ * From this level on, all members support tiered storage: its entries in partition logs, and its topics in the
+ * metadata.
  */
 export const OBJECT_STORE_LEVEL = 5;
 
-/** From this level on, all members know links: they keep copies read-only, and understand the notes in their logs. */
+/**
+ * From this level on, all members support links: they keep mirror topics read-only, and understand the notes in their
+ * logs.
+ */
 export const LINKS_LEVEL = 6;
 
 /** From this level on, the brokers of all members accept the tickets of console sessions. */

@@ -8,7 +8,7 @@ export interface InternalTopicSettings {
   readonly replicationFactor: string;
 }
 
-/** The topics of the coordinators. A client's key belongs to a partition by the number of partitions, which is fixed. */
+/** The coordinators' topics. Their partition count is fixed, since it determines the partition of a client's key. */
 export const coordinatorTopics: ReadonlyMap<string, InternalTopicSettings> = new Map([
   [
     CONSUMER_OFFSETS,

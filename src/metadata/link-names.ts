@@ -1,10 +1,10 @@
 /** Links are stored like the settings of resources of this type. It is above 127, so no Kafka request can name it. */
 export const LINK_RESOURCE = 1005;
 
-/** The topic setting that marks the copy of a link: `<link>:<id of the source topic>`. */
+/** The topic setting that marks a link's mirror topic: `<link>:<id of the source topic>`. */
 export const LINK_SOURCE = 'link.source';
 
-/** The settings of a topic for another one that no link writes to. */
+/** Removes the link marker from topic settings, for a new topic that no link writes to. */
 export function withoutLink<Value>(configs: ReadonlyMap<string, Value>): Map<string, Value> {
   return new Map([...configs].filter(([name]) => name !== LINK_SOURCE));
 }

@@ -10,7 +10,7 @@ import type { BrokerImage } from './types.ts';
 
 /** A member of the cluster, as recorded in the metadata. */
 export interface Member extends Omit<BrokerImage, 'listeners'>, EventLoop {
-  /** As in the registration; '' if the release that wrote it did not have this field. */
+  /** The listeners as registered; '' if the release that registered the member did not have this field. */
   readonly listeners: string;
   /** '' and 0 on a standalone node. */
   readonly raftHost: string;

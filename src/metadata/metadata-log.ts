@@ -20,7 +20,7 @@ export interface MetadataLogOptions {
   readonly logger: Logger;
   /** Applies an event to the state. Called in log order, on every node. */
   readonly apply: (event: MetadataEvent) => void;
-  /** The state as events, and their number. */
+  /** `snapshot` returns the state as events, and `snapshotSize` their number. */
   readonly snapshot: () => Iterable<MetadataEvent>;
   readonly snapshotSize: () => number;
   /** A log with fewer events than this is never replaced by a snapshot. */
@@ -66,10 +66,10 @@ export class MetadataLog {
   #isAtStart = true;
   #startsWithSnapshot = true;
   #rebuilding = false;
-  /** End offset of the state that readers see, while that does not contain the events that are being applied. */
+  /** End offset of the state that readers see, while that state lags behind the events being applied. */
   #visibleEnd: Offset | undefined = 0;
   readonly #listeners = new Set<() => void>();
-  /** Reject functions of pending appends, for `close`: a closed partition does not answer any more. */
+  /** Reject functions of pending appends, for `close`: a closed partition does not respond any more. */
   readonly #pendingRejects = new Set<(error: ApiError) => void>();
   readonly #stopListening: () => void;
 
@@ -95,8 +95,8 @@ export class MetadataLog {
   }
 
   /**
-   * End offset of the state that readers see, which contains all events below. While listeners are notified of a
-   * change, the offset of its event. 0 if there is no state yet.
+   * End offset (exclusive) of the events in the state that readers see. While listeners are notified of a change, this
+   * is the offset of its event. 0 if there is no state yet.
    */
   get appliedEnd(): Offset {
     return this.#visibleEnd ?? this.#applied;
@@ -155,7 +155,7 @@ export class MetadataLog {
       acks: -1,
       origin: 'coordinator',
       // Waits until the outcome is known, at the latest when leadership is lost. After a timeout, the batch could still
-      // be committed behind changes that were validated without it.
+      // be committed after changes that were validated without it.
       timeoutMs: Number.POSITIVE_INFINITY,
       apiVersion: -1,
     });
@@ -201,7 +201,7 @@ export class MetadataLog {
         if (this.#applied < partition.status.logStartOffset) this.#rebuild();
         if (!(await this.#applyNext())) break;
       }
-      // It may not be known yet whether any event of the new log is committed.
+      // Finish a rebuild only after the first event, since the new log's commit index may not be known yet.
       if (this.#rebuilding && !this.#isAtStart) {
         this.#rebuilding = false;
         this.#visibleEnd = undefined;
@@ -214,7 +214,7 @@ export class MetadataLog {
       this.#rejectWaiters(new ApiError(ErrorCode.KAFKA_STORAGE_ERROR, 'The metadata cannot be read.'));
       throw error;
     } finally {
-      // In the same step as the last check of the high watermark, so that no advance is missed.
+      // Reset in the same turn as the last check of the high watermark, so that no advance is missed.
       this.#isApplying = false;
       this.#applying = undefined;
     }

@@ -12,8 +12,8 @@ export interface PlacementNode extends EventLoop {
  * node spreads over all others. `start` shifts the whole placement, so that small topics do not all begin at the same
  * node. Pure: the same input gives the same result.
  *
- * Event loops of one node never have two replicas of a partition, so `replicationFactor` is at most the number of nodes (assertion). The
- * first replica is the preferred leader.
+ * Event loops of one node never have two replicas of a partition, so `replicationFactor` is at most the number of nodes
+ * (assertion). The first replica is the preferred leader.
  */
 export function placeReplicas(
   nodes: readonly PlacementNode[],

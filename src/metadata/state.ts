@@ -126,7 +126,7 @@ export class MetadataState {
   apply(event: MetadataEvent): readonly MetadataChange[] {
     switch (event.kind) {
       case 'cluster-created':
-        // A controller writes this event again if it does not know whether it was committed: the first one counts.
+        // A controller writes this event again if it does not know whether it was committed: the first one wins.
         if (this.#clusterId !== '') return [];
         this.#clusterId = event.clusterId;
         this.#featureLevel = event.featureLevel ?? 1;

@@ -98,7 +98,7 @@ export class TopicViews {
 
   #merge(image: PartitionImage, seen: LeaderState | undefined): PartitionImage {
     if (seen === undefined || seen.leaderEpoch < image.leaderEpoch) return image;
-    // This node knows no leader during an election, or when it is cut off, so the metadata counts. Callers that need to
+    // This node knows no leader during an election, or when it is cut off, so use the metadata. Callers that need to
     // know more ask the replica itself.
     if (seen.leaderId === -1) return image;
     const leads = seen.leaderId === this.#nodeId;

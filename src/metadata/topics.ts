@@ -27,7 +27,7 @@ export class Topics {
   readonly #namesByCollision = new Map<string, string>();
   /** Assignments that have changed since the partition was created, by topic id and partition. */
   readonly #assignments = new Map<Uuid, Map<number, Assignment>>();
-  /** By topic id; only of topics that began with records in an object store. */
+  /** By topic id; only for topics that began with records in an object store. */
   readonly #firstHeads = new Map<Uuid, readonly (RemoteHead | null)[]>();
   #partitionCount = 0;
   #sorted: readonly TopicImage[] | undefined;

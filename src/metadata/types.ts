@@ -104,9 +104,9 @@ export interface NewTopic {
   /** Empty: placed by the cluster. */
   readonly assignments: ReadonlyMap<number, readonly NodeId[]>;
   readonly configs: ReadonlyMap<string, string | null>;
-  /** For a topic that had this id before. Default: a new one. */
+  /** The id of a restored topic. Default: a new id. */
   readonly id?: Uuid | undefined;
-  /** What an object store has of each partition before its log begins. */
+  /** For each partition, the part in the object store that precedes its local log. */
   readonly firstHeads?: readonly (RemoteHead | null)[] | undefined;
 }
 
