@@ -64,7 +64,7 @@ export class CallServer {
     this.#answer(id, AnswerStatus.Refused, Buffer.from(reason));
   }
 
-  /** Drops the answer if the send queue is full; the caller then times out. */
+  /** Drops the response if the send queue is full; the caller then times out. */
   #answer(id: number, status: AnswerStatus, payload: Buffer): void {
     this.#outbox.frame(FrameType.Answer, encodeAnswerHead(id, status, payload), payload);
   }

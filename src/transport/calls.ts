@@ -29,7 +29,7 @@ interface PendingCall {
   readonly reject: (error: RpcError) => void;
 }
 
-/** Calls of this node to one peer. They are sent once a connection is open and answered in any order. */
+/** Calls of this node to one peer. They are sent once a connection is open; responses may arrive in any order. */
 export class OutgoingCalls {
   readonly #peer: NodeId;
   readonly #clock: Clock;
@@ -178,7 +178,7 @@ export function encodeAnswerHead(id: number, status: AnswerStatus, payload: Buff
   return head;
 }
 
-/** The verified payload behind the head. It is copied unless the frame has its own buffer (`own`). */
+/** The verified payload after the head. It is copied unless the frame has its own buffer (`own`). */
 function checkedPayload(frame: Buffer, headEnd: number, checksum: number, own: Buffer | undefined): Buffer {
   const payload = frame.subarray(headEnd);
   if (crc32c(payload) !== checksum) throw new WireError('corrupt', 'the checksum of a call does not match');

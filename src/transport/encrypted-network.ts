@@ -14,14 +14,14 @@ import {
 import { type NodeEncryption, setCertificates } from '../security/index.ts';
 import { SocketConnection } from './socket-connection.ts';
 
-/** A node has this long to complete the handshake. */
+/** Time limit for the TLS handshake. */
 const HANDSHAKE_MS_MAX = 10_000;
 /** First byte of a connection that is encrypted. */
 const TLS_HANDSHAKE = 0x16;
 
-/** TCP with TLS, where both ends show the certificate of a node. */
+/** TCP with mutual TLS: both ends present a node certificate. */
 export function createEncryptedNetwork(encryption: NodeEncryption, logger: Logger): Network {
-  /** Nodes that did not understand the last attempt to encrypt, or to do without: the next attempt does the other. */
+  /** Addresses to try without TLS next. A failed attempt with or without TLS makes the next attempt use the other. */
   const isPlain = new Set<string>();
   const options = renewed(encryption, () => encryption.client(), logger);
   return {
@@ -32,7 +32,7 @@ export function createEncryptedNetwork(encryption: NodeEncryption, logger: Logge
       const socket = open(address, encrypts ? options() : undefined);
       const connection = new SocketConnection(socket, address.host).listening(events);
       if (encryption.isOptional) {
-        onMisunderstanding(socket, encrypts, () => void (encrypts ? isPlain.add(key) : isPlain.delete(key)));
+        onTlsMismatch(socket, encrypts, () => void (encrypts ? isPlain.add(key) : isPlain.delete(key)));
       }
       socket.once(encrypts ? 'secureConnect' : 'connect', () => connection.connected());
       return connection;
@@ -50,13 +50,13 @@ function open({ host, port }: NetworkAddress, options: ConnectionOptions | undef
   return tls.connect({ host, port, lookup: lookupName, ...servername, ...options }).setNoDelay(true);
 }
 
-/** Calls `report` if the other end closes the connection because it expects encryption, or the lack of it. */
-function onMisunderstanding(socket: Socket, encrypts: boolean, report: () => void): void {
+/** Calls `report` if the peer closes the connection because only one side uses TLS. */
+function onTlsMismatch(socket: Socket, encrypts: boolean, report: () => void): void {
   let isSettled = false;
   const settle = (): void => {
     isSettled = true;
   };
-  // A node that encrypts answers nothing to one that does not; a node that does not is no partner for a handshake.
+  // On a mismatch, a TLS node sends nothing to a plaintext one, and a plaintext node never completes the handshake.
   socket.once(encrypts ? 'secureConnect' : 'data', settle);
   socket.once('error', ({ code }: NodeJS.ErrnoException) => {
     if (code === 'ECONNREFUSED') settle();
@@ -66,7 +66,9 @@ function onMisunderstanding(socket: Socket, encrypts: boolean, report: () => voi
   });
 }
 
-/** What `read` returns. It is read again after the files have changed; if that fails, the former value remains. */
+/**
+ * Caches the result of `read`, and reloads it when the certificate files change. A failed reload keeps the old value.
+ */
 function renewed<Value>(encryption: NodeEncryption, read: () => Value, logger: Logger): () => Value {
   let version = encryption.version();
   let value = read();
@@ -89,7 +91,7 @@ async function listen(
   encryption: NodeEncryption,
   logger: Logger,
 ): Promise<NetworkListener> {
-  // Commands name their protocol (h2) in the handshake; nodes name none.
+  // Admin clients negotiate h2 with ALPN; nodes send no protocol name.
   const limits = { handshakeTimeout: HANDSHAKE_MS_MAX, ALPNProtocols: ['h2'] };
   const options = renewed(encryption, () => encryption.server(), logger);
   let used = options();
@@ -102,7 +104,7 @@ async function listen(
   };
   const refuse = (socket: Socket, reason: string): void => {
     const { remoteAddress: from } = socket;
-    // Who has gone in the middle of the handshake has no address any more, and was not refused.
+    // A client that disconnected during the handshake has no address any more, and was not refused.
     if (from !== undefined) logger.warn({ from }, `refused a connection from ${from}: ${reason}`);
     socket.destroy();
   };
@@ -134,7 +136,7 @@ async function listen(
   return { port: typeof address === 'object' && address !== null ? address.port : port, close: () => server.close() };
 }
 
-/** Looks at the first byte, which says whether the other end encrypts. */
+/** Peeks at the first byte to tell whether the peer uses TLS. */
 async function acceptEither(socket: Socket, tls: Server, serve: (socket: Socket) => void): Promise<void> {
   socket.setTimeout(HANDSHAKE_MS_MAX, () => socket.destroy());
   try {

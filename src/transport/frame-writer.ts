@@ -21,7 +21,7 @@ const CHUNK_BYTES = 64 * 1024;
 const MESSAGES_BYTES_MAX = 32 * 1024;
 /** Largest size of a message without payloads, apart from its record head. */
 const FIELDS_BYTES_MAX = 5 * 8;
-/** Smaller payloads are copied behind their head, which is cheaper than another buffer in the write. */
+/** Smaller payloads are copied after their head, which is cheaper than another buffer in the write. */
 const COPIED_BYTES_MAX = 1024;
 /**
  * Larger payloads are split. The network reports progress by piece, so with larger ones a slow peer would look dead.

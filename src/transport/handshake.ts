@@ -31,7 +31,7 @@ export function encodeHello(hello: Hello): Buffer {
   return Buffer.concat([encodePreamble(), encodeFrame(FrameType.Hello, Buffer.from(JSON.stringify(hello)))]);
 }
 
-/** Encodes the answer to a rejected Hello. `withPreamble`: this side has not sent its preamble yet. */
+/** Encodes the response to a rejected Hello. `withPreamble`: this side has not sent its preamble yet. */
 export function encodeRefusal(reason: string, withPreamble: boolean): Buffer {
   const refusal = encodeFrame(FrameType.Refusal, Buffer.from(reason.slice(0, REASON_CHARACTERS_MAX)));
   return withPreamble ? Buffer.concat([encodePreamble(), refusal]) : refusal;

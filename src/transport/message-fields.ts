@@ -7,7 +7,7 @@ import { EntryKind } from '../raft/index.ts';
 // first use:
 //   0 u8 | number u32 | topic id, 16 bytes | partition u32
 // Numbers start at 0. When the table is full, 0 is defined again, which makes all earlier numbers invalid.
-// The head describes entries, proposals and snapshot data; their bytes follow behind the head in the same order:
+// The head describes entries, proposals and snapshot data; their bytes follow after the head in the same order:
 //   entry kind u8 | checked by u8 | bytes u32 | CRC-32C u32 | with CheckedBy.Batch: payload bytes [0, 21) again
 
 export const DEFINE_GROUP = 0;

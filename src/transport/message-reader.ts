@@ -95,7 +95,7 @@ export class MessageReader {
     };
   }
 
-  /** Reads what all messages begin with, and the group definitions before it. */
+  /** Reads the fields common to all messages, and any group definitions before them. */
   #record(): { readonly type: number; readonly group: GroupId; readonly term: number } {
     const head = this.#head;
     let type = head.byte();

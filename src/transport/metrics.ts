@@ -4,7 +4,7 @@ import { MessageType, type NodeId } from '../raft/index.ts';
 /** Kinds of traffic between nodes, as they appear in metrics. */
 export type RpcType = 'append_entries' | 'vote' | 'heartbeat' | 'snapshot' | 'call' | 'other';
 /**
- * `rejected`: the peer answered and rejected the request. `dropped`: not sent, because there was no connection or the
+ * `rejected`: the peer responded and rejected the request. `dropped`: not sent, because there was no connection or the
  * queue was full.
  */
 export type RpcStatus = 'success' | 'rejected' | 'timeout' | 'error' | 'dropped';
@@ -16,9 +16,9 @@ export interface RpcCounters {
   /** Messages queued on a connection. */
   sent: number;
   received: number;
-  /** By result: answers of the peer, and messages dropped here. */
+  /** By result: responses of the peer, and messages dropped here. */
   readonly outcomes: Map<RpcStatus, number>;
-  /** Time from sending to the answer, in seconds, by result. Only a sample of the Raft messages is measured. */
+  /** Time from sending to the response, in seconds, by result. Only a sample of the Raft messages is measured. */
   readonly durationSeconds: Map<RpcStatus, HistogramCounts>;
   /** Encoded sizes of the messages sent. */
   readonly sizeBytes: HistogramCounts;

@@ -179,8 +179,8 @@ class NodeConnection implements Connection {
   readonly #onClose = (): void => this.#closed(undefined);
 
   /**
-   * Reports the end at once, before other received data is processed: clients get different answers when a peer may be
-   * down.
+   * Reports the end at once, before other received data is processed: clients get different responses when a peer may
+   * be down.
    */
   #closed(error: SystemError | undefined): void {
     const events = this.#events;

@@ -8,7 +8,7 @@ import type { FrameType } from './wire.ts';
 
 const MESSAGE_BYTES_GUESS = 64;
 
-/** What all outboxes of a transport share. */
+/** Resources shared by all outboxes of a transport. */
 export interface OutboxShared {
   readonly pool: FrameMemory;
   readonly flushQueue: FlushQueue;

@@ -3,7 +3,7 @@ import type { TransportContext } from './context.ts';
 import { type RpcType, rpcTypeOf } from './metrics.ts';
 import type { GroupId } from './types.ts';
 
-/** A message without an answer counts as timed out after this time, and the next one is measured. */
+/** A message without a response counts as timed out after this time, and the next one is measured. */
 const TIMEOUT_MS = 2_000;
 
 interface Sample {
@@ -14,8 +14,8 @@ interface Sample {
 }
 
 /**
- * Measures how long a peer takes to answer Raft messages. Only one message of each kind is measured at a time, which
- * keeps the cost low.
+ * Measures how long a peer takes to respond to Raft messages. Only one message of each kind is measured at a time,
+ * which keeps the cost low.
  */
 export class RoundTrips {
   readonly #context: TransportContext;

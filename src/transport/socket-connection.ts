@@ -10,7 +10,7 @@ export class SocketConnection implements Connection {
   constructor(socket: Socket, remoteAddress: string) {
     this.#socket = socket;
     this.remoteAddress = remoteAddress;
-    // Before there are events, and after `close`, errors mean nothing.
+    // Ignore errors before `listening` and after `close`.
     socket.on('error', () => {});
   }
 
@@ -20,7 +20,7 @@ export class SocketConnection implements Connection {
     this.#socket.on('error', this.#onError);
     this.#socket.on('end', this.#onEnd);
     this.#socket.on('close', this.#onEnd);
-    // It may have been paused to look at its first bytes.
+    // The socket may have been paused to peek at its first bytes.
     this.#socket.on('data', this.#onData).resume();
     return this;
   }

@@ -167,7 +167,10 @@ class NodeTransport implements Transport {
     for (const listener of [...this.#listeners]) listener({ peer: peer.id, state, reason });
   }
 
-  /** Ticks earlier if a peer becomes silent before, so that all of its followers notice it at about the same time. */
+  /**
+   * Ticks early if a peer would become silent before the next tick, so that all its followers notice at about the same
+   * time.
+   */
   #scheduleTick(): void {
     const silentAtMs = Math.min(...[...this.#peers.values()].map((peer) => peer.silentAtMs(this.#awakeSinceMs)));
     const delayMs = Math.min(this.#limits.pingIntervalMs, Math.max(1, silentAtMs - this.#context.nowMs()));

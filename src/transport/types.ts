@@ -9,7 +9,7 @@ export interface GroupId {
   readonly partition: number;
 }
 
-/** What each side of a connection says about itself in the handshake. */
+/** The identity that each side of a connection sends in the handshake. */
 export interface NodeIdentity {
   /** '' before the cluster is created. */
   readonly clusterId: string;
