@@ -39,7 +39,10 @@ export class ProducerIds {
     return id;
   }
 
-  /** Resolves when ids are reserved; undefined: they are. Rejects with ApiError when the controller gives none. */
+  /**
+   * Resolves when ids are reserved; returns undefined if some already are. Rejects with ApiError if the controller
+   * allocates none.
+   */
   reserve(): Promise<void> | undefined {
     const isEmpty = this.#current.next === this.#current.end && this.#following === undefined;
     return isEmpty ? this.#fetch() : undefined;

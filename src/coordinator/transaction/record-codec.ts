@@ -65,8 +65,8 @@ function decodeTransaction(buffer: Buffer): Transaction {
 }
 
 /**
- * Kafka's format lacks the epoch with which a producer may repeat its last request. It follows from the state if the end
- * of a transaction has raised the epoch; otherwise a producer that repeats a request after a failover is fenced.
+ * Kafka's format lacks the epoch with which a producer may repeat its last request. It follows from the state if the
+ * end of a transaction has raised the epoch; otherwise a producer that repeats a request after a failover is fenced.
  */
 function lastEpochOf({ state, producerEpoch, previousProducerId, clientVersion }: Transaction): number {
   if (producerEpoch === 0) return previousProducerId === NONE ? NONE : PRODUCER_EPOCH_MAX;

@@ -63,7 +63,7 @@ export class TransactionCoordinator {
     this.runtime.drain();
   }
 
-  /** Answers all waiting requests with NOT_COORDINATOR and stops all timers. */
+  /** Fails all waiting requests with NOT_COORDINATOR and stops all timers. */
   stop(): void {
     this.runtime.stop();
   }

@@ -16,7 +16,7 @@ import { completed, ended, endedWithNextEpoch } from './transitions.ts';
 export interface EndCommand extends ProducerIdentity {
   readonly transactionalId: string;
   readonly commits: boolean;
-  /** The client uses protocol 2 (KIP-890): it continues with the id and epoch of the answer. */
+  /** The client uses protocol 2 (KIP-890): it continues with the id and epoch of the response. */
   readonly raisesEpoch: boolean;
 }
 
@@ -24,7 +24,7 @@ type Reply = (result: ProducerResult) => void;
 
 /**
  * EndTxn: commits or aborts the producer's transaction. Replies when the decision is committed; the markers follow. A
- * producer that repeats its request gets the same answer again.
+ * producer that repeats its request gets the same response again.
  */
 export function endTransaction(core: TransactionCore, command: EndCommand, reply: Reply): void {
   const transaction = core.transactions.get(command.transactionalId);

@@ -3,8 +3,8 @@ import { abort } from './start-producer.ts';
 import type { TransactionCore } from './transaction-core.ts';
 
 /**
- * Goes on where the previous coordinator has ended: sends the markers of transactions that it has decided, and aborts those
- * that are open for too long. Yields between its pieces of work.
+ * Resumes the previous coordinator's work: sends the markers of decided transactions, and aborts timed-out ones. Yields
+ * between steps.
  */
 export function* resumeTransactions(core: TransactionCore): Generator<void> {
   for (const transactionalId of [...core.unfinished.keys()]) {
@@ -22,7 +22,7 @@ export function* abortTimedOut(core: TransactionCore): Generator<void> {
     const openMs = core.environment.monotonicMs() - sinceMs;
     if (transaction?.state === TransactionState.Ongoing && openMs > transaction.timeoutMs) {
       const { producerId, producerEpoch, timeoutMs } = transaction;
-      // Without a producer id, the next run tries again.
+      // If no producer id is available, the next run tries again.
       if (abort(core, transactionalId)) {
         const fields = { transactionalId, producerId, producerEpoch, openMs, timeoutMs };
         core.environment.logger.warn(fields, 'aborts a transaction that its producer did not end in time');
@@ -39,7 +39,7 @@ export function* expireIds(core: TransactionCore): Generator<void> {
   let ids = 0;
   for (const [transactionalId, { updatedMs }] of core.transactions) {
     if (updatedMs <= expiredBeforeMs && !core.unfinished.has(transactionalId)) {
-      // The log gets the records of one turn of the event loop together.
+      // Records of one turn of the event loop are written to the log together.
       core.change([{ transactionalId, value: null }], () => {});
       ids += 1;
     }

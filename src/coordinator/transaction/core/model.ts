@@ -11,7 +11,7 @@ export const TransactionState = {
 } as const;
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState];
 
-/** The names of the states, at the position of their codes, as tools show them. */
+/** The names of the states, indexed by their codes, as tools show them. */
 export const STATE_NAMES: readonly string[] = Object.keys(TransactionState);
 
 /**
@@ -32,15 +32,14 @@ export interface ProducerIdentity {
 export interface Transaction extends ProducerIdentity {
   readonly state: TransactionState;
   /**
-   * The id that the producer had when it ended its last transaction, if it got another one after that because its epochs
-   * were used up. -1: none.
+   * The producer's id in its last transaction, if it then got a new one because its epochs were exhausted. -1: none.
    */
   readonly previousProducerId: number;
   /** While the transaction ends: the producer's id, with epoch 0, for its next one. -1: it keeps its id and epoch. */
   readonly nextProducerId: number;
   /**
-   * The epoch with which the producer asked for the present one, so that it can repeat the request. -1: no producer may
-   * do that.
+   * The epoch with which the producer requested the current one, so that it can retry that request. -1: no retry is
+   * allowed.
    */
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;

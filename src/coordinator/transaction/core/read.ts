@@ -42,7 +42,7 @@ export function failedDescription(transactionalId: string, errorCode: number): D
   };
 }
 
-/** What ListTransactions asks for. An empty set selects everything. */
+/** The filter of a ListTransactions request. An empty set matches everything. */
 export interface TransactionFilter {
   readonly states: ReadonlySet<number>;
   readonly producerIds: ReadonlySet<number>;

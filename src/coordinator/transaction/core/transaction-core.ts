@@ -12,11 +12,11 @@ export interface TransactionRecord {
 
 /**
  * How long a request of the next transaction waits until the previous one has all its markers, milliseconds. After that
- * the client is told to retry, for which it pauses.
+ * the client is told to retry, which costs it a backoff.
  */
 const MARKERS_WAIT_MS = 300;
 
-/** A transaction that seems to be open for more timeouts than this was begun under another clock. */
+/** An age above this many transaction timeouts is attributed to a different wall clock. */
 const PLAUSIBLE_TIMEOUTS = 10;
 
 interface Waiter {
@@ -25,8 +25,8 @@ interface Waiter {
 }
 
 /**
- * The transactional ids of one partition of `__transaction_state`. A change is applied at once and answered when it is
- * committed; if it cannot be written, the runtime discards this state and loads it again.
+ * The transactional ids of one partition of `__transaction_state`. A change is applied at once and acknowledged when it
+ * is committed; if it cannot be written, the runtime discards this state and loads it again.
  */
 export class TransactionCore {
   readonly environment: TransactionEnvironment;
@@ -61,8 +61,8 @@ export class TransactionCore {
   }
 
   /**
-   * How long a transaction is open. Coordinators may replace each other more often than it can time out, so its age counts
-   * across them. An age that makes no sense comes from a wall clock that differs from the previous one's: it begins anew.
+   * The age of an open transaction. It carries over between coordinators, since they may change more often than it can
+   * time out. An implausible age comes from differing wall clocks, and restarts at 0.
    */
   #ageOf({ startMs, timeoutMs }: Transaction): number {
     const ageMs = this.nowMs - startMs;
@@ -109,8 +109,8 @@ export class TransactionCore {
   }
 
   /**
-   * Calls `resume` when the transaction has all its markers. Calls `fail` after a time limit, or when this node stops to
-   * be the coordinator.
+   * Calls `resume` when the transaction has all its markers. Calls `fail` after a time limit, or when this node stops
+   * being the coordinator.
    */
   whenEnded(transactionalId: string, resume: () => void, fail: (errorCode: number) => void): void {
     const { timers } = this.#context;

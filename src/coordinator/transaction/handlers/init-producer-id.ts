@@ -22,8 +22,8 @@ const FENCED_VERSION = 4;
 const BLOCK_WAIT_MS = 100;
 
 /**
- * InitProducerId, versions 0 to 5: returns an id for an idempotent producer (KIP-98), or starts a transactional producer
- * and fences its earlier instances.
+ * InitProducerId, versions 0 to 5: returns an id for an idempotent producer (KIP-98), or starts a transactional
+ * producer and fences its earlier instances.
  */
 export function initProducerIdHandler(
   transactions: TransactionCoordinator,
@@ -80,7 +80,7 @@ function newProducer({ producerIds }: TransactionCoordinator): InitProducerIdRes
     : { errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
 }
 
-/** Waits until this node has producer ids. False: the controller gives none, or not soon. */
+/** Waits until this node has producer ids. Resolves to false if the controller fails or is too slow. */
 function reserveId({ producerIds, runtime }: TransactionCoordinator): Promise<boolean> | boolean {
   const reserving = producerIds.reserve();
   if (reserving === undefined) return true;

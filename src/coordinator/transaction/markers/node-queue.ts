@@ -10,12 +10,12 @@ import type { Marker } from './types.ts';
 
 const VERSION = 2;
 /**
- * A request is answered when all its markers are committed. Several are in flight, so that a partition whose replicas
- * are slow does not delay the others. When they are all in use, the markers wait and share the next one.
+ * A request gets its response when all its markers are committed. Several are in flight, so that a partition whose
+ * replicas are slow does not delay the others. When they are all in use, the markers wait and share the next one.
  */
 const REQUESTS_IN_FLIGHT_MAX = 16;
 const MARKERS_PER_REQUEST_MAX = 1_000;
-/** The connection is checked more often, so this is only for a node that is alive and does not answer. */
+/** Applies only to a node that is alive but does not respond; a broken connection is detected sooner. */
 const TIMEOUT_MS = 10_000;
 
 export interface QueueServices {
@@ -49,12 +49,13 @@ export class NodeQueue {
     return this.#inFlight === 0 && this.#waiting.length === 0;
   }
 
-  /** `onAnswer` gets the marker with the result of the partition, or NETWORK_EXCEPTION if the node did not answer. */
+  /** `onAnswer` gets the marker with the result of the partition, or NETWORK_EXCEPTION if the node did not respond. */
   add(marker: Marker): void {
     this.#waiting.push(marker);
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
-    // After the responses of this turn, for which producers wait, and with the markers of all its transactions.
+    // Deferred, so that this turn's responses to producers go first, and the markers of all its transactions are
+    // batched.
     this.#defer(() => {
       this.#isFlushPlanned = false;
       this.#flush();

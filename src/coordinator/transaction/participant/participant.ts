@@ -6,7 +6,7 @@ import { coordinatorPartition, ErrorCode } from '../../../protocol/index.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { AddPartitionsCommand, TransactionParticipant } from './types.ts';
 
-/** The coordinator moves, loads, or still ends the previous transaction of the producer. */
+/** Errors that mean that the coordinator is moving, loading, or still ending the producer's previous transaction. */
 const BUSY: ReadonlySet<number> = new Set([
   ErrorCode.CONCURRENT_TRANSACTIONS,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -15,7 +15,7 @@ const BUSY: ReadonlySet<number> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
 ]);
 
-/** Whether an error of {@link TransactionParticipant} says only that the coordinator could not answer now. */
+/** Whether an error of {@link TransactionParticipant} says only that the coordinator could not respond now. */
 export function isCoordinatorBusy(errorCode: number): boolean {
   return BUSY.has(errorCode);
 }
@@ -27,7 +27,7 @@ export interface ParticipantOptions {
   readonly clock: Clock;
 }
 
-/** Asks the coordinators, which are on any node of the cluster, this one included. */
+/** Sends requests to the transaction coordinators, which may be on any node, including this one. */
 export class ClusterParticipant implements TransactionParticipant {
   readonly #options: ParticipantOptions;
   readonly #queues = new Map<number, RequestQueue>();
@@ -69,7 +69,7 @@ export class ClusterParticipant implements TransactionParticipant {
   }
 }
 
-/** Producers expect other errors from a partition than from the coordinator. */
+/** Maps a coordinator's error to the one that producers expect from a partition. */
 function clientErrorOf(errorCode: number, { knowsAbortable }: AddPartitionsCommand): number {
   switch (errorCode) {
     case ErrorCode.PRODUCER_FENCED:

@@ -9,12 +9,12 @@ import type { AddPartitionsCommand, TransactionPartition } from './types.ts';
 
 const VERSION = 5;
 /**
- * The coordinator answers a request only when it has an answer for each transaction in it. While there are few requests,
- * each transaction gets one of its own, so that none waits for another. Those beyond the limit wait and share the next.
+ * The coordinator responds only when it has a result for every transaction in a request. Below this limit, each
+ * transaction gets its own request, so that none waits for another. Further ones wait and share the next.
  */
 const REQUESTS_IN_FLIGHT_MAX = 16;
 const TRANSACTIONS_PER_REQUEST_MAX = 1_000;
-/** The connection is checked more often, so this is only for a node that is alive and does not answer. */
+/** Applies only to a node that is alive but does not respond; a broken connection is detected sooner. */
 const TIMEOUT_MS = 10_000;
 
 interface Call {
@@ -22,7 +22,7 @@ interface Call {
   readonly resolve: (errorCode: number) => void;
 }
 
-/** The calls for one transaction that share a place in a request. */
+/** The calls for one transaction that share an entry of a request. */
 interface Entry {
   readonly command: AddPartitionsCommand;
   readonly calls: Call[];
@@ -45,7 +45,9 @@ export class RequestQueue {
     return this.#inFlight === 0 && this.#waiting.size === 0;
   }
 
-  /** Resolves with the coordinator's first error for the partitions, or with NETWORK_EXCEPTION if it did not answer. */
+  /**
+   * Resolves with the coordinator's first error for the partitions, or with NETWORK_EXCEPTION if it did not respond.
+   */
   add(command: AddPartitionsCommand): Promise<number> {
     const { transactionalId, producerId, producerEpoch, verifyOnly, partitions } = command;
     return new Promise((resolve) => {
@@ -140,7 +142,7 @@ function errorsOf(answer: AddPartitionsToTxnResponse, transactionalId: string): 
   return ({ topic, partition }) => codes.get(`${topic}/${partition}`) ?? ErrorCode.UNKNOWN_SERVER_ERROR;
 }
 
-/** An error of another partition in the request, for which this one was not attempted, comes after its own errors. */
+/** Prefers a partition's own error to OPERATION_NOT_ATTEMPTED, which another partition's error causes. */
 function firstError(errorOf: PartitionErrors, partitions: readonly TransactionPartition[]): number {
   const errors = partitions.map(errorOf).filter((errorCode) => errorCode !== ErrorCode.NONE);
   return errors.find((errorCode) => errorCode !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? errors[0] ?? ErrorCode.NONE;

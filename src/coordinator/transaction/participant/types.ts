@@ -1,4 +1,4 @@
-/** What a node that takes part in a transaction asks the coordinator of that transaction. */
+/** Requests from a node that takes part in a transaction to that transaction's coordinator. */
 export interface TransactionParticipant {
   /**
    * Adds partitions to an open transaction, or verifies that they are in it, before something of the transaction is
@@ -8,7 +8,7 @@ export interface TransactionParticipant {
    * previous transaction. After that the error is one of {@link isCoordinatorBusy}: nothing is known about the
    * transaction, and the client has to try again. Other errors are final.
    *
-   * Calls of one turn of the event loop for the same transaction share a request, so a caller that needs an answer for
+   * Calls of one turn of the event loop for the same transaction share a request, so a caller that needs a result for
    * each partition may make a call for each.
    */
   addPartitions(command: AddPartitionsCommand): Promise<number>;

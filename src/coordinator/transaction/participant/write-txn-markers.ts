@@ -99,7 +99,7 @@ async function write(
   return errorCode;
 }
 
-/** The sender looks for the leader of a partition, whatever else the node that leads it does. */
+/** Maps coordinator errors to NOT_LEADER_OR_FOLLOWER, since the sender is looking for a partition's leader. */
 function markerErrorOf(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:
