@@ -15,10 +15,10 @@ import { planFromReply, statusFromReply, stepFromReply } from './replies.ts';
 
 const CONNECT_TIMEOUT_MS = 3_000;
 const CALL_TIMEOUT_MS = 30_000;
-/** Enough for the status of a large cluster. */
+/** Maximum response size; enough for the status of a large cluster. */
 const REPLY_BYTES_MAX = 64 * 1_048_576;
 
-/** The cluster refused a command, or no node answers. The message is for users. */
+/** The cluster refused a command, or no node responds. The message is for users. */
 export class AdminError extends Error {
   override readonly name = 'AdminError';
   /** Kafka's error code; undefined if no node returned one. */
@@ -31,7 +31,7 @@ export class AdminError extends Error {
 
 /**
  * Client of a cluster through any of its nodes: tries the addresses (`host:raftPort`) in turn, and stays with the first
- * that answers. All methods reject with AdminError.
+ * that responds. All methods reject with AdminError.
  */
 export class AdminClient {
   readonly #grpc: typeof Grpc;
@@ -51,14 +51,14 @@ export class AdminClient {
         : credentials.createFromSecureContext(process.getBuiltinModule('node:tls').createSecureContext(tls), checks);
   }
 
-  /** Connects to the first address that answers. `tls`: with the certificate of a node, if nodes encrypt. */
+  /** Connects to the first address that responds. `tls`: options with a node's certificate, if nodes use TLS. */
   static async connect(addresses: readonly string[], tls?: ConnectionOptions): Promise<AdminClient> {
     const client = new AdminClient(await import('@grpc/grpc-js'), addresses, tls);
     await client.#connect(addresses);
     return client;
   }
 
-  /** Switches to the first of `addresses` that answers; keeps the present connection if none does. */
+  /** Switches to the first of `addresses` that responds; keeps the present connection if none does. */
   async prefer(addresses: readonly string[]): Promise<void> {
     await this.#connect(addresses).catch((error: unknown) => {
       if (!(error instanceof AdminError)) throw error;
@@ -128,7 +128,7 @@ export class AdminClient {
     }
   }
 
-  /** Connects to the first address that answers. If none does, throws and keeps the present connection. */
+  /** Connects to the first address that responds. If none does, throws and keeps the present connection. */
   async #connect(addresses: readonly string[]): Promise<void> {
     const failures: string[] = [];
     for (const address of addresses) {
@@ -166,7 +166,7 @@ export class AdminClient {
     }
   }
 
-  /** Makes a unary call. If the node cannot answer for the cluster now, tries the remaining addresses. */
+  /** Makes a unary call. If the node is unavailable, tries the remaining addresses. */
   async #call<Request, Reply>(method: Method<Request, Reply>, request: Request, timeoutMs: number): Promise<Reply> {
     for (;;) {
       const outcome = await this.#callOnce(method, request, timeoutMs);

@@ -68,7 +68,7 @@ export async function createGrpcServer(options: GrpcServerOptions): Promise<Grpc
     sessions.add(session);
     session.once('close', () => sessions.delete(session));
   });
-  // A connection that breaks or speaks something else has ended by itself.
+  // Ignore the error: a broken or non-HTTP/2 connection is already closed.
   server.on('sessionError', () => {});
   server.on('stream', (stream, headers) => void serve(stream, headers, options));
   return {
@@ -127,12 +127,12 @@ function end(stream: ServerHttp2Stream, { code, message, metadata }: GrpcStatus)
     stream.end();
   } else {
     stream.respond({ ':status': 200, 'content-type': CONTENT_TYPE, ...trailers }, { endStream: true });
-    // The rest of a request that was not read is not wanted.
+    // Discard the unread rest of the request.
     stream.close();
   }
 }
 
-/** Reads the only request of a call. Rejects with GrpcError; the stream stays open for the answer. */
+/** Reads the only request of a call. Rejects with GrpcError; the stream stays open for the response. */
 function readMessage(stream: ServerHttp2Stream, bytesMax: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];

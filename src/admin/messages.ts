@@ -99,7 +99,7 @@ export type ReassignReply = Decoded<typeof ReassignReply>;
 /** `clusterId` '': the only one in the store. */
 export const RestoreClusterRequest = { from: text(1), clusterId: text(2), dryRun: flag(3) } satisfies MessageType;
 
-/** `offset` and `timestampMs` 0: not given; without both, everything is copied. */
+/** `offset` and `timestampMs` 0: not given; without both, everything is restored. */
 export const RestoreTopicRequest = {
   topic: text(1),
   as: text(2),

@@ -30,7 +30,7 @@ export interface AdminServer {
   close(): void;
 }
 
-/** What the commands use. */
+/** The cluster operations behind the admin commands. */
 export interface ClusterOperations {
   readonly admin: ClusterAdmin;
   readonly controller: Pick<Controller, 'reassign'>;
@@ -44,7 +44,7 @@ export interface AdminServerDependencies {
   readonly logger: Logger;
 }
 
-/** Starts the service with the first connection: HTTP/2 takes 11 MB, which a node without commands saves. */
+/** Starts the service lazily at the first connection, since HTTP/2 takes 11 MB of memory. */
 export function createAdminServer(dependencies: AdminServerDependencies): AdminServer {
   const { logger } = dependencies;
   const sockets = new Set<Duplex>();
