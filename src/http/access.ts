@@ -2,12 +2,15 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { plainAddress } from '../base/index.ts';
 
-/** What becomes of a name and a password. 'forbidden': they are right, and the user has no permission. 'later': nobody can tell yet. */
+/**
+ * Result of checking a name and password. 'forbidden': authenticated but not authorized. 'later': cannot be checked
+ * yet.
+ */
 type LoginResult = 'accepted' | 'wrong' | 'forbidden' | 'later';
 
-/** Who may see metrics. Everyone, if there is neither a token nor a login. */
+/** Authentication for the metrics endpoint. Without `token` and `logIn`, everyone has access. */
 export interface HttpAccess {
-  /** What programs can send: `Authorization: Bearer …`. */
+  /** The token that programs send as `Authorization: Bearer …`. */
   readonly token?: string | undefined;
   /** Checks a name and a password (HTTP Basic) that came from `host`. */
   readonly logIn?: ((user: string, password: string, host: string) => Promise<LoginResult>) | undefined;
@@ -16,13 +19,13 @@ export interface HttpAccess {
 interface Refusal {
   readonly status: number;
   readonly reason: string;
-  /** How to do it right, for the header WWW-Authenticate. */
+  /** The accepted authentication schemes, for the header WWW-Authenticate. */
   readonly challenges: readonly string[];
 }
 
 const FORBIDDEN = 'metrics need the permission to describe the cluster';
 
-/** Undefined if the request may be answered. */
+/** Returns undefined if the request is allowed. */
 export async function refusalOf(
   { headers: { authorization }, socket }: IncomingMessage,
   { token, logIn }: HttpAccess,
@@ -48,7 +51,7 @@ export async function refusalOf(
   return { status: 401, reason: `send ${ways.join(', or ')}`, challenges };
 }
 
-/** In a time that does not tell how much of the text is right. */
+/** Compares in constant time, so that timing does not reveal how much of the text matches. */
 function isEqual(given: string, expected: string): boolean {
   const [a, b] = [given, expected].map((text) => createHash('sha256').update(text).digest()) as [Buffer, Buffer];
   return timingSafeEqual(a, b);

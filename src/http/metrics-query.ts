@@ -10,7 +10,7 @@ export interface MetricsQuery {
 
 const PARTITIONS = ['auto', 'all', 'none'] as const;
 
-/** Returns the query, or a sentence that says what is wrong with it. Ignores unknown parameters. */
+/** Returns the query, or an error message. Ignores unknown parameters. */
 export function parseMetricsQuery(parameters: URLSearchParams): MetricsQuery | string {
   const wanted = parameters.get('partitions') ?? 'auto';
   const partitions = PARTITIONS.find((each) => each === wanted);

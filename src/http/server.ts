@@ -9,9 +9,9 @@ import type { HttpOptions, HttpServer, TlsFiles } from './types.ts';
 
 const CONNECTIONS_MAX = 64;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** How often the files of the certificate are looked at. */
+/** Interval for checking whether the certificate files have changed. */
 const RENEWAL_CHECK_MS = 10_000;
-/** Different pages of metrics that exist at once. Scrapes with the same query share a page. */
+/** Maximum number of metrics pages that exist at once. Scrapes with the same query share a page. */
 const PAGES_MAX = 3;
 
 /**
@@ -21,9 +21,9 @@ const PAGES_MAX = 3;
 const { createServer } = process.getBuiltinModule('node:http');
 
 /**
- * Serves `/metrics`, `/clients`, `/health/live`, and `/health/ready` with its short form `/health`. Uses no framework: one would
- * take 20 MB, and could not be loaded once the files of the package have been replaced. Rejects with the system's error
- * if the address can't be used.
+ * Serves `/metrics`, `/clients`, `/health/live`, and `/health/ready` with its short form `/health`. Uses no framework:
+ * one would take 20 MB, and could not be loaded once the files of the package have been replaced. Rejects with the
+ * system's error if the address can't be used.
  */
 export async function startHttp(options: HttpOptions): Promise<HttpServer> {
   const { host, port, logger, access = {}, tls } = options;
@@ -49,7 +49,7 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
       sendJson(response, 200, { status: 'live' });
     } else if (route === '/health' || route === '/health/ready') {
       const reason = options.notReady();
-      // Load balancers have no password; the reason names other nodes.
+      // Load balancers do not authenticate, so only the reason is protected: it names other nodes.
       const isStranger = reason !== undefined && (await refusalOf(request, access)) !== undefined;
       if (reason === undefined) sendJson(response, 200, { status: 'ready' });
       else sendJson(response, 503, isStranger ? { status: 'not ready' } : { status: 'not ready', reason });

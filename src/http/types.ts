@@ -21,8 +21,8 @@ export interface HttpOptions {
    */
   readonly metrics: (query: MetricsQuery) => Iterable<string> | Promise<Iterable<string>> | undefined;
   /**
-   * The answer of /clients: the clients that send metrics, or the one with this id. Undefined if there is none, or while
-   * the node is not ready.
+   * The response of /clients: the clients that send metrics, or the one with this id. Undefined if there is none, or
+   * while the node is not ready.
    */
   readonly clients?: (instanceId: string | null) => object | undefined;
   /** Undefined when the node can serve requests; otherwise the reason, in a sentence. */
