@@ -48,9 +48,7 @@ const OPERATIONS: Readonly<Record<AclResource, readonly AclOperation[]>> = {
 /** Authorized operations in the response to a client that did not ask for them (KIP-430). */
 export const OPERATIONS_NOT_ASKED = -2_147_483_648;
 
-/**
- * The operations on a kind of resource that `allows` allows, as the bit field in which responses carry them (KIP-430).
- */
+/** Encodes the permitted operations on a kind of resource as the bit field of responses (KIP-430). */
 export function operationBits(resource: AclResource, allows: (operation: AclOperation) => boolean): number {
   let bits = 0;
   for (const operation of OPERATIONS[resource]) if (allows(operation)) bits |= 1 << operation;

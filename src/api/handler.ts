@@ -9,11 +9,11 @@ export interface SupportedApi {
 }
 
 /**
- * What a client needs permission for.
+ * How an API's requests are authorized.
  *
- * - 'open': nothing.
- * - 'each': `handle` calls `context.authorize` for each resource, because a request may name several: a refused one gets
- *   its own error, and the others are handled.
+ * - 'open': no permission is needed.
+ * - 'each': `handle` calls `context.authorize` for each resource, because a request may name several: a refused one
+ *   gets its own error, and the others are handled.
  * - A function: runs before `handle`. Returns the response to a client that may not make the request at all, or
  *   undefined. `handle` may still check single resources.
  */
@@ -32,7 +32,7 @@ export interface ApiHandler<Request, Response> {
   /** Supported versions: those of the layout, unless fewer are proven to work. */
   readonly minVersion: number;
   readonly maxVersion: number;
-  /** What a client needs permission for; see {@link Access}. */
+  /** How requests are authorized; see {@link Access}. */
   readonly access: Access<Request, Response>;
   /**
    * Returns the response with the fields of the newest version; the encoder leaves out what an older version lacks.

@@ -18,7 +18,7 @@ export interface NodeRequests {
   ): Promise<Response>;
 }
 
-/** A request to a broker that was not answered. */
+/** A request to a broker got no response. */
 export class NodeRequestError extends Error {
   override readonly name = 'NodeRequestError';
   /** The request was certainly not executed. */

@@ -6,15 +6,17 @@ import type { Login } from './login.ts';
 export interface Principal {
   readonly type: string;
   readonly name: string;
-  /** How release 0.2 spelled the name in the certificate, if that differs. ACLs, quotas and super.users for it apply too. */
+  /**
+   * The certificate's name as release 0.2 spelled it, if that differs. ACLs, quotas and super.users for it apply too.
+   */
   readonly formerName?: string;
-  /** It has logged in with a delegation token or a console session, with which it cannot get a delegation token. */
+  /** The client authenticated with a delegation token or a console session, and so cannot create delegation tokens. */
   readonly hasToken?: boolean;
   /** The groups of a console user at the single sign-on provider. ACLs and super.users for `Group:name` apply too. */
   readonly groups?: readonly string[];
 }
 
-/** What a handler knows about a request besides its body. */
+/** The context of a request, passed to its handler with the body. */
 export interface RequestContext {
   readonly apiKey: number;
   readonly apiVersion: number;
@@ -26,7 +28,7 @@ export interface RequestContext {
   /** A WeakMap key for what a handler keeps about the connection. Undefined for a request of another node. */
   readonly connection?: object;
   readonly principal: Principal;
-  /** Undefined on a listener where clients do not log in. */
+  /** Undefined on a listener without SASL authentication. */
   readonly login?: Login | undefined;
   readonly listener: string;
   /** From ApiVersions v3+ on this connection; '' before. */
@@ -38,16 +40,13 @@ export interface RequestContext {
    * reveal whether it exists. `name` null stands for any resource of the kind.
    */
   readonly authorize: (operation: AclOperation, resource: AclResource, name: string | null) => number;
-  /**
-   * Whether `authorize` would allow it. For choosing what a response lists: a refusal is not an attempt that belongs into the audit
-   * log.
-   */
+  /** Like `authorize`, but does not write a denial to the audit log. Use it to filter what a response lists. */
   readonly permits: (operation: AclOperation, resource: AclResource, name: string | null) => boolean;
   /** The operations that the client may perform on the resource, as a bit field (KIP-430). */
   readonly authorizedOperations: (resource: AclResource, name: string) => number;
   /** Aborted when the client stops sending, the connection closes or the server shuts down, to end long waits. */
   readonly signal: AbortSignal;
-  /** Closes the connection, without an answer to what it still sends. */
+  /** Closes the connection without responding to further requests. */
   readonly disconnect?: () => void;
   /**
    * The memory of the request, which a handler may take over if it keeps nearly all of it. Undefined if it can't be
@@ -55,8 +54,8 @@ export interface RequestContext {
    */
   readonly buffer?: TransferableBuffer | undefined;
   /**
-   * Lets the next request of the connection begin before this one is answered, if it is for the same API. For Produce,
-   * whose batches have their place in the log then.
+   * Lets the connection's next request for the same API begin before this one has its response. Produce calls it once
+   * its batches have their position in the log.
    */
   readonly letNextBegin: () => void;
   /**

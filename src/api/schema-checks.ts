@@ -1,4 +1,4 @@
-// What the broker asks of the thread that knows the schemas; see docs/internals/schema-validation.md.
+// Requests from the broker to the schema validation thread; see docs/internals/schema-validation.md.
 
 export type RecordSide = 'key' | 'value';
 
@@ -23,7 +23,7 @@ export interface SchemaQuestion {
   readonly batch: Uint8Array;
 }
 
-/** Bytes that name a schema of the right subject: the beginning of a key or value, or the whole value of its header. */
+/** A schema id or GUID that is valid for the subject, as bytes: the prefix of a key or value, or its header's value. */
 export interface AcceptedMark {
   readonly side: RecordSide;
   readonly isHeader: boolean;
