@@ -11,14 +11,14 @@ export type ChannelMessage =
 /** Functions with one parameter. Parameters and results must be plain data. */
 export type ChannelMethods<Methods> = { readonly [Name in keyof Methods]: (parameter: never) => unknown };
 
-/** Calls functions in another thread or process, and answers its calls. Errors keep `message` and `statusCode`. */
+/** Calls functions in another thread or process, and serves its calls. Errors keep `message` and `statusCode`. */
 export class Channel<Remote extends ChannelMethods<Remote>> {
   readonly #send: (message: ChannelMessage) => void;
   readonly #methods: object;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #lastId = 0;
 
-  /** `methods` is what the other side may call. */
+  /** `methods`: the functions that the other side may call. */
   constructor(send: (message: ChannelMessage) => void, methods: object = {}) {
     this.#send = send;
     this.#methods = methods;

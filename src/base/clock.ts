@@ -16,7 +16,7 @@ export interface Clock {
 /** The longest delay that Node supports; a timer with a longer one fires at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-/** The global is a getter, which would be called for each look at the clock. */
+/** Cached, because the global is a getter that would be called on every clock read. */
 const timing = performance;
 
 /** The clock of the operating system. Its timers do not keep the process alive. */

@@ -6,7 +6,7 @@ export interface Flushable {
 }
 
 /**
- * Time limit for writing in one turn of the event loop. A group that ends a rebalance answers a thousand members at
+ * Time limit for writing in one turn of the event loop. A group that ends a rebalance responds to a thousand members at
  * once.
  */
 const FLUSH_MS_MAX = 3;

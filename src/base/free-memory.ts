@@ -9,7 +9,7 @@ export function freeMemory(buffer: Buffer): void {
   (buffer.buffer as ArrayBuffer).transfer(0);
 }
 
-/** Frees a buffer that nobody needs any more, unless other bytes are in the same memory. */
+/** Frees a buffer that is no longer needed, unless it shares its memory with other data. */
 export function freeOwnMemory(buffer: Buffer): void {
   const { buffer: memory, length } = buffer;
   if (length === 0 || !(memory instanceof ArrayBuffer) || memory.byteLength !== length) return;

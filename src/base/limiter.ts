@@ -22,7 +22,7 @@ export class Limiter {
     }
   }
 
-  /** For work that is not one function. Undefined: it can start now; else when the promise resolves. */
+  /** Acquires a slot, for work that is not a single function. Returns undefined if one is free, otherwise a promise. */
   enter(): Promise<void> | undefined {
     if (this.#running < this.#runningMax) {
       this.#running++;
@@ -34,7 +34,7 @@ export class Limiter {
   /** To be called once for each `enter`, when the work has ended. */
   leave(): void {
     for (const next of this.#waiting) {
-      // It takes over the place.
+      // The first waiter takes over the slot.
       this.#waiting.delete(next);
       next();
       return;

@@ -1,7 +1,7 @@
-// For lists of which each of thousands of partitions has its own. An empty array takes 32 bytes, and one that has grown
-// by `push`, `filter` or a spread at least 184, because V8 leaves room for 16 more items.
+// Memory-saving helpers for lists that exist once for each of thousands of partitions. An empty array takes 32 bytes,
+// and one that has grown by `push`, `filter` or a spread at least 184, because V8 leaves room for 16 more items.
 
-/** The empty list, shared by all who replace their lists instead of changing them. */
+/** The shared empty list, for owners that replace their lists instead of mutating them. */
 export const NO_ITEMS: readonly never[] = [];
 
 /** A copy of `list` with one more item, and no spare room. */

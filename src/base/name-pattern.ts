@@ -2,8 +2,8 @@
 export type NameTest = (name: string) => boolean;
 
 /**
- * For a name in which `*` stands for any text. `withBelow`: the fields below a match count too. Unlike a regular
- * expression, it never goes back, so many stars cost no more than few.
+ * Compiles a name pattern in which `*` matches any text. `withBelow`: fields nested under a match also match. Unlike a
+ * regular expression, it never backtracks, so many stars cost no more than few.
  */
 export function namePattern(pattern: string, withBelow = false): NameTest {
   const [first = '', ...middle] = pattern.split(/\*+/);

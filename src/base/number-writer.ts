@@ -2,7 +2,7 @@ import { assert } from './assert.ts';
 
 /** Largest encoded size of a number. */
 const NUMBER_BYTES_MAX = 9;
-/** Up to this, twice a number plus one is still exact. */
+/** Largest value for which twice the value plus one is still exact. */
 export const EXACT_MAX = 2 ** 52 - 1;
 
 /** Appends numbers in as few bytes as they need (7 bits each, lowest first) to a buffer that grows. */
@@ -22,7 +22,7 @@ export class NumberWriter {
     this.bytes = grown;
   }
 
-  /** 0 to 2^53. */
+  /** Writes an unsigned integer from 0 to 2^53. */
   uint(value: number): void {
     assert(value >= 0, 'a packed number is not negative');
     this.reserve(NUMBER_BYTES_MAX);
@@ -51,7 +51,7 @@ export class NumberWriter {
     this.position = this.bytes.writeDoubleLE(value, this.position);
   }
 
-  /** A zero, which no short form begins with, and then all 64 bits. */
+  /** Writes a zero, with which no short form begins, and then all 64 bits. */
   protected fullInt64(value: number | bigint): void {
     this.uint(0);
     this.reserve(8);

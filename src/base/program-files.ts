@@ -7,8 +7,8 @@ const isBundled = typeof CHRONIK_BUNDLE !== 'undefined';
 export const packageFolder = new URL(isBundled ? '../' : '../../', import.meta.url);
 
 /**
- * The program of a worker thread or child process: `web/scan/scan` is src/web/scan/scan.worker.ts, wherever the calling code
- * runs: in src/, dist/ or bundle/.
+ * The program of a worker thread or child process: `web/scan/scan` is src/web/scan/scan.worker.ts, wherever the calling
+ * code runs: in src/, dist/ or bundle/.
  */
 export function workerFile(path: string): URL {
   if (isBundled) return new URL(`./${path.replaceAll('/', '-')}.worker.js`, import.meta.url);
@@ -16,7 +16,9 @@ export function workerFile(path: string): URL {
   return new URL(`../${path}.worker${extension}`, import.meta.url);
 }
 
-/** The same for a program with libraries that the package has only in its bundle, so that code in dist/ runs that. */
+/**
+ * Like {@link workerFile}, for a program whose libraries exist only in the bundle: code in dist/ runs the bundled one.
+ */
 export function joinedWorkerFile(path: string): URL {
   if (isBundled || import.meta.url.endsWith('.ts')) return workerFile(path);
   return new URL(`bundle/${path.replaceAll('/', '-')}.worker.js`, packageFolder);

@@ -1,6 +1,6 @@
-/** Small, because a single copy that stays keeps the whole slab from being reused. */
+/** Slab size; small, because a single long-lived copy keeps the whole slab from being reused. */
 const SLAB_BYTES = 64 * 1024;
-/** A few smaller copies would keep whole slabs from being reused: see `SmallCopies` for them. */
+/** Minimum size of a copy in a slab, since a few smaller ones would pin whole slabs. See `SmallCopies` for those. */
 const COPY_BYTES_MIN = 1024;
 /** Copies in a slab start at multiples of this, so that copying stays aligned. */
 const ALIGNMENT_BYTES = 64;
@@ -34,11 +34,14 @@ class Slab {
 
 export interface SlabCopy {
   readonly bytes: Buffer;
-  /** Released once. Otherwise the slab is left to the garbage collector. */
+  /** Release it exactly once. An unreleased slab is left to the garbage collector. */
   readonly lease: { release(): void };
 }
 
-/** Reusable memory for copies that are too small for a buffer of the pool, such as the default batches of Kafka's clients. */
+/**
+ * Reusable memory for copies that are too small for a buffer of the pool, such as the default batches of Kafka's
+ * clients.
+ */
 export class Slabs {
   readonly #pool: Pool;
   #slab: Slab | undefined;
@@ -63,7 +66,7 @@ export class Slabs {
 
   #slabWith(sizeBytes: number): Slab {
     if (this.#slab !== undefined && this.#slab.buffer.length - this.#slab.usedBytes >= sizeBytes) return this.#slab;
-    // The reference that kept the slab while it was being filled.
+    // Drop the reference that kept the slab alive while it was being filled.
     this.#slab?.release();
     this.#slab = new Slab(this.#pool);
     return this.#slab;

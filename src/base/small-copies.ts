@@ -17,7 +17,7 @@ export class SmallCopies {
 
   copy(data: Buffer): Buffer {
     const sizeBytes = data.length;
-    // Each new leader appends an empty entry.
+    // Empty data is common: each new leader appends an empty entry.
     if (sizeBytes === 0) return NO_BYTES;
     if (sizeBytes > SHARING_BYTES_MAX) {
       const own = Buffer.allocUnsafeSlow(sizeBytes);

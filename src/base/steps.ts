@@ -1,6 +1,9 @@
 import type { Clock } from './clock.ts';
 
-/** Time limit of a step; its last piece of work may exceed it. Steps of several works can share a turn of the event loop. */
+/**
+ * Time limit of a step; its last piece of work may exceed it. Steps of several tasks can share a turn of the event
+ * loop.
+ */
 const STEP_MS_MAX = 3;
 
 /**

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 
 /** Paths of package.json relative to this module and to the bundle of all modules. */
-const PLACES = ['../../package.json', '../package.json'];
+const PACKAGE_JSON_PATHS = ['../../package.json', '../package.json'];
 
 /** The version in package.json. */
 export function version(): string {
-  for (const place of PLACES) {
+  for (const place of PACKAGE_JSON_PATHS) {
     try {
       const manifest = JSON.parse(readFileSync(new URL(place, import.meta.url), 'utf8')) as Record<string, string>;
       if (manifest['name'] === 'chronik-stream') return manifest['version']!;
     } catch {
-      // Not here.
+      // Try the next path.
     }
   }
   throw new Error('package.json is missing beside the program');

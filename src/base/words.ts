@@ -18,7 +18,7 @@ export function counted(value: number, noun: string, plural = `${noun}s`): strin
   return `${grouped(value)} ${value === 1 ? noun : plural}`;
 }
 
-/** A time without the smaller units, which would change with every look: 245000 is "4 min". */
+/** A duration rounded to one unit, since smaller ones would change with every refresh: 245000 is "4 min". */
 export function roughly(ms: number): string {
   const unitMs = [86_400_000, 3_600_000, 60_000, 1_000].find((each) => ms >= 2 * each) ?? 1_000;
   return period(Math.max(1, Math.round(ms / unitMs)) * unitMs);
