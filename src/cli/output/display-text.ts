@@ -1,6 +1,6 @@
 /*
- * Text of users (names of topics and groups, client ids, messages) on a terminal: what would move the cursor, change colours or
- * turn the direction of writing is shown escaped, and widths are counted in columns, not in characters.
+ * Displays user-supplied text (topic and group names, client ids, messages) on a terminal. Escapes characters that
+ * would move the cursor, change colours or reverse the writing direction, and measures widths in columns.
  */
 
 const CONTROLS = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
@@ -12,7 +12,7 @@ export function displayText(text: string): string {
   return text.replace(CONTROLS, escapeControl);
 }
 
-/** The same for a message of several lines. */
+/** Like {@link displayText}, but keeps line breaks. */
 export function displayLines(text: string): string {
   return text.replace(CONTROLS_BUT_LINES, escapeControl);
 }
@@ -40,16 +40,16 @@ function graphemeWidth(grapheme: string): number {
   return WIDE.test(grapheme) ? 2 : 1;
 }
 
-/** After these a word may go on in the next line. */
+/** Characters after which a line may be broken. */
 const BREAK_AFTER = /[\s,;:./=_@-]/;
 
-/** The text in lines of at most `columns`, whole: broken behind punctuation where there is some, else anywhere. */
+/** Wraps text into lines of at most `columns`, breaking after punctuation where possible. Nothing is cut off. */
 export function wrapText(text: string, columns: number): string[] {
   if (displayWidth(text) <= columns) return [text];
   const lines: string[] = [];
   let line = '';
   let width = 0;
-  // Where the line can end well: length of the text before it, 0 if nowhere.
+  // Position of the last good break in the line; 0 if there is none.
   let breakAt = 0;
   for (const { segment } of graphemes.segment(text)) {
     const more = graphemeWidth(segment);
@@ -68,7 +68,7 @@ export function wrapText(text: string, columns: number): string[] {
   return lines;
 }
 
-/** Fills the lines of each paragraph up to `columns`. What is indented, such as examples and lists, stays as it is. */
+/** Fills the lines of each paragraph up to `columns`. Indented text, such as examples and lists, is unchanged. */
 export function reflow(text: string, columns: number): string {
   return text.replace(/^\S.*(?:\n\S.*)*$/gm, (paragraph) => {
     const lines: string[] = [];

@@ -2,23 +2,23 @@ import { displayLines, displayText } from './display-text.ts';
 import { tableLines } from './table.ts';
 import { terminal } from './terminal.ts';
 
-/** How a command shows its result: a table for eyes, or JSON (one document, or one line a record) for programs. */
+/** Output format of a command: a table for people, or JSON (one document, or one line per record) for programs. */
 export type OutputFormat = 'table' | 'json';
 
 export type Cell = string | number | bigint | boolean | null | undefined;
 
-/** A colour for one cell; undefined leaves it. */
+/** Returns the colour of a cell; undefined for the default. */
 export type Paint = (row: number, column: number) => Colour | undefined;
 export type Colour = 'red' | 'green' | 'yellow';
 
 const COLOURS: Readonly<Record<Colour, string>> = { red: '31', green: '32', yellow: '33' };
 
-/** Columns of a terminal that does not say how many it has. */
+/** Width of a terminal that does not report one. */
 const COLUMNS_DEFAULT = 80;
 
 /**
- * Writes rows under headings to standard output; numbers to the right. Nothing but the headings when there are no rows. On a
- * terminal the table fits its width; elsewhere each row is one line.
+ * Prints a table to standard output, with numbers right-aligned; only the headings if there are no rows. On a terminal
+ * the table is fitted to the width; elsewhere each row is one line.
  */
 export function printTable(
   headings: readonly string[],
@@ -35,7 +35,7 @@ export function printTable(
   );
 }
 
-/** The same for texts, where the caller knows which columns are to the right. */
+/** Like {@link printTable}, for strings; the caller says which columns are right-aligned. */
 export function printTexts(
   headings: readonly string[],
   rows: readonly (readonly string[])[],
@@ -47,7 +47,7 @@ export function printTexts(
     headings: headings.map(displayText),
     rows: rows.map((row) => row.map(displayText)),
     rightAligned,
-    // Some terminals say that they have none.
+    // Some terminals report a width of 0.
     widthMax: stdout.isTTY === true ? stdout.columns || COLUMNS_DEFAULT : Number.POSITIVE_INFINITY,
   };
   const lines = tableLines(table, (text, row, column) =>
@@ -61,7 +61,7 @@ export function printLine(text = ''): void {
   write(`${displayText(text)}\n`);
 }
 
-/** Writes the title of what comes next, with a line before it. */
+/** Prints a heading, preceded by an empty line. */
 export function printHeading(text: string): void {
   write(`\n${colored(displayText(text), 'yellow')}\n`);
 }
@@ -76,7 +76,7 @@ export function jsonLine(value: unknown): string {
   return `${toJson(value)}\n`;
 }
 
-/** A table of the records' fields, or the records themselves. */
+/** Prints records as a table of the given fields, or as JSON. */
 export function printRecords<Column extends string>(
   format: OutputFormat,
   records: readonly { readonly [Name in Column]?: Cell }[],
@@ -96,7 +96,7 @@ export function note(text: string): void {
   terminal().stderr.write(`${displayLines(text)}\n`);
 }
 
-/** What was done, for the person who asked for it, or as JSON for a program. */
+/** Reports a completed action: `text` for a person, or `result` as JSON for a program. */
 export function report(format: OutputFormat, result: unknown, text: string): void {
   if (format === 'json') printJson(result);
   else note(text);
@@ -112,7 +112,7 @@ function toJson(value: unknown, indent?: number): string {
     (_key, each: unknown) => (typeof each === 'bigint' ? exactNumber(each) : each),
     indent,
   );
-  // Valid JSON may have these as they are, and terminals obey them.
+  // JSON allows these control characters unescaped, but terminals interpret them.
   return text.replace(/[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, unicodeEscape);
 }
 

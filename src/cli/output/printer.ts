@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 /** Records are written together up to this many bytes. */
 const PIECE_BYTES = 64 * 1024;
 
-/** Writes to standard output, or a stream like it, and knows what has arrived there. */
+/** Writes to standard output, or a stream like it, and waits for each write to complete. */
 export class Printer {
   readonly #output: Writable;
   #isOpen = true;

@@ -5,7 +5,7 @@ import { terminal } from './terminal.ts';
 /** How often the line is redrawn, milliseconds. */
 const INTERVAL_MS = 200;
 
-/** One line on standard error that counts, drawn only on a terminal and only when the work takes longer than a moment. */
+/** A progress counter on standard error, drawn only on a terminal and only if the work takes longer than a moment. */
 export class Progress {
   readonly #verb: string;
   readonly #startMs = performance.now();

@@ -1,15 +1,15 @@
 import { displayWidth, wrapText } from './display-text.ts';
 
-/** Between two columns. */
+/** Spaces between two columns. */
 const GAP = 2;
-/** A column of text is not made narrower than this to fit the others in. */
+/** Minimum width to which a text column is narrowed to make room for others. */
 const NARROWEST = 16;
 
 export interface Table {
   readonly headings: readonly string[];
   /** As many texts in each row as there are headings. */
   readonly rows: readonly (readonly string[])[];
-  /** Columns whose texts stand at the right. */
+  /** For each column, whether it is right-aligned. */
   readonly rightAligned: readonly boolean[];
   /** Columns of the terminal; infinite where the table is not shown on one. */
   readonly widthMax: number;
@@ -19,8 +19,8 @@ export interface Table {
 export type PaintCell = (text: string, row: number, column: number) => string;
 
 /**
- * The lines of a table. One that is too wide has its widest columns wrapped, and where even that does not fit, its columns are divided
- * among several tables that all begin with the first one. Nothing is ever cut off.
+ * Formats a table as lines. If it is too wide, wraps its widest columns; if it still does not fit, splits it into
+ * several tables that each repeat the first column. Nothing is cut off.
  */
 export function tableLines(table: Table, paint: PaintCell): string[] {
   const widths = naturalWidths(table);
@@ -60,7 +60,7 @@ function naturalWidths({ headings, rows }: Table): number[] {
   );
 }
 
-/** The columns of each table: as many as fit beside the first one when they are as narrow as can be. */
+/** Splits the columns into tables, each with as many as fit beside the first column at their minimum width. */
 function columnGroups(widths: readonly number[], widthMax: number): number[][] {
   const groups: number[][] = [[0]];
   let used = narrowest(widths[0]!, widthMax);

@@ -8,14 +8,14 @@ interface Screen {
   readonly columns?: number | undefined;
 }
 
-/** What a command has around it: the process's own outputs and variables, or those that a test gives it. */
+/** The environment of a command: the process's own streams and variables, or those that a test supplies. */
 export interface Terminal {
   readonly stdout: Screen;
   readonly stderr: Screen;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Resolves with what the user types; undefined where nobody can answer. */
+  /** Prompts and resolves with the user's input; undefined if the session is not interactive. */
   readonly ask: ((question: string) => Promise<string>) | undefined;
-  /** Ends what runs until Ctrl-C. Without it the process ends. */
+  /** Aborted to stop commands that run until Ctrl-C. Without it, they end only with the process. */
   readonly interrupted?: AbortSignal;
   /** Where `produce` reads records and `consume` writes them, if not standard input and output of the process. */
   readonly recordInput?: Readable;

@@ -7,12 +7,12 @@ import { terminal } from './terminal.ts';
 
 export interface WatchOptions {
   readonly watch?: boolean;
-  /** Seconds between two looks. */
+  /** Seconds between two refreshes. */
   readonly interval?: number;
 }
 
 const SECONDS_DEFAULT = 2;
-/** Moves to the corner, and clears from there on. */
+/** Moves the cursor to the top left, and clears the screen. */
 const REDRAW = '\u001b[H\u001b[2J';
 
 /** Adds `--watch` to a command that shows something. */
@@ -32,7 +32,9 @@ function parseSeconds(text: string): number {
   return seconds;
 }
 
-/** Runs `show` once, or with --watch until Ctrl-C. While watching, a failure is shown and the next look made as usual. */
+/**
+ * Runs `show` once, or with --watch until Ctrl-C. A failure after the first refresh is shown, and watching continues.
+ */
 export async function watch(options: GlobalOptions & WatchOptions, show: () => Promise<void>): Promise<void> {
   if (options.watch !== true) return show();
   const { stdout, interrupted } = terminal();
