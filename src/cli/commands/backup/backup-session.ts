@@ -17,7 +17,7 @@ export interface StoreOptions extends GlobalOptions {
   readonly instanceRole?: boolean;
 }
 
-/** What a node of a cluster with tiered topics has in its environment works here too. */
+/** Reads the same S3 environment variables as a node with tiered topics. */
 function bucketAccess({ instanceRole = false }: StoreOptions): BucketAccess {
   const {
     S3_ENDPOINT: endpoint,
@@ -37,7 +37,8 @@ function bucketAccess({ instanceRole = false }: StoreOptions): BucketAccess {
 }
 
 /**
- * Runs `work` with the store of a backup. Ctrl-C ends the work in order, so that it can be continued; a second one ends the process.
+ * Runs `work` with the store of a backup. Ctrl-C stops the work cleanly, so that it can be resumed; a second one ends
+ * the process.
  */
 export async function withBackup<Result>(
   location: string,

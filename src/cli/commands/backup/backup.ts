@@ -84,7 +84,7 @@ ${PLACES}`,
     .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
 }
 
-/** Options of what reads a backup. */
+/** Adds the options of commands that read a backup. */
 export function source(command: Command): Command {
   return command
     .requiredOption('--from <folder>', 'where the backup is')
@@ -139,7 +139,7 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
   }
 }
 
-/** For ranges of offsets that a backup lacks. */
+/** Describes the offset ranges that a backup lacks. */
 export function missingNote(topic: string, partition: number, missing: readonly (readonly [number, number])[]): string {
   const [from, to] = missing[0]!;
   const more = missing.length > 1 ? `, nor in ${missing.length - 1} other ranges` : '';

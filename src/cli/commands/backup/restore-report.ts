@@ -35,12 +35,12 @@ export async function followRestore(
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
 }
 
-/** Records that the partition had and that are not there; null if that is not known. */
+/** Number of records that the partition has lost; null if unknown. */
 function lostRecords({ endOffset, lastKnownEnd, lostAtStart }: RestoredPartition): number | null {
   return lastKnownEnd === -1 ? null : lostAtStart + Math.max(0, lastKnownEnd - endOffset);
 }
 
-/** Prints what was found and lost of a cluster. */
+/** Prints what a cluster restore recovered and what was lost. */
 export function printClusterReport(format: OutputFormat, report: RestoreReport): void {
   const { partitions, groups, users, acls, quotas, settings, transactions, notes, copiedMs, clusterId } = report;
   const copiedAt = copiedMs === -1 ? null : new Date(copiedMs).toISOString();
@@ -65,7 +65,7 @@ export function printClusterReport(format: OutputFormat, report: RestoreReport):
   for (const text of [...transactionNotes(transactions), ...notes]) note(text);
 }
 
-/** Prints what a topic has that was restored under another name. */
+/** Prints the report for a topic that was restored under another name. */
 export function printTopicReport(format: OutputFormat, { partitions, transactions, notes }: RestoreReport): void {
   if (format === 'json') {
     const found = partitions.map(({ lastKnownEnd: sourceEndOffset, ...each }) => ({ ...each, sourceEndOffset }));

@@ -14,7 +14,7 @@ export interface AttachOptions extends GlobalOptions {
 export async function attachTopic(name: string, options: AttachOptions): Promise<void> {
   const source = `${options.from.replace(/\/+$/, '')}#${options.topic ?? name}`;
   await withKafka(options, async (client) => {
-    // The others follow from what the store has.
+    // The partition count is a placeholder; the broker takes the real one from the store.
     const topic = { name, partitions: 1, replicationFactor: -1, settings: [['remote.source', source] as const] };
     const [result] = await createTopics(client, [topic]);
     if (result === undefined) throw new CommandError('the broker did not answer');

@@ -1,6 +1,6 @@
 import type { AffectedTransaction } from '../../../copies/index.ts';
 
-/** Named for each state; the output in JSON has all. */
+/** Maximum number of transactions listed for each state; JSON output has all. */
 const NAMED_MAX = 10;
 
 const EXPLANATIONS: Readonly<Record<AffectedTransaction['state'], string>> = {

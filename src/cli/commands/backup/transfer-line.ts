@@ -4,7 +4,7 @@ import { bytesText } from '../topic/topic-describe.ts';
 
 const REDRAW_MS = 500;
 
-/** Draws how far a transfer is while `work` runs: one line on standard error, on a terminal only. */
+/** Shows a transfer's progress while `work` runs: one line on standard error, on a terminal only. */
 export async function withProgress<Result>(
   verb: string,
   transfer: Transfer,

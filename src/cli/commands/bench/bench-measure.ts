@@ -9,7 +9,7 @@ import { type BenchProducer, type Load, type Written, writeRecords } from './ben
 /** How long to write when neither a time nor a number of records is given. */
 export const DEFAULT_SECONDS = 5;
 
-/** What to measure with. */
+/** Parameters of a benchmark. */
 export interface MeasureOptions extends GlobalOptions {
   readonly seconds?: number;
   readonly records?: number;
@@ -30,7 +30,7 @@ export interface Measured {
   readonly read: Read;
 }
 
-/** Writes to the topic, then reads back what was written. Fails soon after the signal. */
+/** Writes to the topic, then reads back what was written. Rejects soon after `signal` aborts. */
 export async function measure(
   client: KafkaClient,
   topic: string,
@@ -51,11 +51,11 @@ export async function measure(
   };
   let starts = await endOffsets();
   const written = await withProducer(options, signal, async (producer) => {
-    // So that connecting does not count as latency.
+    // Connect first, so that connecting does not count as latency.
     await touch(producer, load);
     starts = await endOffsets();
     const result = await counted('written', (count) => writeRecords(producer, load, count));
-    // Brokers take the requests of a connection in turn: once these are acknowledged, all before them were taken.
+    // Brokers process a connection's requests in order, so this acknowledgement covers all earlier ones.
     if (load.acks === 0) await touch(producer, load);
     return result;
   });
@@ -76,7 +76,7 @@ export async function measure(
   return { written, read: await counted('read', (count) => readBack(source, byLeader, signal, count)) };
 }
 
-/** A producer that the signal closes, so that nothing waits for a broker any more. */
+/** Runs `work` with a producer that is closed when `signal` aborts, so that nothing keeps waiting for a broker. */
 async function withProducer<Result>(
   options: MeasureOptions,
   signal: AbortSignal,
@@ -86,7 +86,7 @@ async function withProducer<Result>(
   const producer: BenchProducer = new Producer({
     ...clientOptions(options),
     compression: options.compression,
-    // Without acknowledgements it is the socket that says when there is room for more.
+    // With acks=0, only the socket provides backpressure.
     handleBackPressure: options.acks === 0,
   });
   const close = (): void => void producer.close();
@@ -109,7 +109,7 @@ async function touch(producer: BenchProducer, { topic, partitions, acks }: Load)
   await producer.send({ messages, acks: acks === 0 ? 1 : acks });
 }
 
-/** Reads from all leaders at a time. */
+/** Reads from all leaders concurrently. */
 async function readBack(
   source: RecordSource,
   byLeader: readonly (readonly Position[])[],

@@ -2,19 +2,19 @@ import { createHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessageToProduce, Producer } from '@platformatic/kafka';
 
-/** Bytes that are sent together, at most (or one record); well below the default of max.message.bytes. */
+/** Maximum batch size, unless one record is larger; well below the default of max.message.bytes. */
 const BATCH_BYTES = 128 * 1024;
-/** Records that are sent together, at most. */
+/** Maximum number of records in a batch. */
 const BATCH_RECORDS = 5_000;
-/** Batches on their way to each broker at a time. */
+/** Maximum number of batches in flight to each broker. */
 const BATCHES_IN_FLIGHT = 4;
-/** A timer of this process may be so late, which is not the broker's doing, milliseconds. */
+/** Timer delay that is attributed to this process, not to the broker. */
 const TIMER_LATE_MS = 5;
 
 export type BenchProducer = Producer<Buffer, Buffer, Buffer, Buffer>;
 type Message = MessageToProduce<Buffer, Buffer, Buffer, Buffer>;
 
-/** What to write, and when to end: whichever of `seconds` and `records` comes first. */
+/** The load to write. Writing ends after `seconds` or `records`, whichever comes first. */
 export interface Load {
   readonly topic: string;
   readonly partitions: number;
@@ -24,7 +24,7 @@ export interface Load {
   readonly recordBytes: number;
   readonly seconds: number;
   readonly records: number;
-  /** Records a second; infinite for as fast as they are taken. */
+  /** Records per second; Infinity for as fast as the brokers accept them. */
   readonly rate: number;
 }
 
@@ -42,7 +42,7 @@ export async function writeRecords(
   onWritten: (records: number) => void,
 ): Promise<Written> {
   const values = randomValues(load.recordBytes);
-  // Fixed memory, three digits.
+  // A histogram with fixed memory and three significant digits.
   const latencyUs = createHistogram();
   const inFlight = new Set<Promise<void>>();
   let failure: unknown;
@@ -75,7 +75,7 @@ export async function writeRecords(
     }
     const due = load.rate === Number.POSITIVE_INFINITY ? load.records : ((nowMs - dueMs) / 1_000) * load.rate + 1;
     const count = Math.min(Math.floor(due), load.records - sent, batchRecords(load.recordBytes));
-    // Records that could not leave when they were due have waited for the broker as well.
+    // If records could not be sent on time, count their latency from when they were due.
     const late = load.rate !== Number.POSITIVE_INFINITY && nowMs - dueMs > TIMER_LATE_MS;
     send(count, batch++ % load.partitions, late ? dueMs : nowMs);
     sent += count;

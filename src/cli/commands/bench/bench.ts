@@ -9,7 +9,7 @@ import { printJson, printTable } from '../../output/output.ts';
 import { DEFAULT_SECONDS, type Measured, type MeasureOptions, measure, type Read } from './bench-measure.ts';
 import type { Written } from './bench-write.ts';
 
-/** Some of them are in memory at a time. Few brokers take larger ones. */
+/** Maximum record size: several records are in memory at once, and few brokers accept larger ones. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -71,7 +71,7 @@ async function bench(options: BenchOptions): Promise<void> {
   );
 }
 
-/** The first signal to end aborts `work`, which cleans up; another one ends the process at once. */
+/** The first termination signal aborts `work`, which cleans up; a second one ends the process at once. */
 async function interruptible(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   const abort = new AbortController();
   const interrupt = (): void => abort.abort(new InterruptedError('stopped before the end'));
@@ -89,7 +89,7 @@ async function withOwnTopic(
   options: BenchOptions,
   work: (topic: string) => Promise<void>,
 ): Promise<void> {
-  // Where no broker answers there is nothing to clean up.
+  // Fail early if no broker responds, when there is nothing to clean up.
   await admin.metadata({ topics: [] });
   const topic = `chronik-bench-${randomBytes(4).toString('hex')}`;
   const left = `topic ${topic} could not be deleted: do it with chronik topic delete ${topic}`;
@@ -126,7 +126,7 @@ function report(options: BenchOptions, { written, read }: Measured): void {
   const { p50, p99, max } = written.latencyMs;
   const write = {
     ...figures(written, written.records * options.recordSize),
-    // Nobody acknowledges with acks=0.
+    // There is no acknowledgement to time with acks=0.
     latencyMs: options.acks === 0 ? null : { p50: threeDigits(p50), p99: threeDigits(p99), max: threeDigits(max) },
   };
   const result = { write, read: figures(read, read.bytes) };
@@ -144,7 +144,7 @@ function report(options: BenchOptions, { written, read }: Measured): void {
   );
 }
 
-/** More digits would be those of chance. */
+/** Further digits would be noise. */
 function threeDigits(value: number): number {
   return Number(value.toPrecision(3));
 }

@@ -7,7 +7,7 @@ import { CommandError, InterruptedError, UsageError } from '../../failure.ts';
 import { note, printJson, printLine, printTable, report } from '../../output/output.ts';
 import { StepProgress } from '../../output/progress.ts';
 
-/** How often a reassignment is looked at, milliseconds. */
+/** Interval for polling the progress of a reassignment. */
 const POLL_MS = 500;
 
 export interface TimeoutOptions extends ClusterOptions {
@@ -34,7 +34,7 @@ export async function removeNode(nodeId: number, options: ClusterOptions & { can
   }
   const text = `node ${nodeId} is removed and exits by itself: disable its service; its data folder is no longer needed`;
   await follow(options, { nodeId, removed: true }, text, async function* (client, signal) {
-    // A node that has left hears no more of the cluster, not even that it is removed: others tell it better.
+    // Follow the removal through another node: one that has left gets no more updates, not even of its removal.
     const { members } = await client.status();
     const staying = members.filter((member) => member.nodeId !== nodeId && member.state === 'up');
     await client.prefer(staying.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
@@ -102,7 +102,7 @@ function parseMove(word: string, cancel: boolean): PartitionMove {
   return { topic: match[1]!, partition: Number(match[2]), replicas };
 }
 
-/** Until none of the partitions moves any more. Ctrl-C ends the waiting and not the moves. */
+/** Waits until none of the partitions is being reassigned. Ctrl-C ends the wait, not the reassignments. */
 async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]): Promise<void> {
   const wanted = new Set(moves.map(({ topic, partition }) => `${topic}-${partition}`));
   await watched(async (signal, progress) => {
@@ -120,7 +120,7 @@ async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]
   });
 }
 
-/** Shows the steps of an operation to its end; `result` and `text` say what was reached. */
+/** Shows the progress of an operation until it ends, then reports `result` and `text`. */
 async function follow(
   options: ClusterOptions,
   result: unknown,

@@ -5,7 +5,7 @@ import { CommandError } from '../../failure.ts';
 import { printHeading, printJson, printLine, printTable } from '../../output/output.ts';
 import { type WatchOptions, watch } from '../../output/watch.ts';
 
-/** How many partitions of a kind are listed for a person; JSON has all. */
+/** Maximum number of partitions of each kind in table output; JSON has all. */
 const LISTED_MAX = 20;
 
 interface StatusOptions extends ClusterOptions, WatchOptions {
@@ -14,7 +14,7 @@ interface StatusOptions extends ClusterOptions, WatchOptions {
 
 /** `chronik cluster status` */
 export async function showStatus(options: StatusOptions): Promise<void> {
-  // A connection for each look: while watching, the node that was asked may stop.
+  // Connect anew for each refresh, since a node may stop during --watch.
   await watch(options, async () => {
     const status = await withCluster(options, (client) => client.status());
     const problems = problemsOf(status);
@@ -25,7 +25,7 @@ export async function showStatus(options: StatusOptions): Promise<void> {
   });
 }
 
-/** What is not as it should be, in a few words each. */
+/** Short descriptions of the cluster's problems. */
 function problemsOf(status: ClusterStatus): readonly string[] {
   const away = status.members.filter(({ state }) => state === 'fenced').map(({ nodeId }) => nodeId);
   const lost = status.members.filter(({ hasLostMetadata }) => hasLostMetadata).map(({ nodeId }) => nodeId);

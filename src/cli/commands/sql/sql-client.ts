@@ -8,7 +8,7 @@ export interface SqlColumn {
   readonly type: string;
 }
 
-/** A line of the answer in the format `events`. */
+/** A line of the response in the format `events`. */
 interface SqlEvent {
   readonly columns?: readonly SqlColumn[];
   readonly rows?: readonly (readonly (string | null)[])[];
@@ -34,7 +34,7 @@ export interface SqlRequest {
   readonly timeout_secs?: number | undefined;
 }
 
-/** Runs a query and returns the answer in a format of the server. Throws CommandError. */
+/** Runs a query and returns the response in a format of the server. Throws CommandError. */
 export async function postQuery(
   url: string,
   request: SqlRequest,
@@ -61,7 +61,7 @@ export async function postQuery(
   throw problemError(request.query, problem ?? { error: `${url} answers ${response.status}` });
 }
 
-/** Runs a query and tells what happens, until its end. Throws CommandError. */
+/** Runs a query and yields its events until it ends. Throws CommandError. */
 export async function* queryEvents(
   url: string,
   request: SqlRequest,
@@ -83,7 +83,7 @@ export async function* queryEvents(
   throw new CommandError(`${url} has ended the answer too early`);
 }
 
-/** With the line of the query where the mistake is, and a mark below it. */
+/** Builds an error that shows the offending line of the query, with a caret below the position. */
 function problemError(query: string, { error, position, hint }: SqlProblem): CommandError {
   const lines = [error];
   if (position !== undefined) {

@@ -1,7 +1,7 @@
 import { terminal } from '../../output/terminal.ts';
 
 const MB = 1_000_000;
-/** Quick queries need no progress. */
+/** Delay before progress is shown, since quick queries need none. */
 const QUIET_MS = 700;
 const count = new Intl.NumberFormat('en-US');
 

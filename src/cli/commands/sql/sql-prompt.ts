@@ -18,7 +18,7 @@ const HELP = `A query ends with a semicolon, or with the line if it is a whole o
   \\d          the tables          \\d orders   the columns of a table
   \\q          the end (Ctrl-D)    Tab         completes names`;
 
-/** Asks for queries and shows their results until the user has enough. */
+/** Prompts for queries and shows their results until the user quits. */
 export async function promptQueries(url: string, options: SqlOptions): Promise<void> {
   const tables = await tableNames(url, options);
   const words = [...new Set([...WORDS, ...tables])];
@@ -46,7 +46,7 @@ export async function promptQueries(url: string, options: SqlOptions): Promise<v
       continue;
     }
     query += `${query === '' ? '' : '\n'}${shortcut(line)}`;
-    // A line that is empty ends a query of several lines as well.
+    // An empty line also ends a multi-line query.
     if (query.trim() === '') query = '';
     else if (/;\s*$/.test(query) || line.trim() === '' || isWhole(query)) {
       await run(url, query, options);
@@ -65,7 +65,7 @@ async function run(url: string, query: string, options: SqlOptions): Promise<voi
   }
 }
 
-/** One line with balanced brackets that does not end in the middle of something. */
+/** Whether a query is one line with balanced parentheses that does not end in a keyword or comma. */
 function isWhole(query: string): boolean {
   const open = query.split('(').length - query.split(')').length;
   return !query.includes('\n') && open <= 0 && !/(\b(select|from|where|and|or|by|on|join|as|with)|,)\s*$/i.test(query);
@@ -99,9 +99,9 @@ async function readHistory(): Promise<string[]> {
 async function writeHistory(history: readonly string[]): Promise<void> {
   try {
     await mkdir(dirname(historyPath()), { recursive: true, mode: 0o700 });
-    // Queries may contain what others should not see.
+    // Readable only by the user, since queries may contain sensitive data.
     await writeFile(historyPath(), `${history.join('\n')}\n`, { mode: 0o600 });
   } catch {
-    // The prompt also works without.
+    // The prompt also works without a history file.
   }
 }

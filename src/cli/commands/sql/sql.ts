@@ -61,7 +61,7 @@ export function addSqlCommand(
     });
 }
 
-/** Undefined: there is none, and a person can be asked. */
+/** Returns undefined if no query is given and the user can be prompted. */
 async function readQuery(
   query: string | undefined,
   { file }: SqlOptions,
@@ -82,7 +82,10 @@ async function readQuery(
   return text;
 }
 
-/** Editors on Windows save UTF-16, in which one of the first two bytes of a query is zero unless it has a byte-order mark. */
+/**
+ * Decodes a query file. Editors on Windows save UTF-16, which is detected by a byte-order mark, or by a zero in the
+ * first two bytes.
+ */
 function queryText(bytes: Buffer, source: string): string {
   const [first, second] = bytes;
   const isLittle = (first === 0xff && second === 0xfe) || second === 0;

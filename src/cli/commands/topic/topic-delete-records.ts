@@ -30,7 +30,7 @@ export async function deleteRecords(topic: string, options: DeleteRecordsOptions
       note(total === 0 ? 'there is nothing to delete' : `${total} records would be deleted (--dry-run)`);
       return;
     }
-    // Before the question, so that the answer can depend on it.
+    // Show the table before the confirmation prompt, so that the user can decide by it.
     if (options.output === 'table') show();
     if (options.yes !== true) await confirm(`delete ${total} records of ${topic} for good?`);
     await deleteRecordsBefore(client, effective);

@@ -21,7 +21,7 @@ import { withKafka } from '../../connection/with-kafka.ts';
 import { note, printJson, printLine, printTable } from '../../output/output.ts';
 import { type WatchOptions, watch } from '../../output/watch.ts';
 
-/** The source of a setting that was made for the topic itself. */
+/** ConfigSource of a setting made on the topic itself. */
 const SOURCE_TOPIC = 1;
 
 /** `chronik topic describe NAME…` */
@@ -106,7 +106,7 @@ function describe(
   };
 }
 
-/** Null if nobody has told anything. */
+/** Sum of the known values; null if none is known. */
 export function sumOrNull(numbers: readonly (number | null)[]): number | null {
   const known = numbers.filter((each) => each !== null);
   return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0);
@@ -162,7 +162,7 @@ export function bytesOrNull(bytes: number | null): string | null {
 
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
 
-/** A size for people, in powers of 1000. */
+/** Formats a size for display, in powers of 1000. */
 export function bytesText(bytes: number): string {
   let value = bytes;
   let unit = 0;

@@ -178,7 +178,7 @@ async function deleteTopics(names: readonly string[], options: GlobalOptions & {
   });
 }
 
-/** Tells what was refused, except for the code that was asked to be ignored. */
+/** Reports the refused topics and throws, except for those with the error code `ignored`. */
 function throwRefusals(results: readonly TopicResult[], ignored: number | undefined): void {
   const refused = results.filter(({ errorCode }) => errorCode !== NONE && errorCode !== ignored);
   const messages = refused.map((result) =>

@@ -7,7 +7,7 @@ import { abortInPartition, abortTransaction } from './transaction-abort.ts';
 import { findHanging, listOpenProducers } from './transaction-producers.ts';
 import { describeTransaction, listTransactions } from './transaction-state.ts';
 
-/** As long as Apache Kafka lets a transaction be open. */
+/** Apache Kafka's default limit for the duration of a transaction. */
 const HANGING_AFTER_DEFAULT = '15m';
 
 interface AbortOptions extends GlobalOptions {
