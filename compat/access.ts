@@ -102,10 +102,10 @@ function compare(outcomes: Outcomes): number {
         console.log(ours === theirs ? line : `${line}; Kafka: ${theirs}`);
     }
   }
-  const page = readFileSync(join(repositoryRoot, 'docs', 'security.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs', 'differences.md'), 'utf8');
   const undocumented = differences.filter(({ row }) => !page.includes(`| ${row}`));
   for (const { row } of unseen) console.log(`this difference is listed, but does not occur: ${row}`);
-  for (const { row } of undocumented) console.log(`this difference is missing in docs/security.md: ${row}`);
+  for (const { row } of undocumented) console.log(`this difference is missing in docs/differences.md: ${row}`);
   console.log(
     `${setups.length} setups: ${same} outcomes are those of Apache Kafka ${kafka.version}, ${explained} differ for a reason`,
   );

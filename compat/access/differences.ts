@@ -2,7 +2,7 @@
 export interface Difference {
   /** Matches `SETUP: CLIENT: OUR OUTCOME`. */
   readonly outcomes: RegExp;
-  /** Begins a row of the table in docs/security.md, which has the reason. */
+  /** Begins a row of the table in docs/differences.md; docs/internals/security.md has the reason. */
   readonly row: string;
 }
 
