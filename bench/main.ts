@@ -1,4 +1,4 @@
-/** Compares Chronik with Apache Kafka, each after it has warmed up. docs/performance.md describes the method. */
+/** Compares Chronik with Apache Kafka, each after it has warmed up. bench/README.md describes the method. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

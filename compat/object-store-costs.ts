@@ -1,5 +1,5 @@
 // Counts the requests that a gigabyte costs: writes some to a tiered topic, waits until only a real S3 server has them, reads them, and prints
-// what /metrics says. The figures of docs/object-store.md come from here: node compat/object-store-costs.ts [MEGABYTES] [SEGMENT_MEBIBYTES]
+// what /metrics says. The figures of bench/README.md come from here: node compat/object-store-costs.ts [MEGABYTES] [SEGMENT_MEBIBYTES]
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics, KafkaClient, partitionSizes, RawPartition } from '../src/client/index.ts';
