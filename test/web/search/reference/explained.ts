@@ -1,7 +1,7 @@
 import { toJson } from '../../../../src/web/decoding/index.ts';
 import type { Json } from './recorded.ts';
 
-/** Why an answer may differ from that of OpenSearch in this way; undefined if it may not. docs/search.md lists these too. */
+/** Why a response may differ from that of OpenSearch; undefined if it may not. See docs/internals/search.md. */
 export function explanationOf(request: Json, difference: string, expected: Json): string | undefined {
   const [answered, aggs] = [toJson(expected.aggregations), toJson(request.aggs)];
   if (/terms#\w+ is nothing/.test(difference) && /[ld]terms#\w+":\{[^{]*"buckets":\[\]/.test(answered))
