@@ -1,7 +1,7 @@
 import type { SchemaType } from '../../../../src/web/api/index.ts';
 import type { Case, Group } from './recorded.ts';
 
-/** Where Chronik means to differ from a reference. docs/http-api.md lists what users can see of this. */
+/** Where Chronik means to differ from a reference. docs/internals/decoding.md lists what users can see of this. */
 interface Difference {
   readonly name: string;
   readonly outcome: RegExp;
