@@ -22,6 +22,7 @@ const FOREIGN = new Set([
   'fetch.min.bytes',
   'group.protocol',
   'isolation.level',
+  'message.timeout.ms',
   'sasl.password',
   'socket.nagle.disable',
   'socket.timeout.ms',
@@ -138,7 +139,7 @@ test('every flag that a page names by itself, or with a script of the repository
 test('every environment variable that a page names is read', () => {
   const VARIABLE = /\b[A-Z][A-Z\d]*(_[A-Z][A-Z\d]*)+\b/g;
   // Error codes and constants are spelled like variables, and are checked with them.
-  const known = wordsOf(VARIABLE, '{src,test}/**/*.ts', ...SCRIPTS, 'bin/*', '.ci/run', ...DEPLOYMENTS);
+  const known = wordsOf(VARIABLE, '{src,test}/**/*.ts', ...SCRIPTS, 'bin/*', '.ci/stages/*', ...DEPLOYMENTS);
   const ours = wordsOf(VARIABLE, 'src/**/*.ts', ...SCRIPTS, ...DEPLOYMENTS);
   const named = ({ spans, commands }: Page): string[] =>
     [...spans, ...commands].flatMap((line) => line.match(VARIABLE) ?? []);
