@@ -58,9 +58,11 @@ export function stopOnSignals(options: StopOptions): void {
     );
   };
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-    // Replaces the launcher's handlers, which end the process immediately.
-    process.removeAllListeners(signal);
+    // Replaces the launcher's handlers, which end the process immediately. They are removed last, because Node drops a
+    // pending signal when it has no handler for a moment.
+    const replaced = process.listeners(signal);
     process.on(signal, () => stop(signal));
+    for (const listener of replaced) process.off(signal, listener);
   }
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   process.on('SIGHUP', () => {
