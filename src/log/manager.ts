@@ -191,6 +191,7 @@ class NodeLogManager implements LogManager {
       },
     );
     await snapshots.abort();
+    await this.#periodicTasks?.leave(log);
     await this.#flusher.queue.run(() => this.#folders.setAside(log));
   }
 

@@ -34,6 +34,8 @@ export class PeriodicTasks {
   readonly #compactor: Compactor;
   readonly #timers = new Map<Interval, Timer>();
   readonly #running = new Set<Promise<void>>();
+  /** The actions in progress, by log: at most one of retention and one of compaction. */
+  readonly #actions = new Map<Promise<void>, UnifiedLog>();
   #lostTimer: Timer | undefined;
   #retaining = Promise.resolve();
   #compacting = Promise.resolve();
@@ -75,12 +77,17 @@ export class PeriodicTasks {
     return this.#compacting;
   }
 
+  /** Resolves when no action uses the folder of a deleted log any more, so that another topic can have its name. */
+  async leave(log: UnifiedLog): Promise<void> {
+    await Promise.allSettled([...this.#actions].filter(([, each]) => each === log).map(([action]) => action));
+  }
+
   async #retainAll(): Promise<void> {
     const { clock, defer, logs, retention } = this.#options;
     const steps = new Steps(clock, defer);
     for (const log of [...logs.values()]) {
       if (steps.isOver) await steps.next();
-      if (this.#isStopped || log.entryLog.removed || log.failure !== undefined) continue;
+      if (this.#isStopped || log.failure !== undefined) continue;
       await this.guard(log, 'retention', () => retention.apply(log));
     }
   }
@@ -121,12 +128,16 @@ export class PeriodicTasks {
     this.#timers.set(interval, timer);
   }
 
-  /** Reports an error of one log, so that the others continue; the next run tries again. */
+  /** Reports an error of one log, so that the others continue; the next run tries again. Skips deleted logs. */
   readonly guard = async (log: UnifiedLog, what: string, action: () => Promise<void>): Promise<void> => {
+    if (log.entryLog.removed) return;
+    const running = action();
+    this.#actions.set(running, log);
     try {
-      await action();
+      await running;
     } catch (error) {
       if (isFatal(error)) this.#options.onFatal(toLogError(error, `${what} of ${log.entryLog.name}`));
+      if (log.entryLog.removed) return;
       if (error instanceof LogError && error.reason === 'damaged') log.segments.markUnchecked();
       const message = error instanceof Error ? error.message : String(error);
       const { topic, partition } = log.id;
@@ -134,6 +145,8 @@ export class PeriodicTasks {
         { topic, partition, offset: log.logStartOffset },
         `${what} failed, and is tried again later: ${message}`,
       );
+    } finally {
+      this.#actions.delete(running);
     }
   };
 }

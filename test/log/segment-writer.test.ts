@@ -48,6 +48,7 @@ class Source implements FlushableLog {
   readonly segments: SegmentSet;
   flushedOffset = 0;
   readonly isReplacing = false;
+  readonly removed = false;
   written = Buffer.alloc(0);
   #waiting: TailEntry[] = [];
   #index = 0;

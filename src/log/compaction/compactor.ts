@@ -34,7 +34,7 @@ export interface CompactorOptions {
   readonly settings: () => MaintenanceSettings;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
-  /** Runs an action for a log, and reports an error instead of rejecting. */
+  /** Runs an action for a log unless it is deleted, and reports an error instead of rejecting. */
   readonly guard: (log: UnifiedLog, what: string, action: () => Promise<void>) => Promise<void>;
 }
 
@@ -48,6 +48,8 @@ export class Compactor {
   readonly #options: CompactorOptions;
   readonly #pace: StepPace;
   #isStopped = false;
+  /** The log that is being rewritten. */
+  #current: UnifiedLog | undefined;
 
   constructor(options: CompactorOptions) {
     this.#options = options;
@@ -99,7 +101,7 @@ export class Compactor {
     }
     // Replay replaces the segments that the checkpoint names, so it must name the current ones before files change.
     let hasCheckpoint = false;
-    await guard(logs[0]!, WHAT, async () => {
+    await guard(logs.find(({ entryLog }) => !entryLog.removed) ?? logs[0]!, WHAT, async () => {
       await queue.run(() => flusher.writeCheckpoint('open'));
       hasCheckpoint = true;
     });
@@ -119,10 +121,12 @@ export class Compactor {
   async #compact(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
     let replaced: readonly Segment[];
     log.segments.isBeingCleaned = true;
+    this.#current = log;
     try {
       replaced = await this.#rewriteLog(log, covered);
     } finally {
       log.segments.isBeingCleaned = false;
+      this.#current = undefined;
     }
     await this.#options.removal.remove(log, replaced);
   }
@@ -278,5 +282,7 @@ export class Compactor {
 
   #throwIfStopped(): void {
     if (this.#isStopped) throw new LogError('closed', 'the log is being closed');
+    // The deletion waits for the end of the pass.
+    this.#current?.entryLog.throwIfRemoved();
   }
 }

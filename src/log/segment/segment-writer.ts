@@ -29,6 +29,7 @@ export type FlushExtent = 'all' | 'whole-blocks';
 interface FlushableEntries {
   readonly flushedOffset: Offset;
   readonly isReplacing: boolean;
+  readonly removed: boolean;
   /** All unflushed entries, oldest first. */
   unflushed(): Iterable<TailEntry>;
   flushable(bytesMax: number): readonly TailEntry[];
@@ -106,6 +107,8 @@ export class SegmentWriter {
    */
   async roll(log: FlushableLog): Promise<void> {
     await this.#alone(log, async () => {
+      // Another topic may have the folder of a deleted log.
+      if (log.entryLog.removed) return;
       if (log.entryLog.isReplacing || (firstBatch(log)?.segmentBase ?? -1) !== -1) return;
       await this.#roll(log.segments);
     });
