@@ -55,6 +55,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    * Rejects with LogError.
    */
   verifySome(bytesMax: number): Promise<number>;
+  /** Sets the function that is called when retention or a deletion of records has raised the log start. */
+  setStartListener(listener: () => void): void;
   updateSettings(settings: LogSettings): void;
 }
 

@@ -40,6 +40,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   readonly snapshots: LogSnapshots;
   lastCompactionMs = -1;
   readonly #context: LogContext;
+  #onStartRaised: (() => void) | undefined;
   /** The state on which the facts in the last checkpoint were based, to detect changes. */
   #checkpointed: readonly unknown[] = NO_ITEMS;
 
@@ -256,6 +257,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.reader.verifySome(bytesMax);
   }
 
+  setStartListener(listener: () => void): void {
+    this.#onStartRaised = listener;
+  }
+
   updateSettings(settings: LogSettings): void {
     this.segments.settings = settings;
   }
@@ -335,6 +340,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
       (callbacks) => NoteItem.logStart(entryLog, entryLog.number, reached, flags, headIndex, callbacks),
       () => segments.raiseStart(reached, flags === FLAG_REQUESTED),
     );
+    this.#onStartRaised?.();
   }
 
   /** Replaces segments by a compacted one; returns false if they are no longer all in the log. */

@@ -1,35 +1,41 @@
 import { NO_ITEMS } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 
+interface Offsets {
+  readonly lastStableOffset: Offset;
+  readonly logStartOffset: Offset;
+}
+
 /**
  * Listeners of `Partition.onAdvance` and `onStateChange`. Calls them once for all changes of the same step: many
  * entries committed by one sync wake a waiting fetch once. Bounded by the requests that wait.
  */
 export class PartitionListeners {
-  readonly #log: { readonly lastStableOffset: Offset };
+  readonly #log: Offsets;
   /** Every partition has one such listener, and few have more. */
   #firstOfState: (() => void) | undefined;
   /** Created when needed, because most of thousands of partitions have none. */
   #ofState: Set<() => void> | undefined;
   #ofAdvance: Set<() => void> | undefined;
   #ofStable: Set<() => void> | undefined;
-  /** When the listeners of `#ofStable` were last called, or the first one was added. */
+  /** The offsets when the listeners of `#ofStable` were last called, or the first one was added. */
   #lastStableOffset = 0;
+  #logStartOffset = 0;
   #isNotifying = false;
   #hasStateChanged = false;
 
-  constructor(log: { readonly lastStableOffset: Offset }) {
+  constructor(log: Offsets) {
     this.#log = log;
   }
 
-  /** Returns the function that removes the listener. `isStable`: call it only if the last stable offset has changed. */
+  /** Returns the function that removes the listener. `isStable`: call it only if the last stable offset or the log start has changed. */
   onAdvance(listener: () => void, isStable: boolean): () => void {
     if (!isStable) {
       this.#ofAdvance ??= new Set();
       return addTo(this.#ofAdvance, listener);
     }
     this.#ofStable ??= new Set();
-    if (this.#ofStable.size === 0) this.#lastStableOffset = this.#log.lastStableOffset;
+    if (this.#ofStable.size === 0) this.#noteOffsets();
     return addTo(this.#ofStable, listener);
   }
 
@@ -68,11 +74,17 @@ export class PartitionListeners {
       }
       callAll(this.#ofAdvance);
       if (!hasAny(this.#ofStable)) return;
-      const { lastStableOffset } = this.#log;
-      if (lastStableOffset === this.#lastStableOffset && !hasStateChanged) return;
-      this.#lastStableOffset = lastStableOffset;
-      callAll(this.#ofStable);
+      if (this.#noteOffsets() || hasStateChanged) callAll(this.#ofStable);
     });
+  }
+
+  /** Returns whether they have changed. */
+  #noteOffsets(): boolean {
+    const { lastStableOffset, logStartOffset } = this.#log;
+    const hasChanged = lastStableOffset !== this.#lastStableOffset || logStartOffset !== this.#logStartOffset;
+    this.#lastStableOffset = lastStableOffset;
+    this.#logStartOffset = logStartOffset;
+    return hasChanged;
   }
 }
 

@@ -100,6 +100,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     const { clock } = context;
     this.log = log;
     this.#listeners = new PartitionListeners(log);
+    log.setStartListener(() => this.#listeners.advanced());
     this.#context = context;
     this.#settings = settings;
     this.#deletions = deletions;
@@ -236,7 +237,6 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
     await this.log.deleteRecordsBefore(offset);
     await this.#deletions?.share(this, offset);
-    this.#listeners.advanced();
     return this.log.logStartOffset;
   }
 

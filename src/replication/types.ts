@@ -236,7 +236,7 @@ export interface Partition {
 
   /**
    * Calls `listener` after a change of the high watermark, last stable offset, leadership, membership, ISR or failure,
-   * and after DeleteRecords, at most once per turn of the event loop. Returns the function that removes the listener.
+   * or of the log start, at most once per turn of the event loop. Returns the function that removes the listener.
    * `readCommitted`: not when only the high watermark has changed.
    */
   onAdvance(listener: () => void, readCommitted?: boolean): () => void;

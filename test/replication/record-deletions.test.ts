@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { RecordDeletions } from '../../src/replication/record-deletions.ts';
 import type { Transport } from '../../src/transport/index.ts';
@@ -91,4 +92,22 @@ test('deleted records do not return with a replica that was stopped, even after 
     for (const node of [1, 2, 3]) cluster.restart(node);
     await cluster.until(() => cluster.partition(3)?.status.logStartOffset === offset, 10_000, 'the one that was away');
   }
+});
+
+test('idle readers of both isolation levels are woken on each replica when the log start moves', async () => {
+  const cluster = new TestCluster(8, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  for (let at = 0; at < 10; at++) await cluster.append([`${at}`]);
+  await cluster.runFor(5_000);
+  const woken = new Set<string>();
+  for (const node of [1, 2, 3])
+    for (const isCommitted of [false, true])
+      cluster.partition(node)!.onAdvance(() => woken.add(`${node} ${isCommitted}`), isCommitted);
+  cluster.world.machine(1).run(() => void cluster.partition(1)!.deleteRecordsBefore(5));
+  await cluster.runFor(1_000);
+  assert.equal(woken.size, 6, 'by DeleteRecords');
+  woken.clear();
+  cluster.world.machine(2).run(() => void (cluster.log(2) as UnifiedLog).expireBefore(7));
+  await cluster.runFor(1_000);
+  assert.deepEqual([...woken], ['2 false', '2 true'], 'by retention');
 });
