@@ -92,7 +92,7 @@ export class LogReader {
   #readTail(request: LogReadRequest): LogRead {
     const read = this.#entryLog.tail.read(request);
     this.#options.metrics.readBytesFromMemory += read.sizeBytes;
-    return read;
+    return orGap(request, read);
   }
 
   async #readDisk(request: LogReadRequest): Promise<LogRead> {
@@ -112,7 +112,7 @@ export class LogReader {
     this.#segmentReader ??= new SegmentReader(this.#options);
     const read = await this.#segmentReader.read(segment, request, settings.indexIntervalBytes);
     this.lastReadMs = clock.monotonicMs() - startedMs;
-    return read;
+    return orGap(request, read);
   }
 
   #readRemote(request: LogReadRequest): LogRead | Promise<LogRead> {
@@ -134,10 +134,21 @@ export class LogReader {
    */
   #orNext(request: LogReadRequest, remote: LogRead): LogRead | Promise<LogRead> {
     const read = readBefore(remote, Math.max(request.offset, this.#segments.startOffset));
-    if (read.sizeBytes > 0 || read.nextOffset <= request.offset) return read;
+    if (read.sizeBytes > 0) return this.#withAborted(request.offset, read, remote.abortedTransactions);
+    if (read.nextOffset <= request.offset || read.nextOffset >= request.endOffset) return orGap(request, read);
     read.release();
-    if (read.nextOffset >= request.endOffset) return gapRead(request.offset, request.endOffset);
     return this.read({ ...request, offset: read.nextOffset });
+  }
+
+  /** Adds the aborted transactions of this node to those that the store's objects name. */
+  #withAborted(from: Offset, read: LogRead, stored: LogRead['abortedTransactions']): LogRead {
+    if (stored === undefined) return read;
+    const { transactions } = this.#entryLog.state;
+    const abortedTransactions = (): readonly AbortedTransaction[] => {
+      const older = stored().filter(({ firstOffset }) => firstOffset < read.nextOffset);
+      return joinAborted(older, transactions.abortedIn(from, read.nextOffset));
+    };
+    return { ...read, abortedTransactions };
   }
 
   #outside(offset: Offset): LogError {
@@ -182,19 +193,9 @@ export class LogReader {
   ): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]> {
     const local = this.#entryLog.state.transactions.abortedIn(from, to);
     if (!this.hasOlder || from >= this.#segments.startOffset) return local;
-    return this.#withRemote(local, from, to);
-  }
-
-  async #withRemote(
-    local: readonly AbortedTransaction[],
-    from: Offset,
-    to: Offset,
-  ): Promise<readonly AbortedTransaction[]> {
-    const older = await this.#remoteSegments().abortedTransactions(from, to);
-    // Both know those that ended in a segment that both have.
-    const key = ({ producerId, firstOffset }: AbortedTransaction): string => `${producerId} ${firstOffset}`;
-    const known = new Set(older.map(key));
-    return [...older, ...local.filter((each) => !known.has(key(each)))];
+    return this.#remoteSegments()
+      .abortedTransactions(from, to)
+      .then((older) => joinAborted(older, local));
   }
 
   /** Whether there are records that only the object store has. */
@@ -373,6 +374,20 @@ function releaseNothing(): void {}
 function gapRead(from: Offset, to: Offset): LogRead {
   const batch = buildEmptyBatch(from, to);
   return { buffers: [batch], sizeBytes: batch.length, nextOffset: to, release: releaseNothing };
+}
+
+/** Replaces a read that has found only a gap up to the end of the request. */
+function orGap({ offset, endOffset }: LogReadRequest, read: LogRead): LogRead {
+  if (read.sizeBytes > 0 || read.nextOffset < endOffset) return read;
+  read.release();
+  return gapRead(offset, endOffset);
+}
+
+/** The store and the node both know the transactions that ended in a segment that both have. */
+function joinAborted(older: readonly AbortedTransaction[], local: readonly AbortedTransaction[]): AbortedTransaction[] {
+  const key = ({ producerId, firstOffset }: AbortedTransaction): string => `${producerId} ${firstOffset}`;
+  const known = new Set(older.map(key));
+  return [...older, ...local.filter((each) => !known.has(key(each)))];
 }
 
 function emptyRead(offset: Offset): LogRead {

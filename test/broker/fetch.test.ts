@@ -126,6 +126,15 @@ describe('Fetch', () => {
     );
   });
 
+  test('a read_committed Fetch lists the aborted transactions that come with records of an object store', async () => {
+    const partition = partitions[0]!;
+    await partition.append(batchOf('a'), APPEND);
+    const aborted = [{ producerId: 7, firstOffset: 0 }];
+    const read = partition.read.bind(partition);
+    partition.read = async (...request) => ({ ...(await read(...request)), abortedTransactions: () => aborted });
+    assert.deepEqual((await fetchOne({ fetchOffset: 0 }, { isolationLevel: 1 })).abortedTransactions, aborted);
+  });
+
   test('a read_committed Fetch stops at the last stable offset and lists aborted transactions', async () => {
     await partitions[0]!.append(batchOf('a'), APPEND);
     await partitions[0]!.append(batchOf('b'), APPEND);

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
+import { silentLogger } from '../../src/base/index.ts';
 import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
 import { batch, marker } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -416,12 +418,14 @@ test('a topic that is created again while its old log is compacted keeps all its
     await fill();
     const turn = fixture.turn();
     await reached.promise;
-    await fixture.manager.delete(fixture.log.id);
+    const deleting = fixture.manager.delete(fixture.log.id);
     const id = { ...logId('t'), topicId: 'BBBBBBBBBBBBBBBBBBBBBQ' };
-    fixture.writer = await Writer.open(fixture.manager, id, { ...COMPACTED, cleanupCompact: false });
-    await fill();
+    const creating = Writer.open(fixture.manager, id, { ...COMPACTED, cleanupCompact: false });
+    await until(() => (fixture.log as UnifiedLog).entryLog.removed);
     released.resolve();
-    await turn;
+    fixture.writer = await creating;
+    await fill();
+    await Promise.all([turn, deleting]);
     assert.equal((await fixture.records()).length, 60, held);
     await fixture.manager.close();
   }
@@ -492,5 +496,67 @@ test('compaction lets other work run after each 1,000 records', async () => {
   await fixture.turn();
   assert.equal((await fixture.records()).length, 100);
   assert.ok(turns >= 100, `${turns} turns`);
+  await fixture.manager.close();
+});
+
+test('the compaction of a deleted log ends before another topic can have its folder', async () => {
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  const paused = Promise.withResolvers<void>();
+  const resumed = Promise.withResolvers<void>();
+  let isDeleted = false;
+  const late: string[] = [];
+  const disk = overridden(mounted, {
+    open: async (path, options) => {
+      if ((fixture.writer?.log as UnifiedLog | undefined)?.segments.isBeingCleaned) {
+        paused.resolve();
+        await resumed.promise;
+        if (isDeleted) late.push(path);
+      }
+      return mounted.open(path, options);
+    },
+  });
+  const warnings: string[] = [];
+  await fixture.open(disk, { logger: { ...silentLogger, warn: (_, message) => warnings.push(message) } });
+  for (let at = 0; at < 300; at++) await fixture.put(`k${at % 5}`, 'x'.repeat(100));
+  const compacting = fixture.turn();
+  await paused.promise;
+  const deleting = fixture.manager.delete(logId('t')).then(() => {
+    isDeleted = true;
+  });
+  await until(() => isDeleted);
+  resumed.resolve();
+  await Promise.all([compacting, deleting]);
+  assert.deepEqual([late, warnings], [[], []]);
+  assert.ok(!(await mounted.list('')).includes('t-0'));
+  await fixture.manager.close();
+});
+
+test('a read that finds only a gap before the last stable offset returns an empty batch for it', async () => {
+  const fixture = await new Fixture().open();
+  const { log, writer } = fixture;
+  const readCommitted = async (offset: number): Promise<number[][]> => {
+    const read = await log.read({ offset, endOffset: log.lastStableOffset, bytesMax: 1, atLeastOneBatch: true });
+    const { baseOffset, lastOffset, recordsCount } = batchHeader;
+    const found = read.buffers.map((each) => [baseOffset(each, 0), lastOffset(each, 0), recordsCount(each, 0)]);
+    read.release();
+    return found;
+  };
+  const inTransaction = (producerId: number, baseOffset: number): Buffer =>
+    batch({ baseOffset, keys: ['k'], producerId, producerEpoch: 0, baseSequence: 0, attributes: 0x10 });
+  // The record at 1 is aborted, and its marker lies behind the start of an open transaction.
+  await fixture.put('kept', 'v');
+  await writer.appendBatch(inTransaction(1, 1));
+  await log.closeSegment();
+  await writer.appendBatch(inTransaction(2, 2));
+  await writer.appendBatch(marker({ baseOffset: 3, producerId: 1, producerEpoch: 0 }, false));
+  await fixture.turn();
+  assert.equal(log.lastStableOffset, 2);
+  assert.deepEqual(await readCommitted(1), [[1, 1, 0]]);
+
+  // The offsets of a copied log can jump.
+  await writer.appendBatch(marker({ baseOffset: 4, producerId: 2, producerEpoch: 0 }, true));
+  await writer.appendBatch(inTransaction(3, 100));
+  assert.deepEqual(await readCommitted(5), [[5, 99, 0]], 'from memory');
   await fixture.manager.close();
 });

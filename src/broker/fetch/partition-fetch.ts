@@ -235,7 +235,8 @@ export class PartitionFetch implements PartitionOutcome {
       // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records that
       // were deleted while they were read are not returned.
       if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
-      else this.#noteAborted(partition.abortedTransactions(from, read.nextOffset), from);
+      else
+        this.#noteAborted(read.abortedTransactions?.() ?? partition.abortedTransactions(from, read.nextOffset), from);
     }
     return !this.#hasRecords && !this.urgent && this.#nextOffset < this.#endOffset;
   }

@@ -100,7 +100,7 @@ export class RecordDelivery {
         if (reading === undefined) return undefined;
         const read: LogRead = await reading;
         const aborted = this.#needsTransactions(read)
-          ? await partition.abortedTransactions(from, read.nextOffset)
+          ? (read.abortedTransactions?.() ?? (await partition.abortedTransactions(from, read.nextOffset)))
           : NONE_ABORTED;
         if (this.#isClosed || !terms.isWanted()) {
           read.release();

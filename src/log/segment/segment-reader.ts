@@ -61,7 +61,8 @@ export class SegmentReader {
 
   /**
    * Reads whole batches of one segment, starting with the one that contains `request.offset`. Empty if the first one
-   * exceeds `bytesMax` without `atLeastOneBatch`, or ends behind `endOffset`. Errors: DiskError, LogError('damaged').
+   * exceeds `bytesMax` without `atLeastOneBatch`, or ends behind `endOffset`; if it also begins there, `nextOffset` is
+   * `endOffset`. Errors: DiskError, LogError('damaged').
    */
   async read(segment: Segment, request: LogReadRequest, indexIntervalBytes: number): Promise<LogRead> {
     const isSequential = this.#cursors.get(request.offset)?.segment === segment;
@@ -206,8 +207,9 @@ function cutBatches(segment: Segment, buffer: Buffer, from: ReadStart, request: 
       continue;
     }
     if (start === -1) start = at;
-    if (batchEnd > request.endOffset) break;
     const isFirst = at === start;
+    if (isFirst && batchHeader.baseOffset(buffer, at) >= request.endOffset) nextOffset = request.endOffset;
+    if (batchEnd > request.endOffset) break;
     if (at + sizeBytes - start > request.bytesMax && !(isFirst && request.atLeastOneBatch)) break;
     if (at + sizeBytes > count) {
       largerBatchBytes = sizeBytes;

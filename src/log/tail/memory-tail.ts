@@ -236,6 +236,7 @@ export class MemoryTail implements TailHolder {
     let entry = this.firstPast(offset);
     for (; entry !== undefined; entry = this.at(entry.index + 1)) {
       if (entry.kind !== EntryKind.Data) continue;
+      if (sizeBytes === 0 && entry.baseOffset >= endOffset) nextOffset = endOffset;
       if (entry.nextOffset > endOffset) break;
       if (sizeBytes + entry.sizeBytes > bytesMax && !(sizeBytes === 0 && atLeastOneBatch)) break;
       buffers.push(entry.data);

@@ -11,6 +11,7 @@ import type {
   TimestampMs,
   TimestampOffset,
 } from '../../log/index.ts';
+import type { SegmentIndex } from '../format/index.ts';
 import { cutBatches } from './batch-cut.ts';
 import { Catalog } from './catalog.ts';
 import type { ChunkCache } from './chunk-cache.ts';
@@ -79,19 +80,12 @@ export class RemoteLog implements RemoteSegments {
   }
 
   /** See RemoteSegments. */
-  async abortedTransactions(from: Offset, to: Offset): Promise<readonly AbortedTransaction[]> {
-    const found = new Map<string, AbortedTransaction>();
-    await this.#ask(to, async ({ manifest, loadIndex }) => {
-      for (const segment of segmentsIn(manifest, from, to)) {
-        const { index } = await loadIndex(segment);
-        for (const { producerId, firstOffset, lastOffset } of index.abortedTransactions) {
-          if (lastOffset < from || firstOffset >= to) continue;
-          // One that ends in a later segment is in the index of both.
-          found.set(`${producerId} ${firstOffset}`, { producerId: producerId as number, firstOffset });
-        }
-      }
+  abortedTransactions(from: Offset, to: Offset): Promise<readonly AbortedTransaction[]> {
+    return this.#ask(to, async ({ manifest, loadIndex }) => {
+      const indexes: SegmentIndex[] = [];
+      for (const segment of segmentsIn(manifest, from, to)) indexes.push((await loadIndex(segment)).index);
+      return abortedIn(indexes, from, to);
     });
-    return [...found.values()];
   }
 
   /**
@@ -102,6 +96,7 @@ export class RemoteLog implements RemoteSegments {
     const { chunks, metrics } = this.#shared;
     const buffers: Buffer[] = [];
     const releases: (() => void)[] = [];
+    const indexes = new Set<SegmentIndex>();
     let sizeBytes = 0;
     let nextOffset = request.offset;
     /** End of the last batch; compaction may have removed what follows it. */
@@ -127,6 +122,7 @@ export class RemoteLog implements RemoteSegments {
         buffers.push(loaded.batches.subarray(start, end));
         releases.push(chunks.pin(loaded, nextOffset, next));
         sizeBytes += end - start;
+        indexes.add(place.index);
         last = place.chunk;
         readTo = next;
       }
@@ -138,7 +134,8 @@ export class RemoteLog implements RemoteSegments {
     const release = (): void => {
       for (const each of releases) each();
     };
-    return { buffers, sizeBytes, nextOffset: sizeBytes > 0 ? readTo : nextOffset, release };
+    const abortedTransactions = (): AbortedTransaction[] => abortedIn(indexes, request.offset, readTo);
+    return { buffers, sizeBytes, nextOffset: sizeBytes > 0 ? readTo : nextOffset, abortedTransactions, release };
   }
 
   /** Waits for the store, but not long: the client asks again, and gets then what has been loaded meanwhile. */
@@ -233,4 +230,17 @@ export class RemoteLog implements RemoteSegments {
       }
     }
   }
+}
+
+/** The aborted transactions that reach into [from, to). */
+function abortedIn(indexes: Iterable<SegmentIndex>, from: Offset, to: Offset): AbortedTransaction[] {
+  const found = new Map<string, AbortedTransaction>();
+  for (const { abortedTransactions } of indexes) {
+    for (const { producerId, firstOffset, lastOffset } of abortedTransactions) {
+      if (lastOffset < from || firstOffset >= to) continue;
+      // One that ends in a later segment is in the index of both.
+      found.set(`${producerId} ${firstOffset}`, { producerId: producerId as number, firstOffset });
+    }
+  }
+  return [...found.values()];
 }

@@ -23,6 +23,8 @@ export interface ChunkPlace {
   readonly chunk: Chunk;
   /** Position of a batch in the chunk, before the wanted one or at it. */
   readonly position: number;
+  /** The index of the chunk's segment. */
+  readonly index: SegmentIndex;
 }
 
 /** Names a chunk in caches. */
@@ -66,11 +68,12 @@ export class SegmentChunks {
 
   /** The chunk with the first batch that ends behind `offset`, which is in the segment. */
   at(offset: Offset, epochs: Epochs): ChunkPlace {
-    const { offsets, positions } = this.index;
-    const place = placeOfOffset(this.index, offset);
+    const { index } = this;
+    const { offsets, positions } = index;
+    const place = placeOfOffset(index, offset);
     const start = this.#startBefore(place);
     const position = (positions[place] ?? 0) - (positions[this.#starts[start]!] ?? 0);
-    if (this.#isSmall) return { chunk: wholeSegment(this.segment, epochs), position };
+    if (this.#isSmall) return { chunk: wholeSegment(this.segment, epochs), position, index };
     const first = this.#starts[start]!;
     const end = this.#starts[start + 1];
     const to = end === undefined ? this.segment.recordsBytes : positions[end]!;
@@ -83,7 +86,7 @@ export class SegmentChunks {
       nextOffset: end === undefined ? this.segment.nextOffset : offsets[end]!,
       epochs,
     };
-    return { chunk, position };
+    return { chunk, position, index };
   }
 
   /** Number of the last chunk that begins at or before a place. */

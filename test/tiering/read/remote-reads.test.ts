@@ -252,6 +252,20 @@ describe('reads from an object store', () => {
     assert.deepEqual(await found(56, 60), []);
     assert.deepEqual(await found(62, 63), [3]);
   });
+
+  it('keep the aborted transactions of their records when a newer manifest has dropped both', async () => {
+    const { time, partition, open } = await stored({ aborted: [{ producerId: 1, firstOffset: 2, lastOffset: 9 }] });
+    await partition.add(10);
+    const { segments } = open();
+    const request = { offset: 2, endOffset: END, bytesMax: 1, atLeastOneBatch: true };
+    const read = await time.run(Promise.resolve(segments.read(request, END)));
+    await time.run(partition.replace([]));
+    await time.run(partition.add(10));
+    await time.run(readOnce(segments, 20));
+    assert.deepEqual(await time.run(segments.abortedTransactions(2, 4)), []);
+    assert.deepEqual(read.abortedTransactions?.(), [{ producerId: 1, firstOffset: 2 }]);
+    read.release();
+  });
 });
 
 describe('the cache for records of an object store', () => {

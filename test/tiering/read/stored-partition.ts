@@ -43,7 +43,7 @@ export class StoredPartition {
   readonly batches: readonly Buffer[];
   head: RemoteHead = { startOffset: 0, endOffset: 0, sizeBytes: 0, manifest: '', epochs: [] };
   readonly #store: ObjectStore;
-  readonly #aborted: readonly Aborted[];
+  #aborted: readonly Aborted[];
   #segments: RemoteSegment[] = [];
   #counter = 0;
 
@@ -65,7 +65,8 @@ export class StoredPartition {
   }
 
   /** Copies all segments again under other names, as after a compaction, and removes the old ones. */
-  async replace(): Promise<void> {
+  async replace(aborted = this.#aborted): Promise<void> {
+    this.#aborted = aborted;
     const old = [...this.#segments.map(({ key }) => key), this.head.manifest];
     this.#segments = await Promise.all(
       this.#segments.map(({ baseOffset, nextOffset }) =>
