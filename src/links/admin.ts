@@ -47,6 +47,7 @@ export class LinkAdmin {
       options: Object.fromEntries(options.map((each) => [each.name, each.value])),
       sourceClusterId: '',
       createdMs: clock.wallMs(),
+      hasDepartures: true,
       isPaused: false,
       ending: 'none',
       isFailover: false,

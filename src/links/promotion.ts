@@ -6,7 +6,7 @@ import { openSource } from './source/open-source.ts';
 import { withPresentEnds } from './source/present-ends.ts';
 import { linkStatus } from './status.ts';
 import type { SyncContext } from './sync/link-sync.ts';
-import type { LinkedTopic, LinkSync, PartitionReport, TopicStatus } from './types.ts';
+import type { Link, LinkedTopic, LinkSync, PartitionReport, TopicStatus } from './types.ts';
 
 const INTERVAL_MS = 200;
 /** Topics whose promotion is recorded in one change of the metadata. */
@@ -14,11 +14,11 @@ const TOPICS_AT_ONCE = 100;
 
 /** Takes the topics of a link from `promoting` to `promoted`. Runs on the node of the controller, and keeps no state that matters. */
 export class Promoter {
-  /** Why the promotion does not continue now. */
-  waitingFor: string | null = null;
   readonly #context: SyncContext;
   readonly #sync: LinkSync;
   readonly #task: IntervalTask;
+  /** The result of the last step, and the link as that step found it. */
+  #waiting: { readonly link: Link; readonly reason: string | undefined } | undefined;
   #source: KafkaClient | undefined;
   /** The end offsets at the source, and since when they are the same. */
   #quiet = { ends: '', sinceMs: 0 };
@@ -33,6 +33,11 @@ export class Promoter {
     });
   }
 
+  /** Why the promotion does not continue now. The reason of a cancelled one does not count for the next. */
+  get waitingFor(): string | null {
+    return this.#waiting?.link === this.#context.link ? (this.#waiting.reason ?? null) : null;
+  }
+
   /** Does not wait for the present step: its changes are conditional, and its requests may take long. */
   close(): void {
     void this.#task.close();
@@ -40,12 +45,13 @@ export class Promoter {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    const { link } = this.#context;
     try {
       const stopping = await this.#open(this.#topics().filter(({ state }) => state === 'stopping'));
       const promoting = signal.aborted ? undefined : await this.#drain(signal);
-      this.waitingFor = stopping ?? promoting ?? null;
+      this.#waiting = { link, reason: stopping ?? promoting };
     } catch (error) {
-      this.waitingFor = reasonOf(error);
+      this.#waiting = { link, reason: reasonOf(error) };
       this.#closeSource();
     }
     if (signal.aborted) this.#closeSource();

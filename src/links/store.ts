@@ -52,7 +52,7 @@ export class LinkStore {
   }
 
   link(name: string): Link | undefined {
-    const values = this.#values(name);
+    const values = this.values(name);
     const text = values.get(LINK_KEY);
     if (text === undefined) return undefined;
     if (!this.#links.has(values)) this.#links.set(values, JSON.parse(text) as Link);
@@ -111,7 +111,7 @@ export class LinkStore {
   async update(name: string, plan: (link: Link, topics: readonly LinkedTopic[]) => LinkUpdate): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const current = this.existing(name);
-      const values = this.#values(name);
+      const values = this.values(name);
       const { link, topics = [] } = plan(current, this.topics(current));
       const changes = new Map(topics.map((topic) => [TOPIC_PREFIX + topic.name, recordText(topic)]));
       if (link !== undefined) changes.set(LINK_KEY, JSON.stringify(link));
@@ -123,7 +123,7 @@ export class LinkStore {
 
   async delete(name: string): Promise<void> {
     // A key that is added meanwhile is found by the next round; without the link, none can be added.
-    for (let values = this.#values(name); values.size > 0; values = this.#values(name)) {
+    for (let values = this.values(name); values.size > 0; values = this.values(name)) {
       const changes = new Map(Array.from(values.keys(), (key) => [key, null]));
       const text = values.get(LINK_KEY) ?? null;
       await this.#write(name, changes, new Map([[LINK_KEY, text]]));
@@ -173,21 +173,28 @@ export class LinkStore {
 
   /** A value of the sync, which a change of controller must not lose. */
   value(name: string, key: string): string | undefined {
-    return this.#values(name).get(key);
+    return this.values(name).get(key);
   }
 
-  /** Null removes the value. Does nothing if the link has changed meanwhile, and returns false then. */
-  async setValue(name: string, key: string, value: string | null): Promise<boolean> {
+  /**
+   * Null removes the value. Does nothing and returns false if the link has changed meanwhile, or if `before` is given
+   * and is not the value any more.
+   */
+  async setValue(name: string, key: string, value: string | null, before?: string | null): Promise<boolean> {
     const text = this.value(name, LINK_KEY);
-    return text !== undefined && this.#write(name, new Map([[key, value]]), new Map([[LINK_KEY, text]]));
+    if (text === undefined) return false;
+    const basis = new Map<string, string | null>([[LINK_KEY, text]]);
+    if (before !== undefined) basis.set(key, before);
+    return this.#write(name, new Map([[key, value]]), basis);
   }
 
-  #values(name: string): Values {
+  /** All that is stored for a link. A later change does not alter the result. */
+  values(name: string): Values {
     return this.#services.metadata.dynamicConfigs(LINK_RESOURCE, name);
   }
 
   #recordsOf(name: string): ReadonlyMap<string, TopicRecord> {
-    const values = this.#values(name);
+    const values = this.values(name);
     if (!this.#records.has(values)) {
       const texts = [...values].filter(([key]) => key.startsWith(TOPIC_PREFIX));
       this.#records.set(

@@ -45,6 +45,8 @@ export interface Link extends SourceAddress {
   /** '' if the source has none. */
   readonly sourceClusterId: string;
   readonly createdMs: number;
+  /** The link has stored the departure of every group that has moved. Missing if release 0.3.0 has created it. */
+  readonly hasDepartures?: boolean;
   readonly isPaused: boolean;
   /** For all topics without a state of their own. A link that has `ended` copies no new topics. */
   readonly ending: 'none' | 'promoting' | 'ended';

@@ -5,6 +5,7 @@ import {
   commitOffsets,
   committedOffsets,
   deleteGroup,
+  deleteTopics,
   describeLinks,
   type KafkaClient,
   ResourceType,
@@ -12,6 +13,7 @@ import {
   writeShareOffsets,
 } from '../../src/client/index.ts';
 import type { LinkedOffset } from '../../src/coordinator/index.ts';
+import { CopyLog } from '../../src/links/copier/copy-log.ts';
 import { Sides } from '../../src/links/sync/sides.ts';
 import { consumerGroupHeartbeatApi } from '../../src/protocol/generated/consumer-group-heartbeat.ts';
 import { writeConsumerProtocolSubscription } from '../../src/protocol/generated/consumer-protocol-subscription.ts';
@@ -25,8 +27,9 @@ import { ErrorCode, Writer } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { startTestCluster } from '../../src/server/testing.ts';
 import { eventually } from '../patience.ts';
+import { withFolder } from '../server/process.ts';
 import { TransactionalClient } from '../server/transactional-client.ts';
-import { linkedPair, QUICK, Side } from './linked-pair.ts';
+import { changeResponses, linkedPair, QUICK, Side } from './linked-pair.ts';
 
 const { NONE, COORDINATOR_LOAD_IN_PROGRESS: HELD } = ErrorCode;
 const memberId = 'AAAAAAAAAAAAAAAAAAAAAQ';
@@ -293,6 +296,131 @@ test('a group that was tried here waits at its real move until it is deleted her
   await deleteGroup(here.client, 'billing');
   await joined(PROTOCOLS.consumer, here, 'billing');
   assert.equal(await here.offset('billing'), 8);
+});
+
+/** What a consumer is told before it reads partition 0: the error of the request, or the offset. */
+async function startOf({ client }: Side, topic: string): Promise<number | 'held'> {
+  const request = { groupId: 'billing', topics: [{ name: topic, partitionIndexes: [0] }] };
+  const { errorCode, topics } = await (await coordinator(client, 'billing')).ask(offsetFetchApi, request, 7);
+  return errorCode === HELD ? 'held' : topics[0]!.partitions[0]!.committedOffset;
+}
+
+test('a running group begins a topic that is added at its offset of the source, once the copy has reached it', async (t) => {
+  await using pair = await linkedPair({}, NO_SYNC);
+  const { source, here } = pair;
+  for (const topic of ['orders', 'payments']) {
+    await source.topic(topic, 10);
+    await source.commit('billing', topic, 4);
+  }
+  await pair.create('--topics orders');
+  await joined(PROTOCOLS.consumer, here, 'billing');
+  const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+  await here.done('link update move --topics orders,payments');
+  await eventually(async () => (await startOf(here, 'payments')) === 'held', 'the hold');
+  await here.reports(/^held billing: .* payments-0 has not reached its offset 4/);
+  slow.mock.restore();
+  await eventually(async () => (await startOf(here, 'payments')) !== 'held', 'the end of the hold');
+  assert.equal(await startOf(here, 'payments'), 4);
+});
+
+test('a promotion gives a running group the offsets that it lacks, and waits for a share group', async () => {
+  await using pair = await linkedPair({}, NO_SYNC);
+  const { source, here } = pair;
+  for (const topic of ['orders', 'payments']) await source.topic(topic, 10);
+  await source.commit('billing', 'payments', 4);
+  await writeShareOffsets(source.client, 'jobs', 'payments', [{ partition: 0, after: 6 }]);
+  await pair.create('--topics orders');
+  await joined(PROTOCOLS.consumer, here, 'billing');
+  const worker = await joined(PROTOCOLS.share, here, 'jobs');
+  await here.done('link update move --topics orders,payments');
+  const promoting = here.done('link promote move --quiet-seconds 0');
+  await eventually(async () => {
+    const { waitingFor } = (await describeLinks(here.client, null, false))[0]!;
+    return /^group jobs: its offset in payments-0 cannot be copied while it has members/.test(waitingFor ?? '');
+  }, 'the promotion waits');
+  await worker.leave();
+  await promoting;
+  assert.equal(await here.offset('billing'), 4);
+  assert.deepEqual(await shareOffsets(here.client, 'jobs'), [{ topic: 'payments', partition: 0, committed: 6 }]);
+});
+
+test('a group that reads on at the source below the offset of a trial is held, and fails the promotion', () =>
+  withFolder(async (folder) => {
+    await using pair = await linkedPair({}, { storage: { folder } });
+    const { source } = pair;
+    await source.topic('orders', 10);
+    await source.commit('billing', 'orders', 2);
+    await pair.create();
+    await (await joined(PROTOCOLS.consumer, pair.here, 'billing')).leave();
+    await pair.here.commit('billing', 'orders', 8);
+    // No node sees the group read on.
+    await pair.hereServer.stop();
+    await source.commit('billing', 'orders', 3);
+    await using restarted = await Chronik.start({ storage: { folder }, settings: QUICK });
+    const here = new Side(restarted.bootstrapServers);
+    await isHeld(PROTOCOLS.consumer, here, /it would skip offsets 3 to 7 of orders-0/);
+    await here.reports(/^diverged billing: it would skip/);
+    const { code, stderr } = await here.run('link promote move --quiet-seconds 0');
+    assert.equal(code, 1);
+    assert.match(stderr, /the group billing: it would skip offsets 3 to 7 .* the link goes on copying/);
+    await deleteGroup(here.client, 'billing');
+    await here.done('link promote move --quiet-seconds 0');
+    assert.equal(await here.offset('billing'), 3);
+    here.client.close();
+  }));
+
+test('a group that has moved is not reported, and restarts while the source is down', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  for (const group of ['billing', 'assigned', 'unmoved']) await source.commit(group, 'orders', 2);
+  await pair.create();
+  await here.reaches('assigned', 2);
+  await (await joined(PROTOCOLS.consumer, here, 'billing')).leave();
+  for (const group of ['billing', 'assigned']) await here.commit(group, 'orders', 8);
+  for (const offset of [3, 4]) {
+    await source.commit('unmoved', 'orders', offset);
+    await here.reaches('unmoved', offset);
+  }
+  assert.deepEqual(await here.problems(), []);
+  await pair.sourceServer.stop();
+  for (const group of ['billing', 'assigned']) await joined(PROTOCOLS.consumer, here, group);
+  assert.equal((await PROTOCOLS.consumer(here.client, 'unmoved', 'orders')).errorCode, HELD);
+});
+
+test('a moved group is named before and after its stopped copy is deleted, and skips nothing in the new one', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 2);
+  await pair.create();
+  await here.reaches('billing', 2);
+  await here.commit('billing', 'orders', 10);
+  await here.done('link pause move');
+  await eventually(
+    async () => /paused/.test((await here.done('link status move --partitions')).stdout.split('\n')[3]!),
+    'the pause',
+  );
+  await source.send('orders', 10);
+  await source.done('topic delete-records orders --before-offset 15 --yes');
+  await here.done('link resume move');
+  await here.reports(/^group billing: deleting a stopped copy would discard its progress here \(orders-0 at 10\)/);
+  await deleteTopics(here.client, ['orders']);
+  await here.reports(/^group billing: its offsets in orders were deleted with the earlier copy/);
+  await joined(PROTOCOLS.consumer, here, 'billing');
+  assert.equal(await here.offset('billing'), 15);
+});
+
+test('a group that the source does not list is copied if --groups names it', async (t) => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 2);
+  changeResponses(t, source, (api, _, response) => {
+    if (api === 'ListGroups') Object.assign(response as object, { groups: [] });
+  });
+  await pair.create('--topics orders --groups *,billing');
+  await here.reaches('billing', 2);
 });
 
 test('a group that has read on at the source waits while the copy is paused; one that has not, joins', async () => {

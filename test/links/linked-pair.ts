@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
 import {
+  BrokerConnection,
   commitOffsets,
   committedOffsets,
   createTopics,
@@ -86,6 +88,19 @@ export class Side {
       return described!.topics[0]?.partitions[0]?.endOffset === endOffset;
     }, `offset ${endOffset} in the copy`);
   }
+}
+
+type Change = (api: string, request: unknown, response: unknown) => void;
+
+/** Changes the responses of the source to all clients in this process. */
+export function changeResponses(t: TestContext, source: Side, change: Change): void {
+  const { ask } = BrokerConnection.prototype;
+  const changed = async function (this: BrokerConnection, ...[api, request, version]: Parameters<typeof ask>) {
+    const response = await ask.call(this, api, request, version);
+    if (this.address === source.bootstrap) change(api.name, request, response);
+    return response;
+  };
+  t.mock.method(BrokerConnection.prototype, 'ask', changed as typeof ask);
 }
 
 /** Two servers in this process. */

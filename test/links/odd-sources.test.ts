@@ -1,23 +1,10 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { BrokerConnection, EARLIEST, findOffsets, LOAD_WAIT_MS, MAX_TIMESTAMP } from '../../src/client/index.ts';
+import { test } from 'node:test';
+import { EARLIEST, findOffsets, LOAD_WAIT_MS, MAX_TIMESTAMP } from '../../src/client/index.ts';
 import type { FetchRequest, FetchResponsePartitionData } from '../../src/protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../src/protocol/generated/list-offsets.ts';
 import type { FetchResponse, ListOffsetsResponse, MetadataResponse } from '../../src/protocol/index.ts';
-import { linkedPair, type Side } from './linked-pair.ts';
-
-type Change = (api: string, request: unknown, response: unknown) => void;
-
-/** Changes the responses of the source to all clients in this process. */
-function changeResponses(t: TestContext, source: Side, change: Change): void {
-  const { ask } = BrokerConnection.prototype;
-  const changed = async function (this: BrokerConnection, ...[api, request, version]: Parameters<typeof ask>) {
-    const response = await ask.call(this, api, request, version);
-    if (this.address === source.bootstrap) change(api.name, request, response);
-    return response;
-  };
-  t.mock.method(BrokerConnection.prototype, 'ask', changed as typeof ask);
-}
+import { changeResponses, linkedPair } from './linked-pair.ts';
 
 function changeFetched(api: string, response: unknown, fields: Partial<FetchResponsePartitionData>): void {
   if (api !== 'Fetch') return;

@@ -141,7 +141,7 @@ export class GroupCoordinator {
     return restoreOffsets(this.runtime, offsets);
   }
 
-  /** Commits offsets that a link has read at its source, for a group without members. */
+  /** Commits offsets that a link has read at its source. */
   commitLinkedOffsets(groupId: string, offsets: readonly LinkedOffset[]): Promise<LinkedResult> {
     const fail = (errorCode: number): LinkedResult => ({ errorCode, kept: [] });
     return ask(this.runtime, groupId, fail, (core, reply) => commitLinkedOffsets(core, groupId, offsets, reply));

@@ -12,16 +12,25 @@ export interface FirstJoin {
   readonly topics: readonly string[] | null;
 }
 
-/** Lets links keep the members of a group waiting while the group still reads at their source. */
+/** A client that asks for the offsets of partitions in which its group has none. */
+export interface FirstRead {
+  readonly group: string;
+  readonly hasMembers: boolean;
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+}
+
+/** Lets links keep the clients of a group waiting until they can continue where the group is at the source. */
 export interface JoinGate {
   /** False for almost all joins, which then cost nothing more. */
   concerns(join: FirstJoin): boolean;
   /** Resolves with the reason why the client has to try again, or with undefined if it may join. */
   hold(join: FirstJoin): Promise<string | undefined>;
+  /** As `hold`; the group may have got offsets then. Undefined at once if no link copies these partitions. */
+  holdRead(read: FirstRead): Promise<string | undefined> | undefined;
 }
 
 /** Clients of all protocols repeat their request after this error, without an end and without telling the application. */
-const HELD = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+export const HELD = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
 
 /** Resolves with the error for a client that cannot join yet. Undefined at once if the gate is not concerned. */
 export function heldJoin(

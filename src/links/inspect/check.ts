@@ -1,7 +1,6 @@
 import { AclOperation, OPERATIONS_NOT_ASKED } from '../../api/index.ts';
 import { Limiter } from '../../base/index.ts';
 import {
-  allGroups,
   EARLIEST,
   type KafkaClient,
   KafkaError,
@@ -16,7 +15,7 @@ import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.t
 import { batchHeader } from '../../protocol/index.ts';
 import { reasonOf } from '../reason.ts';
 import { chooseAcls } from '../source/acl-choice.ts';
-import { anyPattern, type Finding, type Scope } from '../source/scope.ts';
+import { type Finding, type Scope, topicTest } from '../source/scope.ts';
 import {
   aclsOf,
   aclsWithoutAuthorizer,
@@ -25,12 +24,14 @@ import {
   missingUsers,
   unlessMissing,
 } from '../source/source-access.ts';
-import { offsetsOf } from '../source/source-group.ts';
+import { offsetsOf, selectedGroups } from '../source/source-group.ts';
 import { copiedSettings, schemasLeftOut, settingsOf, unreadableSettings } from '../source/source-settings.ts';
 import { partitionsOfTopics, type SourceTopic, sourceTopics } from '../source/source-topics.ts';
+import { listed } from '../uncopied.ts';
 import { oldestFormat } from './first-batch.ts';
 
 const PARTITIONS_AT_ONCE = 8;
+const EVENT_HUBS = /\.servicebus\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)$/i;
 
 export interface CheckOptions {
   readonly source: KafkaClient;
@@ -251,15 +252,22 @@ class LinkCheck {
     const { source, scope } = this.#options;
     if (scope.groups.length === 0) return 0;
     if (!(await mayOnCluster(source, AclOperation.Describe))) this.#add('error', [groupsNotListed]);
-    const { groups, silent } = await allGroups(source);
+    const { groups, silent } = await selectedGroups(source, scope.groups);
     for (const node of silent)
       this.#note('error', 'group', `groups of ${node}`, 'that broker of the source does not answer');
-    const isSelected = anyPattern(scope.groups);
-    const selected = groups.filter(({ group }) => isSelected(group));
+    const { brokers } = await source.metadata([]);
+    if (brokers.some(({ host }) => EVENT_HUBS.test(host)) && scope.groups.some((pattern) => pattern.includes('*')))
+      this.#note(
+        'warning',
+        'group',
+        'groups',
+        'Event Hubs lists only groups with members: name the others in --groups',
+      );
+    const isCopied = topicTest(scope);
     const limiter = new Limiter(PARTITIONS_AT_ONCE);
     await Promise.all(
-      selected.map(({ group, type }) => {
-        const isShare = type === 'share';
+      groups.map(async (name) => {
+        const { group, isShare } = name;
         if (isShare)
           this.#note(
             'warning',
@@ -267,12 +275,21 @@ class LinkCheck {
             group,
             'of a share group only the start offsets are copied: records behind them are delivered again, also acknowledged ones',
           );
-        return limiter.run(() =>
-          this.#part('error', 'group', group, () => offsetsOf(source, { group, isShare }, false)),
+        const offsets = await limiter.run(() =>
+          this.#part('error', 'group', group, () => offsetsOf(source, name, false)),
         );
+        const topics = [...new Set(offsets?.map(({ topic }) => topic))];
+        const others = topics.filter((topic) => !isCopied(topic));
+        if (others.length > 0 && others.length < topics.length)
+          this.#note(
+            'warning',
+            'group',
+            group,
+            `it also has offsets in ${listed(others)}, which the link leaves out: its members move only together, so add what they read`,
+          );
       }),
     );
-    return selected.length;
+    return groups.length;
   }
 
   async #acls(topics: readonly SourceTopic[], others: ReadonlySet<string>): Promise<number> {

@@ -14,7 +14,10 @@ export interface Scope {
 
 const SCHEMAS_TOPIC = '_schemas';
 
-/** Its kind is source, topic, pattern, setting, group, held, acl, quota, user, schemas, rights, late-writes or more. */
+/**
+ * Its kind is source, topic, pattern, setting, group, held, diverged, acl, quota, user, schemas, rights, late-writes
+ * or more.
+ */
 export type Finding = LinkProblem;
 
 /** Stands for all problems until a node has compared both clusters once. */

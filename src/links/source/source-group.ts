@@ -1,4 +1,5 @@
 import {
+  allGroups,
   type CommittedOffset,
   groupState,
   type KafkaClient,
@@ -11,6 +12,7 @@ import {
 } from '../../client/index.ts';
 import { offsetFetchApi } from '../../protocol/generated/offset-fetch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { anyPattern } from './scope.ts';
 import { unlessMissing } from './source-access.ts';
 
 /** The last version that asks for one group. */
@@ -22,8 +24,34 @@ export interface GroupName {
   readonly isShare: boolean;
 }
 
+export interface SelectedGroup extends GroupName {
+  readonly isClassic: boolean;
+  /** Undefined for a group that is not listed. */
+  readonly isActive: boolean | undefined;
+}
+
+/**
+ * The groups that match the patterns, and the brokers that do not list theirs. Event Hubs lists only groups with
+ * members, so those that a pattern names, and the `known` ones, count also if they are not listed.
+ */
+export async function selectedGroups(
+  client: KafkaClient,
+  patterns: readonly string[],
+  known: Iterable<string> = [],
+): Promise<{ readonly groups: readonly SelectedGroup[]; readonly silent: readonly string[] }> {
+  if (patterns.length === 0) return { groups: [], silent: [] };
+  const { groups: listed, silent } = await allGroups(client);
+  const groups = new Map<string, SelectedGroup>();
+  for (const group of [...patterns.filter((pattern) => !pattern.includes('*')), ...known])
+    groups.set(group, { group, isShare: false, isClassic: true, isActive: undefined });
+  for (const { group, type, state } of listed)
+    groups.set(group, { group, isShare: type === 'share', isClassic: type === 'classic', isActive: isActive(state) });
+  const isSelected = anyPattern(patterns);
+  return { groups: [...groups.values()].filter(({ group }) => isSelected(group)), silent };
+}
+
 /** For a state as `stateName` gives it. */
-export function isActive(state: string | undefined): boolean {
+function isActive(state: string | undefined): boolean {
   return state !== undefined && state !== 'EMPTY' && state !== 'DEAD';
 }
 

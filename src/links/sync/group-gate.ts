@@ -1,25 +1,45 @@
 import type { Clock } from '../../base/index.ts';
-import { LATEST, offsetsAt, partitionKey, type TopicPartition } from '../../client/index.ts';
-import type { FirstJoin } from '../../coordinator/index.ts';
+import { type CommittedOffset, LATEST, offsetsAt, partitionKey, type TopicPartition } from '../../client/index.ts';
+import type { FirstJoin, FirstRead } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { reasonOf } from '../reason.ts';
 import { anyPattern, type Finding } from '../source/scope.ts';
-import { hasMembers, offsetsOf } from '../source/source-group.ts';
+import { type GroupName, hasMembers, offsetsOf } from '../source/source-group.ts';
 import { deadLettersToCopy } from './dead-letters.ts';
-import { copyEnds, keptText, linkedOffsets, offsetsHere, placeOffsets, writeOffsets } from './offset-copy.ts';
+import { Departure, divergedText, NO_BASE, needsDeparture } from './departure.ts';
+import {
+  copyEnds,
+  keptText,
+  linkedOffsets,
+  offsetsHere,
+  placeOffsets,
+  withinLog,
+  writeOffsets,
+} from './offset-copy.ts';
 import type { PresentTopic, Sides } from './sides.ts';
 
 /** A join is answered after this time at the latest; the client's next one finds the decision. */
 const ANSWER_MS = 2_000;
 /** Members that repeat their request within this time share one look at the source. */
 const DECISION_MS = 500;
-/** After a promotion the source may be switched off: groups do not wait for it again for this long. */
+/** Groups that can do without the source do not wait for it again for this long. */
 const SOURCE_GONE_MS = 30_000;
 /** A group that nobody has tried to join for this long is not waiting any more. */
 const FORGET_MS = 30_000;
 const GROUPS_MAX = 10_000;
 
+/** What a client waits for. */
+interface Request extends GroupName {
+  /** It may go on with the offsets that are here if the source does not answer. */
+  isIndependent(): boolean;
+  /** Resolves with the reason to wait. */
+  takeOver(waiting: Waiting): Promise<string | undefined>;
+  /** A reason to wait that does not depend on the source. */
+  obstacle?(): string | undefined;
+}
+
 interface Waiting {
+  readonly group: string;
   decision: Promise<string | undefined>;
   /** Infinite until the decision is made. */
   validUntilMs: number;
@@ -29,7 +49,8 @@ interface Waiting {
 
 /**
  * Decides, on the coordinator of a group, whether its first member may join: when the group has no members at the
- * source any more, and its last offsets from there are committed here.
+ * source any more, and its last offsets from there are committed here. Any client that finds no offset in a copy also
+ * waits for that of the source.
  */
 export class GroupGate {
   readonly #sides: Sides;
@@ -49,9 +70,10 @@ export class GroupGate {
   /** The groups whose members wait at this node, with the reason. */
   held(): Finding[] {
     this.#forget();
-    return [...this.#waiting].flatMap(([group, { reason }]) =>
-      reason === undefined ? [] : [{ kind: 'held', subject: group, message: `its members here wait: ${reason}` }],
-    );
+    const held = [...this.#waiting.values()].filter(({ reason }) => reason !== undefined);
+    return Array.from(new Map(held.map(({ group, reason }) => [group, reason])), ([group, reason]) => {
+      return { kind: 'held', subject: group, message: `its members here wait: ${reason}` };
+    });
   }
 
   concerns(join: FirstJoin): boolean {
@@ -61,16 +83,47 @@ export class GroupGate {
   }
 
   hold(join: FirstJoin): Promise<string | undefined> {
-    let waiting = this.#waiting.get(join.group);
+    return this.#hold(JSON.stringify([join.group]), {
+      ...join,
+      isIndependent: () => !this.#awaitsCopy(join) && this.#haveMoved(join, this.#topicsOf(join)),
+      takeOver: (waiting) => this.#takeOver(join, waiting),
+      obstacle: () => (join.isShare ? deadLettersToCopy(this.#sides, join.group) : undefined),
+    });
+  }
+
+  /** A promotion has copied all offsets, so only the other topics count. */
+  holdRead(read: FirstRead): Promise<string | undefined> | undefined {
+    const sides = this.#sides;
+    if (!anyPattern(sides.scope.groups)(read.group)) return undefined;
+    const name = { group: read.group, isShare: false };
+    const names = [...new Set(read.partitions.map(({ topic }) => topic))];
+    const topics = this.#topicsOf({ ...name, topics: names }).filter(({ promotion }) => promotion === undefined);
+    if (topics.length === 0) return undefined;
+    const keys = new Set(read.partitions.map(partitionKey));
+    return this.#hold(JSON.stringify([read.group, read.hasMembers, ...keys]), {
+      ...name,
+      // Tools that show the lag of groups ask in the same way, and are needed most while the source is down.
+      isIndependent: () => !read.hasMembers || this.#haveMoved(name, topics),
+      takeOver: async () => {
+        const departure = new Departure(sides, name);
+        const asked = (await offsetsOf(sides.source, name, false)).filter((each) => keys.has(partitionKey(each)));
+        return this.#copyOffsets(name, asked, departure, [], false);
+      },
+    });
+  }
+
+  #hold(key: string, request: Request): Promise<string | undefined> {
+    let waiting = this.#waiting.get(key);
     if (waiting === undefined) {
       this.#forget();
       if (this.#waiting.size >= GROUPS_MAX) return Promise.resolve(`More than ${GROUPS_MAX} groups wait for a link.`);
-      waiting = { decision: Promise.resolve(undefined), validUntilMs: -1, reason: undefined, hadMembers: false };
-      this.#waiting.set(join.group, waiting);
+      const { group } = request;
+      waiting = { group, decision: Promise.resolve(undefined), validUntilMs: -1, reason: undefined, hadMembers: false };
+      this.#waiting.set(key, waiting);
     }
     if (this.#clock.monotonicMs() > waiting.validUntilMs) {
       waiting.validUntilMs = Number.POSITIVE_INFINITY;
-      waiting.decision = this.#decide(join, waiting);
+      waiting.decision = this.#decide(request, waiting);
     }
     const { decision } = waiting;
     return new Promise((resolve) => {
@@ -90,28 +143,34 @@ export class GroupGate {
     return read.filter(({ isFailover }) => !isFailover);
   }
 
-  /** A member that has joined is not asked again when the copy of its topic appears. */
+  /** A member that joined before the copy of its topic appeared would not wait for those at the source. */
   #awaitsCopy({ topics }: FirstJoin): boolean {
     const sides = this.#sides;
     return topics === null ? sides.link.ending !== 'ended' && sides.topics().size === 0 : topics.some(sides.awaited());
   }
 
-  async #decide(join: FirstJoin, waiting: Waiting): Promise<string | undefined> {
+  /** Whether the group has left the source in all these topics, by itself or with their promotion. */
+  #haveMoved(name: GroupName, topics: readonly PresentTopic[]): boolean {
+    const departure = new Departure(this.#sides, name);
+    return topics.every((each) =>
+      each.promotion === undefined ? departure.hasMoved(each) : !departure.hasDiverged(each),
+    );
+  }
+
+  async #decide(request: Request, waiting: Waiting): Promise<string | undefined> {
     const [{ logger }, link] = [this.#sides.services, this.#sides.link.name];
-    const { group } = join;
-    const isPromoted = (): boolean =>
-      !this.#awaitsCopy(join) && this.#topicsOf(join).every(({ promotion }) => promotion !== undefined);
-    let reason = join.isShare ? deadLettersToCopy(this.#sides, group) : undefined;
+    const { group } = request;
+    let reason = request.obstacle?.();
     let isReached = false;
     try {
-      if (reason === undefined && (this.#clock.monotonicMs() >= this.#goneUntilMs || !isPromoted())) {
+      if (reason === undefined && (this.#clock.monotonicMs() >= this.#goneUntilMs || !request.isIndependent())) {
         await this.#sides.reach();
         isReached = true;
-        reason = await this.#takeOver(join, waiting);
+        reason = await request.takeOver(waiting);
       }
     } catch (error) {
       const unknown = `its state at the source is not known: ${reasonOf(error)}`;
-      if (isReached || !isPromoted()) reason = `${unknown}; "chronik link update --groups" can leave it out`;
+      if (isReached || !request.isIndependent()) reason = `${unknown}; "chronik link update --groups" can leave it out`;
       else {
         logger.warn({ link, group }, `A group goes on with the offsets that were copied last: ${unknown}`);
         this.#goneUntilMs = this.#clock.monotonicMs() + SOURCE_GONE_MS;
@@ -130,6 +189,7 @@ export class GroupGate {
   /** Resolves with the reason why the group cannot be taken over yet. */
   async #takeOver(join: FirstJoin, waiting: Waiting): Promise<string | undefined> {
     const sides = this.#sides;
+    const departure = new Departure(sides, join);
     if (await hasMembers(sides.source, join)) {
       waiting.hadMembers = true;
       return 'it still has members at the source';
@@ -138,9 +198,23 @@ export class GroupGate {
     const uncopied = await this.#withoutCopy(committed);
     if (uncopied !== undefined)
       return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
+    return this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting.hadMembers);
+  }
+
+  /** Commits offsets of the source, and stores that the group goes on from them. Resolves with the reason to wait. */
+  async #copyOffsets(
+    name: GroupName,
+    committed: readonly CommittedOffset[],
+    departure: Departure,
+    taken: readonly PresentTopic[],
+    hadMembers: boolean,
+  ): Promise<string | undefined> {
+    const sides = this.#sides;
     const topics = await sides.topicsAtSource(committed.map(({ topic }) => topic));
     const offsets = linkedOffsets(committed, topics);
-    const placed = placeOffsets(offsets, topics, await copyEnds(sides, topics, offsets));
+    if (offsets.length === 0) return undefined;
+    const ends = await copyEnds(sides, topics, offsets);
+    const placed = await withinLog(sides, departure, placeOffsets(offsets, topics, ends));
     const lost = placed.find(({ isAfterLoss }) => isAfterLoss);
     if (lost !== undefined)
       return `the source has lost the records of ${lost.topic}-${lost.partition} from offset ${lost.offset} on, and the copy is stopped`;
@@ -151,17 +225,31 @@ export class GroupGate {
     if (lagging !== undefined)
       return `the copy of ${lagging.topic}-${lagging.partition} has not reached its offset ${lagging.committed}`;
     const unchecked = placed.filter(({ isUnchecked }) => isUnchecked);
-    const present = unchecked.length === 0 ? undefined : await offsetsHere(sides, join);
+    const present = unchecked.length === 0 ? undefined : await offsetsHere(sides, name);
     const unsure = unchecked.find((each) => each.offset > (present?.get(partitionKey(each)) ?? 0));
     if (unsure !== undefined)
       return `it has read on at the source while the copy of ${unsure.topic}-${unsure.partition} is paused or has no contact with it`;
-    const kept = await writeOffsets(
-      sides,
-      join,
-      placed.map((each) => ({ ...each, hasMoved: waiting.hadMembers, goesBack: true })),
-    );
+    const changes = placed.map((each) => ({ ...each, hasMoved: hadMembers, goesBack: true, isShort: false }));
+    const written = await writeOffsets(sides, name, changes);
+    const refused = written.offsets.find(({ isRefused }) => isRefused);
+    if (refused !== undefined) return `its offset in ${refused.topic}-${refused.partition} is not copied yet`;
     // Without members that have just left the source, a lower offset here may be a deliberate reset.
-    return waiting.hadMembers && kept?.[0] !== undefined ? keptText(kept[0]) : undefined;
+    const kept = hadMembers ? written.offsets.find(({ isKept }) => isKept) : undefined;
+    if (kept !== undefined) return keptText(kept);
+    const based = written.offsets.map((each) => {
+      if (!each.isAhead) return { ...each, base: each.committed };
+      if (hadMembers && !name.isShare) return { ...each, base: NO_BASE };
+      const isTrusted = name.isShare || !needsDeparture(sides, each);
+      return { ...each, base: departure.baseOf(each) ?? (isTrusted ? each.committed : undefined) };
+    });
+    // Only the sync knows the offset that the source had when the group got its own.
+    const unknown = based.find(({ base }) => base === undefined);
+    if (unknown !== undefined)
+      return `its own offset in ${unknown.topic}-${unknown.partition} is not compared with the source yet`;
+    const diverged = based.find((each) => departure.isDiverged(each));
+    const isStored = await departure.store(based, diverged === undefined ? taken : []);
+    if (diverged !== undefined) return divergedText(diverged);
+    return isStored ? undefined : 'its move is being recorded';
   }
 
   /** The first of these partitions that the link has still to create. A member would begin there without its offset. */
@@ -182,6 +270,6 @@ export class GroupGate {
 
   #forget(): void {
     const oldestMs = this.#clock.monotonicMs() - FORGET_MS;
-    for (const [group, { validUntilMs }] of this.#waiting) if (validUntilMs < oldestMs) this.#waiting.delete(group);
+    for (const [key, { validUntilMs }] of this.#waiting) if (validUntilMs < oldestMs) this.#waiting.delete(key);
   }
 }

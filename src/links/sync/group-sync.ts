@@ -1,8 +1,9 @@
 import { Limiter } from '../../base/index.ts';
-import { allGroups, type CommittedOffset, partitionKey } from '../../client/index.ts';
+import { type CommittedOffset, partitionKey } from '../../client/index.ts';
 import { reasonOf } from '../reason.ts';
-import { anyPattern, type Finding } from '../source/scope.ts';
-import { type GroupName, hasMembers, isActive, offsetsOf } from '../source/source-group.ts';
+import type { Finding } from '../source/scope.ts';
+import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
+import { type BasedOffset, Departure, divergedText, NO_BASE, needsDeparture } from './departure.ts';
 import {
   type CopyEnds,
   copyEnds,
@@ -10,27 +11,32 @@ import {
   linkedOffsets,
   offsetsHere,
   placeOffsets,
+  type WrittenOffset,
+  withinLog,
   writeOffsets,
 } from './offset-copy.ts';
 import type { PresentTopics, Sides } from './sides.ts';
 
 const GROUPS_AT_ONCE = 8;
+const OFFSETS_SHOWN = 10;
 
 interface SourceGroup extends GroupName {
   readonly isActive: boolean;
   readonly isClassic: boolean;
   readonly offsets: readonly CommittedOffset[];
+  /** From before the offsets were read. */
+  readonly departure: Departure;
 }
 
-/** The last offset of a partition that was written, or found to be there already. */
+/** The offset of a partition at the source in the last round. */
 interface Synced {
   readonly topicId: string;
   readonly committed: number;
-  readonly offset: number;
+  /** A consumer here would have begun at this offset or before it. */
+  readonly isFollowed: boolean;
   /** The offset here after the round that first saw the group, if that was active; else -1. */
   readonly found: number;
-  readonly isKept: boolean;
-  /** It is kept, and the group would repeat records that it has read at the source. */
+  /** The group keeps a lower offset, and would repeat records that it has read at the source. */
   readonly isBehind: boolean;
 }
 
@@ -38,7 +44,7 @@ export interface GroupRound {
   readonly findings: readonly Finding[];
   /** The groups with offsets in topics of the link that can have settings: all but classic ones. */
   readonly groups: readonly string[];
-  /** Why an offset may be missing here; undefined if none is. */
+  /** Why a group may lack an offset here, or skip records; undefined if none does. */
   readonly failure: Finding | undefined;
 }
 
@@ -53,11 +59,8 @@ export class GroupSync {
     this.#sides = sides;
   }
 
-  /**
-   * `isFull` also writes unchanged offsets, which may have expired here. `finalTopics`: only these, and fail while a
-   * transaction may still change an offset of a group without members.
-   */
-  async run(isFull: boolean, finalTopics?: readonly string[]): Promise<GroupRound> {
+  /** `finalTopics`: only these, and fail while a transaction may still change an offset of a group without members. */
+  async run(finalTopics?: readonly string[]): Promise<GroupRound> {
     const sides = this.#sides;
     const patterns = sides.scope.groups;
     // A paused copy does not notice if its source loses records.
@@ -69,48 +72,61 @@ export class GroupSync {
       failures.push({ kind: 'group', subject, message: `its offsets are not copied: ${reasonOf(error)}` });
       return [];
     };
-    const listed = await allGroups(sides.source);
+    const stored = sides.store.values(sides.link.name);
+    const listed = await selectedGroups(sides.source, patterns, this.#synced.keys());
     for (const node of listed.silent) fail(`groups of ${node}`, 'that broker of the source does not answer');
-    const isSelected = anyPattern(patterns);
-    const read = await this.#each(
-      listed.groups.filter(({ group }) => isSelected(group)),
-      async ({ group, type, state }) => {
-        const name = { group, isShare: type === 'share', isActive: isActive(state), isClassic: type === 'classic' };
-        try {
-          const offsets = linkedOffsets(
-            await offsetsOf(sides.source, name, finalTopics !== undefined && !name.isActive),
-            topics,
-          );
-          return offsets.length > 0 ? [{ ...name, offsets }] : [];
-        } catch (error) {
-          return fail(group, error);
-        }
-      },
-    );
+    const read = await this.#each(listed.groups, async (name): Promise<SourceGroup[]> => {
+      try {
+        const isActive = name.isActive ?? (await hasMembers(sides.source, name));
+        const all = await offsetsOf(sides.source, name, finalTopics !== undefined && !isActive);
+        const offsets = linkedOffsets(all, topics);
+        return offsets.length > 0
+          ? [{ ...name, isActive, offsets, departure: new Departure(sides, name, stored) }]
+          : [];
+      } catch (error) {
+        return fail(name.group, error);
+      }
+    });
     const concerned = read.filter(({ offsets }) => offsets.some(({ topic }) => finalTopics?.includes(topic) ?? true));
     const ends = await copyEnds(
       sides,
       topics,
       concerned.flatMap(({ offsets }) => offsets),
     );
-    const findings = await this.#each(concerned, (group) =>
-      this.#copy(group, topics, ends, isFull).catch((error: unknown) => fail(group.group, error)),
-    );
+    const obstacles: Finding[] = [];
+    const findings = await this.#each(concerned, async (group) => {
+      try {
+        const { offsets, findings } = await this.#copy(group, topics, ends, finalTopics);
+        const final = offsets.filter(({ topic }) => finalTopics?.includes(topic) ?? false);
+        const obstacle = obstacleOf(group, final);
+        if (obstacle !== undefined) obstacles.push(obstacle);
+        return findings;
+      } catch (error) {
+        return fail(group.group, error);
+      }
+    });
     const groups = read.filter(({ isClassic }) => !isClassic).map(({ group }) => group);
     if (finalTopics === undefined && failures.length === 0) {
       const present = new Set(read.map(({ group }) => group));
       this.#synced = new Map([...this.#synced].filter(([group]) => present.has(group)));
     }
-    return { findings: [...failures, ...findings], groups, failure: failures[0] };
+    return { findings: [...failures, ...findings], groups, failure: obstacles[0] ?? failures[0] };
   }
 
   async #each<Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result[]>): Promise<Result[]> {
     return (await Promise.all(items.map((item) => this.#limiter.run(() => work(item))))).flat() as Result[];
   }
 
-  async #copy(group: SourceGroup, topics: PresentTopics, ends: CopyEnds, isFull: boolean): Promise<Finding[]> {
+  async #copy(
+    group: SourceGroup,
+    topics: PresentTopics,
+    ends: CopyEnds,
+    finalTopics: readonly string[] | undefined,
+  ): Promise<{ readonly offsets: readonly BasedOffset[]; readonly findings: Finding[] }> {
+    const sides = this.#sides;
+    const { departure, isActive } = group;
     const before = this.#synced.get(group.group);
-    const all = placeOffsets(group.offsets, topics, ends).map((each) => {
+    const changes = (await withinLog(sides, departure, placeOffsets(group.offsets, topics, ends))).map((each) => {
       const known = before?.get(partitionKey(each));
       const last = known?.topicId === each.topicId ? known : undefined;
       const hasMoved = last !== undefined && each.committed !== last.committed;
@@ -118,34 +134,82 @@ export class GroupSync {
       // group, which the next round tells apart.
       const isSetBack =
         last === undefined
-          ? !group.isActive && each.offset === each.committed
+          ? !isActive && each.offset === each.committed
           : each.committed < Math.max(last.committed, last.found);
-      return { ...each, last, hasMoved, goesBack: isSetBack || each.isAfterLoss };
+      const isShort = each.offset < each.committed && !each.isPromoted && !finalTopics?.includes(each.topic);
+      return { ...each, last, hasMoved, goesBack: isSetBack || each.isAfterLoss, isShort };
     });
-    const changes = all.filter(
-      ({ last, offset, hasMoved, goesBack }) =>
-        isFull || hasMoved || goesBack || last?.offset !== offset || last.isKept,
-    );
-    const kept = await writeOffsets(this.#sides, group, changes);
-    const finding = (message: string): Finding[] => [{ kind: 'group', subject: group.group, message }];
-    const keptKeys = new Set(kept?.map(partitionKey));
-    // After a promotion, a lower offset of a group that rests at the source is a deliberate reset.
-    const isBehind = (each: (typeof all)[number]): boolean =>
-      keptKeys.has(partitionKey(each)) &&
-      (!each.isPromoted || each.hasMoved || group.isActive || each.last?.isBehind === true);
-    const isNew = kept !== undefined && group.isActive && all.some(({ last }) => last === undefined);
-    const present = isNew ? await offsetsHere(this.#sides, group) : undefined;
-    const synced = all.map((each) => {
-      const [key, { topicId, committed, offset }] = [partitionKey(each), each];
+    const written = await writeOffsets(sides, group, changes);
+    const offsets = written.offsets.map((each) => {
+      // After a promotion, a lower offset of a group that rests at the source is a deliberate reset.
+      const isBehind = each.isKept && (!each.isPromoted || each.hasMoved || isActive || each.last?.isBehind === true);
+      return { ...each, isBehind, base: this.#baseOf(group, each, each.last, written.hasMembers) };
+    });
+    if (!(await departure.store(offsets))) {
+      if (finalTopics === undefined) return { offsets, findings: [] };
+      throw new Error('its members are moving right now');
+    }
+    const isNew = isActive && offsets.some(({ last }) => last === undefined);
+    const present = isNew ? await offsetsHere(sides, group) : undefined;
+    const synced = offsets.map((each) => {
+      const [key, { topicId, committed, isBehind, isAhead, isRefused }] = [partitionKey(each), each];
       const found = present?.get(key) ?? -1;
-      return [key, { topicId, committed, offset, found, isKept: keptKeys.has(key), isBehind: isBehind(each) }] as const;
+      return [key, { topicId, committed, found, isBehind, isFollowed: !isAhead && !isRefused }] as const;
     });
-    if (kept !== undefined) this.#synced.set(group.group, new Map(synced));
-    else if (group.isActive && (await hasMembers(this.#sides.source, group)))
-      return finding('it has members on both sides, which get the same records: stop those at the source');
-    const behind = all.find(isBehind);
-    if (behind !== undefined) return finding(keptText(behind));
-    const isLate = group.isActive && all.some(({ topic }) => topics.get(topic)!.promotion !== undefined);
-    return isLate ? finding('it still has members at the source: keep the link until they have moved') : [];
+    this.#synced.set(group.group, new Map(synced));
+    const isOnBothSides = written.hasMembers && isActive && (await hasMembers(sides.source, group));
+    const behind = written.hasMembers ? undefined : offsets.find(({ isBehind }) => isBehind);
+    const isLate = isActive && !written.hasMembers && offsets.some(({ isPromoted }) => isPromoted);
+    const message = isOnBothSides
+      ? 'it has members on both sides, which get the same records: stop those at the source'
+      : (lossText(departure, offsets) ??
+        (behind && keptText(behind)) ??
+        (isLate ? 'it still has members at the source: keep the link until they have moved' : undefined));
+    const obstacle = obstacleOf(
+      group,
+      offsets.filter(({ isShort }) => !isShort),
+    );
+    const finding = message === undefined ? [] : [{ kind: 'group', subject: group.group, message }];
+    return { offsets, findings: obstacle === undefined ? finding : [obstacle, ...finding] };
   }
+
+  /** The offset of the source that the group's own one continues, or will continue. */
+  #baseOf(group: SourceGroup, each: WrittenOffset, last: Synced | undefined, runsHere: boolean): number | undefined {
+    const { departure, isActive } = group;
+    const stored = departure.baseOf(each);
+    if (!each.isAhead) {
+      if (isActive) return undefined;
+      if (departure.restsAt(stored, each)) return stored;
+      return runsHere && !each.isRefused ? each.committed : undefined;
+    }
+    if (stored !== undefined) return stored;
+    const mustKnow = needsDeparture(this.#sides, each);
+    // A start offset that was copied can be above the one that the source reports now.
+    if (group.isShare) return runsHere && mustKnow ? NO_BASE : undefined;
+    if (isActive) return NO_BASE;
+    if (last?.isFollowed === true) return last.committed;
+    return mustKnow ? NO_BASE : each.committed;
+  }
+}
+
+/** Why the group could skip records of these partitions. */
+function obstacleOf({ group, departure }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
+  const diverged = offsets.find((each) => departure.isDiverged(each));
+  if (diverged !== undefined) return { kind: 'diverged', subject: group, message: divergedText(diverged) };
+  const refused = offsets.find(({ isRefused }) => isRefused);
+  if (refused === undefined) return undefined;
+  const message = `its offset in ${refused.topic}-${refused.partition} cannot be copied while it has members here: stop them until it is there`;
+  return { kind: 'group', subject: group, message };
+}
+
+/** The offsets that a group has committed here are deleted with their topic. */
+function lossText(departure: Departure, offsets: readonly BasedOffset[]): string | undefined {
+  const lost = offsets.find((each) => departure.isCopiedAgain(each) && each.own < 0);
+  if (lost !== undefined)
+    return `its offsets in ${lost.topic} were deleted with the earlier copy, so it repeats the records since its move, unless you reset it`;
+  const atRisk = offsets.filter(({ isStopped, isAhead }) => isStopped && isAhead);
+  if (atRisk.length === 0) return undefined;
+  const listed = atRisk.slice(0, OFFSETS_SHOWN).map(({ topic, partition, own }) => `${topic}-${partition} at ${own}`);
+  const more = atRisk.length > OFFSETS_SHOWN ? ', …' : '';
+  return `deleting a stopped copy would discard its progress here (${listed.join(', ')}${more}): note its offsets first, and reset it to them afterwards`;
 }

@@ -9,6 +9,7 @@ import { groupsNotListed, mayOnCluster, missingUsers } from '../source/source-ac
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkProblem, LinkServices, LinkSync, TopicStatus } from '../types.ts';
 import { syncAcls, ValueSync } from './access-sync.ts';
+import { isDepartureKey } from './departure.ts';
 import { GroupSync } from './group-sync.ts';
 import { lateWrites } from './late-writes.ts';
 import { Sides } from './sides.ts';
@@ -57,10 +58,14 @@ class Sync implements LinkSync {
     this.#values = new ValueSync(this.#sides);
     const intervalMs = (): number => config.number('link.sync.interval.ms');
     this.#task = new IntervalTask({ clock, intervalMs, run: () => this.#oneAtATime.run(() => this.#round()) });
-    let known = link;
+    // Groups that move are no reason for a full round.
+    const settings = (): string => [...store.values(link.name)].filter(([key]) => !isDepartureKey(key)).join();
+    let known = { link, settings: settings() };
     this.#stopListening = metadata.onChange(() => {
-      if (this.#sides.link === known) return;
-      known = this.#sides.link;
+      const before = known;
+      if (this.#sides.link === before.link) return;
+      known = { link: this.#sides.link, settings: settings() };
+      if (known.settings === before.settings) return;
       this.#rounds = 0;
       this.#task.hurry();
     });
@@ -85,7 +90,7 @@ class Sync implements LinkSync {
       const needed = validates ? [...names, this.#sides.scope.schemasTopic] : names;
       const uncopied = missing.find(({ subject }) => isWhole || needed.includes(subject));
       if (uncopied !== undefined) return text(uncopied);
-      const { failure, groups } = await this.#groups.run(true, names);
+      const { failure, groups } = await this.#groups.run(names);
       // What is not copied now never is.
       return failure === undefined ? this.#access(groups) : text(failure);
     });
@@ -120,7 +125,7 @@ class Sync implements LinkSync {
     if (!isFull && sides.topics().size > copies) await this.#part('ACLs', () => syncAcls(sides));
     let groups: readonly string[] = [];
     await this.#part('groups', async () => {
-      const round = await this.#groups.run(isFull);
+      const round = await this.#groups.run();
       groups = round.groups;
       return round.findings;
     });

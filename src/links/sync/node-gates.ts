@@ -1,4 +1,4 @@
-import type { FirstJoin, JoinGate } from '../../coordinator/index.ts';
+import type { FirstJoin, FirstRead, JoinGate } from '../../coordinator/index.ts';
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkProblem, LinkServices } from '../types.ts';
 import { GroupGate } from './group-gate.ts';
@@ -23,6 +23,12 @@ export class NodeGates implements JoinGate {
     const gates = this.#store.links().map((link) => this.#gateOf(link));
     const reasons = await Promise.all(gates.filter((gate) => gate.concerns(join)).map((gate) => gate.hold(join)));
     return reasons.find((reason) => reason !== undefined);
+  }
+
+  holdRead(read: FirstRead): Promise<string | undefined> | undefined {
+    const holds = this.#store.links().flatMap((link) => this.#gateOf(link).holdRead(read) ?? []);
+    if (holds.length === 0) return undefined;
+    return Promise.all(holds).then((reasons) => reasons.find((reason) => reason !== undefined));
   }
 
   problems(link: string): LinkProblem[] {

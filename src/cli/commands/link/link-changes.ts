@@ -59,7 +59,7 @@ export function remove(
   return withKafka(options, async (client) => {
     const { topics, problems } = await describeLink(client, name);
     const copies = topics.filter(({ state }) => state !== 'promoted');
-    const unfinished = problems.filter(({ kind }) => ['group', 'held', 'late-writes'].includes(kind));
+    const unfinished = problems.filter(({ kind }) => ['group', 'held', 'diverged', 'late-writes'].includes(kind));
     for (const { subject, message } of unfinished) note(`${subject}: ${message}`);
     if (options.deleteCopies === true && copies.length > 0)
       await confirm(`Delete the link and ${counted(copies.length, 'topic')} with all records?`, options);

@@ -24,6 +24,8 @@ const LINE_MS = 5_000;
 /** The node that is asked may learn of the promotion later than the one that began it. */
 const STALE_MS = 5_000;
 const LOOK_MS = 1_000;
+/** Begins the reason to wait for a group that would skip records, which only the operator can end. */
+const DIVERGED = 'diverged ';
 
 export const PRODUCERS_PAUSE = 'Producers pause for as long as their restart takes.';
 
@@ -153,6 +155,7 @@ class Promotion {
           throw new CommandError('the promotion was cancelled, or one of its topics was deleted');
         const stopped = stoppedPartition(topics.filter((topic) => topic.state === 'promoting'));
         if (stopped !== undefined) return stopped;
+        if (waitingFor?.startsWith(DIVERGED) === true) return `the group ${waitingFor.slice(DIVERGED.length)}`;
         if (nowMs - startMs > timeoutSeconds * 1_000)
           return `not done after ${timeoutSeconds} s${waitingFor === null ? '' : `: ${waitingFor}`}`;
         if (waitingFor === null || (stderr.isTTY !== true && nowMs - shownMs < LINE_MS)) continue;

@@ -14,6 +14,7 @@ import {
 import { readEach } from '../../runtime/index.ts';
 import { type FetchCommand, fetchOffsets, type GroupCore } from '../core/index.ts';
 import type { GroupCoordinator } from '../group-coordinator.ts';
+import { HELD, type JoinGate } from '../join-gate.ts';
 import type { MetadataTopics } from '../topics.ts';
 import { divideByAccess } from './access.ts';
 
@@ -42,10 +43,10 @@ interface AskedGroup {
 }
 
 /** OffsetFetch, versions 1 to 10: the committed offsets of one or several groups. */
-export function offsetFetchHandler({
-  runtime,
-  topics,
-}: GroupCoordinator): ApiHandler<OffsetFetchRequest, OffsetFetchResponseInput> {
+export function offsetFetchHandler(
+  coordinator: GroupCoordinator,
+): ApiHandler<OffsetFetchRequest, OffsetFetchResponseInput> {
+  const { runtime, topics } = coordinator;
   return {
     api: offsetFetchApi,
     minVersion: 1,
@@ -59,13 +60,23 @@ export function offsetFetchHandler({
         const steps = new Steps(runtime.clock);
         const { allowed, refused } = divideByAccess(context, AclOperation.Describe, groups, { groupOf, refuse: fail });
         if (steps.isOver) await steps.next();
+        const read = (core: GroupCore, group: AskedGroup): OffsetFetchResponseGroupInput =>
+          fetchGroup(context, core, topics, group, request.requireStable);
         const fetched = await readEach(runtime, allowed, {
           keyOf: groupOf,
           fail,
-          read: (core, group): OffsetFetchResponseGroupInput =>
-            fetchGroup(context, core, topics, group, request.requireStable),
+          read: (core, group): OffsetFetchResponseGroupInput | Promise<OffsetFetchResponseGroupInput> => {
+            const found = read(core, group);
+            const holding = group.topics === null ? undefined : heldRead(coordinator.joinGate, core, found);
+            if (holding === undefined) return found;
+            return holding.then(async (reason) =>
+              reason === undefined
+                ? (await readEach(runtime, [group], { keyOf: groupOf, fail, read }))[0]!
+                : fail(group, HELD),
+            );
+          },
         });
-        return [...refused, ...fetched];
+        return [...refused, ...(await Promise.all(fetched))];
       };
       if (apiVersion >= BATCHED_VERSION) {
         const groups = await fetchAll(request.groups);
@@ -80,6 +91,23 @@ export function offsetFetchHandler({
       return { errorCode, topics: found.map(({ name = '', partitions }) => ({ name, partitions })) };
     },
   };
+}
+
+/** Without an offset, a consumer would begin where auto.offset.reset says, and skip what it has not read at the source. */
+function heldRead(
+  gate: JoinGate | undefined,
+  core: GroupCore,
+  { groupId = '', topics = [] }: OffsetFetchResponseGroupInput,
+): Promise<string | undefined> | undefined {
+  if (gate === undefined) return undefined;
+  const partitions = topics.flatMap(({ name: topic = '', partitions = [] }) =>
+    partitions
+      .filter(({ committedOffset, errorCode }) => committedOffset === -1 && errorCode === ErrorCode.NONE)
+      .map(({ partitionIndex: partition = 0 }) => ({ topic, partition })),
+  );
+  const group = core.groups.get(groupId);
+  if (partitions.length === 0 || group?.kind === 'share') return undefined;
+  return gate.holdRead({ group: groupId, hasMembers: group?.isDeletable === false, partitions });
 }
 
 async function encode(

@@ -137,7 +137,7 @@ const remove: Planner = (link, { deleteCopies }, hidden) => {
   ];
   const unfinished = hidden
     .problems(link.problems)
-    .filter(({ kind }) => ['group', 'held', 'late-writes'].includes(kind));
+    .filter(({ kind }) => ['group', 'held', 'diverged', 'late-writes'].includes(kind));
   const warnings = [
     ...(promoted > 0 ? ['Group offsets are no longer copied, and writes to the source are no longer noticed.'] : []),
     ...(unfinished.length > 0

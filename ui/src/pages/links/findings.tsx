@@ -7,7 +7,12 @@ type Problem = LinkDetails['warnings']['items'][number];
 type Loss = LinkDetails['losses']['items'][number];
 
 /** Kinds of problems, where their name needs a translation. */
-const SIGNS: Readonly<Record<string, string>> = { 'late-writes': 'late writes', held: 'held group', option: 'off' };
+const SIGNS: Readonly<Record<string, string>> = {
+  'late-writes': 'late writes',
+  held: 'held group',
+  diverged: 'diverged group',
+  option: 'off',
+};
 
 interface ListProps<Item> {
   readonly title: string;

@@ -21,13 +21,18 @@ export interface LinkedOffset {
   readonly metadata: string;
   /** Also replaces a higher offset that a link has copied. */
   readonly goesBack: boolean;
+  /** The copy has not reached the offset of the source yet, so a member must not begin here. */
+  readonly isShort?: boolean;
 }
 
 export interface LinkedResult {
-  /** NON_EMPTY_GROUP if the group has members, GROUP_ID_NOT_FOUND if it is a share group. */
+  /** GROUP_ID_NOT_FOUND if it is a share group. Release 0.3.0 answers NON_EMPTY_GROUP if the group has members. */
   readonly errorCode: number;
   /** The positions of the offsets for which the group keeps a lower one of its own. */
   readonly kept: readonly number[];
+  /** For each offset, the one that was committed here; -1 if there is none. Release 0.3.0 does not tell. */
+  readonly own?: readonly number[];
+  readonly hasMembers?: boolean;
 }
 
 /**
@@ -41,28 +46,31 @@ export function commitLinkedOffsets(
   reply: (result: LinkedResult) => void,
 ): void {
   const group = core.groups.get(groupId);
-  if (group?.kind === 'share' || group?.isDeletable === false) {
-    reply({ errorCode: group.kind === 'share' ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NON_EMPTY_GROUP, kept: [] });
+  if (group?.kind === 'share') {
+    reply({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, kept: [] });
     return;
   }
+  const hasMembers = group?.isDeletable === false;
   const commitTimestampMs = core.env.wallMs();
   const refreshMs = Math.min(REFRESH_MS_MAX, core.env.settings.offsetsRetentionMs / 4);
   const records: GroupRecord[] = [];
   const kept: number[] = [];
-  for (const [index, { topic, topicId, partition, offset, metadata, goesBack }] of offsets.entries()) {
-    const present = core.offsets.get(groupId, topic, partition);
-    if (present !== undefined && present.topicId === topicId) {
-      const isOwn = present.leaderEpoch !== LINKED_EPOCH;
-      if (offset === present.offset && (isOwn || commitTimestampMs - present.commitTimestampMs < refreshMs)) continue;
-      if (offset < present.offset && (isOwn || !goesBack)) continue;
-      if (isOwn) {
-        kept.push(index);
-        continue;
-      }
+  const own: number[] = [];
+  for (const [index, { topic, topicId, partition, offset, metadata, goesBack, isShort }] of offsets.entries()) {
+    const stored = core.offsets.get(groupId, topic, partition);
+    const present = stored?.topicId === topicId ? stored : undefined;
+    const isOwn = present !== undefined && present.leaderEpoch !== LINKED_EPOCH;
+    own.push(isOwn ? present.offset : -1);
+    if (isOwn && present.offset < offset) kept.push(index);
+    // An offset in an open transaction may become the group's own, and a later record would replace it.
+    if (isOwn || core.pendingOffsets.has(groupId, topic, partition) || (hasMembers && isShort === true)) continue;
+    if (present !== undefined) {
+      if (offset === present.offset && commitTimestampMs - present.commitTimestampMs < refreshMs) continue;
+      if (offset < present.offset && (hasMembers || !goesBack)) continue;
     }
     const value = { offset, leaderEpoch: LINKED_EPOCH, metadata, commitTimestampMs, expireTimestampMs: -1, topicId };
     records.push({ kind: 'offset-commit', groupId, topic, partition, value });
   }
-  if (records.length === 0) reply({ errorCode: ErrorCode.NONE, kept });
-  else core.persist(records, (errorCode) => reply({ errorCode, kept }));
+  if (records.length === 0) reply({ errorCode: ErrorCode.NONE, kept, own, hasMembers });
+  else core.persist(records, (errorCode) => reply({ errorCode, kept, own, hasMembers }));
 }
