@@ -6,7 +6,7 @@ export const webSettings: readonly Setting[] = [
   string(
     'console.changes',
     'local',
-    'From where the console may change anything: local (the machine of the server), all, or none.',
+    'From where the console may change anything: local (the machine of the server), all, or none. With none, the schema registry’s API is read-only too.',
     { choices: ['local', 'all', 'none'] },
   ),
   list(

@@ -6,6 +6,7 @@ import type { WebHost, WebServices } from './services.ts';
  *
  * - 'read': everyone who reaches the port. The default of GET and HEAD; also for searches and queries by other methods.
  * - 'program': changes by programs, such as serializers that register a schema: everyone except cross-site web pages.
+ *   With `console.changes=none`, the registry itself refuses the requests that would write.
  * - 'change': changes by people in the console, as `console.changes` allows.
  */
 export type RouteAccess = 'read' | 'program' | 'change';

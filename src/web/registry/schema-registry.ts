@@ -1,5 +1,6 @@
 import { type KafkaClient, KafkaError, mayRead } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { RegistryError } from './errors.ts';
 import type { Decision, SchemaStore } from './schema-store.ts';
 import type { SchemaState } from './state/schema-state.ts';
 
@@ -12,10 +13,12 @@ export interface Changes {
 export class SchemaRegistry implements Changes {
   readonly store: SchemaStore;
   readonly #kafka: KafkaClient;
+  readonly #isReadOnly: boolean;
 
-  constructor(store: SchemaStore, kafka: KafkaClient) {
+  constructor(store: SchemaStore, kafka: KafkaClient, isReadOnly = false) {
     this.store = store;
     this.#kafka = kafka;
+    this.#isReadOnly = isReadOnly;
   }
 
   /** Throws KafkaError unless the user may read the topic of the schemas. */
@@ -29,7 +32,13 @@ export class SchemaRegistry implements Changes {
   }
 
   change<Result>(decide: (state: SchemaState) => Promise<Decision<Result>>): Promise<Result> {
-    return this.store.change(this.#kafka, decide);
+    if (!this.#isReadOnly) return this.store.change(this.#kafka, decide);
+    // Serializers register their schema at every start, which changes nothing if it exists.
+    return this.store.read().then(async (state) => {
+      const { changes, result } = await decide(state);
+      if (changes.length === 0) return result;
+      throw new RegistryError(40301, 'The schema registry of this server is read-only: console.changes is none');
+    });
   }
 
   /** Computes changes without applying them. */

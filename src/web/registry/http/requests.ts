@@ -15,7 +15,11 @@ export type Query = Readonly<Record<string, string | readonly string[] | undefin
 /** The registry for the user of a request. */
 export function registryOf({ services }: FastifyRequest): SchemaRegistry {
   assert(services.schemas instanceof SchemaStore, 'the schemas of the web process come from its registry');
-  return new SchemaRegistry(services.schemas, services.kafka);
+  return new SchemaRegistry(
+    services.schemas,
+    services.kafka,
+    services.host.config.string('console.changes') === 'none',
+  );
 }
 
 export function queryOf(request: FastifyRequest): Query {
