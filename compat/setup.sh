@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes actionlint)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes keycloak actionlint)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -81,6 +81,18 @@ kubernetes() {
   rm -rf "$cache/kubernetes"
   micromamba create --yes --quiet --prefix "$cache/kubernetes" --channel conda-forge "${packages[@]}"
   done_with kubernetes "${packages[*]}"
+}
+
+# A real OpenID provider.
+keycloak() {
+  need mvn 'install Maven'
+  local version=26.4.7
+  fresh keycloak "$version" && return 0
+  rm -rf "$cache/keycloak"
+  mvn -q -B dependency:copy -Dartifact="org.keycloak:keycloak-quarkus-dist:$version:tar.gz" -DoutputDirectory="$cache/keycloak"
+  tar -xzf "$cache"/keycloak/*.tar.gz -C "$cache/keycloak" --strip-components=1
+  rm "$cache"/keycloak/*.tar.gz
+  done_with keycloak "$version"
 }
 
 # The linter of the workflows in .github/.
@@ -177,12 +189,12 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | actionlint) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | keycloak | actionlint) "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes actionlint newest-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak actionlint newest-kafka)" >&2; return 2 ;;
   esac
 }
 

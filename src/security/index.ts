@@ -15,7 +15,7 @@ export { AclAuthorizer } from './acls/acl-authorizer.ts';
 export { type AccessQuestion, checkAccess, questionProblem } from './acls/acl-check.ts';
 export { type AclPolicy, aclPolicy, superUsersOf } from './acls/acl-policy.ts';
 export { ACL_PRESETS, type AclPreset, presetAcls, schemasWarning } from './acls/acl-presets.ts';
-export { AclSet } from './acls/acl-set.ts';
+export { AclSet, UNKNOWN_GROUPS } from './acls/acl-set.ts';
 export { entryName, patternName, readAcls } from './acls/stored-acl.ts';
 export { addressKey } from './ip-network.ts';
 export { OIDC_CALLBACK_PATH, type OidcSettings, oidcSettings } from './oidc-settings.ts';

@@ -19,6 +19,8 @@ export interface OidcSettings {
   readonly userPrefix: string;
   /** '': users have no groups. */
   readonly groupsClaim: string;
+  /** Claims that a user must have, each with one of the values. */
+  readonly requiredClaims: ReadonlyMap<string, readonly string[]>;
   /** Ends with a slash. */
   readonly consoleUrl: URL;
   readonly redirectUri: URL;
@@ -46,6 +48,7 @@ export function oidcSettings(config: LiveConfig): OidcSettings | undefined {
     userClaim: text('console.oidc.user.claim'),
     userPrefix: text('console.oidc.user.prefix'),
     groupsClaim: text('console.oidc.groups.claim'),
+    requiredClaims: valuesByClaim(config.list('console.oidc.required.claims')),
     consoleUrl,
     redirectUri: new URL(OIDC_CALLBACK_PATH, consoleUrl),
     tls: () =>
@@ -55,4 +58,16 @@ export function oidcSettings(config: LiveConfig): OidcSettings | undefined {
         warn: () => {},
       }),
   };
+}
+
+/** Groups entries of the form CLAIM=VALUE. Throws ConfigError. */
+function valuesByClaim(entries: readonly string[]): Map<string, readonly string[]> {
+  const values = new Map<string, readonly string[]>();
+  for (const entry of entries) {
+    const [, claim, value] = /^([^=]*[^=\s])\s*=\s*(.+)$/.exec(entry) ?? [];
+    if (claim === undefined || value === undefined)
+      throw new ConfigError(`console.oidc.required.claims: write "${entry}" as CLAIM=VALUE, such as hd=example.com.`);
+    values.set(claim, [...(values.get(claim) ?? []), value]);
+  }
+  return values;
 }

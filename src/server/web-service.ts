@@ -16,7 +16,7 @@ import { type WebSources, webAnswers } from './web-answers.ts';
 import { WebEndpoint } from './web-endpoint.ts';
 import { answerUser } from './web-permissions.ts';
 import type { WebAnswers } from './web-process.ts';
-import { sessionAnswers } from './web-sessions.ts';
+import { endOutdatedSessions, sessionAnswers } from './web-sessions.ts';
 
 interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSources, 'tiering' | 'clock'> {
   readonly options: ServerOptions;
@@ -93,6 +93,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   };
   if (port === undefined) return { port, isEncrypted: false, answers, close };
   const { login } = parts.address();
+  if (login !== undefined) void endOutdatedSessions(parts, login.listener);
   const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
   let known = storeSettings();
   // The web process gets its settings when it starts.

@@ -23,31 +23,15 @@ export function sessionAnswers(sources: SessionSources, listener: () => string):
   const { broker, config, clock, auditLogger } = sources;
   let refusals: LogThrottle | undefined;
 
-  /** What the login of a user rests on, or why there can be none. Asked again for each request. */
-  const basisOf = ({ name, method }: SignedInUser): { readonly basis?: string; readonly refusal?: string } => {
-    const { users } = broker.logins();
-    if (method === 'password') {
-      const basis = users.passwordsOf(name, listener());
-      return basis === undefined ? { refusal: `${name} has no password` } : { basis };
-    }
-    const oidc = oidcSettings(config);
-    if (oidc === undefined) return { refusal: 'single sign-on is off' };
-    // With a prefix, an entry in super.users can only mean the user of the provider.
-    const isSuperUser = oidc.userPrefix === '' && aclPolicy(config)?.superUsers.has(`User:${name}`) === true;
-    if (isSuperUser || users.hasPassword(name) || name === 'ANONYMOUS' || name === '*')
-      return { refusal: `the name ${name} belongs to another Kafka user; console.oidc.user.prefix keeps them apart` };
-    return { basis: JSON.stringify([oidc.issuer, oidc.clientId, oidc.userClaim, oidc.userPrefix, oidc.groupsClaim]) };
-  };
-
   return {
     async openSession(owner) {
-      const { basis, refusal } = basisOf(owner);
+      const { basis, refusal } = basisOf(sources, listener(), owner);
       if (basis === undefined) throw new HttpError(403, refusal!);
       const lifetimeMs = config.number('console.session.lifetime.ms');
       return broker.logins().sessions.open(owner, basis, lifetimeMs).catch(unavailable('the session cannot be stored'));
     },
     findSession: async (secret) =>
-      (await broker.logins().sessions.find(secret, (owner) => basisOf(owner).basis)) ?? null,
+      (await broker.logins().sessions.find(secret, (owner) => basisOf(sources, listener(), owner).basis)) ?? null,
     endSession: (secret) => broker.logins().sessions.end(secret),
     endSessionsOf: (user) => broker.logins().sessions.endAll(user).catch(unavailable('the sessions cannot be ended')),
     audit({ fields, message, isRefusal }) {
@@ -57,6 +41,32 @@ export function sessionAnswers(sources: SessionSources, listener: () => string):
       return null;
     },
   };
+}
+
+/** Ends the sessions that this node's settings refuse. Otherwise they would work again if the settings were changed back. */
+export function endOutdatedSessions(sources: SessionSources, listener: string): Promise<void> {
+  return sources.broker.logins().sessions.endOutdated((owner) => basisOf(sources, listener, owner).basis);
+}
+
+/** The credentials or settings that a user's session depends on, or why the user can have none. */
+function basisOf(
+  { broker, config }: SessionSources,
+  listener: string,
+  { name, method }: SignedInUser,
+): { readonly basis?: string; readonly refusal?: string } {
+  const { users } = broker.logins();
+  if (method === 'password') {
+    const basis = users.passwordsOf(name, listener);
+    return basis === undefined ? { refusal: `${name} has no password` } : { basis };
+  }
+  const oidc = oidcSettings(config);
+  if (oidc === undefined) return { refusal: 'single sign-on is off' };
+  const { issuer, clientId, userClaim, userPrefix, groupsClaim, requiredClaims } = oidc;
+  // With a prefix, an entry in super.users can only mean the user of the provider.
+  const isSuperUser = userPrefix === '' && aclPolicy(config)?.superUsers.has(`User:${name}`) === true;
+  if (isSuperUser || users.hasPassword(name) || name === 'ANONYMOUS' || name === '*')
+    return { refusal: `the name ${name} belongs to another Kafka user; console.oidc.user.prefix keeps them apart` };
+  return { basis: JSON.stringify([issuer, clientId, userClaim, userPrefix, groupsClaim, ...requiredClaims]) };
 }
 
 function unavailable(what: string): (error: unknown) => never {

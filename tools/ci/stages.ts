@@ -140,6 +140,13 @@ export const STAGES: readonly Stage[] = [
     commands: ['node compat/access.ts', 'node compat/logins.ts', 'node compat/delegation-tokens.ts'],
   },
   {
+    name: 'keycloak',
+    when: ['src/web/host/login/', 'compat/keycloak.ts'],
+    seconds: 50,
+    needs: ['keycloak'],
+    commands: ['node compat/keycloak.ts'],
+  },
+  {
     name: 'cluster',
     when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'compat/lib/', 'compat/million.ts'],
     seconds: 800,

@@ -1,4 +1,5 @@
-import { createHmac, randomBytes } from 'node:crypto';
+import { createHmac, pbkdf2, randomBytes } from 'node:crypto';
+import { promisify } from 'node:util';
 import type { Clock } from '../../base/index.ts';
 import { ApiError, type Controller, type MetadataView, nextEvent, SESSIONS_LEVEL } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -14,6 +15,8 @@ const REMOVALS_MAX = 100;
 const CATCH_UP_MS_MAX = 2_000;
 const WRITE_MS_MAX = 5_000;
 const RETRY_MS = 1_000;
+/** As many as a stored SCRAM password has. */
+const FINGERPRINT_ITERATIONS = 4_096;
 /** The setting that holds the session, in the resource with its id. */
 const KEY = 'session';
 
@@ -48,6 +51,8 @@ interface StoredSession {
   readonly salt: string;
   readonly ticketHash: string;
   readonly basisHash: string;
+  /** A hash of the basis that a node can check without the secret. Release 0.3 did not store it. */
+  readonly fingerprint?: string;
 }
 
 /**
@@ -77,14 +82,16 @@ export class ConsoleSessions {
     const { metadata, clock } = this.#services;
     if (metadata.featureLevel < SESSIONS_LEVEL)
       throw new ApiError(ErrorCode.UNSUPPORTED_VERSION, 'a node of the cluster still runs an older release');
-    const outdated = this.#makeRoom(owner.name);
     const [secret, salt] = [randomText(), randomText()];
+    const fingerprint = await fingerprintOf(basis, salt);
+    const outdated = this.#makeRoom(owner.name);
     const session: StoredSession = {
       owner,
       expiresMs: clock.wallMs() + lifetimeMs,
       salt,
       ticketHash: derive(derive(secret, 'ticket', salt), 'hash'),
       basisHash: derive(secret, 'basis', salt, basis),
+      fingerprint,
     };
     const writes = [this.#write(derive(secret, 'id'), session), ...outdated.map((id) => this.#write(id, null))];
     if (!(await this.#succeeds(Promise.all(writes), WRITE_MS_MAX))) throw noController();
@@ -99,7 +106,10 @@ export class ConsoleSessions {
     if (session === undefined) return undefined;
     const { owner, expiresMs, salt, basisHash } = session;
     const basis = basisOf(owner);
-    if (basis === undefined || derive(secret, 'basis', salt, basis) !== basisHash) return undefined;
+    if (basis === undefined || derive(secret, 'basis', salt, basis) !== basisHash) {
+      this.#endInBackground(id);
+      return undefined;
+    }
     return { owner, expiresMs, id, ticket: derive(secret, 'ticket', salt) };
   }
 
@@ -111,6 +121,18 @@ export class ConsoleSessions {
     if (this.#ending.has(id)) return false;
     this.#ending.add(id);
     return this.#succeeds(this.#remove(id), WRITE_MS_MAX);
+  }
+
+  /** Ends the sessions whose basis has changed, also if nobody uses them before it is changed back. */
+  async endOutdated(basisOf: BasisOf): Promise<void> {
+    await this.#catchUp();
+    for (const id of this.#services.metadata.configuredResources(SecurityResource.ConsoleSession)) {
+      const session = this.#valid(id);
+      if (session?.fingerprint === undefined || this.#isClosed) continue;
+      const basis = basisOf(session.owner);
+      if (basis === undefined || (await fingerprintOf(basis, session.salt)) !== session.fingerprint)
+        this.#endInBackground(id);
+    }
   }
 
   /** Ends all sessions of a user, and resolves with their number. Rejects with ApiError. */
@@ -164,6 +186,12 @@ export class ConsoleSessions {
     return isValid ? session : undefined;
   }
 
+  #endInBackground(id: string): void {
+    this.#ending.add(id);
+    // The removal fails only when the node stops; its next start finds the session again.
+    this.#remove(id).catch(() => {});
+  }
+
   async #remove(id: string): Promise<void> {
     while (this.#stored(id) !== undefined) {
       if (this.#isClosed) throw new Error('the node stops');
@@ -212,6 +240,11 @@ function noController(): ApiError {
 
 function randomText(): string {
   return randomBytes(32).toString('base64url');
+}
+
+/** Slow, because the basis may contain a password. */
+async function fingerprintOf(basis: string, salt: string): Promise<string> {
+  return (await promisify(pbkdf2)(basis, salt, FINGERPRINT_ITERATIONS, 32, 'sha256')).toString('base64url');
 }
 
 /** Results may be compared with `===`: the time that takes tells nothing about a key that would fit. */

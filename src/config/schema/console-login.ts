@@ -53,6 +53,11 @@ export const consoleLoginSettings: readonly Setting[] = [
     'groups',
     'The claim with the groups that ACLs can name as Group:NAME. Dots select a nested claim. Empty: no groups.',
   ),
+  list(
+    'console.oidc.required.claims',
+    '',
+    'Only users with these claims can sign in, such as hd=example.com. Several values for one claim are alternatives.',
+  ),
   string('console.oidc.name', null, 'The name of the provider on the login page. If not set: the host of the issuer.'),
   string(
     'console.oidc.truststore.location',

@@ -3,6 +3,8 @@ import { type IpNetwork, isInNetwork, readIpNetwork } from '../ip-network.ts';
 import { AclPermission, type AclRule, aclKey, PatternType, WILDCARD } from './acl.ts';
 
 const EVERYONE = 'User:*';
+/** Stands for the groups of a user whose provider has not sent them. The Deny rules of all groups apply to it. */
+export const UNKNOWN_GROUPS = '(unknown)';
 const { All, Read, Write, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = AclOperation;
 
 /** The operations that imply another one. Applies only to Allow: a principal that is denied Read may still describe. */
@@ -150,9 +152,16 @@ function count(counts: Map<number, number>, key: number, change: number): void {
 
 function isAbout(rule: Entry, { principal, formerPrincipal, groups, host, address }: ParsedRequest): boolean {
   const isNamed = rule.principal === principal || rule.principal === EVERYONE || rule.principal === formerPrincipal;
-  if (!isNamed && groups?.includes(rule.principal) !== true) return false;
+  if (!isNamed && !isAboutGroups(rule, groups)) return false;
   if (rule.host === WILDCARD || rule.host === host) return true;
   return address !== undefined && rule.network !== undefined && isInNetwork(address, rule.network);
+}
+
+function isAboutGroups({ principal, permission }: Entry, groups: readonly string[] = []): boolean {
+  if (groups.includes(principal)) return true;
+  return (
+    permission === AclPermission.Deny && principal.startsWith('Group:') && groups.includes(`Group:${UNKNOWN_GROUPS}`)
+  );
 }
 
 function applies(rule: Entry, asked: ParsedRequest): boolean {

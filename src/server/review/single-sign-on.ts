@@ -10,11 +10,13 @@ export function reviewSingleSignOn({ config, policy, warn, alert }: ReviewContex
   const oidc = oidcSettings(config);
   if (oidc === undefined) return [];
   oidc.tls();
-  const { issuer, consoleUrl, redirectUri, userPrefix, userClaim, groupsClaim } = oidc;
+  const { issuer, consoleUrl, redirectUri, userPrefix, userClaim, groupsClaim, requiredClaims } = oidc;
   const everyone = `Everyone who can sign in at ${issuer.host}`;
   if (policy === undefined) alert(`${everyone} may do everything in the console: set authorizer.class.name.`);
   else if (policy.allowIfNoAcl)
     alert(`${everyone} may use all resources without ACLs: set allow.everyone.if.no.acl.found=false.`);
+  if (issuer.hostname === 'accounts.google.com' && !requiredClaims.has('hd'))
+    alert('Private Google accounts may be able to sign in: set console.oidc.required.claims=hd=YOUR_DOMAIN.');
   if (userPrefix === '')
     warn(
       `console.oidc.user.prefix is empty: a user of ${issuer.host} has the ACLs of a certificate or access token with the same name.`,

@@ -116,13 +116,62 @@ describe('single sign-on', () => {
     }
     provider.forge = (claims) => provider.sign({ ...claims, groups });
     assert.deepEqual((await new Visitor(site.url).signOn('ada')).user.groups, groups);
-    assert.doesNotMatch(JSON.stringify(site.log), /eyJ|secret of the console/);
+    assert.doesNotMatch(JSON.stringify(site.log), /eyJ|secret of-the/);
   });
 
-  test('a user cannot drop groups by asking the provider for fewer scopes', async () => {
+  test('a user cannot escape the denial of a group by asking the provider for fewer scopes', async () => {
+    await site.acl('User:sso:bob', 'Read', 'orders');
     const bob = new Visitor(site.url);
-    const callback = await bob.callback('bob', '', (url) => url.replace(/scope=[^&]*/, 'scope=openid'));
-    assert.match(await problemOf(bob, callback), /groups are unknown/);
+    await bob.next(await bob.callback('bob', '', (url) => url.replace(/scope=[^&]*/, 'scope=openid')));
+    assert.deepEqual((await bob.ask('_session')).body.user.groups, ['(unknown)']);
+    assert.deepEqual(await bob.topics(), []);
+    assert.ok(site.log.some(({ message }) => message.includes('no claim "groups" for sso:bob')));
+  });
+
+  test('without the groups claim, a user keeps the rights that no group is denied', async () => {
+    await site.acl('User:sso:dora', 'Read', 'orders');
+    await site.acl('User:sso:dora', 'Read', 'secret');
+    assert.deepEqual(await (await signedOn('dora')).topics(), ['secret']);
+  });
+
+  test('the client id and secret are escaped only where a form needs it', async () => {
+    await signedOn('ada');
+    assert.equal(atob(site.provider.authorization.slice('Basic '.length)), 'console:secret+of-the_console.%2B1');
+  });
+
+  test('MCP accepts an access token only if its audience is checked', async () => {
+    const statusFor = async (aud: string): Promise<number> => {
+      const now = Math.floor(Date.now() / 1_000);
+      const token = await site.provider.sign({
+        iss: site.provider.issuer,
+        aud,
+        sub: 'ada',
+        iat: now,
+        exp: now + 3_600,
+      });
+      const headers = { authorization: `Bearer ${token}`, accept: 'application/json, text/event-stream' };
+      const body = { jsonrpc: '2.0', id: 1, method: 'tools/list' };
+      return (await new Visitor(site.url).ask('mcp', { method: 'POST', headers, body })).status;
+    };
+    assert.deepEqual([await statusFor('kafka'), await statusFor('payroll')], [200, 401]);
+    await restartWith({ 'sasl.oauthbearer.expected.audience': '' });
+    assert.equal(await statusFor('payroll'), 401);
+    await restartWith({ 'sasl.oauthbearer.expected.audience': 'kafka' });
+  });
+
+  test('required claims keep other accounts out, and end sessions for good, also unused ones', async () => {
+    const [used, unused] = [await signedOn('ada'), await signedOn('ada')];
+    await restartWith({ 'console.oidc.required.claims': 'groups=staff,groups=operators,email_verified=true' });
+    assert.equal(await used.topics(), 401);
+    await signedOn('ada');
+    for (const [account, claim] of [
+      ['bob', 'groups'],
+      ['carl', 'groups'],
+      ['olga', 'email_verified'],
+    ] as const)
+      assert.match((await new Visitor(site.url).signOn(account)).problem, new RegExp(`claim "${claim}" has none`));
+    await restartWith({ 'console.oidc.required.claims': '' });
+    assert.deepEqual([await used.topics(), await unused.topics()], [401, 401]);
   });
 
   test('an administrator ends the sessions of a user, also of a super user', async () => {

@@ -83,6 +83,22 @@ describe('sessions of browsers', () => {
     assert.deepEqual(await visitor.topics(), ['orders', 'secret']);
   });
 
+  test('after ten wrong passwords, on the form or with Basic, the user is refused at this address', async () => {
+    await site.change('PUT', '_api/access/users/guessed', { password: 'right' });
+    const visitor = new Visitor(site.url);
+    const basic = (password: string) =>
+      visitor.ask('_api/topics', { headers: { authorization: `Basic ${btoa(`guessed:${password}`)}` } });
+    assert.equal((await basic('right')).status, 200);
+    for (let guess = 0; guess < 5; guess++) {
+      assert.equal(await visitor.signIn('guessed', `form ${guess}`), 401);
+      assert.equal((await basic(`basic ${guess}`)).status, 401);
+    }
+    assert.equal(await visitor.signIn('guessed', 'right'), 429);
+    const { status, headers } = await basic('right');
+    assert.deepEqual([status, headers.get('retry-after')], [429, '60']);
+    assert.equal(await visitor.signIn('admin', ADMIN_PASSWORD), 204);
+  });
+
   test('a cookie that was made up is refused', async () => {
     const visitor = await signedIn();
     const [name, secret] = visitor.session!;

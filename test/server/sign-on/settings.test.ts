@@ -34,7 +34,7 @@ test('settings without an effect are named', () => {
   for (const { name, defaultValue } of consoleLoginSettings.filter(({ name }) =>
     /^console\.oidc\.(?!issuer)/.test(name),
   ))
-    assert.match(warningsOf({ ...LOGINS, [name]: defaultValue ?? 'x' }), new RegExp(`${name} has no effect: without`));
+    assert.match(warningsOf({ ...LOGINS, [name]: defaultValue || 'x' }), new RegExp(`${name} has no effect: without`));
   assert.match(warningsOf({ 'console.session.lifetime.ms': '60000' }), /lifetime\.ms has no effect/);
   assert.match(warningsOf({ ...COMPLETE, 'search.port': '-1' }), /console\.oidc\.issuer has no effect/);
 });
@@ -46,6 +46,7 @@ test('incomplete and unsafe settings are refused', () => {
     [{ ...COMPLETE, 'console.oidc.issuer': 'http://id.example' }, /console\.oidc\.issuer: it must be an https/],
     [{ ...COMPLETE, 'console.oidc.issuer': 'https://id.example/.well-known/openid-configuration' }, /it must be/],
     [{ ...COMPLETE, 'console.url': 'https://tools.example/?a' }, /console\.url: it must be/],
+    [{ ...COMPLETE, 'console.oidc.required.claims': 'hd' }, /as CLAIM=VALUE/],
     [{ ...COMPLETE, 'console.oidc.user.prefix': 'a' }, /ends with a colon/],
     [{ ...COMPLETE, 'console.oidc.truststore.location': '/no/such.pem' }, /Cannot use \/no\/such\.pem/],
   ];
@@ -55,6 +56,7 @@ test('incomplete and unsafe settings are refused', () => {
 test('settings that admit more than they seem to have a warning', () => {
   assert.match(warningsOf({ ...COMPLETE, 'authorizer.class.name': '' }), /at id\.example may do everything/);
   assert.match(warningsOf({ ...COMPLETE, 'allow.everyone.if.no.acl.found': 'true' }), /all resources without ACLs/);
+  assert.match(warningsOf({ ...COMPLETE, 'console.oidc.issuer': 'https://accounts.google.com' }), /Private Google/);
   assert.match(warningsOf({ ...COMPLETE, 'console.oidc.user.prefix': '' }), /prefix is empty/);
   assert.match(warningsOf({ ...COMPLETE, 'console.url': 'http://tools.example' }), /cookies can be read/);
 });

@@ -3,13 +3,14 @@ import { test } from 'node:test';
 import { type Claims, userOfClaims } from '../../../src/web/host/login/oidc-claims.ts';
 
 const userOf = (claims: Claims, groupsClaim = 'groups', userClaim = 'sub') =>
-  userOfClaims({ sub: 'a', ...claims }, { userClaim, groupsClaim, userPrefix: 'sso:' });
+  userOfClaims({ sub: 'a', ...claims }, { userClaim, groupsClaim, userPrefix: 'sso:', requiredClaims: new Map() });
 
 test('groups are a list or one text, in a claim that may be nested or have dots in its name', () => {
-  assert.deepEqual(userOf({}).groups, []);
+  assert.deepEqual(userOf({}).groups, ['(unknown)']);
+  assert.deepEqual(userOf({ groups: [] }).groups, []);
   assert.deepEqual(userOf({ groups: 'x, y' }).groups, ['x, y']);
   assert.deepEqual(userOf({ groups: ['x'] }, '').groups, []);
-  assert.deepEqual(userOf({}, 'constructor').groups, []);
+  assert.deepEqual(userOf({}, 'constructor').groups, ['(unknown)']);
   assert.deepEqual(userOf({ realm_access: { roles: ['x', 'x'] } }, 'realm_access.roles').groups, ['x']);
   assert.deepEqual(userOf({ 'https://a.example/groups': ['x'] }, 'https://a.example/groups').groups, ['x']);
 });

@@ -5,6 +5,7 @@ import { HttpError } from '../../api/index.ts';
 import type { Audit } from './audit.ts';
 import type { BrowserSessions, SignedIn } from './browser-sessions.ts';
 import { credentialsOf } from './credentials.ts';
+import { type FailedPasswords, GUESS_WINDOW_SECONDS } from './failed-passwords.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
@@ -18,6 +19,9 @@ export interface LoginParts {
   readonly browsers: BrowserSessions;
   readonly sessions: Sessions;
   readonly audit: Audit;
+  readonly failures: FailedPasswords;
+  /** Whether the brokers refuse access tokens that were issued for other applications. */
+  readonly checksAudience: boolean;
 }
 
 interface Visitor {
@@ -36,6 +40,7 @@ export async function authenticate(
   const isPage = routeOptions.url === '/' && String(headers.accept).includes('text/html');
   if (showsLoginPage(headers) && (isPage || PUBLIC.has(routeOptions.url ?? ''))) return undefined;
   try {
+    if (routeOptions.url === '/mcp') checkAudience(parts, request);
     const visitor = await visitorOf(parts, request);
     if (visitor === undefined) throw new HttpError(401, whyRefused(parts, request));
     const { session, signedIn } = visitor;
@@ -55,7 +60,7 @@ export async function authenticate(
 
 /** The cookie comes first: a browser may still send a password that it has kept from its own dialog. */
 export async function visitorOf(
-  { browsers, sessions }: LoginParts,
+  { browsers, sessions, failures }: LoginParts,
   request: FastifyRequest,
 ): Promise<Visitor | undefined> {
   const [secret] = browsers.cookie.values(request);
@@ -66,8 +71,18 @@ export async function visitorOf(
     await sessions.end(secret);
   }
   const credentials = credentialsOf(request.headers.authorization);
-  const session = credentials && (await sessions.find(credentials));
+  if (credentials === undefined) return undefined;
+  const find = (): Promise<Session | undefined> => sessions.find(credentials);
+  const session = await ('user' in credentials
+    ? failures.attempt(request.socket.remoteAddress, credentials, find)
+    : find());
   return session && { session };
+}
+
+/** MCP's specification demands that a server accepts only tokens that were issued for it. Throws HttpError. */
+function checkAudience({ checksAudience }: LoginParts, { headers }: FastifyRequest): void {
+  if (checksAudience || !('token' in (credentialsOf(headers.authorization) ?? {}))) return;
+  throw new HttpError(401, 'MCP accepts access tokens only if the server has sasl.oauthbearer.expected.audience');
 }
 
 /** Guards against requests that other sites forge, in addition to SameSite and the check of the origin. Throws HttpError. */
@@ -82,6 +97,7 @@ export function refuse(reply: FastifyReply, status: number, error: string): Fast
     ? 'Bearer realm="Chronik"'
     : 'Basic realm="Chronik", charset="UTF-8"';
   if (status === 401) reply.header('www-authenticate', challenge);
+  if (status === 429) reply.header('retry-after', GUESS_WINDOW_SECONDS);
   if (status === 503) reply.header('retry-after', RETRY_SECONDS);
   return reply.code(status).header('cache-control', 'no-store').send({ error, status });
 }

@@ -31,6 +31,11 @@ export class ClusterLogin {
     return MECHANISMS.some((mechanism) => this.#enabled.includes(mechanism));
   }
 
+  get checksAudience(): boolean {
+    const setting = 'sasl.oauthbearer.expected.audience';
+    return splitList(this.#config.listenerText(this.#login.listener, setting, 'OAUTHBEARER')).length > 0;
+  }
+
   get #enabled(): readonly string[] {
     return splitList(this.#config.listenerText(this.#login.listener, 'sasl.enabled.mechanisms'));
   }

@@ -5,6 +5,7 @@ import { Audit } from './audit.ts';
 import { authenticate, type LoginParts } from './authentication.ts';
 import { BrowserSessions } from './browser-sessions.ts';
 import { ClusterLogin } from './cluster-login.ts';
+import { FailedPasswords } from './failed-passwords.ts';
 import { addRevocationRoute } from './revocation-route.ts';
 import { addSessionRoutes } from './session-routes.ts';
 import { Sessions } from './sessions.ts';
@@ -15,7 +16,13 @@ export function requireLogins(app: FastifyInstance, host: WebHost, login: WebLog
   const cluster = new ClusterLogin(host.facts, login, host.config);
   const browsers = new BrowserSessions(host);
   const sessions = new Sessions(host, cluster, browsers);
-  const parts: LoginParts = { browsers, sessions, audit: new Audit(host) };
+  const parts: LoginParts = {
+    browsers,
+    sessions,
+    audit: new Audit(host),
+    failures: new FailedPasswords(),
+    checksAudience: cluster.checksAudience,
+  };
   const oidc = oidcSettings(host.config);
   const provider = oidc && new SingleSignOn(host, oidc, parts);
   app.addHook('onRequest', (request, reply) => authenticate(parts, request, reply));

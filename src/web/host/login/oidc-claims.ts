@@ -1,4 +1,4 @@
-import type { OidcSettings } from '../../../security/index.ts';
+import { type OidcSettings, UNKNOWN_GROUPS } from '../../../security/index.ts';
 import type { SignedInUser } from '../../api/index.ts';
 
 const NAME_LENGTH_MAX = 255;
@@ -7,6 +7,7 @@ const GROUPS_LENGTH_MAX = 8_000;
 const CONTROL = /[\p{Cc}\p{Cs}]/u;
 
 export type Claims = Readonly<Record<string, unknown>>;
+type ClaimSettings = Pick<OidcSettings, 'userClaim' | 'userPrefix' | 'groupsClaim' | 'requiredClaims'>;
 
 /** A claim by its name, or by a path such as `realm_access.roles`. Names may have dots themselves, as URLs do. */
 export function claimOf(claims: Claims, name: string): unknown {
@@ -15,11 +16,15 @@ export function claimOf(claims: Claims, name: string): unknown {
   return member(claims, name) ?? name.split('.').reduce(member, claims) ?? undefined;
 }
 
-/** The user whom verified claims describe. Throws if they name nobody, or if the groups may be incomplete. */
+/** The user whom verified claims describe. Throws if they name nobody, lack a required value, or have unusable groups. */
 export function userOfClaims(
   claims: Claims,
-  { userClaim, userPrefix, groupsClaim }: Pick<OidcSettings, 'userClaim' | 'userPrefix' | 'groupsClaim'>,
+  { userClaim, userPrefix, groupsClaim, requiredClaims }: ClaimSettings,
 ): SignedInUser {
+  for (const [claim, values] of requiredClaims) {
+    if (![claimOf(claims, claim) ?? []].flat().some((value) => values.includes(String(value))))
+      throw new Error(`this account's claim "${claim}" has none of the values in console.oidc.required.claims`);
+  }
   const name = claimOf(claims, userClaim);
   if (!isName(name))
     throw new Error(
@@ -41,7 +46,9 @@ function groupsOf(claims: Claims, claim: string): string[] {
   // Entra ID sends a reference instead of more than 200 groups.
   if (value === undefined && claimOf(claims, `_claim_names.${claim}`) !== undefined)
     throw new Error(`the provider has replaced ${label} with a reference: ${advice}`);
-  const groups: unknown[] = [...new Set([value ?? []].flat())];
+  // The provider may not be set up to send it, or the user has removed its scope from the request in the browser.
+  if (value === undefined) return [UNKNOWN_GROUPS];
+  const groups: unknown[] = [...new Set([value].flat())];
   if (!groups.every((group) => typeof group === 'string')) throw new Error(`${label} is not a list of texts`);
   if (JSON.stringify(groups).length > GROUPS_LENGTH_MAX)
     throw new Error(`${label} has more than ${GROUPS_LENGTH_MAX} characters: ${advice}`);

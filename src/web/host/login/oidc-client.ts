@@ -38,23 +38,17 @@ export class OidcClient {
 
   /** Redeems the code in `callback` and verifies the ID token. The tokens are not kept. */
   claims(callback: URL, { state, nonce, verifier }: Attempt): Promise<Claims> {
-    const { userClaim, groupsClaim, scopes } = this.#settings;
+    const { userClaim, groupsClaim, requiredClaims } = this.#settings;
     return this.#with(async (configuration) => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
       const tokens = await openid.authorizationCodeGrant(configuration, callback, checks);
       const ofToken = tokens.claims()!;
       let claims: Claims = ofToken;
       const lacks = (name: string): boolean => name !== '' && claimOf(claims, name) === undefined;
-      const needed = [userClaim, groupsClaim, userClaim === 'email' ? 'email_verified' : ''];
+      const needed = [userClaim, groupsClaim, userClaim === 'email' ? 'email_verified' : '', ...requiredClaims.keys()];
       // By the standard, the claims of scopes are there and not in the ID token.
       if (needed.some(lacks) && configuration.serverMetadata().userinfo_endpoint !== undefined)
         claims = joined(ofToken, await openid.fetchUserInfo(configuration, tokens.access_token, ofToken.sub));
-      // The request passes through the browser: a user could remove a scope from it, to escape the denying ACLs of a group.
-      const missing = scopes.filter((scope) => scope !== 'openid' && !tokens.scope?.split(' ').includes(scope));
-      if (lacks(groupsClaim) && missing.length > 0)
-        throw new Error(
-          `the provider has sent no claim "${groupsClaim}" and has not confirmed the scopes ${missing.join(', ')}, so the user's groups are unknown: check console.oidc.scopes and console.oidc.groups.claim`,
-        );
       return claims;
     });
   }
@@ -77,7 +71,7 @@ export class OidcClient {
   async #discover(): Promise<openid.Configuration> {
     const { issuer, clientId, secret } = this.#settings;
     const tls = this.#settings.tls();
-    const withSecret = secret?.method === 'client_secret_post' ? openid.ClientSecretPost : openid.ClientSecretBasic;
+    const withSecret = secret?.method === 'client_secret_post' ? openid.ClientSecretPost : basicAuthentication;
     const configuration = await openid.discovery(
       issuer,
       clientId,
@@ -103,6 +97,17 @@ export class OidcClient {
   }
 }
 
+/**
+ * Like the library's ClientSecretBasic, which also escapes `-`, `_` and `.`. Some providers, among them Google, do not
+ * unescape the header, and their ids and secrets have these characters.
+ */
+function basicAuthentication(secret: string): openid.ClientAuth {
+  const formEncode = (text: string): string => encodeURIComponent(text).replaceAll('%20', '+');
+  return (_server, client, _body, headers) => {
+    headers.set('authorization', `Basic ${btoa(`${formEncode(client.client_id)}:${formEncode(secret)}`)}`);
+  };
+}
+
 /** The ID token comes first. That an address is verified counts only for the address that it came with. */
 function joined(ofToken: Claims, info: Claims): Claims {
   const isSameAddress = ofToken['email'] === undefined || ofToken['email'] === info['email'];
@@ -113,7 +118,7 @@ function joined(ofToken: Claims, info: Claims): Claims {
 function reasonOf(error: unknown): string {
   if (error instanceof openid.AuthorizationResponseError)
     return `the provider refuses the user (${codeOf(error.error)})`;
-  const advice = 'check console.oidc.client.id and console.oidc.client.secret';
+  const advice = 'check console.oidc.client.id, console.oidc.client.secret and console.oidc.client.auth.method';
   if (error instanceof openid.ResponseBodyError)
     return `the provider refuses the request (${codeOf(error.error)})${error.error === 'invalid_client' ? `: ${advice}` : ''}`;
   if (error instanceof openid.WWWAuthenticateChallengeError) return `the provider answers ${error.status}: ${advice}`;

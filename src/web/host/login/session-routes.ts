@@ -88,7 +88,9 @@ export function addSessionRoutes(
     async (request, reply) => {
       checkOwnPage(request);
       const { user, password } = request.body;
-      const secret = await signIn(parts, { user, password });
+      const secret = await parts.failures.attempt(request.socket.remoteAddress, { user, password }, () =>
+        signIn(parts, { user, password }),
+      );
       if (secret === undefined) {
         parts.audit.failedLogin(request, `there is no user ${user}, or the password is wrong`);
         return refuse(reply, 401, WRONG);

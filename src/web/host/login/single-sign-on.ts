@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { Limiter } from '../../../base/index.ts';
-import { OIDC_CALLBACK_PATH, type OidcSettings } from '../../../security/index.ts';
+import { Limiter, type Logger } from '../../../base/index.ts';
+import { OIDC_CALLBACK_PATH, type OidcSettings, UNKNOWN_GROUPS } from '../../../security/index.ts';
 import { HttpError, Slots, type WebHost } from '../../api/index.ts';
 import type { LoginParts } from './authentication.ts';
 import { Cookie, type CookieScope, scopeOfUrl } from './cookies.ts';
@@ -24,6 +24,7 @@ export class SingleSignOn {
   readonly link: { readonly name: string; readonly url: string };
   readonly #settings: OidcSettings;
   readonly #parts: LoginParts;
+  readonly #logger: Logger;
   readonly #scope: CookieScope;
   /** Lax, because the browser returns from another site. */
   readonly #attempt: Cookie;
@@ -40,6 +41,7 @@ export class SingleSignOn {
     this.link = { name: settings.name, url: new URL('_session/oidc', settings.consoleUrl).href };
     this.#settings = settings;
     this.#parts = parts;
+    this.#logger = host.logger;
     this.#scope = scopeOfUrl(settings.consoleUrl);
     this.#attempt = new Cookie('attempt', host, 'Lax', ATTEMPT_SECONDS);
     this.#problem = new Cookie('problem', host, 'Strict', PROBLEM_SECONDS);
@@ -122,6 +124,11 @@ export class SingleSignOn {
       const owner = userOfClaims(await this.#exchanges.run(() => client.claims(callback, attempt)), this.#settings);
       browsers.cookie.set(reply, await browsers.open(owner), this.#scope);
       audit.signedIn(request, owner);
+      if (owner.groups.includes(UNKNOWN_GROUPS))
+        this.#logger.warn(
+          {},
+          `the provider has sent no claim "${this.#settings.groupsClaim}" for ${owner.name}, so every ACL that denies something to a group applies to this user: add the claim to the ID token, or change console.oidc.groups.claim`,
+        );
     } finally {
       release();
     }

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { decodeJwt, exportJWK, generateKeyPair, type JWK, type JWTPayload, SignJWT } from 'jose';
 import Provider from 'oidc-provider';
 
-export const CLIENT_SECRET = 'secret of the console+1';
+export const CLIENT_SECRET = 'secret of-the_console.+1';
 const HOUR = 3_600;
 const PAGE = `<!doctype html><html lang="en"><title>Provider</title><link rel="icon" href="data:,">
 <form><label>Account <input name="account"></label><button>Continue</button></form></html>`;
@@ -27,6 +27,8 @@ export class LoginProvider {
   /** Replaces the ID token in the answers of the token endpoint. */
   forge: ((claims: JWTPayload) => Promise<string> | string) | undefined;
   isDown = false;
+  /** The Authorization header of the last request to the token endpoint. */
+  authorization = '';
   /** Delays the answers of the token endpoint. */
   beforeToken: (() => Promise<void>) | undefined;
   readonly #server: ReturnType<typeof createServer>;
@@ -61,7 +63,10 @@ export class LoginProvider {
       findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, ...ACCOUNTS[sub] }) }),
     });
     provider.use(async (context, next) => {
-      if (context.path === '/token') await own.beforeToken?.();
+      if (context.path === '/token') {
+        own.authorization = context.get('authorization');
+        await own.beforeToken?.();
+      }
       await next();
       const body = context.body as { id_token?: string } | undefined;
       if (own.forge !== undefined && body?.id_token !== undefined)
