@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records again what OpenSearch answers to the generated searches (test/data/opensearch-answers.json.br), which
-# test/web/search/opensearch.test.ts replays. Needs micromamba, which installs OpenSearch from conda-forge.
+# test/web/search/opensearch.long.ts replays. Needs micromamba, which installs OpenSearch from conda-forge.
 #
 #   compat/record-opensearch.sh [SEED]
 set -euo pipefail

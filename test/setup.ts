@@ -1,12 +1,8 @@
 // Loaded into every test process (see test:unit in package.json).
 import type { AsyncHook, HookCallbacks } from 'node:async_hooks';
-import { enableCompileCache } from 'node:module';
-import { fileURLToPath } from 'node:url';
 
 /** How long sockets, timers and child processes may take to close after the last test. */
 const CLOSE_MS_MAX = 30_000;
-
-enableCompileCache(fileURLToPath(new URL('../node_modules/.cache/tests', import.meta.url)));
 
 // The runner loads this file too; there it has nothing to do.
 if (process.env['NODE_TEST_CONTEXT'] !== undefined) {

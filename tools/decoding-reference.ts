@@ -1,6 +1,6 @@
 // Records again what Avro's Java library, Protobuf's runtime and Python's jsonschema make of generated schemas and values:
 //   node tools/decoding-reference.ts [AVRO] [PROTOBUF] [JSON]
-// Needs Maven, a JDK and Python. TEST_SEED chooses other cases. test/web/decoding/references.test.ts compares with the answers.
+// Needs Maven, a JDK and Python. TEST_SEED chooses other cases. test/web/decoding/references.long.ts compares with the answers.
 import { execFileSync } from 'node:child_process';
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -40,4 +40,5 @@ export async function renderCommandReference(): Promise<string> {
   return `${parts.join('\n\n')}\n`;
 }
 
-if (import.meta.main) writeFileSync(COMMAND_REFERENCE, await renderCommandReference());
+// Without a top-level await, which would keep a test from loading this file with require().
+if (import.meta.main) void renderCommandReference().then((page) => writeFileSync(COMMAND_REFERENCE, page));

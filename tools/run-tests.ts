@@ -7,8 +7,8 @@ import { join, resolve } from 'node:path';
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
 const TEST_MS_MAX = 300_000;
 
-/** One more test file at a time than there are cores, since some wait for processes or timers. */
-const CONCURRENCY = availableParallelism() + 1;
+/** More test files at a time than there are cores, since they wait for processes or timers a third of the time. */
+const CONCURRENCY = availableParallelism() + 2;
 
 /**
  * By default V8 starts a full garbage collection for every 64 MB of buffers, which servers and simulated disks allocate
@@ -17,28 +17,24 @@ const CONCURRENCY = availableParallelism() + 1;
 const V8_FLAGS = ['--external-memory-accounted-in-global-limit', '--initial-old-space-size=256', '--no-flush-bytecode'];
 
 /**
- * Test files share this many processes, because loading and optimizing the sources takes longer than most tests. They
- * start first; the files that run alone keep every core busy at the end.
+ * Test files share this many processes, because loading and optimizing the sources takes longer than most tests. The
+ * files that need a process of their own run beside them.
  */
-const SHARED_PROCESSES = CONCURRENCY;
+const SHARED_PROCESSES = CONCURRENCY - 1;
 /** A file gets a process of its own if it changes or inspects the process, or waits while it is loaded. */
 const NEEDS_PROCESS =
   /process\.(chdir|memoryUsage|getActive)|delete process\.env|process\.env\S* = |\/proc\/self\/|node:module|^(const .* = )?await /m;
 
-/**
- * Writes a program to `directory` for each group of files that share a process. Returns these and all other test files.
- */
+/** Writes the programs of the shared processes to `directory`. Returns these and all other test files. */
 function allTests(directory: string): string[] {
-  const files = globSync('test/**/*.test.ts').sort();
+  // In reverse, because the slowest files are in test/web/ and should not come last.
+  const files = globSync('test/**/*.test.ts').sort().reverse();
   const alone = files.filter((file) => NEEDS_PROCESS.test(readFileSync(file, 'utf8')));
   const shared = files.filter((file) => !alone.includes(file));
-  const programs = Array.from({ length: SHARED_PROCESSES }, (_, group) => {
-    const program = join(directory, `group-${group}.cjs`);
-    // Within a suite, the hooks of a file are for its own tests only. Slow files are neighbours, so they are dealt out.
-    const suites = shared
-      .filter((_file, at) => at % SHARED_PROCESSES === group)
-      .map((file) => `describe(${JSON.stringify(file)}, () => void require(${JSON.stringify(resolve(file))}));\n`);
-    writeFileSync(program, ["const { describe } = require('node:test');\n", ...suites].join(''));
+  const runner = JSON.stringify(resolve('test/shared-process.ts'));
+  const programs = Array.from({ length: SHARED_PROCESSES }, (_, index) => {
+    const program = join(directory, `shared-${index}.cjs`);
+    writeFileSync(program, `require(${runner}).runUnclaimed(${JSON.stringify(shared)}, __dirname);\n`);
     return program;
   });
   return [...programs, ...alone];
@@ -56,7 +52,9 @@ const parameters = [
   `--test-concurrency=${CONCURRENCY}`,
   ...(given.length > 0 ? given : allTests(directory)),
 ];
-const runner = spawn(process.execPath, parameters, { stdio: 'inherit' });
+// Without the variable, each worker thread and child process would strip the types of the sources again.
+const env = { ...process.env, NODE_COMPILE_CACHE: resolve('node_modules/.cache/tests') };
+const runner = spawn(process.execPath, parameters, { stdio: 'inherit', env });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.kill(signal));
 runner.once('exit', (code) => {
   rmSync(directory, { recursive: true });

@@ -20,7 +20,7 @@ jobs:
       - run: npm ci
       - run: npm start -- --version
       - run: npx chronik-server --version
-      - run: npm run test:unit -- test/platforms/first-use.test.ts
+      - run: npm run test:unit -- test/platforms/first-use.long.ts
 
   alpine:
     runs-on: ubuntu-latest
@@ -31,4 +31,4 @@ jobs:
       - run: npm ci
       - run: npm start -- --version
       - run: npx chronik-server --version
-      - run: npm run test:unit -- test/platforms/first-use.test.ts
+      - run: npm run test:unit -- test/platforms/first-use.long.ts

@@ -84,8 +84,8 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
   };
 
   if (await run(BUILD)) {
-    // Clients are installed while the unit tests run.
-    const setup = needs.size > 0 && run({ ...SETUP, commands: [`compat/setup.sh ${[...needs].join(' ')}`] });
+    // Clients are installed while the unit tests run, and at their priority.
+    const setup = needs.size > 0 && run({ ...SETUP, commands: [`nice -n 19 compat/setup.sh ${[...needs].join(' ')}`] });
     await Promise.all([setup, runEach(lanes.first.filter(({ lane }) => lane !== 'alone'))]);
     await runEach(lanes.first.filter(({ lane }) => lane === 'alone'));
     await Promise.all([runEach(lanes.foreground), runEach(lanes.background)]);

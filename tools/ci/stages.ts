@@ -42,6 +42,12 @@ const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEE
 
 export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
+  {
+    name: 'long-tests',
+    when: 'quick',
+    seconds: 80,
+    commands: [tests("'test/web/**/*.long.ts' test/platforms/first-use.long.ts test/sim/clusters.long.ts")],
+  },
   { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
   {
     name: 'seeds',
@@ -108,7 +114,7 @@ export const STAGES: readonly Stage[] = [
     when: src('web/sql', 'web/scan', 'web/decoding'),
     seconds: 60,
     lane: 'background',
-    commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.test.ts')}`],
+    commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
   },
 
   {

@@ -107,9 +107,13 @@ suite('the port of the console', () => {
   });
 
   test('is left out with a warning if another program has the default one', async (t) => {
-    const port = await freePort();
-    const taken = createServer().listen(port + 2_000, '127.0.0.1');
-    await once(taken, 'listening');
+    const taken = createServer();
+    let port: number;
+    // Nothing reserves the port 2,000 above a free one.
+    do {
+      port = await freePort();
+      await once(taken.listen(port + 2_000, '127.0.0.1'), 'listening').catch(() => {});
+    } while (!taken.listening);
     t.after(() => taken.close());
     await withFolder(async (folder) => {
       const args = ['--bind-addr', '127.0.0.1', '--kafka-port', `${port}`, '--metrics-port', '-1'];
