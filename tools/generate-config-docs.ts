@@ -74,6 +74,24 @@ peers = ["a:9092:9093", "b:9092:9093", "c:9092:9093"]   # ids are 1, 2, 3; other
 
 Peers can also be tables, \`[[peers]]\`, with \`id\`, \`host\`, \`kafka_port\` and \`raft_port\`.
 
+## Variables of the Rust server
+
+These variables of Chronik Stream's Rust server work as aliases, as do those for its [object store](object-store.md). The setting's own
+variable wins. Variables for features that this server does not have are refused by name.
+
+| variable | effect |
+| --- | --- |
+| \`CHRONIK_ADVERTISE\` | \`advertised.addr\` |
+| \`CHRONIK_UNIFIED_API_PORT\`, also with _NODE_ and the node's id | \`search.port\` |
+| \`RUST_LOG\` | \`log.level\`; levels for single targets are ignored |
+| \`CHRONIK_CLUSTER_PEERS\` as host:kafka:wal:raft | \`cluster.peers\` and \`cluster.enabled\`; the wal port is not used |
+| \`CHRONIK_FETCH_FROM_FOLLOWERS\`, \`CHRONIK_FETCH_FOLLOWER_MAX_WAIT_MS\` | \`allow.follower.reads\`, \`follower.read.max.wait.ms\` |
+| \`CHRONIK_WAL_ROTATION_SIZE\` | \`log.segment.bytes\`; KB, MB and GB are allowed |
+| \`CHRONIK_TLS_CERT\`, \`CHRONIK_TLS_KEY\`, \`CHRONIK_TLS_CA_CERT\`, \`CHRONIK_TLS_REQUIRE_CLIENT_CERT\` | TLS on the Kafka port |
+| \`CHRONIK_SASL_USERS\` | users for PLAIN. Unlike there, every client must then log in, and there are no default users |
+| \`CHRONIK_ACL_ENABLED\`, \`CHRONIK_ACL_SUPER_USERS\` | \`authorizer.class.name\`, \`super.users\`. Unlike there, ACLs are enforced |
+| \`CHRONIK_ACL_ALLOW_IF_NO_ACL\` | \`allow.everyone.if.no.acl.found\`; the default is false here |
+
 ## Kafka's server.properties
 
 \`chronik-server --config server.properties\` starts with the configuration file of Apache Kafka. A file is read as properties if

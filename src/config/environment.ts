@@ -1,6 +1,6 @@
 import { readJavaOptions } from './java-options.ts';
 import { ConfigError, findSetting, variableName } from './names.ts';
-import { readOriginalVariables } from './original-variables.ts';
+import { OriginalVariables } from './original-variables.ts';
 import { readSecret } from './secret-file.ts';
 import { type Assignment, assign, COMMENT_HINT, endsInComment } from './sources.ts';
 import { unquoted } from './values.ts';
@@ -32,10 +32,13 @@ export interface EnvironmentSettings {
  */
 export function readEnvironment(environment: Environment, readFile: ReadFile): EnvironmentSettings {
   const java = readJavaOptions(environment);
+  const own = Object.entries(environment).filter(([variable, value = '']) => !isForeignVariable(variable, value));
+  const original = new OriginalVariables(Object.fromEntries(own), readFile);
   // First, because the last one of several counts.
-  const assignments: Assignment[] = [...readOriginalVariables(environment), ...java.assignments];
-  const warnings = [...java.warnings];
+  const assignments: Assignment[] = [...original.assignments, ...java.assignments];
+  const warnings = [...original.warnings, ...java.warnings];
   for (const [given, value = ''] of Object.entries(environment)) {
+    if (original.taken.has(given)) continue;
     const [variable, text, file] = contentOfFile(given, value, environment, readFile);
     if (!variable.startsWith('CHRONIK_') || FOREIGN.test(variable) || isForeignVariable(variable, text)) continue;
     if (file !== undefined && text === '') warnings.push(`${given} has no effect: the file ${file} is empty.`);
