@@ -8,6 +8,7 @@ export { copyToShared } from './copy-to-shared.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
 export { FlushQueue } from './flush-queue.ts';
+export { cannotSyncFolders } from './folder-sync.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { IntervalTask } from './interval-task.ts';
 export { KeyedQueue } from './keyed-queue.ts';

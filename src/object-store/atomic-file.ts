@@ -1,5 +1,6 @@
 import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { cannotSyncFolders } from '../base/index.ts';
 import { isMissing } from './folder-errors.ts';
 
 /** How often a folder may vanish between its creation and its first file, because others delete empty ones. */
@@ -39,7 +40,9 @@ async function moveInto(path: string, unfinished: string): Promise<void> {
       if (isMissing(error) && attempt < ATTEMPTS) continue;
       throw error;
     }
-    await syncFolders(folder, created === undefined ? folder : dirname(created));
+    await syncFolders(folder, created === undefined ? folder : dirname(created)).catch((error: unknown) => {
+      if (!cannotSyncFolders(error)) throw error;
+    });
     return;
   }
 }

@@ -86,6 +86,7 @@ for (const imitated of process.platform === 'linux' ? [undefined, 'win32', 'darw
         const answer = await fetch(`http://127.0.0.1:${server.webPort}/_sql?query=select+count(*)+as+n+from+state`);
         assert.match(await answer.text(), /"n":3/);
       }
+      if (imitated === 'win32') await server.chronik(`backup state --to ${join(folder, 'backup')}`);
       await server.chronik('topic delete state');
       while (existsSync(join(folder, 'my data', 'state-0')) && server.problems.length === 0)
         await sleep(50, undefined, { signal: context.signal });

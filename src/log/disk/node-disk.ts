@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
+import { cannotSyncFolders } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import { type Disk, DiskError, type DiskFile, type DiskLock, LostDiskError, type OpenOptions } from './disk.ts';
 import { NodeFile, reasonOf, toDiskError } from './node-file.ts';
@@ -7,17 +8,6 @@ import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
 
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
-/** Errors of file systems that cannot sync a folder, such as shared folders of virtual machines. */
-const NO_FOLDER_SYNC_CODES: ReadonlySet<string> = new Set([
-  'EINVAL',
-  'EPERM',
-  'EACCES',
-  'ENOTSUP',
-  'EOPNOTSUPP',
-  'ENOSYS',
-  'EISDIR',
-  'EBADF',
-]);
 
 /**
  * A folder of the operating system's file system. Direct writes use O_DIRECT where the file system has it.
@@ -116,9 +106,8 @@ class NodeDisk implements Disk {
         await folder.close();
       }
     } catch (error) {
-      const { code = '' } = error as NodeJS.ErrnoException;
       const reason = reasonOf(error as Error);
-      if (!NO_FOLDER_SYNC_CODES.has(code)) {
+      if (!cannotSyncFolders(error)) {
         throw new DiskError('ESYNC', `cannot sync ${join(this.#root, path)}: ${reason}`, { cause: error });
       }
       this.#syncsFolders = false;
