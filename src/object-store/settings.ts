@@ -38,6 +38,9 @@ export function parseS3Url(text: string): S3Address {
     throw fail('write s3://bucket/prefix or file:///folder');
   if (url.username !== '' || url.password !== '')
     throw fail('keys do not belong there, because it is printed; set s3.access.key and s3.secret.key');
+  // They list in no order, and only prefixes that end with a slash.
+  if (url.hostname.endsWith('--x-s3'))
+    throw fail('directory buckets (S3 Express One Zone) are not supported; use a general purpose bucket');
   const unknown = [...url.searchParams.keys()].find((name) => !PARAMETERS.includes(name));
   if (unknown !== undefined) throw fail(`it can have the parameters ${PARAMETERS.join(', ')}, not ${unknown}`);
   const checksum = CHECKSUMS.find((each) => each === url.searchParams.get('checksum'));

@@ -289,6 +289,10 @@ describe('the client of S3', () => {
     assert.equal(startOf({ url: 's3://bucket', keys: given }).start.keys!.secretAccessKey, 'secret');
   });
 
+  it('refuses directory buckets', () => {
+    assert.throws(() => startOf({ url: 's3://events--use1-az4--x-s3/a' }), /directory buckets .* are not supported/);
+  });
+
   it('regards a service for keys that fails as something that passes', async () => {
     const before = { ...process.env };
     const nowhere = { AWS_SHARED_CREDENTIALS_FILE: '/nowhere', AWS_CONFIG_FILE: '/nowhere' };

@@ -68,10 +68,10 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter, 
 /**
  * Bodies of PUT are not signed: their checksum is a signed header. Other bodies are short. Stores that know only MD5 get
  * that for the requests that need a checksum. Deletions have it everywhere, because many stores demand it there although they
- * take CRC-32 for objects. Only Amazon's directory buckets have no MD5.
+ * take CRC-32 for objects.
  */
-function prepareBody({ headers, method, query, body }: HttpMessage, { checksum, bucket }: S3Start): void {
-  const isMd5 = checksum === 'md5' || (query?.['delete'] !== undefined && !bucket.endsWith('--x-s3'));
+function prepareBody({ headers, method, query, body }: HttpMessage, { checksum }: S3Start): void {
+  const isMd5 = checksum === 'md5' || query?.['delete'] !== undefined;
   if (method === 'PUT' && body !== undefined) headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
   if (!isMd5 || typeof body !== 'string') return;
   for (const name of Object.keys(headers)) if (/^x-amz-(sdk-)?checksum-/.test(name)) delete headers[name];
