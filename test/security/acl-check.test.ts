@@ -38,6 +38,24 @@ test('the answer names the ACL or the setting that decides', () => {
   assert.equal(checkAccess(QUESTION, [], undefined).isAllowed, true);
 });
 
+test('a denied Describe prevents the operations for which clients must find the resource', () => {
+  const reason = 'an ACL denies Describe, without which clients cannot find it';
+  for (const question of [
+    {},
+    { operation: Write },
+    { resourceType: AclResource.Group },
+    { resourceType: AclResource.TransactionalId, operation: Write },
+  ]) {
+    const deny = rule({ ...question, operation: Describe, permission: AclPermission.Deny });
+    assert.deepEqual(check([rule(question), deny], question), [false, reason, deny]);
+  }
+  const deny = rule({ operation: Describe, permission: AclPermission.Deny });
+  assert.equal(check([rule({ operation: Create }), deny], { operation: Create })[0], true);
+  const ofHost = { ...deny, host: '10.0.0.1' };
+  const policy = { superUsers: new Set<string>(), allowIfNoAcl: false };
+  assert.deepEqual(checkAccess(QUESTION, [rule(), ofHost], policy).exceptions, [ofHost]);
+});
+
 test('permissions on the cluster decide about creating topics and reading the metadata', () => {
   const onCluster = rule({ resourceType: AclResource.Cluster, resourceName: CLUSTER_RESOURCE, operation: Create });
   assert.deepEqual(check([onCluster], { operation: Create }), [true, 'an ACL allows it', onCluster]);

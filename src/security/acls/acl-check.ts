@@ -7,6 +7,13 @@ import { AclSet } from './acl-set.ts';
 
 const METADATA_TOPIC = '__meta';
 
+/** Operations for which a client must first find the topic or coordinator. They imply Describe, but an ACL can deny that. */
+const NEED_DESCRIBE: Partial<Record<AclResource, readonly AclOperation[]>> = {
+  [AclResource.Topic]: [AclOperation.Read, AclOperation.Write, AclOperation.Delete],
+  [AclResource.Group]: [AclOperation.Read, AclOperation.Delete],
+  [AclResource.TransactionalId]: [AclOperation.Write],
+};
+
 /** A request to check whether a principal may perform an operation on a resource. */
 export interface AccessQuestion {
   /** As in `User:alice`. */
@@ -79,7 +86,12 @@ export function isAboutResource(
 function decide(question: AccessQuestion, acls: readonly AclRule[], policy: AclPolicy): Decided {
   const authorizer = authorizerOf(acls, policy);
   const decisions = alternativesOf(question).map((each) => explain(each, authorizer, acls, policy));
-  return decisions.find(({ isAllowed }) => isAllowed) ?? decisions[0]!;
+  const allowed = decisions.find(({ isAllowed }) => isAllowed);
+  if (allowed === undefined) return decisions[0]!;
+  if (NEED_DESCRIBE[question.resourceType]?.includes(question.operation) !== true) return allowed;
+  const { isAllowed, acl } = explain({ ...question, operation: AclOperation.Describe }, authorizer, acls, policy);
+  if (isAllowed || acl === undefined) return allowed;
+  return { isAllowed, reason: 'an ACL denies Describe, without which clients cannot find it', acl };
 }
 
 type Decided = Omit<AccessDecision, 'exceptions'>;
