@@ -48,7 +48,8 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
     } else if (route === '/health/live') {
       sendJson(response, 200, { status: 'live' });
     } else if (route === '/health' || route === '/health/ready') {
-      const reason = options.notReady();
+      const withReplicas = new URLSearchParams(query).has('replicas');
+      const reason = options.notReady() ?? (withReplicas ? options.replicasBehind?.() : undefined);
       // Load balancers do not authenticate, so only the reason is protected: it names other nodes.
       const isStranger = reason !== undefined && (await refusalOf(request, access)) !== undefined;
       if (reason === undefined) sendJson(response, 200, { status: 'ready' });

@@ -15,6 +15,7 @@ export class HttpEndpoint {
   #metrics: HttpOptions['metrics'] | undefined;
   #clients: ((instanceId: string | null) => object | undefined) | undefined;
   #logIn: HttpAccess['logIn'];
+  #replicasBehind: HttpOptions['replicasBehind'];
   #isEncrypted = false;
   #isStopping = false;
 
@@ -58,6 +59,7 @@ export class HttpEndpoint {
         metrics: (query) => this.#metrics?.(query),
         clients: (instanceId) => this.#clients?.(instanceId),
         notReady: () => this.notReady,
+        replicasBehind: () => this.#replicasBehind?.(),
         logger,
         clock,
       });
@@ -72,7 +74,9 @@ export class HttpEndpoint {
     metrics: HttpOptions['metrics'],
     clients: (instanceId: string | null) => object | undefined,
     logIn: HttpAccess['logIn'],
+    replicasBehind: () => string | undefined,
   ): void {
+    this.#replicasBehind = replicasBehind;
     this.#logIn = logIn;
     this.#metrics = metrics;
     this.#clients = clients;

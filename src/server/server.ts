@@ -42,6 +42,7 @@ import { NodeLink, replicationSettings } from './node-link.ts';
 import type { ChronikTopic } from './options.ts';
 import { checkPort } from './port-check.ts';
 import { type NodeRecovery, openRecovery } from './recovery.ts';
+import { watchReplicas } from './replica-readiness.ts';
 import { reviewSecurity } from './review/review.ts';
 import { SchemaThread } from './schema-thread.ts';
 import { announceToAdministrator } from './secured-options.ts';
@@ -380,6 +381,7 @@ async function assemble(
     further === undefined ? metrics : async (query) => joinedMetrics(metrics(query), await further.metrics(query)),
     (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
     metricsLogin(broker, config),
+    watchReplicas(metadata, (id) => metadata.state.ownerOf(id) === nodeId),
   );
   if (dependencies.loadsAhead === true) {
     disposers.defer(loadAhead([() => coordinators.groups.loadPatterns()], clock, loggerOf('server')));

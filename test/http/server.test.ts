@@ -72,6 +72,13 @@ test('a server that is not ready gives the reason, and is live', async () => {
   });
 });
 
+test('readiness waits for replicas only if the probe asks for that', async () => {
+  await withServer({ replicasBehind: () => 'replicas are catching up' }, async (base) => {
+    assert.equal((await fetch(`${base}/health/ready`)).status, 200);
+    assert.equal((await fetch(`${base}/health/ready?replicas`)).status, 503);
+  });
+});
+
 test('generating a long page of metrics does not block the event loop, and simultaneous scrapes share it', async () => {
   let pages = 0;
   let isHealthy = false;
