@@ -2,10 +2,9 @@
 # Clients on this machine use localhost:9092,localhost:9192,localhost:9292. For clients elsewhere set CHRONIK_HOST to this machine's name.
 # The console is at http://localhost:11092.
 x-node: &node
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
   image: chronik
+  # Only node1 builds the image: builds of the same name at the same time can collide.
+  pull_policy: never
   # Docker restarts whatever the exit code; after code 1, which only a change of configuration or data helps, it tries at most once a minute.
   restart: unless-stopped
   # Handing over leadership takes up to 5 s (controlled.shutdown.timeout.ms); then what is in flight is finished.
@@ -36,6 +35,10 @@ x-environment: &environment
 services:
   node1:
     <<: *node
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
+    pull_policy: build
     environment:
       <<: *environment
       CHRONIK_NODE_ID: "1"

@@ -27,6 +27,7 @@ function withoutIds(schemaText: unknown): object {
 
 interface Service {
   readonly build: { readonly context: string; readonly dockerfile: string };
+  readonly pull_policy: string;
   readonly environment: Record<string, string>;
   readonly ports: readonly string[];
   readonly volumes: readonly string[];
@@ -71,6 +72,11 @@ describe('deploy/compose.yaml', () => {
     }
   });
 
+  it('one service of compose.yaml builds the image, and none pulls it', () => {
+    const sources = services.map(([, { build, pull_policy }]) => `${build !== undefined} ${pull_policy}`);
+    assert.deepEqual(sources, ['true build', 'false never', 'false never']);
+  });
+
   it('the Dockerfile that compose.yaml names exists', () => {
     const { context, dockerfile } = services[0]![1].build;
     assert.ok(existsSync(new URL(`${context}/${dockerfile}`, new URL('deploy/', ROOT))));
@@ -97,6 +103,10 @@ describe('deploy/Dockerfile', () => {
 });
 
 describe('deploy/chronik.service', () => {
+  it('chronik.service keeps the node running when the kernel kills a child process', () => {
+    assert.match(text('deploy/chronik.service'), /^OOMPolicy=continue$/m);
+  });
+
   it('chronik.service starts a member with the settings of chronik.toml', () => {
     const [, line] = /^ExecStart=chronik-server (.*)$/m.exec(text('deploy/chronik.service'))!;
     const { mode, nodeId, peers, dataDir, warnings, settings } = optionsOf(line!.split(' '));
