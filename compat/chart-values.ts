@@ -64,3 +64,29 @@ test('the job for users runs on the machines of the nodes', () => {
     .template.spec;
   assert.deepEqual({ nodeSelector, tolerations }, placement);
 });
+
+test('the user of all pods can be chosen, or left to the platform', () => {
+  const ids = (userId: unknown, kind: string): unknown[] => {
+    const { spec } = render({ userId, security: { secret: 'own', users: 'apps' } }, kind).spec.template;
+    return ['runAsUser', 'runAsGroup', 'fsGroup'].map((name) => spec.securityContext[name]);
+  };
+  for (const kind of ['StatefulSet', 'Job']) {
+    assert.deepEqual(ids(undefined, kind), [1000, 1000, 1000]);
+    assert.deepEqual(ids(1_000_650_000, kind), [1_000_650_000, 1_000_650_000, 1_000_650_000]);
+    assert.deepEqual(ids('auto', kind), [undefined, undefined, undefined]);
+  }
+  assert.throws(() => ids(0, 'Job'), /userId/);
+});
+
+test('further volumes are mounted in the nodes', () => {
+  const volume = { name: 'links', secret: { secretName: 'link-logins' } };
+  const mount = { name: 'links', mountPath: '/etc/chronik/links' };
+  const { spec } = render({ extraVolumes: [volume], extraVolumeMounts: [mount] }, 'StatefulSet').spec.template;
+  assert.deepEqual([spec.volumes.at(-1), spec.containers[0].volumeMounts.at(-1)], [volume, mount]);
+});
+
+test('a pod is ready when its replicas are in sync, and outside clients reach it before', () => {
+  assert.equal(container({}).readinessProbe.httpGet.path, '/health/ready?replicas');
+  const { spec } = render({ replicas: 1, external: { addresses: ['a.example:9094'] } }, 'Service');
+  assert.deepEqual([spec.type, spec.publishNotReadyAddresses], ['LoadBalancer', true]);
+});

@@ -6,6 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { createAuthority, issueCertificate } from '../src/security/setup/certificates.ts';
 import { ApiServer, NAMESPACE, type Resource } from './chart/api-server.ts';
@@ -57,6 +58,11 @@ withImage(import.meta.filename, (work) => {
     const java = ['-XX:TieredStopAtLevel=1', '-cp', `${kafkaJars}/*`, 'org.apache.kafka.tools.TopicCommand'];
     return execFileSync('java', [...java, ...args], { encoding: 'utf8', stdio: 'pipe' });
   };
+  /** Readiness follows the start by the time that replicas take to catch up. */
+  const eventuallyReady = async (pod: Pod): Promise<void> => {
+    for (let attempt = 0; attempt < 60 && pod.probes()[1] !== '200'; attempt++) await sleep(500);
+    assert.deepEqual(pod.probes(), ['200', '200']);
+  };
   /** The hook of the chart would wait for a kubelet, so it is run from here. */
   const setUsers = (release: string): void => {
     const [job] = resourcesOf(api.run('helm', ['get', 'hooks', release]));
@@ -104,7 +110,7 @@ withImage(import.meta.filename, (work) => {
     await Promise.all(nodes.map(({ started }) => started));
     assert.equal(pods[0]!.environment['CHRONIK_SSL_PRINCIPAL_MAPPING_RULES'], rule);
     assert.equal(pods[0]!.environment['CHRONIK_LOG_RETENTION_MS'], '604800000');
-    assert.deepEqual(pods[0]!.probes(), ['200', '200']);
+    await eventuallyReady(pods[0]!);
     setUsers('events');
     assert.match(admin(pods[0]!, 'user list'), /alice/);
     admin(pods[0]!, 'topic create kept');
@@ -145,6 +151,13 @@ withImage(import.meta.filename, (work) => {
     assert.match(admin(pod, 'cluster status'), /small-2/);
   });
 
+  test('fewer replicas are refused until their nodes are named as removed', () => {
+    helm('install large', { replicas: 5 });
+    assert.throws(() => helm('upgrade large', { replicas: 3, removedNodes: [3] }), /would stop node 4/);
+    helm('upgrade large', { replicas: 3, removedNodes: [3, 4] });
+    assert.equal(api.get('statefulset', 'large').spec.replicas, 3);
+  });
+
   test('a secret of the first chart keeps its authority and password, and gets what it lacked', () => {
     helm('install old');
     const before = api.secret('old-security');
@@ -177,7 +190,7 @@ withImage(import.meta.filename, (work) => {
     const pods = NODES.map((id) => podOf('managed', id));
     const nodes = pods.map((pod) => running.use(pod.start()));
     await Promise.all(nodes.map(({ started }) => started));
-    assert.deepEqual(pods[2]!.probes(), ['200', '200']);
+    await eventuallyReady(pods[2]!);
     setUsers('managed');
     assert.match(admin(pods[0]!, 'user list'), /bob/);
     assert.match(admin(pods[0]!, 'cluster status'), /managed-2/);

@@ -3,7 +3,7 @@ name: chronik
 description: A cluster of Chronik, a streaming server that speaks the Kafka protocol
 type: application
 # Of the chart itself; that of the software is appVersion.
-version: 0.2.0
+version: 0.3.0
 appVersion: "0.3.0"
 kubeVersion: ">=1.28.0-0"
 home: https://github.com/chronik-stream/chronik

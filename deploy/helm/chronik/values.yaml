@@ -1,5 +1,7 @@
-# Nodes of the cluster: three bear the loss of one, five of two. Set it once: docs/cluster.md says how to add and remove nodes later.
+# Nodes of the cluster: three bear the loss of one, five of two. docs/kubernetes.md says how to remove nodes later.
 replicas: 3
+# Ids of nodes that `cluster remove-node` has removed. The chart refuses to stop others by lowering replicas.
+removedNodes: []
 
 image:
   # Build it with deploy/Dockerfile.
@@ -15,6 +17,13 @@ settings: {}
 # More variables for the nodes, as in a pod: for settings from secrets, such as the keys of an object store.
 env: []
 envFrom: []
+
+# More files for the nodes, as in a pod: for example credentials of links, or trust stores.
+extraVolumes: []
+extraVolumeMounts: []
+
+# User and group of the pods; 1000 is the image's user. auto leaves them to the platform, as OpenShift requires.
+userId: 1000
 
 serviceAccount:
   create: true

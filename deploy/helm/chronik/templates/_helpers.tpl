@@ -57,12 +57,14 @@ capabilities:
   drop: [ALL]
 {{- end -}}
 
-{{/* The image's user is node, with this id. */}}
 {{- define "chronik.podSecurity" -}}
 runAsNonRoot: true
-runAsUser: 1000
-runAsGroup: 1000
-fsGroup: 1000
+{{- $id := .Values.userId | default 1000 }}
+{{- if ne (toString $id) "auto" }}
+runAsUser: {{ int64 $id }}
+runAsGroup: {{ int64 $id }}
+fsGroup: {{ int64 $id }}
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile:
   type: RuntimeDefault

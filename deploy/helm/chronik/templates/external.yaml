@@ -27,6 +27,8 @@ metadata:
   {{- end }}
 spec:
   type: {{ $external.type }}
+  # A node leads some partitions while others still catch up.
+  publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: {{ $pod }}
   ports:

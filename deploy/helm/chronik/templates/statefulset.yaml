@@ -1,5 +1,11 @@
 {{- $name := include "chronik.name" . }}
 {{- $scheme := ternary "HTTPS" "HTTP" .Values.security.enabled }}
+{{- /* A stopped node stays a member, and its partitions may lose their majority. */}}
+{{- range $id := untilStep (int .Values.replicas) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int) 1 }}
+{{- if not (has (toString $id) (toStrings ($.Values.removedNodes | default list))) }}
+{{- fail (printf "replicas=%d would stop node %d. Run `/etc/chronik/bin/admin cluster remove-node %d` in a pod first, then add %d to removedNodes." (int $.Values.replicas) $id $id $id) }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -12,7 +18,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # The replicas of a node that has restarted catch up before the next one stops.
+  # Time for leadership to return to a restarted node. Older controllers ignore it, so the readiness probe waits for the replicas.
   minReadySeconds: 20
   selector:
     matchLabels: {{- include "chronik.selector" . | nindent 6 }}
@@ -109,8 +115,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # The replicas of a restarted node catch up before an upgrade or a drain stops the next one.
           readinessProbe:
-            httpGet: { path: /health/ready, port: metrics, scheme: {{ $scheme }} }
+            httpGet: { path: "/health/ready?replicas", port: metrics, scheme: {{ $scheme }} }
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{- toYaml .Values.resources | nindent 12 }}
@@ -122,6 +129,9 @@ spec:
             - { name: pod, mountPath: /pod, readOnly: true }
             {{- if .Values.security.enabled }}
             - { name: secure, mountPath: /etc/chronik/secure, readOnly: true }
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         # SQL queries write here what does not fit into memory.
@@ -144,6 +154,9 @@ spec:
           secret:
             secretName: {{ include "chronik.secret" . }}
             defaultMode: 0440
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:
