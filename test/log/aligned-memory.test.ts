@@ -12,11 +12,13 @@ const LINUX_ONLY = { skip: process.platform !== 'linux' };
 
 for (const [how, findAddress] of Object.entries({ known: addressOf, unknown: () => undefined })) {
   test(`pieces of aligned memory begin at whole blocks and do not overlap, with addresses ${how}`, LINUX_ONLY, () => {
-    const memory = new AlignedMemory(findAddress);
+    let fallbacks = 0;
+    const memory = new AlignedMemory(findAddress, () => void fallbacks++);
     const pieces = [300, 5_000, 4_096, 100_000, 49 << 20, 300].map((size) => memory.take(size));
     for (const piece of pieces) assert.equal(addressOf(piece)! % 4_096n, 0n);
     for (const [at, piece] of pieces.entries()) piece.fill(at + 1);
     for (const [at, piece] of pieces.entries()) assert.deepEqual([piece[0], piece.at(-1)], [at + 1, at + 1]);
+    assert.equal(fallbacks > 0, how === 'unknown');
   });
 }
 

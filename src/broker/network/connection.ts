@@ -24,6 +24,8 @@ export interface ConnectionShared extends PipelineShared {
   readonly metrics: RequestMetrics;
   /** All sockets are read into this buffer, one at a time. */
   readonly readBuffer: Buffer;
+  /** Called when an encrypted socket cannot be read into that buffer. */
+  readonly onSlowReads: () => void;
   onClosed(connection: Connection): void;
 }
 
@@ -69,7 +71,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
       () => (client.login?.isDone === false ? shared.limits.loginBytesMax : shared.limits.requestBytesMax),
       (frame, pooled) => this.#onFrame(frame, pooled),
     );
-    const socket = readShared(accepted, shared.readBuffer, this);
+    const socket = readShared(accepted, shared.readBuffer, this, shared.onSlowReads);
     this.#socket = socket;
     this.#isEncrypted = 'encrypted' in socket;
     if (this.#isEncrypted) writeOneByOne(socket);

@@ -81,6 +81,7 @@ export class NetworkServer {
       return replaced ?? new Listener({ ...listener.address, backlog }, onConnection);
     });
     this.#memory = new RequestMemory(limits.requestMemoryBytesMax, options.buffers);
+    let hasSlowReads = false;
     this.#warnings = new LogThrottle(logger, clock);
     const { claimConnection } = options;
     this.#admission = new Admission({ limits, claimConnection, metrics, warnings: this.#warnings, clock });
@@ -96,6 +97,14 @@ export class NetworkServer {
       metrics,
       clock,
       readBuffer: Buffer.allocUnsafeSlow(READ_BUFFER_BYTES),
+      onSlowReads: () => {
+        if (hasSlowReads) return;
+        hasSlowReads = true;
+        logger.warn(
+          {},
+          `with Node.js ${process.version}, TLS connections allocate a buffer for each read and take more CPU time: use Node.js 24`,
+        );
+      },
       waitForRoom: options.waitForRoom,
       onClosed: (connection) => this.#onClosed(connection),
     };

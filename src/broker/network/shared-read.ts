@@ -16,15 +16,22 @@ export interface ByteReader {
  * The usual 'data' event allocates up to 64 KB for each read of each socket. `net` can read into a given buffer
  * (`onread`), but only for sockets that it connects itself. Therefore the handle of an accepted socket is moved to a
  * new Socket, as when a socket is passed between processes. A stream without a handle uses 'data' events.
+ * `onFallback` is called if an encrypted socket has to keep using them.
  */
-export function readShared(accepted: ClientSocket, shared: Buffer, reader: ByteReader): ClientSocket {
+export function readShared(
+  accepted: ClientSocket,
+  shared: Buffer,
+  reader: ByteReader,
+  onFallback: () => void,
+): ClientSocket {
   const holder = accepted as unknown as { _handle?: object | null; encrypted?: boolean };
   const handle = holder._handle;
   // The handle of an encrypted connection belongs to the socket that decrypts it.
   if (handle === null || handle === undefined || holder.encrypted === true) {
     accepted.on('data', (chunk: Buffer) => {
       // Not earlier, because a request may wait in the stream since the handshake.
-      if (holder.encrypted === true && accepted.readableLength === 0) startReading(accepted, onreadOf(shared, reader));
+      const canSwitch = holder.encrypted === true && accepted.readableLength === 0 && !accepted.destroyed;
+      if (canSwitch && !startReading(accepted, onreadOf(shared, reader))) onFallback();
       reader.onBytes(chunk, chunk.length);
       freeOwnMemory(chunk);
     });
@@ -59,18 +66,19 @@ function onreadOf(shared: Buffer, reader: ByteReader): OnRead {
 }
 
 /**
- * Does to an open socket what the option `onread` does to a new one, which a TLS server cannot be given. With a release of Node
- * that keeps it elsewhere, the socket goes on with 'data' events.
+ * Does to an open socket what the option `onread` does to a new one, which a TLS server cannot be given. Returns false
+ * if this release of Node keeps the fields elsewhere.
  */
-function startReading(socket: ClientSocket, onread: OnRead): void {
+function startReading(socket: ClientSocket, onread: OnRead): boolean {
   const symbols = Object.getOwnPropertySymbols(socket);
   const [current, next, callback] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
     symbols.find(({ description }) => description === name),
   );
   const { _handle: handle } = socket as { _handle?: { useUserBuffer?: (buffer: Buffer) => void } | null };
   if (current === undefined || next === undefined || callback === undefined || handle?.useUserBuffer === undefined)
-    return;
+    return false;
   const first = onread.buffer()!;
   Object.assign(socket, { [current]: first, [next]: onread.buffer, [callback]: onread.callback });
   handle.useUserBuffer(first);
+  return true;
 }

@@ -27,10 +27,13 @@ const ADDRESSES_MIN = 2 ** 31;
  */
 export class AlignedMemory {
   readonly #addressOf: typeof addressOf;
+  readonly #onFallback: () => void;
   #left: Buffer = Buffer.alloc(0);
 
-  constructor(findAddress = addressOf) {
+  /** `onFallback` is called for each region that is a WebAssembly.Memory. */
+  constructor(findAddress = addressOf, onFallback = (): void => {}) {
     this.#addressOf = findAddress;
+    this.#onFallback = onFallback;
   }
 
   /** Allocates memory, which is never freed. Errors: DiskError if the process may not reserve enough addresses. */
@@ -46,6 +49,7 @@ export class AlignedMemory {
     const address = this.#addressOf(memory);
     if (address !== undefined) return memory.subarray(HUGE_PAGE_BYTES - Number(address % BigInt(HUGE_PAGE_BYTES)));
     freeMemory(memory);
+    this.#onFallback();
     return Buffer.from(reserve(sizeBytes));
   }
 }

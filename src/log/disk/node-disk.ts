@@ -22,7 +22,13 @@ class NodeDisk implements Disk {
   readonly #windows = process.platform === 'win32' ? new WindowsRenames() : undefined;
   /** Windows cannot sync a folder; NTFS has a journal for names. */
   #syncsFolders = this.#windows === undefined;
-  readonly #memory = new AlignedMemory();
+  readonly #memory = new AlignedMemory(undefined, () => {
+    // Other systems never tell the address of a buffer.
+    if (process.platform !== 'linux') return;
+    this.#warn(
+      'cannot read /proc/thread-self/syscall, as in some sandboxes and emulators: the buffers of the log reserve 8 GB of addresses and get no huge pages, so writes take more CPU time',
+    );
+  });
 
   constructor(root: string, warn: (message: string) => void) {
     this.#root = root;
