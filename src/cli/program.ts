@@ -16,7 +16,7 @@ import { addTransactionCommands } from './commands/transaction/transaction.ts';
 import { addUserCommands } from './commands/user.ts';
 import { chooseCluster, DEFAULT_BOOTSTRAP } from './connection/cluster-choice.ts';
 import { addBootstrapAliases, clusterFlags, commandConfigOf } from './connection/cluster-flags.ts';
-import { securityOf } from './connection/command-config.ts';
+import { noteReplacedSettings, readConnectionSettings, securityOf } from './connection/command-config.ts';
 import { readContexts } from './connection/contexts.ts';
 import { CommandError, EXIT_INTERRUPTED, explain, InterruptedError, UsageError } from './failure.ts';
 import { displayLines, reflow } from './output/display-text.ts';
@@ -176,7 +176,10 @@ async function nameCluster(program: Command, command: Command): Promise<void> {
   if (['context', 'completion', 'secure'].includes(path[1]!)) return;
   const cluster = await chooseCluster(clusterFlags(program), terminal().environment, readContexts);
   program.setOptionValue('nodes', cluster.nodes);
-  program.setOptionValue('security', await securityOf(commandConfigOf(program), cluster.settings));
+  const file = commandConfigOf(program);
+  program.setOptionValue('security', await securityOf(file, cluster.settings));
+  program.setOptionValue('clientSettings', file === undefined ? cluster.settings : readConnectionSettings(file));
+  if (file !== undefined) noteReplacedSettings(file, path[1]!);
   const isAskedByRaftAddress = path[1] === 'cluster' && path[2] !== 'info';
   if (cluster.bootstrap !== undefined) program.setOptionValue('bootstrap', cluster.bootstrap);
   else if (!isAskedByRaftAddress) {

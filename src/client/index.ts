@@ -99,7 +99,13 @@ export {
   type Setting,
   settingSources,
 } from './resource-settings.ts';
-export { clientSecurityOfFile } from './settings-file.ts';
+export {
+  bootstrapListOf,
+  clientSecurityOfFile,
+  PLACEHOLDER,
+  readClientSettings,
+  SECURITY_SETTING,
+} from './settings-file.ts';
 export {
   type ShareProgress,
   shareGroupState,

@@ -84,11 +84,11 @@ export function parseHostPort(text: string, label: string): Address {
 }
 
 /**
- * Parses a bootstrap address of a client: `host:port`, or `host` for `defaultPort`. Accepts the prefix `PLAINTEXT://`
- * of Kafka's listeners. Throws ConfigError.
+ * Parses a bootstrap address of a client: `host:port`, or `host` for `defaultPort`. As in Kafka, a listener's name
+ * before it, such as `SASL_SSL://`, is ignored. Throws ConfigError.
  */
 export function parseBootstrap(text: string, label: string, defaultPort: number): Address {
-  const plain = text.trim().replace(/^PLAINTEXT:\/\//i, '');
+  const plain = text.trim().replace(/^(?!https?:)[\w.%-]+:\/\//i, '');
   const address = hostAndPort(plain);
   if (address !== undefined) return address;
   const { host, port } = parseHost(plain, label);

@@ -30,3 +30,17 @@ test('an error names the file, but no secret', () => {
   }
   assert.throws(() => clientSecurityOfFile(join(folder, 'missing'), []), /cannot read .*missing/);
 });
+
+test("a file with librdkafka's names is read as kcat reads it", () => {
+  const path = join(folder, 'kcat.conf');
+  const lines = ['metadata.broker.list=sasl_plaintext://a:1 b', 'sasl.password=p\\t\\=\\', 'sasl.username=ann'];
+  writeFileSync(path, [...lines, 'security.protocol=sasl_plaintext', 'sasl.mechanisms=PLAIN'].join('\n'));
+  assert.deepEqual(clientSecurityOfFile(path, ['a:1', 'b:9092']), {
+    login: { mechanism: 'PLAIN', user: 'ann', password: 'p\\t=\\', isToken: false },
+  });
+});
+
+test('a placeholder of a config provider is refused by the name of its setting', () => {
+  const path = fileWith(`M required username="ann" password="\${env:HOME}";`);
+  assert.throws(() => clientSecurityOfFile(path, []), /sasl\.jaas\.config refers to a config provider/);
+});

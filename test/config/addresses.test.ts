@@ -52,6 +52,8 @@ describe('IPv6 addresses', () => {
       ['fe80::1%eth0:9095', 'fe80::1%eth0', 9095],
       ['kafka', 'kafka', 9092],
       ['PLAINTEXT://kafka:9095', 'kafka', 9095],
+      ['SASL_SSL://kafka:9095', 'kafka', 9095],
+      ['my-listener://[::1]:9095', '::1', 9095],
     ] as const) {
       assert.deepEqual(parseBootstrap(text, '--bootstrap', 9092), { host, port }, text);
     }

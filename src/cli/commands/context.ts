@@ -4,7 +4,7 @@ import { splitList } from '../../config/index.ts';
 import { bootstrapBrokers } from '../connection/addresses.ts';
 import { chooseCluster } from '../connection/cluster-choice.ts';
 import { clusterFlags } from '../connection/cluster-flags.ts';
-import { readSecuritySettings } from '../connection/command-config.ts';
+import { readConnectionSettings } from '../connection/command-config.ts';
 import {
   type Context,
   checkName,
@@ -114,7 +114,7 @@ async function setContext(program: Command, name: string, options: SetOptions): 
         ? before!.bootstrap
         : bootstrapBrokers({ bootstrap }).map(({ host, port }) => formatAddress(host, port)),
     ...(options.node === undefined ? {} : { nodes: splitList(options.node) }),
-    ...(options.commandConfig === undefined ? {} : { settings: await readSecuritySettings(options.commandConfig) }),
+    ...(options.commandConfig === undefined ? {} : { settings: readConnectionSettings(options.commandConfig) }),
   };
   await writeContexts({ ...all, contexts: { ...all.contexts, [name]: context } });
   report(

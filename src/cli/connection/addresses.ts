@@ -3,11 +3,14 @@ import { UsageError } from '../failure.ts';
 
 const DEFAULT_PORT = 9092;
 
-/** The brokers that `--bootstrap` names, to be asked in turn. */
-export function bootstrapBrokers({ bootstrap }: { readonly bootstrap: string }): { host: string; port: number }[] {
+/** The brokers that `--bootstrap` names, to be asked in turn. `label` names another origin in errors. */
+export function bootstrapBrokers(
+  { bootstrap }: { readonly bootstrap: string },
+  label = '--bootstrap',
+): { host: string; port: number }[] {
   const addresses = splitList(bootstrap);
-  if (addresses.length === 0) throw new UsageError('--bootstrap names no broker: it must be HOST:PORT');
-  return refusedAsUsage(() => addresses.map((address) => parseBootstrap(address, '--bootstrap', DEFAULT_PORT)));
+  if (addresses.length === 0) throw new UsageError(`${label} names no broker: it must be HOST:PORT`);
+  return refusedAsUsage(() => addresses.map((address) => parseBootstrap(address, label, DEFAULT_PORT)));
 }
 
 /** Runs `parse`; what the configuration's parser refuses is a mistake of the command line here. */

@@ -1,6 +1,6 @@
 import { formatAddress } from '../../base/index.ts';
 import { parseClusterPeers, parseRaftPeers, splitList, unquoted } from '../../config/index.ts';
-import { refusedAsUsage } from './addresses.ts';
+import { bootstrapBrokers, refusedAsUsage } from './addresses.ts';
 import { type Context, type Contexts, contextOf } from './contexts.ts';
 
 /** Where the commands find the cluster, if nothing says it. */
@@ -46,7 +46,10 @@ export async function chooseCluster(
   const nodes = members.length > 0 ? { nodes: members } : {};
   if (servers !== undefined) return { ...peers, bootstrap: servers, ...nodes, source: 'CHRONIK_BOOTSTRAP_SERVERS' };
   if (members.length > 0) return { ...peers, nodes: members, source: 'CHRONIK_CLI_NODES' };
-  if (flags.fileServers !== undefined) return { bootstrap: flags.fileServers, source: '--command-config' };
+  if (flags.fileServers !== undefined) {
+    bootstrapBrokers({ bootstrap: flags.fileServers }, 'bootstrap.servers of --command-config');
+    return { bootstrap: flags.fileServers, source: '--command-config' };
+  }
   const named = variable(environment, 'CHRONIK_CONTEXT');
   if (named !== undefined) return ofContext(contextOf(await readContexts(), named), 'CHRONIK_CONTEXT');
   if (peers !== undefined) return peers;

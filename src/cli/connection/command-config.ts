@@ -1,37 +1,70 @@
 import { readFileSync } from 'node:fs';
-import { ClientSettingsError, type ConnectionSecurity, connectionSecurity } from '../../client/index.ts';
-import { decodeText, jaasFileOf, readProperties } from '../../config/index.ts';
+import {
+  bootstrapListOf,
+  ClientSettingsError,
+  type ConnectionSecurity,
+  connectionSecurity,
+  readClientSettings,
+  SECURITY_SETTING,
+} from '../../client/index.ts';
+import { jaasFileOf } from '../../config/index.ts';
 import { CommandError, UsageError } from '../failure.ts';
+import { note } from '../output/output.ts';
 import { terminal } from '../output/terminal.ts';
 import { refusedAsUsage } from './addresses.ts';
+import { type ClientSettings, resolvedSettings } from './config-providers.ts';
 
-const SECURITY = /^(security\.protocol|sasl\.|ssl\.)/;
+export const REGISTRY_SETTING = /^(schema\.registry|basic\.auth|bearer\.auth)\./;
+/** Client settings that would change the result of a command, which takes only its own options. */
+const REPLACED_BY_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  produce: ['acks', 'compression.type', 'compression.codec', 'enable.idempotence', 'transactional.id'],
+  consume: ['group.id', 'isolation.level', 'auto.offset.reset'],
+};
 
-/** What a file of settings for Kafka's clients says about encryption and the login. */
-export async function readSecuritySettings(path: string): Promise<Readonly<Record<string, string>>> {
-  const settings = readSettings(path);
-  return Object.fromEntries(settings.flatMap(({ name, value }) => (SECURITY.test(name) ? [[name, value]] : [])));
+/**
+ * What a file for Kafka's clients says about encryption, the login and the schema registry. Placeholders stay, so that
+ * a context does not store the secrets that they stand for.
+ */
+export function readConnectionSettings(path: string): ClientSettings {
+  const isKept = (name: string): boolean =>
+    SECURITY_SETTING.test(name) || REGISTRY_SETTING.test(name) || name.startsWith('config.providers');
+  return Object.fromEntries(Object.entries(readSettings(path)).filter(([name]) => isKept(name)));
 }
 
 /** Where the file says that the cluster is. */
 export function bootstrapServersOf(path: string): string | undefined {
-  return readSettings(path).findLast(({ name }) => name === 'bootstrap.servers')?.value || undefined;
+  const settings = resolvedSettings(readSettings(path), /^(bootstrap\.servers|metadata\.broker\.list)$/);
+  return bootstrapListOf(settings).join(',') || undefined;
 }
 
-function readSettings(path: string): ReturnType<typeof readProperties> {
-  return readProperties(refusedAsUsage(() => decodeText(readFile(path), path, 'latin1')));
+/** Names the settings for producers or consumers in the file that `command` does not apply. */
+export function noteReplacedSettings(path: string, command: string): void {
+  const names = REPLACED_BY_OPTIONS[command]?.filter((name) => name in readSettings(path)) ?? [];
+  if (names.length > 0) note(`${path}: no effect: ${names.join(', ')}; see the options in chronik ${command} --help`);
+}
+
+function readSettings(path: string): ClientSettings {
+  return Object.fromEntries(refusedAsUsage(() => readClientSettings(readFile(path), path)));
 }
 
 /** How to connect: as the file of --command-config says, else as the chosen context does. */
 export async function securityOf(
   file: string | undefined,
-  ofContext: Readonly<Record<string, string>> | undefined,
+  ofContext: ClientSettings | undefined,
 ): Promise<ConnectionSecurity> {
-  const settings = file === undefined ? ofContext : await readSecuritySettings(file);
+  const settings = file === undefined ? (ofContext ?? {}) : readSettings(file);
+  return securityOfSettings(resolvedSettings(settings, SECURITY_SETTING), file ?? 'the context');
+}
+
+/** Names the settings that have no effect. `origin` begins that note, and the message of a UsageError. */
+export function securityOfSettings(settings: ReadonlyMap<string, string>, origin: string): ConnectionSecurity {
   try {
-    return connectionSecurity(new Map(Object.entries(settings ?? {})), readFile, jaasFileOf(terminal().environment));
+    return connectionSecurity(settings, readFile, jaasFileOf(terminal().environment), (names) => {
+      const protocol = settings.get('security.protocol') || 'PLAINTEXT';
+      note(`${origin}: no effect: ${names.join(', ')} (not supported, or not used with security.protocol=${protocol})`);
+    });
   } catch (error) {
-    if (error instanceof ClientSettingsError) throw new UsageError(`${file ?? 'the context'}: ${error.message}`);
+    if (error instanceof ClientSettingsError) throw new UsageError(`${origin}: ${error.message}`);
     throw error;
   }
 }

@@ -2,14 +2,12 @@ import { Option } from 'commander';
 import type { ConnectionSecurity } from '../../client/index.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import { askNode, consoleAddress, type NodeRequest } from './node-http.ts';
-import type { GlobalOptions } from './session.ts';
+import { type RegistryAccess, type RegistryOptions, registryAccess } from './registry-settings.ts';
 import { withKafka } from './with-kafka.ts';
 
 const ANSWER_MS_MAX = 60_000;
 
-export interface RegistryOptions extends GlobalOptions {
-  readonly schemaRegistry?: string;
-}
+export type { RegistryOptions };
 
 export function registryOption(): Option {
   return new Option(
@@ -33,6 +31,7 @@ export class RegistryRefusal extends CommandError {
 /** A schema registry with Confluent's API. It is looked for at the first request. */
 export class Registry {
   readonly #options: RegistryOptions;
+  #access: RegistryAccess | undefined;
   #url: Promise<string> | undefined;
 
   constructor(options: RegistryOptions) {
@@ -45,15 +44,17 @@ export class Registry {
   /** Resolves with the JSON of the answer. Throws CommandError. */
   async ask<Answer>(path: string, request: NodeRequest = {}): Promise<Answer> {
     const options = this.#options;
+    this.#access ??= registryAccess(options);
+    const access = this.#access;
     this.#url ??=
-      options.schemaRegistry === undefined
+      access.url === undefined
         ? withKafka(options, (client) =>
             consoleAddress(client, options.security, 'the schema registry', '--schema-registry'),
           )
-        : Promise.resolve(options.schemaRegistry.replace(/\/+$/, ''));
+        : Promise.resolve(access.url.replace(/\/+$/, ''));
     const url = await this.#url;
     const { origin, username } = new URL(url);
-    const { login, ...withoutLogin } = options.security ?? {};
+    const { login, ...withoutLogin } = access.security;
     // An address with a user brings its own login.
     const security: ConnectionSecurity =
       username === '' && login !== undefined ? { ...withoutLogin, login } : withoutLogin;
@@ -69,7 +70,7 @@ export class Registry {
     if (response.status !== 401) throw new RegistryRefusal(reason, response.status, code);
     const isWithheld = security.tls !== undefined && origin.startsWith('http:');
     throw new CommandError(
-      `the login at ${origin} has failed (${isWithheld ? 'it does not encrypt, so the password was not sent' : reason}); the registry takes the login of --command-config`,
+      `the login at ${origin} has failed (${isWithheld ? 'it does not encrypt, so the password was not sent' : reason}); the registry takes the login of --command-config, or its basic.auth.user.info`,
     );
   }
 
