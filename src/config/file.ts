@@ -51,8 +51,27 @@ function assignEntry({ name, value, line }: TomlEntry, file: string): Assignment
     // TOML parses a date without quotes as a date, not as text.
     return assign(name, value instanceof Date ? value.toISOString() : String(value), label, same);
   }
-  if (!value.some(isTable)) return assign(name, value.map(String).join(','), label, same);
+  if (!value.some(isTable)) return assign(name, joinedItems(name, value.map(String), label), label, same);
   return assign('raft.peers', peersFromTables(value, label), label, same);
+}
+
+/**
+ * Converts an array to the text of a setting. Throws ConfigError for an item that splitting that text would change;
+ * the message does not show the item, which may be a password.
+ */
+function joinedItems(name: string, items: readonly string[], label: string): string {
+  const setting = findSetting(name);
+  // These rules have their own syntax, in which a comma can be part of a pattern.
+  if (setting === undefined || setting.name.endsWith('principal.mapping.rules')) return items.join(',');
+  const [separator, word] = setting.name === 'super.users' ? [';', 'semicolon'] : [',', 'comma'];
+  for (const [at, item] of items.entries()) {
+    const start = `Invalid value for ${label}: item ${at + 1}`;
+    if (item.includes(separator))
+      throw new ConfigError(`${start} has a ${word}, which separates items. Split the item, or remove the ${word}.`);
+    if (setting.type === 'password' && item !== item.trim())
+      throw new ConfigError(`${start} begins or ends with a blank, which a list cannot keep. Remove it.`);
+  }
+  return items.join(separator);
 }
 
 const PEER_FIELDS = ['id', 'host', 'kafka.port', 'raft.port', 'raft', 'kafka'];

@@ -37,6 +37,16 @@ describe('TOML files', () => {
     );
   });
 
+  it('an array keeps its items, or is refused without showing them', () => {
+    const users = settings('super.users = ["User:CN=a,O=b", "User:c"]').get('super.users');
+    assert.equal(users, 'User:CN=a,O=b;User:c');
+    const comma = refused('schema.registry.users = ["tom:a", "ida:k7,x:Q2"]');
+    assert.match(comma, /schema\.registry\.users in chronik\.toml, line 1: item 2 has a comma/);
+    assert.doesNotMatch(comma, /k7/);
+    assert.match(refused('schema.registry.users = ["tom:a "]'), /item 1 begins or ends with a blank/);
+    assert.match(refused('super.users = ["User:a;User:b"]'), /item 1 has a semicolon/);
+  });
+
   it('64-bit integers keep all digits', () => {
     const read = settings(
       'log.message.timestamp.before.max.ms = 9223372036854775807\nlog.retention.bytes = 9007199254740993',
