@@ -15,6 +15,7 @@ import {
 import { Registry, type RegistryOptions } from '../connection/registry.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import type { ConsumedRecord, Header, RecordContent } from './record.ts';
+import { ONE_PER_LINE } from './record-input.ts';
 import { RegistrySchemas } from './registry-schemas.ts';
 
 const SIDES = ['key', 'value'] as const;
@@ -99,12 +100,24 @@ export class RecordEncoder {
         if (encoded[side] === null && record[side] !== null && !isInLine)
           throw new EncodeError('null has no encoding; --null null sends it as a tombstone, or as no key');
       } catch (error) {
-        if (error instanceof SyntaxError) throw new CommandError(`${place}: ${side}: it is no JSON: ${error.message}`);
-        throw error instanceof EncodeError ? new CommandError(`${place}: ${side}: ${error.message}`) : error;
+        const isSyntax = error instanceof SyntaxError;
+        if (!isSyntax && !(error instanceof EncodeError)) throw error;
+        const { message } = error as Error;
+        const reason = isSyntax ? `it is no JSON: ${message}` : message;
+        const advice = side === 'value' && record.line === undefined ? layoutAdvice(String(record.value), isSyntax) : '';
+        throw new CommandError(`${place}: ${side}: ${reason}${advice}`);
       }
     }
     return encoded;
   }
+}
+
+/** An array is not split into records, because it can be a single value of an array's schema. */
+function layoutAdvice(text: string, isSyntax: boolean): string {
+  const isArray = /^\s*\[/.test(text);
+  if (isSyntax && (isArray || /^\{(.*[^}])?$/.test(text.trim())))
+    return `; ${ONE_PER_LINE}; --format file sends the whole input as one value`;
+  return isArray ? "; if the array has several records, each needs one line: jq -c '.[]' splits it" : '';
 }
 
 /** A text of the input as the value that it stands for in a format. */

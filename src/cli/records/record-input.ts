@@ -8,6 +8,10 @@ import { type Line, readLines } from './text-input.ts';
 export const INPUT_FORMATS = ['value', 'json', 'binary', 'file'] as const;
 export type InputFormat = (typeof INPUT_FORMATS)[number];
 
+/** Advice for JSON that is indented, or an array of what should be single records. */
+export const ONE_PER_LINE =
+  "each record needs one line: jq -c . joins indented JSON, and jq -c '.[]' splits an array into lines";
+
 export interface InputOptions {
   readonly format: InputFormat;
   readonly encoding: string;
@@ -77,10 +81,13 @@ async function* readAsGiven(
   const fields = fieldReader(options);
   const textEncoding = isFieldEncoding(options.encoding) ? 'utf-8' : options.encoding;
   const lines = readLines(input, textEncoding, options.delimiter);
+  const isPlainText = options.format === 'value' && options.isEncoded !== true;
   for await (const each of options.format === 'value' ? contentLines(lines, options) : withoutArray(lines)) {
     const records: InputRecord[] = [];
     for (const line of each) {
       const place = `line ${line.number}`;
+      if (line.number === 1 && isPlainText && /^[[{]$/.test(line.bytes.toString('latin1', 0, 2)))
+        options.warn?.(`the input looks like indented JSON, but ${ONE_PER_LINE}; --format file sends it as one value`);
       if (options.format === 'value') records.push(complete(place, fields(line)));
       // Editors and people leave empty lines; no record looks so.
       else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line, options)));
@@ -151,7 +158,8 @@ function ofJson({ number, bytes }: Line, { isEncoded }: InputOptions): RecordCon
     return recordFromJson(bytes.toString(), isEncoded);
   } catch (error) {
     if (!(error instanceof RecordJsonError)) throw error;
-    throw new CommandError(`line ${number}${error.message.startsWith(':') ? '' : ' '}${error.message}`);
+    const advice = /^\s*\[|[[{]\s*$/.test(bytes.toString()) ? `; ${ONE_PER_LINE}` : '';
+    throw new CommandError(`line ${number}${error.message.startsWith(':') ? '' : ' '}${error.message}${advice}`);
   }
 }
 

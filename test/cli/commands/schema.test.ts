@@ -116,3 +116,15 @@ test('formats without a schema need no registry', async () => {
   await output('produce counts --key 7 --key-format int32 --value-format float64', '2.5\n');
   assert.equal(await output('consume counts --value-format float64 -K |'), '7|2.5\n');
 });
+
+test('produce says what to do with indented JSON and with an array of values', async () => {
+  await output('schema register layout-value', order());
+  const produce = 'produce layout --value-format schema REGISTRY';
+  const indented = JSON.stringify({ id: 1 }, null, 2);
+  await fails(produce, indented, 1, /each record needs one line.*--format file/);
+  await fails(produce, JSON.stringify([{ id: 1 }], null, 2), 1, /each record needs one line/);
+  await fails(produce, '[{"id":1},{"id":2}]\n', 1, /each needs one line/);
+  await fails('produce layout --json', indented, 1, /each record needs one line/);
+  await output(`${produce} --format file`, indented);
+  assert.match((await chronik('produce layout', indented)).stderr, /looks like indented JSON/);
+});
