@@ -2,12 +2,12 @@ import { randomInt } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sendRecords } from '../../../client/index.ts';
 import { partitionForKey } from '../../../protocol/index.ts';
-import { disconnectSignal } from '../../api/index.ts';
-import { toJson } from '../../decoding/index.ts';
+import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { chosenTopics } from '../engine/topics.ts';
 import { SearchError } from '../request/search-error.ts';
+import { parseBody } from '../request/task.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { sendJson } from './elastic.ts';
 import { checkParameters, requestBody } from './search-parameters.ts';
@@ -74,15 +74,17 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
       },
       config: { access: 'change' },
     },
-    async ({ params, query, body, services: { kafka } }, reply) => {
+    async ({ params, query, body, services: { kafka }, reserveMemory }, reply) => {
       // The record is found as soon as all replicas in sync have it, and the answer waits for that.
       checkParameters(query, ['refresh', 'timeout', 'op_type', 'wait_for_active_shards']);
-      if (body === undefined || body === null) throw new SearchError('a document must be JSON');
+      const text = typeof body === 'string' ? body.replace(/^\ufeff/, '') : '';
+      reserveMemory(checkJsonLimits(text));
+      if (text.trim() === '' || parseBody(text) === null) throw new SearchError('a document must be JSON');
       const [topic] = await chosenTopics(kafka, params.topic);
       const key = query.routing === undefined ? null : Buffer.from(query.routing);
       const count = topic!.partitions.length;
       const partition = key === null ? randomInt(count) : partitionForKey(key, count);
-      const record = { key, value: Buffer.from(toJson(body)), timestamp: Date.now() };
+      const record = { key, value: Buffer.from(text), timestamp: Date.now() };
       const offset = (await sendRecords(kafka, { topic: topic!.name!, partition }, [record]))[0]!;
       const id = idOf({ topic: topic!.name!, partition, offset });
       return reply.code(201).send({

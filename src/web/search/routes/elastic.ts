@@ -7,7 +7,8 @@ import { unpacked } from './compressed-bodies.ts';
 
 const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
 const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
-const TAKES_LINES = /\/_(?:msearch|bulk)$/;
+/** Routes that get their body unparsed: as lines, or to store it. */
+const TAKES_TEXT = /\/_(?:msearch|bulk|doc)$/;
 
 /** Makes routes talk as clients of Elasticsearch expect: their content types, the header that they check, and the form of errors. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
@@ -15,7 +16,7 @@ export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices,
   // Numbers keep all their digits, which JSON.parse would not do.
   app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (request: FastifyRequest, text: string) => {
     // The client for Java calls its lines JSON.
-    if (TAKES_LINES.test(request.routeOptions.url ?? '')) return text;
+    if (TAKES_TEXT.test(request.routeOptions.url ?? '')) return text;
     request.reserveMemory(checkJsonLimits(text));
     return text.trim() === '' ? undefined : parseBody(text);
   });
