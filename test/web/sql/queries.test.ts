@@ -201,3 +201,11 @@ test('the plan of a query can be seen', async () => {
   assert.match(body.logical_plan, /AGGREGATE/);
   assert.match(body.physical_plan, /AGGREGATE/);
 });
+
+test('a name with dots that needs quotes is shown with them', async () => {
+  await sql.createTopic('shop.inventory.customers');
+  const { status, body } = await sql.ask('select * from shop.inventory.customers');
+  assert.deepEqual([status, body.hint], [400, 'write "shop.inventory.customers"']);
+  assert.deepEqual(await sql.rows('select * from "shop.inventory.customers"'), []);
+  assert.match((await sql.ask('select * from eu.shop.inventory.customers')).body.hint, /double quotes|write "eu\./);
+});

@@ -79,7 +79,8 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
       });
     }
     const position = parsed.position === undefined ? undefined : positionIn(sql, Number(parsed.position));
-    throw queryError(parsed.error_message ?? 'the query has a mistake', { position, hint: hintFor(sql, position) });
+    const hint = hintFor(sql, position) ?? longNameHint(sql);
+    throw queryError(parsed.error_message ?? 'the query has a mistake', { position, hint });
   }
   const [first, ...others] = parsed.statements!;
   if (first === undefined) throw queryError('there is no query');
@@ -103,6 +104,12 @@ function hintFor(sql: string, position: number | undefined): string | undefined 
   return /[-.]$/.test(before)
     ? 'names with dashes or dots need double quotes, as in "my-topic"'
     : `if ${word} is a name here, write it in double quotes, as in "${word}"`;
+}
+
+/** The parser takes at most three parts in a table's name. */
+function longNameHint(sql: string): string | undefined {
+  const [, name] = /\b(?:from|join|describe|summarize)\s+([\w-]+(?:\.[\w-]+){3,})/i.exec(sql) ?? [];
+  return name === undefined ? undefined : `names with dots need double quotes: write "${name}"`;
 }
 
 function readSyntax(statement: SyntaxNode): Syntax {

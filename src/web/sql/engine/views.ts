@@ -35,6 +35,7 @@ export async function findTopics(
   { catalog }: EngineParts,
   signal: AbortSignal,
 ): Promise<Map<string, NamedTopic>> {
+  for (const reference of tables) await refuseUnquoted(reference, catalog);
   const byName = Map.groupBy(
     tables.filter(({ schema }) => !OWN_SCHEMAS.has(schema.toLowerCase())),
     ({ schema, name }) => viewName(schema, name).toLowerCase(),
@@ -52,6 +53,16 @@ export async function findTopics(
     found.set(key, { table: await catalog.table(topic, isDescription, signal), references });
   }
   return found;
+}
+
+/** Refuses a topic's name whose first parts the engine would take for its own catalog or schema. */
+async function refuseUnquoted({ schema, name, node }: TableReference, topics: EngineParts['catalog']): Promise<void> {
+  const catalog = String(node['catalog_name'] ?? '');
+  const isOwn = (part: string): boolean => OWN_SCHEMAS.has(part.toLowerCase());
+  if (catalog === '' && (!isOwn(schema) || schema.toLowerCase() === 'chronik')) return;
+  const whole = [catalog, schema, name].filter((part) => part !== '').join('.');
+  if ((catalog === '' || isOwn(catalog)) && !(await topics.topicNames()).includes(whole)) return;
+  throw queryError(`the name ${whole} needs double quotes`, { hint: `write ${identifier(whole)}` });
 }
 
 /** The topics that a query reads, as views of the engine. */
