@@ -13,6 +13,8 @@ const OPEN = [
   /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
   // Without a body it has no searches; with one it is the route of POST.
   /^GET \/:topic\/_msearch$/,
+  // Without an id they have no topics; a test below has one.
+  /^(GET|POST|DELETE) \/_search\/scroll(\/\*)?$/,
   // Its tools use the other routes; test/web/mcp/ calls them with few permissions.
   /^(GET|POST) \/mcp$/,
   // There are no partitions that the user may see.
@@ -22,7 +24,7 @@ const OPEN = [
 /** Answers that are the same for everyone, because nothing of the kind is possible. */
 const IMPOSSIBLE = [
   /^((PUT|POST|DELETE) \/:topic\/_doc\/:id|DELETE \/:topic)$/,
-  / (\/:topic)?\/_(bulk|mget|pit|search\/scroll|update_by_query|delete_by_query)$/,
+  / (\/:topic)?\/_(bulk|mget|pit|update_by_query|delete_by_query)$/,
 ];
 
 const query = { query: 'select * from secret' };
@@ -149,6 +151,15 @@ describe('every route of the console, search, SQL and schema registry', () => {
       const { path, body } = requestOf(method, url);
       assert.equal((await ask(method, path, undefined, body)).status, 401, `${method} ${url}`);
     }
+  });
+
+  test("does not let a user without permissions continue another user's scroll", async () => {
+    // More records than the first page has.
+    assert.equal((await ask('POST', '/secret/_doc', 'admin', { word: 'secret' })).status, 201);
+    const first = await ask('POST', '/secret/_search?scroll=1m', 'admin', { size: 1 });
+    const body = { scroll_id: JSON.parse(first.text)._scroll_id };
+    assert.equal((await ask('POST', '/_search/scroll', 'nobody', body)).status, 403);
+    assert.equal((await ask('POST', '/_search/scroll', 'admin', body)).status, 200);
   });
 
   test('refuses a user without permissions, or shows nothing', async () => {

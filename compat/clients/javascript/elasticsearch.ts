@@ -64,6 +64,16 @@ runCheck({
     }
     equal(seen.size, 60, 'documents of all pages');
 
+    const scrolled: string[] = [];
+    for await (const page of client.helpers.scrollSearch<Order>({ index, size: 7 }))
+      scrolled.push(...page.body.hits.hits.map((hit) => hit._id!));
+    equal(scrolled.sort(), [...seen].sort(), 'documents of a scroll');
+    const failed: string[] = [];
+    const query = { term: { status: 'failed' } };
+    for await (const order of client.helpers.scrollDocuments<Order>({ index, size: 7, query }))
+      failed.push(order.value.status);
+    equal(failed, Array(20).fill('failed'), 'matches of a scroll');
+
     const [id] = seen;
     equal((await client.get<Order>({ index, id: id! })).found, true, 'get');
     equal((await client.count({ index, q: 'status:shipped' })).count, 40, 'count');

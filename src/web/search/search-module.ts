@@ -8,6 +8,7 @@ import { fieldRoutes } from './routes/field-routes.ts';
 import { healthRoutes } from './routes/health-routes.ts';
 import { metricsRoute } from './routes/metrics-route.ts';
 import { refusedRoutes } from './routes/refused-routes.ts';
+import { scrollRoutes } from './routes/scroll-routes.ts';
 import { searchRoutes } from './routes/search-routes.ts';
 
 /** Full-text search over topics, with the interface of Elasticsearch. */
@@ -18,6 +19,7 @@ export const searchModule: MakeWebModule = (host) => {
     routes(app) {
       speakElastic(app, host);
       searchRoutes(app, engine);
+      scrollRoutes(app, engine);
       documentRoutes(app, engine);
       metricsRoute(app, engine, indexes);
       fieldRoutes(app, engine);

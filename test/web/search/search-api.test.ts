@@ -264,7 +264,7 @@ test('what is wrong or not supported is refused with a reason', async () => {
   await refused('/_search', { size: 10_001 }, 400, /size/);
   await refused('/_search', { aggs: { a: { percentiles: { field: 'b' } } } }, 400, /percentiles/);
   await refused('/_search?q=(a', {}, 400, /bracket/);
-  await refused('/_search?scroll=1m', {}, 400, /scroll/);
+  await refused('/_count?scroll=1m', {}, 400, /scroll/);
   await refused('/nothing/_search', {}, 404, /no such index \[nothing\]/);
 });
 

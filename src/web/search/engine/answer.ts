@@ -48,7 +48,7 @@ function scoreText(score: number, isShown: boolean): string {
 }
 
 /** `sort` ends with the id, so that search_after loses no record that has the same time as others. */
-function hitText(hit: FoundHit, { hasScores, sort }: SearchRequest, hasTexts: boolean): string {
+export function hitText(hit: FoundHit, { hasScores, sort }: SearchRequest, hasTexts: boolean): string {
   const id = idOf(hit);
   const parts = [
     `"_index":${JSON.stringify(hit.topic)}`,

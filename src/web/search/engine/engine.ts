@@ -17,12 +17,12 @@ export interface Search {
 
 /** Runs the searches of all users. */
 export class SearchEngine {
-  readonly #index: SearchIndex | undefined;
+  readonly index: SearchIndex | undefined;
   startedCount = 0;
   #count = 0;
 
   constructor(index: SearchIndex | undefined) {
-    this.#index = index;
+    this.index = index;
   }
 
   get runningCount(): number {
@@ -38,7 +38,7 @@ export class SearchEngine {
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
       services,
-      index: this.#index,
+      index: this.index,
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitions: chosen.reduce((sum, { partitions }) => sum + partitions.length, 0),
       request,

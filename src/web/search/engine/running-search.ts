@@ -1,5 +1,5 @@
 import { workerFile } from '../../../base/index.ts';
-import { KafkaError } from '../../../client/index.ts';
+import { type KafkaClient, KafkaError } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
@@ -54,6 +54,7 @@ export class RunningSearch {
   /** Ids by name. */
   readonly #topics: ReadonlyMap<string, string>;
   readonly #task: Omit<SearchTask, 'topic'>;
+  readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
   readonly #states = new Map<string, TopicState>();
   readonly #end = new AbortController();
   /** An index or a scan has stopped counting. */
@@ -68,6 +69,8 @@ export class RunningSearch {
     readonly partitions: number;
     readonly request: SearchRequest;
     readonly task: Omit<SearchTask, 'topic'>;
+    /** By topic: what to search, instead of all current records. */
+    readonly ranges?: ReadonlyMap<string, readonly ScanRange[]>;
   }) {
     this.request = options.request;
     this.#services = options.services;
@@ -75,6 +78,7 @@ export class RunningSearch {
     this.#index = options.index;
     this.#topics = options.topics;
     this.#task = options.task;
+    this.#ranges = options.ranges;
     this.partitions = options.partitions;
   }
 
@@ -131,7 +135,7 @@ export class RunningSearch {
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
-    const ranges = await this.#ranges(topic);
+    const ranges = this.#ranges?.get(topic) ?? (await possibleRanges(this.#services.kafka, this.request, topic));
     const countOf = (all: readonly ScanRange[]): number => all.reduce((sum, { from, to }) => sum + to - from, 0);
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
@@ -191,23 +195,6 @@ export class RunningSearch {
     return { ...task, statistics: await topicStatistics(this.#services.kafka, this.#scanner, task, signal) };
   }
 
-  /** The offsets at which a match can be. */
-  async #ranges(topic: string): Promise<readonly ScanRange[]> {
-    const { prefilter } = this.request.clause;
-    const time = boundsOf(prefilter, 'timestamp');
-    const offset = boundsOf(prefilter, 'offset');
-    const partition = boundsOf(prefilter, 'partition');
-    if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
-    // The end of a time range is no end of offsets: a record of any age can follow a newer one.
-    const ranges = await resolveRange(this.#services.kafka, topic, {
-      from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
-    });
-    return ranges
-      .filter((range) => range.partition >= partition.min && range.partition <= partition.max)
-      .map((range) => ({ ...range, from: Math.max(range.from, offset.min), to: Math.min(range.to, offset.max + 1) }))
-      .filter(({ from, to }) => from < to);
-  }
-
   /** As many were counted as the request asks for, and only better hits can change the answer. */
   #hasCounted(): boolean {
     const { countMax, from, size } = this.request;
@@ -228,6 +215,27 @@ export class RunningSearch {
     for (const range of await resolveRange(this.#services.kafka, topic, { from: { timestampMs: worstMs } }))
       starts.offsets.set(range.partition, range.from);
   }
+}
+
+/** The offsets at which a match can be. */
+export async function possibleRanges(
+  kafka: KafkaClient,
+  request: SearchRequest,
+  topic: string,
+): Promise<readonly ScanRange[]> {
+  const { prefilter } = request.clause;
+  const time = boundsOf(prefilter, 'timestamp');
+  const offset = boundsOf(prefilter, 'offset');
+  const partition = boundsOf(prefilter, 'partition');
+  if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
+  // The end of a time range is no end of offsets: a record of any age can follow a newer one.
+  const ranges = await resolveRange(kafka, topic, {
+    from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
+  });
+  return ranges
+    .filter((range) => range.partition >= partition.min && range.partition <= partition.max)
+    .map((range) => ({ ...range, from: Math.max(range.from, offset.min), to: Math.min(range.to, offset.max + 1) }))
+    .filter(({ from, to }) => from < to);
 }
 
 function totalOf(all: readonly Findings[]): number {

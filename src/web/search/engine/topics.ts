@@ -64,7 +64,7 @@ function isAllowed(topic: MetadataResponseTopic, { needsRead = false }: TopicCho
   return !needsRead || mayRead(topic);
 }
 
-function forbidden({ name }: MetadataResponseTopic): SearchError {
+export function forbidden({ name }: MetadataResponseTopic): SearchError {
   return new SearchError(
     `this needs Read on the topic ${name} (TOPIC_AUTHORIZATION_FAILED)`,
     'security_exception',

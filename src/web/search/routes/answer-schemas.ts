@@ -53,6 +53,7 @@ const hit = object(
 );
 const total = { anyOf: [object({ value: count, relation: { ...text, enum: ['eq', 'gte'] } }), count] };
 const found = {
+  _scroll_id: { ...text, description: 'With scroll: pass it to /_search/scroll for the next page' },
   took: { ...count, description: 'Milliseconds' },
   timed_out: { ...flag, description: 'The answer has only what was found until then' },
   terminated_early: flag,
@@ -63,7 +64,7 @@ const found = {
     description: 'As in Elasticsearch: value, or buckets with key and doc_count',
   }),
 };
-const FOUND_OPTIONAL = ['terminated_early', 'aggregations'];
+const FOUND_OPTIONAL = ['_scroll_id', 'terminated_early', 'aggregations'];
 const streamed = {
   progress: object({ scanned_records: count, scanned_bytes: count, indexed_records: count, total_records: count }),
   is_running: { ...flag, description: 'With stream=true: further lines follow' },
@@ -127,5 +128,6 @@ export const ANSWERS = {
       active_shards_percent_as_number: { type: 'number' },
     }),
   ),
+  cleared: answers('The scroll has ended.', object({ succeeded: flag, num_freed: count })),
   refreshed: answers('Nothing had to be done.', object({ _shards: shards })),
 } as const;

@@ -1,15 +1,13 @@
 import type { FastifyInstance } from 'fastify';
 import { SearchError } from '../request/search-error.ts';
 
-const PAGES = 'continue behind the last hit with [search_after]';
 const NO_CHANGES = 'records never change';
 
 /** Common Elasticsearch routes that are not supported, each with an alternative. */
 const REFUSED: readonly (readonly [url: string, advice: string])[] = [
   ['/_bulk', 'append each document with POST /{topic}/_doc, or use a Kafka producer'],
   ['/_mget', 'search with the query [ids]'],
-  ['/_pit', PAGES],
-  ['/_search/scroll', PAGES],
+  ['/_pit', 'use [scroll], or continue behind the last hit with [search_after]'],
   ['/_update_by_query', NO_CHANGES],
   ['/_delete_by_query', NO_CHANGES],
 ];

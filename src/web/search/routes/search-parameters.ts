@@ -63,6 +63,8 @@ export const parameterSchema = {
     sort: { type: 'string', description: 'Such as timestamp:asc,partition' },
     timeout: { type: 'string', description: 'Such as 5s; the answer then has what was found until then' },
     track_total_hits: { type: 'string', description: 'true counts all matches; a number counts up to it' },
+    scroll: { type: 'string', description: 'Such as 1m: begins a scroll through all matches, in the order of the log' },
+    filter_path: { type: 'string', description: 'The parts of the answer to keep, such as hits.hits._source' },
     stream: { type: 'string', description: 'true sends the answer as it grows, one JSON object a line' },
     values: {
       type: 'string',
@@ -72,7 +74,7 @@ export const parameterSchema = {
 } as const;
 
 /** Joins the parameters in the address with the body. */
-export function requestBody(query: Query, body: unknown): unknown {
+export function requestBody(query: Query, body: unknown): JsonObject {
   checkParameters(query, OWN);
   const given = body ?? (query['source'] === undefined ? {} : parseBody(query['source']));
   if (!isObject(given)) throw new SearchError('the request must be a JSON object');

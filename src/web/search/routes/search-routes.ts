@@ -2,12 +2,15 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
+import { Scroll } from '../engine/scroll.ts';
 import { streamAnswer } from '../engine/stream.ts';
 import { isObject, type JsonObject } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
+import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { errorAnswer, sendJson } from './elastic.ts';
+import { pathFilter } from './filter-path.ts';
 import { checkParameters, choiceIn, parameterSchema, requestBody } from './search-parameters.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
@@ -27,17 +30,24 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const { query, params, body } = request;
     const signal = disconnectSignal(reply);
     const expression = params.topic ?? '';
-    const joined = requestBody(query, body);
+    const { scroll, filter_path: paths, ...others } = query;
+    const joined = requestBody(others, body);
     if (query['stream'] !== undefined && query['stream'] !== 'false') {
+      if ((scroll ?? paths) !== undefined)
+        throw new SearchError('[stream] does not go with [scroll] or [filter_path]', 'illegal_argument_exception');
       const prepared = await engine.prepare(request.services, expression, joined, choiceIn(query));
       const lines = withErrors(streamAnswer(engine, prepared, signal, query['values'] === 'text'));
       return reply.type('application/x-ndjson').header('cache-control', 'no-store').send(Readable.from(lines));
     }
-    return sendJson(reply, await engine.answer(request.services, expression, joined, signal, choiceIn(query)));
+    const [filter, choice] = [pathFilter(paths), choiceIn(query)];
+    if (scroll === undefined)
+      return sendJson(reply, filter(await engine.answer(request.services, expression, joined, signal, choice)));
+    durationMs(scroll);
+    return sendJson(reply, filter(await new Scroll(engine, request.services, signal).open(expression, joined, choice)));
   };
   const count = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
     const { query, params, body } = request;
-    const given = requestBody(query, body) as Readonly<Record<string, unknown>>;
+    const given = requestBody(query, body);
     const [unknown] = Object.keys(given).filter(
       (name) => !['query', 'min_score', 'terminate_after', 'timeout'].includes(name),
     );

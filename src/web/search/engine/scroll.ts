@@ -1,0 +1,157 @@
+import { existingTopics, type KafkaClient, mayRead } from '../../../client/index.ts';
+import { checkJsonLimits, type WebServices } from '../../api/index.ts';
+import { toJson } from '../../decoding/index.ts';
+import { type FoundHit, textLength } from '../collect/collector.ts';
+import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
+import { SearchError } from '../request/search-error.ts';
+import { compileRequest, type SearchRequest } from '../request/search-request.ts';
+import { parseBody } from '../request/task.ts';
+import { answerOf, hitText, shardsOf } from './answer.ts';
+import type { SearchEngine } from './engine.ts';
+import { possibleRanges, RunningSearch } from './running-search.ts';
+import { readScrollId, type ScrollState, scrollIdOf, type TopicRange } from './scroll-id.ts';
+import { chosenTopics, forbidden, type TopicChoice, withRecords } from './topics.ts';
+
+/** Characters of the hits of one page, as in a search. */
+const PAGE_LENGTH_MAX = 64 * 1024 * 1024;
+
+/**
+ * Answers one request of a scroll: all matches in the order of the log, partition by partition, up to the ends that
+ * the partitions had at the first page. An empty page ends a scroll, so a page that cannot be completed is an error.
+ */
+export class Scroll {
+  readonly #engine: SearchEngine;
+  readonly #services: WebServices;
+  readonly #signal: AbortSignal;
+  readonly #startMs = performance.now();
+
+  constructor(engine: SearchEngine, services: WebServices, signal: AbortSignal) {
+    this.#engine = engine;
+    this.#services = services;
+    this.#signal = signal;
+  }
+
+  /** The first page in JSON. Throws SearchError, KafkaError. */
+  async open(expression: string, given: JsonObject, choice: TopicChoice): Promise<string> {
+    const { kafka } = this.#services;
+    const nowMs = Date.now();
+    const body = { ...given, sort: listOf(given['sort']).length === 0 ? '_doc' : given['sort'] };
+    const request = compileScroll(body, nowMs);
+    const chosen = await chosenTopics(kafka, expression, { ...choice, needsRead: true });
+    const ranges: TopicRange[] = [];
+    for (const { name, topicId } of await withRecords(kafka, chosen))
+      for (const range of await possibleRanges(kafka, request, name!)) ranges.push({ topic: name!, topicId, ...range });
+    const partitions = chosen.reduce((sum, topic) => sum + topic.partitions.length, 0);
+    // With the default sort, counting ends as soon as track_total_hits allows.
+    const counting = { track_total_hits: true, ...body, sort: [], size: 0 };
+    const count = await this.#search(compileRequest(counting, nowMs), toJson(counting), nowMs, ranges);
+    const total: unknown = JSON.parse(answerOf(count, 0)).hits.total;
+    return this.#page(request, { body: toJson(body), nowMs, partitions, total, ranges });
+  }
+
+  /** The page after that with this id. `hasPlainTotal`: the total is a number. Throws SearchError, KafkaError. */
+  async next(id: string, hasPlainTotal: boolean): Promise<string> {
+    const state = readScrollId(id);
+    checkJsonLimits(state.body);
+    const request = compileScroll(parseBody(state.body), state.nowMs);
+    await checkTopics(this.#services.kafka, state.ranges);
+    const total = hasPlainTotal && isObject(state.total) ? state.total['value'] : state.total;
+    return this.#page(request, { ...state, total });
+  }
+
+  async #page(request: SearchRequest, state: ScrollState): Promise<string> {
+    const { size, timeoutMs } = request;
+    const deadlineMs = performance.now() + timeoutMs;
+    const ranges = [...state.ranges];
+    const hits: FoundHit[] = [];
+    let passed = 0;
+    while (hits.length < size && ranges.length > 0) {
+      if (performance.now() > deadlineMs) throw tooSlow();
+      const range = ranges[0]!;
+      // Steps grow with what the page has passed. What the next page reads again is thus no more than this page has
+      // used plus its size, and the whole scroll takes linear time.
+      const to = Math.min(range.to, range.from + size + passed);
+      const search = await this.#search(request, state.body, state.nowMs, [{ ...range, to }]);
+      hits.push(...search.findings().hits.slice(0, size - hits.length));
+      if (hits.reduce((sum, hit) => sum + textLength(hit), 0) > PAGE_LENGTH_MAX)
+        throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');
+      const from = hits.length === size ? hits.at(-1)!.offset + 1 : to;
+      passed += Math.max(0, from - range.from);
+      if (from < range.to) ranges[0] = { ...range, from };
+      else ranges.shift();
+    }
+    // A topic may have been created again meanwhile.
+    await checkTopics(this.#services.kafka, state.ranges.slice(0, state.ranges.length - ranges.length + 1));
+    const head = JSON.stringify({
+      _scroll_id: scrollIdOf({ ...state, ranges }),
+      took: Math.round(performance.now() - this.#startMs),
+      timed_out: false,
+      _shards: shardsOf(state.partitions, []),
+    });
+    const total = state.total === undefined ? '' : `"total":${JSON.stringify(state.total)},`;
+    const texts = hits.map((hit) => hitText(hit, request, false));
+    return `${head.slice(0, -1)},"hits":{${total}"max_score":null,"hits":[${texts.join(',')}]}}`;
+  }
+
+  /** Searches the ranges, and throws unless the result is whole. */
+  async #search(
+    request: SearchRequest,
+    body: string,
+    nowMs: number,
+    ranges: readonly TopicRange[],
+  ): Promise<RunningSearch> {
+    const plain = ({ partition, from, to }: TopicRange) => ({ partition, from, to });
+    const running = new RunningSearch({
+      services: this.#services,
+      // An index drops hits whose records were just deleted, after which a step would look exhausted. It only counts.
+      index: request.size === 0 ? this.#engine.index : undefined,
+      topics: new Map(ranges.map(({ topic, topicId }) => [topic, topicId])),
+      partitions: ranges.length,
+      request,
+      task: { body, nowMs },
+      ranges: new Map([...Map.groupBy(ranges, ({ topic }) => topic)].map(([topic, own]) => [topic, own.map(plain)])),
+    });
+    await this.#engine.run({ running, startMs: this.#startMs }, this.#signal);
+    if (running.isTimedOut) throw tooSlow();
+    const reason = this.#signal.aborted ? 'the client has disconnected' : running.failures[0]?.error.message;
+    if (reason === undefined) return running;
+    throw new SearchError(`the page would be incomplete: ${reason}`, 'search_phase_execution_exception', 503);
+  }
+}
+
+/** Refuses what needs all matches for each page, or has no meaning in a scroll. */
+function compileScroll(body: unknown, nowMs: number): SearchRequest {
+  const request = compileRequest(body, nowMs);
+  const { sort, size, from, after, hasScores, aggregations, countLimit } = request;
+  const isByDoc = isObject(body) && /"_(shard_)?doc(:asc)?"/.test(toJson(body['sort'] ?? null));
+  const isLogOrder = isByDoc && sort.keys.length === 1 && sort.keys[0]!.name === 'offset';
+  const refusals: readonly (readonly [isRefused: boolean, what: string])[] = [
+    [!isLogOrder || sort.keys[0]!.isDescending, 'a [sort] other than _doc: page with [search_after] instead'],
+    [size === 0, '[size] 0'],
+    [from > 0, '[from]'],
+    [after !== undefined, '[search_after]'],
+    [hasScores, '[min_score] and [track_scores]'],
+    [!aggregations.isEmpty, '[aggs]: ask for them in a search of their own'],
+    [countLimit === 'terminate_after', '[terminate_after]'],
+  ];
+  for (const [isRefused, what] of refusals)
+    if (isRefused) throw new SearchError(`[scroll] does not support ${what}`, 'illegal_argument_exception');
+  return request;
+}
+
+/** Throws unless the caller may read the topics, and they are still those of the first page. */
+async function checkTopics(kafka: KafkaClient, ranges: readonly TopicRange[]): Promise<void> {
+  const ids = new Map(ranges.map(({ topic, topicId }) => [topic, topicId]));
+  if (ids.size === 0) return;
+  for (const topic of await existingTopics(kafka, [...ids.keys()], true)) {
+    if (!mayRead(topic)) throw forbidden(topic);
+    if (topic.topicId === ids.get(topic.name!)) continue;
+    const message = `the topic ${topic.name} was deleted and created again: begin a new scroll`;
+    throw new SearchError(message, 'search_context_missing_exception', 404);
+  }
+}
+
+function tooSlow(): SearchError {
+  const advice = 'begin the scroll with timeout=5m, or with track_total_hits=false, which skips counting';
+  return new SearchError(`the page took too long: ${advice}`, 'timeout_exception', 504);
+}
