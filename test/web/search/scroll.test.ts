@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type IncomingMessage, request as httpRequest } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { type ScanEvent, type ScanRequest, Scanner } from '../../../src/web/scan/index.ts';
@@ -97,4 +100,16 @@ test('options that a scroll cannot apply are refused by name', async () => {
     const { status, body } = await post('/logs/_search?scroll=1m', { [name]: value });
     assert.deepEqual([status, body.error.reason.includes(`[${name}]`)], [400, true], name);
   }
+});
+
+test('the body of a GET request is applied, in a search and in a scroll', async () => {
+  const get = async (path: string, body: object): Promise<Json> => {
+    const text = JSON.stringify(body);
+    const headers = { 'content-type': 'application/json', 'content-length': text.length };
+    const [response] = await once(httpRequest(web.url + path, { headers, agent: false }).end(text), 'response');
+    return json(response as IncomingMessage);
+  };
+  const first = await get('/logs/_search?scroll=1m', { query: { term: { kind: 'rare' } }, size: 1 });
+  assert.deepEqual(idsOf(first), ['logs-0-39']);
+  assert.deepEqual(idsOf(await get('/_search/scroll', { scroll_id: first._scroll_id })), ['logs-0-79']);
 });

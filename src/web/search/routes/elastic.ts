@@ -22,6 +22,11 @@ export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices,
   });
   app.addContentTypeParser(LINES_TYPE, { parseAs: 'string' }, async (_: FastifyRequest, text: string) => text);
   app.addHook('onRequest', async (_, reply) => void reply.header('x-elastic-product', 'Elasticsearch'));
+  // Elasticsearch reads the body of a GET, which Fastify would drop. The route is already chosen here.
+  app.addHook('onRequest', async ({ raw, headers }) => {
+    const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
+    if (raw.method === 'GET' && hasBody) raw.method = 'POST';
+  });
   app.addHook('preParsing', unpacked);
   app.setErrorHandler((error: Error, request, reply) => {
     const answer = errorAnswer(error);
