@@ -104,7 +104,8 @@ export class RecordEncoder {
         if (!isSyntax && !(error instanceof EncodeError)) throw error;
         const { message } = error as Error;
         const reason = isSyntax ? `it is no JSON: ${message}` : message;
-        const advice = side === 'value' && record.line === undefined ? layoutAdvice(String(record.value), isSyntax) : '';
+        const isBareValue = side === 'value' && record.line === undefined;
+        const advice = isBareValue ? layoutAdvice(String(record.value), isSyntax) : '';
         throw new CommandError(`${place}: ${side}: ${reason}${advice}`);
       }
     }
