@@ -55,23 +55,22 @@ function assignEntry({ name, value, line }: TomlEntry, file: string): Assignment
   return assign('raft.peers', peersFromTables(value, label), label, same);
 }
 
+/** The lists whose items are free text. In the others, a comma inside an item can only be meant as a separator. */
+const FREE_TEXT_LISTS = ['schema.registry.users', 'console.oidc.required.claims'];
+
 /**
  * Converts an array to the text of a setting. Throws ConfigError for an item that splitting that text would change;
  * the message does not show the item, which may be a password.
  */
 function joinedItems(name: string, items: readonly string[], label: string): string {
-  const setting = findSetting(name);
-  // These rules have their own syntax, in which a comma can be part of a pattern.
-  if (setting === undefined || setting.name.endsWith('principal.mapping.rules')) return items.join(',');
-  const [separator, word] = setting.name === 'super.users' ? [';', 'semicolon'] : [',', 'comma'];
-  for (const [at, item] of items.entries()) {
-    const start = `Invalid value for ${label}: item ${at + 1}`;
-    if (item.includes(separator))
-      throw new ConfigError(`${start} has a ${word}, which separates items. Split the item, or remove the ${word}.`);
-    if (setting.type === 'password' && item !== item.trim())
-      throw new ConfigError(`${start} begins or ends with a blank, which a list cannot keep. Remove it.`);
-  }
-  return items.join(separator);
+  const setting = findSetting(name)?.name ?? name;
+  if (setting === 'super.users') return items.join(';');
+  const changed = items.findIndex((item) => item.includes(',') || item !== item.trim());
+  if (changed >= 0 && FREE_TEXT_LISTS.includes(setting))
+    throw new ConfigError(
+      `Invalid value for ${label}: item ${changed + 1} has a comma, or a blank at one end, which this list cannot keep. Remove it.`,
+    );
+  return items.join(',');
 }
 
 const PEER_FIELDS = ['id', 'host', 'kafka.port', 'raft.port', 'raft', 'kafka'];

@@ -43,8 +43,8 @@ describe('TOML files', () => {
     const comma = refused('schema.registry.users = ["tom:a", "ida:k7,x:Q2"]');
     assert.match(comma, /schema\.registry\.users in chronik\.toml, line 1: item 2 has a comma/);
     assert.doesNotMatch(comma, /k7/);
-    assert.match(refused('schema.registry.users = ["tom:a "]'), /item 1 begins or ends with a blank/);
-    assert.match(refused('super.users = ["User:a;User:b"]'), /item 1 has a semicolon/);
+    assert.match(refused('schema.registry.users = ["tom:a "]'), /item 1 .*a blank at one end/);
+    assert.equal(settings('super.users = ["User:a;User:b"]').get('super.users'), 'User:a;User:b');
   });
 
   it('64-bit integers keep all digits', () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type IncomingMessage, request as httpRequest } from 'node:http';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
-import { type ScanEvent, type ScanRequest, Scanner } from '../../../src/web/scan/index.ts';
+import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { readScrollId, scrollIdOf } from '../../../src/web/search/engine/scroll-id.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { type Answer, startWeb, type TestWeb } from '../host/support/web.ts';
