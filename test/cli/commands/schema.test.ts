@@ -78,7 +78,9 @@ test('files are read as people save them, and their type is recognized', async (
     assert.match((await register('old.json', Buffer.from(order(), 'latin1'))).stderr, /UTF-8/);
     await register('old.json', Buffer.from(order(), 'latin1'), ' --encoding windows-1252');
     assert.equal((await shown('old.json')).id, (await shown('wide.avsc')).id);
-    await register('money', 'syntax = "proto3";\r\nmessage Money {}');
+    await register('commented', `/* Licence */\n// Orders\n${order()}`);
+    assert.equal((await shown('commented')).id, (await shown('wide.avsc')).id);
+    await register('money', '// Money\nsyntax = "proto3";\r\nmessage Money {}');
     await register('bill', 'syntax = "proto3"; import "m.proto"; message Bill { Money m = 1; }', ' -r m.proto=money:1');
     assert.deepEqual((await shown('bill')).references, [{ name: 'm.proto', subject: 'money', version: 1 }]);
     await register('object.json', '{"type":"object"}');

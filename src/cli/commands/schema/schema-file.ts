@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { extname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { withoutComments } from '../../../base/index.ts';
 import type { Reference, RegisteredSchema } from '../../connection/registry.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { checkEncoding, readText } from '../../records/text-input.ts';
@@ -53,7 +54,8 @@ export async function readSchemaFile(
   return { schema, schemaType: TYPES[options.type ?? typeOf(path, schema)], references: options.reference ?? [] };
 }
 
-function typeOf(path: string, text: string): TypeName {
+function typeOf(path: string, content: string): TypeName {
+  const text = withoutComments(content);
   const extension = extname(path).toLowerCase();
   if (extension === '.avsc') return 'avro';
   if (extension === '.proto' || !/^\s*[{["]/.test(text)) return 'protobuf';

@@ -1,3 +1,4 @@
+import { withoutComments } from '../../../base/index.ts';
 import { InvalidSchemaError } from '../errors.ts';
 import { isObject, type JsonObject, numberOf, parseExact } from '../json-text.ts';
 import type { NamedText } from '../types.ts';
@@ -35,7 +36,8 @@ interface ParseOptions {
 export function parseAvro(text: string, options: ParseOptions = {}): AvroType {
   let json: unknown;
   try {
-    json = parseExact(text);
+    // Avro's Java parser allows comments.
+    json = parseExact(withoutComments(text));
   } catch (error) {
     // A bare name such as `string` is accepted by all registries.
     if (!NAME.test(text.trim())) throw new InvalidSchemaError(`no JSON: ${(error as Error).message}`);
