@@ -31,11 +31,11 @@ const PART_NAMES: Readonly<Record<Part, string>> = {
 };
 
 function operationsOf(preset: AclPreset): Partial<Record<Part, readonly AclOperation[]>> {
-  const { Read, Write, Describe, DescribeConfigs } = AclOperation;
+  const { Read, Write, Create, Describe, DescribeConfigs } = AclOperation;
   switch (preset) {
     case 'producer':
-      // Serializers register their schemas.
-      return { topics: [Write], transactionalIds: [Write], schemas: [Read, Write] };
+      // Serializers register their schemas, and the first registration creates the topic.
+      return { topics: [Write], transactionalIds: [Write], schemas: [Read, Write, Create] };
     case 'consumer':
       return { topics: [Read], groups: [Read], schemas: [Read] };
     case 'console-reader':

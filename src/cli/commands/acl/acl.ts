@@ -24,7 +24,7 @@ Without authorizer.class.name on the servers there are no ACLs, and everyone may
 allows; denying comes before allowing.
 
 Presets:
-  producer        Write on --topic and --transactional-id; Read and Write on --schemas
+  producer        Write on --topic and --transactional-id; Read, Write and Create on --schemas
   consumer        Read on --topic, --group and --schemas
   console-reader  Read and DescribeConfigs on --topic; Describe and DescribeConfigs on --group;
                   Read on --schemas; Describe on --cluster
