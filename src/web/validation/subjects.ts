@@ -21,7 +21,10 @@ export function checksOf(schema: StoredSchema): Promise<SchemaChecks> {
   return checks;
 }
 
-/** Whether the schema that a mark names is a version of the subject for that place. */
+/**
+ * Whether the schema that a mark names is a version of the subject for that place. Soft-deleted versions count, as in
+ * Redpanda: running producers have cached their ids, and consumers can still read them.
+ */
 export async function membership(
   store: SchemaStore,
   state: SchemaState,
@@ -41,7 +44,7 @@ export async function membership(
         const named = (await checksOf(store.stored(version))).recordNames(mark);
         for (const name of named.names) {
           const subject = rule.strategy === 'record' ? name : `${topic}-${name}`;
-          if (versionsIn(state, subject, key).some(({ guid, isDeleted }) => guid === version.guid && !isDeleted))
+          if (versionsIn(state, subject, key).some(({ guid }) => guid === version.guid))
             return { schema: store.stored(version), indexBytes: named.indexBytes };
           subjects.push(subject);
         }
@@ -51,12 +54,8 @@ export async function membership(
     }
     if (subjects.length === 0) return { fault: `names schema ${key}, which ${reason}` };
   }
-  const versions = subjects.flatMap((subject) => versionsIn(state, subject, key));
-  const version = versions.find(({ isDeleted }) => !isDeleted);
-  if (version !== undefined && rule.strategy === 'topic') return { schema: store.stored(version), indexBytes: 0 };
-  const deleted = versions.find(({ isDeleted }) => isDeleted);
+  const [version] = rule.strategy === 'topic' ? versionsIn(state, `${topic}-${side}`, key) : [];
+  if (version !== undefined) return { schema: store.stored(version), indexBytes: 0 };
   // The subjects that do have it are not named: the producer may have no right to read them.
-  return deleted === undefined
-    ? { fault: `names schema ${key}, which is not registered under the subject ${subjects[0]}` }
-    : { fault: `names schema ${key}, which was deleted from the subject ${deleted.subject}` };
+  return { fault: `names schema ${key}, which is not registered under the subject ${subjects[0]}` };
 }

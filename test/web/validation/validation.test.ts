@@ -223,15 +223,26 @@ describe('one node', () => {
     assert.deepEqual(offsets, [1, 2, 3, 4]);
   });
 
-  test('a deleted schema is refused, but the repetition of a stored batch is confirmed', async () => {
+  test('a soft-deleted schema is accepted with each subject name strategy', async () => {
+    for (const [topic, subject, name] of [
+      ['tidied', 'tidied-value', 'TopicNameStrategy'],
+      ['tidied-records', 'shop.Tidied', 'RecordNameStrategy'],
+    ] as const) {
+      await node.create(topic, { ...VALUES, ...strategy(name) });
+      const { id } = await node.register(subject, avro('Tidied'));
+      await deleteSubject(node.registry, subject, false);
+      assert.equal((await produce(topic, batchOf([marked(id, [2])]))).errorCode, ErrorCode.NONE);
+    }
+  });
+
+  test('a permanently deleted schema is refused, but the repetition of a stored batch is confirmed', async () => {
     await node.create('retired', VALUES);
     const value = marked((await node.register('retired-value', avro('Retired'))).id, [2]);
     const stored = batchOf([value], { producerId: 7, producerEpoch: 0, baseSequence: 0 });
     const offset = await sendBatch(node.client, { topic: 'retired', partition: 0 }, stored);
-    await deleteSubject(node.registry, 'retired-value', false);
+    for (const isPermanent of [false, true]) await deleteSubject(node.registry, 'retired-value', isPermanent);
     await eventually(
-      async () =>
-        /was deleted from the subject retired-value/.test((await produce('retired', batchOf([value]))).errorMessage!),
+      async () => /the registry does not have/.test((await produce('retired', batchOf([value]))).errorMessage!),
       'a refusal',
     );
     assert.equal(await sendBatch(node.client, { topic: 'retired', partition: 0 }, stored), offset);
