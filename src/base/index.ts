@@ -11,6 +11,7 @@ export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { IntervalTask } from './interval-task.ts';
+export { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 export { withoutComments } from './json-comments.ts';
 export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';

@@ -51,7 +51,7 @@ test('a pattern that cannot be used is named with the reason', () => {
     'a)': /not open/,
     '[a': /ends too early/,
     '*a': /repeats nothing/,
-    '(?x)a': /flag x/,
+    '(?d)a': /flag d/,
   };
   for (const [pattern, reason] of Object.entries(reasons)) {
     assert.throws(

@@ -1,5 +1,5 @@
+import { type JavaPattern, translateJavaPattern } from '../../base/index.ts';
 import { ConfigError } from '../../config/index.ts';
-import { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 
 /** Returns the user for a distinguished name, or undefined if the rule does not match. */
 type Rule = (name: string) => string | undefined;

@@ -79,11 +79,7 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
     ignoreKeywordsWithRef: Library === Ajv,
     formats: FORMAT_CHECKS,
     validateFormats: formats === 'always' || Library === Ajv,
-    code: {
-      regExp: Object.assign((source: string, flags: string) => limit.pattern(compilePattern(source, flags)), {
-        code: '',
-      }),
-    },
+    code: { regExp: Object.assign((source: string) => limit.pattern(compilePattern(source)), { code: '' }) },
   };
   const ajv = new Library(options).removeKeyword('id');
   for (const definition of exactKeywords) ajv.removeKeyword(definition.keyword).addKeyword(definition);

@@ -48,13 +48,24 @@ it('takes patterns in the syntax of Java and Python', async () => {
     '\\++',
   ])
     await register(pattern);
-  for (const pattern of ['(a', '(?i)[a', '*a']) await assert.rejects(register(pattern), /no regular expression/);
+  for (const pattern of ['(a', '(?i)[a', '*a', '\\X', '\\Ga', '\\p{InTibetan}', '(?d)a'])
+    await assert.rejects(register(pattern), /no regular expression/, pattern);
   await encode({ pattern: '(?i)^(?P<name>a)b$' }, '"AB"');
   await assert.rejects(encode({ pattern: '(?i)^ab$' }, '"AC"'), /must match/);
   await encode({ pattern: '\\A\\d+\\z' }, '"12"');
   await assert.rejects(encode({ pattern: '\\A\\d+\\z' }, '"A1z"'), /must match/);
-  for (const pattern of ['(?>a)', '\\p{Alnum}'])
-    await assert.rejects(encode({ pattern }, '"a"'), /cannot be used to check it/);
+  for (const [pattern, good, bad] of [
+    ["^\\p{Lu}\\-[\\p{L}\\']+$", "Ö-d'é", 'ö-d'],
+    ['^\\p{Alpha}$', 'a', 'é'],
+    ['^[a-f&&d-z]$', 'e', 'a'],
+    ['^(?P<first>a)b++$', 'abb', 'a'],
+    ['^[^]\\s$', 'a\u00a0', 'ab'],
+    ['^{\\w+}\\-$', '{a}-', 'a-'],
+  ] as const) {
+    await encode({ pattern }, JSON.stringify(good));
+    await assert.rejects(encode({ pattern }, JSON.stringify(bad)), /must match/, pattern);
+  }
+  await assert.rejects(encode({ pattern: '\\X' }, '"X"'), /cannot be used to check it/);
 });
 
 it('ends checks that would take for ever', async () => {

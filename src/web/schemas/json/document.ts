@@ -2,7 +2,7 @@ import { InvalidSchemaError } from '../errors.ts';
 import { isObject, type JsonObject, numberOf, parseExact } from '../json-text.ts';
 import type { NamedText } from '../types.ts';
 import { NUMBERS, TYPES, WITH_LIST, WITH_NAMES, WITH_SCHEMA } from './keywords.ts';
-import { isPattern } from './pattern.ts';
+import { compilePattern } from './pattern.ts';
 
 /** A schema, or a part of one. true allows everything, false nothing. */
 export type Node = JsonObject | boolean;
@@ -139,8 +139,13 @@ function checkKeywords(json: JsonObject, path: string): void {
   if (values !== undefined) check(Array.isArray(values), 'enum is no list');
   for (const keyword of NUMBERS)
     if (json[keyword] !== undefined) check(numberOf(json[keyword]) !== undefined, `${keyword} is no number`);
-  if (pattern !== undefined)
-    check(typeof pattern === 'string' && isPattern(pattern), 'pattern is no regular expression');
+  if (pattern === undefined) return;
+  check(typeof pattern === 'string', 'pattern is no regular expression');
+  try {
+    compilePattern(pattern as string);
+  } catch (error) {
+    throw new InvalidSchemaError(`${path}/pattern ${(error as Error).message}`);
+  }
 }
 
 function absolute(address: string, base: string): string {
