@@ -5,6 +5,7 @@ import type { StoredSchema } from '../api/index.ts';
 import { compilePattern } from '../schemas/index.ts';
 import { EncodeError, fieldPlace, isObject, ROOT } from './byte-writer.ts';
 import { parseJson } from './json.ts';
+import { subschemas, UniqueIds } from './json-ids.ts';
 import { exactKeywords, FORMAT_CHECKS, withDoubles } from './json-keywords.ts';
 import { TimeLimit, TimeLimitError } from './time-limit.ts';
 
@@ -14,16 +15,6 @@ const VALIDATION_MS_MAX = 2_000;
 const PROBLEMS_MAX = 5;
 /** Keywords that Ajv gives a meaning of its own. */
 const FOREIGN_KEYWORDS = ['nullable', '$async'];
-const WITH_DATA = new Set(['const', 'enum', 'default', 'examples']);
-const WITH_NAMES = new Set([
-  'properties',
-  'patternProperties',
-  'definitions',
-  '$defs',
-  'dependencies',
-  'dependentSchemas',
-  'dependentRequired',
-]);
 
 /** A keyword that is put into each part of a schema, to look at the clock. */
 const CLOCK = 'chronik:clock';
@@ -66,6 +57,7 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
   const Library = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv;
   const read = (text: string): AnySchema => adapted(withDoubles(parseJson(text)), Library === Ajv) as AnySchema;
   const root = read(schema);
+  const schemaId = /draft-0[34]/.test(draft) ? 'id' : '$id';
   const options: Options = {
     strict: false,
     logger: false,
@@ -75,7 +67,7 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
       /"\$ref"\s*:\s*"https?:..json-schema/.test(text),
     ),
     ownProperties: true,
-    schemaId: /draft-0[34]/.test(draft) ? 'id' : '$id',
+    schemaId,
     ignoreKeywordsWithRef: Library === Ajv,
     formats: FORMAT_CHECKS,
     validateFormats: formats === 'always' || Library === Ajv,
@@ -84,10 +76,13 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
   const ajv = new Library(options).removeKeyword('id');
   for (const definition of exactKeywords) ajv.removeKeyword(definition.keyword).addKeyword(definition);
   ajv.addKeyword({ keyword: CLOCK, validate: () => limit.check(), errors: false, before: '$ref' });
+  const ids = new UniqueIds(schemaId, (outer, id) => ajv.opts.uriResolver.resolve(outer, id));
+  ids.add(root, '');
   // A name is a reference's address, also relative to that of the schema.
   const base = isObject(root) ? String(root['$id'] ?? root['id']) : '';
   for (const { name, schema: text } of references) {
     const referenced = read(text);
+    ids.add(referenced, name);
     for (const address of new Set([name, URL.parse(name, base)?.href ?? name]))
       if (ajv.schemas[address] === undefined && ajv.refs[address] === undefined) ajv.addSchema(referenced, address);
   }
@@ -96,7 +91,6 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
 
 /** Changes the schema in place where Ajv would depart from the drafts. `isOld`: up to 7. */
 function adapted(node: unknown, isOld: boolean): unknown {
-  if (Array.isArray(node)) for (const each of node) adapted(each, isOld);
   if (!isObject(node)) return node;
   for (const keyword of FOREIGN_KEYWORDS) delete node[keyword];
   // Ajv ignores all that stands beside a reference, except for this.
@@ -106,8 +100,7 @@ function adapted(node: unknown, isOld: boolean): unknown {
   if (node['contains'] !== undefined && (isOld || node['minContains'] !== 0)) node['minItems'] ||= 1;
   // Draft 3 has a boolean here, which later drafts give no meaning.
   if (typeof node['required'] === 'boolean') delete node['required'];
-  for (const [keyword, part] of Object.entries(node))
-    if (!WITH_DATA.has(keyword)) adapted(WITH_NAMES.has(keyword) && isObject(part) ? Object.values(part) : part, isOld);
+  for (const part of subschemas(node)) adapted(part, isOld);
   return node;
 }
 

@@ -28,6 +28,32 @@ it('names the field that a JSON Schema does not allow, also behind references', 
   }
 });
 
+it('checks each of the parts that have the same id or anchor', async () => {
+  const [text, number] = [{ type: 'string' }, { type: 'number' }];
+  const pair = (shared: object) => ({ properties: { a: { ...shared, ...text }, b: { ...shared, ...number } } });
+  const bundled = (type: object) => ({
+    $id: 'https://example.org/part.json',
+    definitions: { value: type },
+    allOf: [{ $ref: '#/definitions/value' }],
+  });
+  const $id = 'https://example.org/order.json';
+  const references = Object.entries({ 'a.json': text, 'b.json': number }).map(([name, type]) => ({
+    name,
+    schema: JSON.stringify({ $id, ...type }),
+  }));
+  for (const [schema, referenced] of [
+    [pair({ $id: '#/properties/a' }), []],
+    [{ $schema: 'http://json-schema.org/draft-04/schema#', id: '/', ...pair({ id: 'code' }) }, []],
+    [{ $schema: 'https://json-schema.org/draft/2020-12/schema', ...pair({ $anchor: 'code' }) }, []],
+    [{ properties: { a: bundled(text), b: bundled(number) } }, []],
+    [{ $id, properties: { a: { $ref: 'a.json' }, b: { $ref: 'b.json' } } }, references],
+  ] as const) {
+    await encode(schema, '{"a":"x","b":1}', referenced);
+    await assert.rejects(encode(schema, '{"a":1}', referenced), { message: 'a must be string' });
+    await assert.rejects(encode(schema, '{"b":"x"}', referenced), { message: 'b must be number' });
+  }
+});
+
 it('knows the descriptions of the drafts', async () => {
   const schema = { properties: { rule: { $ref: 'http://json-schema.org/draft-07/schema#' } } };
   await encode(schema, '{"rule":{"type":"string","minLength":1}}');

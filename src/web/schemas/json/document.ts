@@ -40,7 +40,8 @@ export class Documents {
     } catch (error) {
       throw new InvalidSchemaError(`no JSON: ${(error as Error).message}`);
     }
-    const resource = this.#resource(name, json as Node);
+    const resource: Resource = { uri: name, root: json as Node, anchors: new Map() };
+    this.#resources.set(name, resource);
     this.#visit(json, resource, '#', 0);
     return json as Node;
   }
@@ -64,12 +65,6 @@ export class Documents {
     throw new InvalidSchemaError(`$ref "${target}" leads nowhere. Is a reference missing?`);
   }
 
-  #resource(uri: string, root: Node): Resource {
-    const resource: Resource = { uri, root, anchors: new Map() };
-    this.#resources.set(uri, resource);
-    return resource;
-  }
-
   /** Checks a part of a schema and those within it, and notes their resource. */
   #visit(json: unknown, outer: Resource, path: string, depth: number): void {
     if (typeof json === 'boolean') return;
@@ -78,11 +73,11 @@ export class Documents {
     if (++this.#nodesCount > NODES_MAX) throw new InvalidSchemaError(`it has more than ${NODES_MAX} parts`);
     const id = json['$id'] ?? json['id'];
     let resource = outer;
-    if (typeof id === 'string' && id.startsWith('#')) outer.anchors.set(id.slice(1), json);
+    if (typeof id === 'string' && id.startsWith('#')) setFirst(outer.anchors, id.slice(1), json);
     else if (typeof id === 'string') resource = this.#identified(id.replace(/#$/, ''), json, outer);
     this.#resourceOf.set(json, resource);
     for (const keyword of ['$anchor', '$dynamicAnchor'])
-      if (typeof json[keyword] === 'string') resource.anchors.set(json[keyword] as string, json);
+      if (typeof json[keyword] === 'string') setFirst(resource.anchors, json[keyword] as string, json);
     const target = json['$ref'] ?? json['$dynamicRef'];
     if (typeof target === 'string') this.#references.push({ from: json, target });
     if (this.#isStrict) checkKeywords(json, path);
@@ -91,13 +86,22 @@ export class Documents {
 
   #identified(id: string, json: JsonObject, outer: Resource): Resource {
     const uri = absolute(id, outer.uri);
+    if (json !== outer.root) {
+      const inner: Resource = { uri, root: json, anchors: new Map() };
+      setFirst(this.#resources, uri, inner);
+      return inner;
+    }
     // The whole document has the name by which it is referenced as well.
-    if (json !== outer.root) return this.#resource(uri, json);
     const resource = { ...outer, uri };
     this.#resources.set(uri, resource);
     this.#resources.set(outer.uri, resource);
     return resource;
   }
+}
+
+/** A repeated id or anchor stands for its first use, as in the validation of values. */
+function setFirst<Value>(map: Map<string, Value>, key: string, value: Value): void {
+  if (!map.has(key)) map.set(key, value);
 }
 
 /** Schemas within one, with their paths. */
