@@ -6,7 +6,7 @@ export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';
 export { parseJson, parseJsonAsWritten, toJson } from './json.ts';
 export { parseDate } from './moments.ts';
 export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
-export { type SchemaChecks, schemaChecks } from './schema-checks.ts';
+export { type SchemaChecks, schemaChecks, trySchemaChecks } from './schema-checks.ts';
 export { schemaFingerprint } from './schema-codecs.ts';
 export { type SchemaMark, strictMark } from './schema-mark.ts';
 export { type Decoded, FORMATS, type Format, type Side } from './types.ts';

@@ -11,6 +11,8 @@ import { TimeLimit, TimeLimitError } from './time-limit.ts';
 
 /** Patterns, and references in alternatives, can take any time. */
 const VALIDATION_MS_MAX = 2_000;
+/** Maximum time for compiling a new schema, during which the registry answers nobody else. */
+const TRIAL_MS_MAX = 5_000;
 /** Of the alternatives that failed. */
 const PROBLEMS_MAX = 5;
 /** Keywords that Ajv gives a meaning of its own. */
@@ -30,17 +32,15 @@ export function jsonValidator(stored: StoredSchema, formats: Formats = 'always')
   const limit = new TimeLimit(VALIDATION_MS_MAX);
   let validate: ValidateFunction;
   try {
-    validate = compile(stored, limit, formats);
+    validate = compile(stored, limit, formats).validate;
   } catch (error) {
     throw new EncodeError(`schema ${stored.id} cannot be used to check it: ${(error as Error).message}`);
   }
   return (value) => {
-    // Keywords reach the exact form of a number through its parent, so the value needs one.
-    const parentData = withDoubles([value]) as unknown[];
-    const where = { instancePath: '', parentData, parentDataProperty: 0, rootData: parentData, dynamicAnchors: {} };
+    const check = checkOf(validate, value);
     try {
       limit.start();
-      if (validate(parentData[0], where)) return;
+      if (check()) return;
     } catch (error) {
       if (!(error instanceof RangeError || error instanceof TimeLimitError)) throw error;
       const cause = error instanceof RangeError ? 'has no end' : `takes longer than ${VALIDATION_MS_MAX} ms`;
@@ -51,11 +51,54 @@ export function jsonValidator(stored: StoredSchema, formats: Formats = 'always')
   };
 }
 
-function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats: Formats): ValidateFunction {
+/** Builds a validator and uses it once, in bounded time. Throws an error that says why that fails. */
+export function tryJsonValidator(stored: StoredSchema): void {
+  const limit = new TimeLimit(TRIAL_MS_MAX);
+  limit.start();
+  try {
+    limit.run(() => {
+      const { validate, patterns } = compile(stored, limit, 'always');
+      // V8 notices only at the first use that a pattern is too large.
+      for (const pattern of patterns) pattern.test('');
+      checkOf(validate, null)();
+    });
+  } catch (error) {
+    if (error instanceof TimeLimitError) throw new Error(`preparing the check takes longer than ${TRIAL_MS_MAX} ms`);
+    throw error instanceof RangeError ? new Error('it is too large, or a $ref leads in an endless circle') : error;
+  }
+}
+
+function checkOf(validate: ValidateFunction, value: unknown): () => boolean {
+  // Keywords reach the exact form of a number through its parent, so the value needs one.
+  const parentData = withDoubles([value]) as unknown[];
+  const where = { instancePath: '', parentData, parentDataProperty: 0, rootData: parentData, dynamicAnchors: {} };
+  return () => validate(parentData[0], where);
+}
+
+function compile(
+  { schema, references }: StoredSchema,
+  limit: TimeLimit,
+  formats: Formats,
+): { readonly validate: ValidateFunction; readonly patterns: readonly RegExp[] } {
   const document = parseJson(schema);
   const draft = isObject(document) ? String(document['$schema']) : '';
   const Library = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv;
-  const read = (text: string): AnySchema => adapted(withDoubles(parseJson(text)), Library === Ajv) as AnySchema;
+  const ownDraft =
+    Library === Ajv
+      ? 'http://json-schema.org/draft-07/'
+      : `https://json-schema.org/draft/${draft.includes('2020-12') ? '2020-12' : '2019-09'}/`;
+  const isOtherDraft = (target: string): boolean =>
+    /^https?:\/\/json-schema\.org\/draft/.test(target) &&
+    !target.startsWith(ownDraft) &&
+    !references.some(({ name }) => target.startsWith(name));
+  const read = (text: string): AnySchema =>
+    adapted(withDoubles(parseJson(text)), Library === Ajv, isOtherDraft) as AnySchema;
+  const patterns: RegExp[] = [];
+  const regExp = (source: string) => {
+    const pattern = compilePattern(source);
+    patterns.push(pattern);
+    return limit.pattern(pattern);
+  };
   const root = read(schema);
   const schemaId = /draft-0[34]/.test(draft) ? 'id' : '$id';
   const options: Options = {
@@ -71,7 +114,7 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
     ignoreKeywordsWithRef: Library === Ajv,
     formats: FORMAT_CHECKS,
     validateFormats: formats === 'always' || Library === Ajv,
-    code: { regExp: Object.assign((source: string) => limit.pattern(compilePattern(source)), { code: '' }) },
+    code: { regExp: Object.assign(regExp, { code: '' }) },
   };
   const ajv = new Library(options).removeKeyword('id');
   for (const definition of exactKeywords) ajv.removeKeyword(definition.keyword).addKeyword(definition);
@@ -86,21 +129,23 @@ function compile({ schema, references }: StoredSchema, limit: TimeLimit, formats
     for (const address of new Set([name, URL.parse(name, base)?.href ?? name]))
       if (ajv.schemas[address] === undefined && ajv.refs[address] === undefined) ajv.addSchema(referenced, address);
   }
-  return ajv.compile(root);
+  return { validate: ajv.compile(root), patterns };
 }
 
 /** Changes the schema in place where Ajv would depart from the drafts. `isOld`: up to 7. */
-function adapted(node: unknown, isOld: boolean): unknown {
+function adapted(node: unknown, isOld: boolean, isOtherDraft: (target: string) => boolean): unknown {
   if (!isObject(node)) return node;
   for (const keyword of FOREIGN_KEYWORDS) delete node[keyword];
   // Ajv ignores all that stands beside a reference, except for this.
   if (isOld && node['$ref'] !== undefined) delete node['type'];
+  // Ajv has only the description of its own draft. That of another one allows any value, as in the registry.
+  if (typeof node['$ref'] === 'string' && isOtherDraft(node['$ref'])) delete node['$ref'];
   node[CLOCK] = true;
   // Ajv may pass an empty array, which contains nothing.
   if (node['contains'] !== undefined && (isOld || node['minContains'] !== 0)) node['minItems'] ||= 1;
   // Draft 3 has a boolean here, which later drafts give no meaning.
   if (typeof node['required'] === 'boolean') delete node['required'];
-  for (const part of subschemas(node)) adapted(part, isOld);
+  for (const part of subschemas(node)) adapted(part, isOld, isOtherDraft);
   return node;
 }
 

@@ -26,6 +26,16 @@ export function schemaChecks(schema: StoredSchema): Promise<SchemaChecks> {
   return schema.type === 'AVRO' ? avroChecks(schema) : protobufChecks(schema);
 }
 
+/**
+ * Builds each part of the checks that can fail, so that the registry can refuse a schema for which no record would
+ * pass. Throws an error that says what is wrong with the schema.
+ */
+export async function trySchemaChecks(schema: StoredSchema): Promise<void> {
+  if (schema.type === 'JSON') (await import('./json-validator.ts')).tryJsonValidator(schema);
+  // These take time in proportion to the texts, whose length the registry limits.
+  else await (schema.type === 'AVRO' ? avroType : protobufTypes)(schema.schema, schema.references);
+}
+
 /** Java's consumers replace such bytes, but those of other languages fail. */
 class Utf8Reader extends ByteReader {
   override text(length: number): string {

@@ -35,12 +35,13 @@ export class TimeLimit {
       // Interrupting needs a thread, which costs more than most tests.
       test: (text) =>
         this.check() &&
-        (isSimple && text.length <= SHORT_LENGTH ? regExp.test(text) : this.#run(() => regExp.test(text))),
+        (isSimple && text.length <= SHORT_LENGTH ? regExp.test(text) : this.run(() => regExp.test(text))),
       toString: () => String(regExp),
     };
   }
 
-  #run(work: () => boolean): boolean {
+  /** Interrupts `work` when the time is up, and then throws TimeLimitError. */
+  run<Result>(work: () => Result): Result {
     const { script, context } = interruptible;
     context['work'] = work;
     try {

@@ -1,4 +1,5 @@
 import type { SchemaType } from '../api/index.ts';
+import { trySchemaChecks } from '../decoding/index.ts';
 import { type ParsedSchema, parseSchema, type Tagged } from '../schemas/index.ts';
 import {
   type Contract,
@@ -63,14 +64,11 @@ export function targetOf(store: SchemaStore, state: SchemaState, subject: string
 }
 
 /** Parses a request. A schema that may already exist is parsed leniently, since older registries accepted more. */
-export async function toCandidate(
-  { state, subject, config, mode }: Target,
-  request: SchemaRequest,
-  isNew: boolean,
-): Promise<Candidate> {
+export async function toCandidate(target: Target, request: SchemaRequest, isNew: boolean): Promise<Candidate> {
+  const { state, subject, config, mode } = target;
   const { type, schema, metadata, ruleSet } = request;
   if (schema === '') throw new InvalidSchemaError('the field schema has no text');
-  const isStrict = isNew && mode !== 'IMPORT' && config.validateNewSchemas !== false;
+  const isStrict = isNew && validatesNewSchemas(target);
   const isNormalized = mode !== 'IMPORT' && (request.normalize || config.normalize === true);
   const withContext = (each: Reference): Reference => ({ ...each, subject: subjectFrom(subject, each.subject) });
   const pinned = request.references.map((reference) => {
@@ -85,6 +83,23 @@ export async function toCandidate(
   const references = isNormalized ? inOrder(pinned) : pinned;
   const text = isNormalized ? parsed.normalized() : parsed.text;
   return { parsed, text, references, resolved: references.map(withContext), isNormalized, metadata, ruleSet };
+}
+
+function validatesNewSchemas({ mode, config }: Target): boolean {
+  return mode !== 'IMPORT' && config.validateNewSchemas !== false;
+}
+
+/** Throws InvalidSchemaError if records could not be validated with a new schema, in the form that would be stored. */
+export async function checkUsable(target: Target, { parsed, text, resolved }: Candidate): Promise<void> {
+  if (!validatesNewSchemas(target)) return;
+  const references = resolveReferences(target.state, resolved);
+  try {
+    await trySchemaChecks({ id: 0, type: parsed.type, schema: text, references });
+  } catch (error) {
+    throw new InvalidSchemaError(
+      `values cannot be checked against it: ${(error as Error).message}. To register it anyway, set validateNewSchemas to false`,
+    );
+  }
 }
 
 function inOrder(references: readonly Reference[]): Reference[] {

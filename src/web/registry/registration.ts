@@ -5,6 +5,7 @@ import { inEarlierLayout } from './earlier-layout.ts';
 import { errors, INCOMPATIBLE, InvalidSchemaError, RegistryError } from './errors.ts';
 import {
   type Candidate,
+  checkUsable,
   completeContract,
   findAsSent,
   findSame,
@@ -57,6 +58,7 @@ export async function decideRegistration(
     );
     if (same !== undefined) return { changes: [], result: same };
   }
+  await checkUsable(target, candidate);
   if (!isImport && request.isForced !== true) {
     const { isCompatible, messages } = await compareWith(
       store,

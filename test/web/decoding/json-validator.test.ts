@@ -58,6 +58,7 @@ it('knows the descriptions of the drafts', async () => {
   const schema = { properties: { rule: { $ref: 'http://json-schema.org/draft-07/schema#' } } };
   await encode(schema, '{"rule":{"type":"string","minLength":1}}');
   await assert.rejects(encode(schema, '{"rule":{"minLength":-1}}'), /rule.minLength must be at least 0/);
+  await encode({ properties: { rule: { $ref: 'http://json-schema.org/draft-04/schema#' } } }, '{"rule":{}}');
 });
 
 it('takes patterns in the syntax of Java and Python', async () => {

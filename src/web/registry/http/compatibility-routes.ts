@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { compareWith } from '../compatibility.ts';
 import { errors, InvalidSchemaError } from '../errors.ts';
-import { completeContract, targetOf, toCandidate } from '../lookup.ts';
+import { checkUsable, completeContract, targetOf, toCandidate } from '../lookup.ts';
 import type { SchemaState, SchemaVersion } from '../state/schema-state.ts';
 import { answers } from './answer-schemas.ts';
 import { schemaOf } from './bodies.ts';
@@ -44,6 +44,7 @@ async function verdict(
   const isVerbose = flag(queryOf(request), 'verbose');
   try {
     const candidate = await toCandidate(target, schemaOf(request), true);
+    await checkUsable(target, candidate);
     // In the compatibility group that its registration would have.
     const { metadata } = completeContract(target, candidate);
     const { isCompatible, messages } = await compareWith(store, target.config, candidate.parsed, metadata, versions);
