@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KafkaClient } from '../../../src/client/index.ts';
+import { deleteTopics, KafkaClient } from '../../../src/client/index.ts';
 import { ServerConfig } from '../../../src/config/index.ts';
 import { deleteRecordsApi } from '../../../src/protocol/generated/delete-records.ts';
+import { ErrorCode } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { startTestCluster } from '../../../src/server/testing.ts';
 import { SchemaStore } from '../../../src/web/registry/index.ts';
@@ -10,6 +11,7 @@ import type { SchemaRequest } from '../../../src/web/registry/lookup.ts';
 import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import type { SchemaVersion } from '../../../src/web/registry/state/schema-state.ts';
+import { eventually, within } from '../../patience.ts';
 
 const config = new ServerConfig(new Map([['schema.compatibility.level', 'NONE']]));
 
@@ -110,4 +112,35 @@ test('a registry goes on when the beginning of its topic was deleted', async () 
   const { version } = await register(other.all[0]!, 'C', request('C'));
   assert.equal(version, 1);
   assert.deepEqual((await one.all[0]!.store.read()).subjects(), ['A', 'B', 'C']);
+});
+
+test('a registry goes on when its topic is deleted while it starts a new epoch', async (t) => {
+  await using chronik = await Chronik.start({ topics: ['_schemas'] });
+  using one = new Registries(chronik.bootstrapServers);
+  for (const name of ['A', 'B']) await register(one.all[0]!, name, request(name));
+  const addresses = [{ host: '127.0.0.1', port: chronik.port }];
+  const client = new KafkaClient(addresses);
+  t.after(() => client.close());
+  const partitions = [{ partitionIndex: 0, offset: -1 }];
+  await client.ask(deleteRecordsApi, { topics: [{ name: '_schemas', partitions }], timeoutMs: 10_000 });
+  const isGone = async (): Promise<boolean> =>
+    (await client.metadata(['_schemas'])).topics[0]!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  let deletions = 0;
+  class DeletingClient extends KafkaClient {
+    override async retry<Result>(work: () => Promise<Result>, timeoutMs?: number): Promise<Result> {
+      const result = await super.retry(work, timeoutMs);
+      // The first write that gets an offset after those of A and B starts the new epoch.
+      if (typeof result === 'number' && result >= 2 && deletions === 0) {
+        deletions++;
+        await deleteTopics(client, ['_schemas']);
+        await eventually(isGone, 'the topic is deleted');
+      }
+      return result;
+    }
+  }
+  const writer = new DeletingClient(addresses);
+  t.after(() => writer.close());
+  const registry = new SchemaRegistry(new SchemaStore(client, config), writer);
+  await within(register(registry, 'C', request('C')), 'the registration ends');
+  assert.deepEqual([deletions, (await registry.store.read()).subjects()], [1, ['C']]);
 });

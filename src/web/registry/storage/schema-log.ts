@@ -58,6 +58,8 @@ export class SchemaLog {
   readonly #fetcher: Fetcher;
   #topicId: string | undefined;
   #nextOffset = 0;
+  /** Counts how often reading began anew, after which earlier offsets may belong to another topic. */
+  #resets = 0;
   #next = { epoch: 0, sequence: 0 };
   #reading: Promise<void> | undefined;
   #readingNext: Promise<void> | undefined;
@@ -110,7 +112,7 @@ export class SchemaLog {
         await this.refresh();
         // A new leader may need a moment until it knows that the batch is committed.
         while (offset !== undefined && own.isFirst === undefined && this.#nextOffset <= offset) {
-          if (performance.now() - startMs > TIMEOUT_MS) throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT);
+          this.#checkTime(startMs);
           await sleep(REFUSED_PAUSE_MS);
           await this.refresh();
         }
@@ -132,12 +134,26 @@ export class SchemaLog {
    */
   async #startOver(kafka: KafkaClient): Promise<false> {
     const noop = [encodeChange({ keytype: 'NOOP', value: null })];
-    for (let epoch = this.#next.epoch + 1; ; epoch++) {
-      const offset = await this.#produce(kafka, noop, { epoch, sequence: 0 });
-      if (offset === undefined) continue;
-      while (this.#nextOffset <= offset) await this.refresh();
-      return false;
+    const [startMs, resets] = [performance.now(), this.#resets];
+    let offset: number | undefined;
+    for (let epoch = this.#next.epoch + 1; offset === undefined; epoch++) {
+      this.#checkTime(startMs);
+      offset = await this.#produce(kafka, noop, { epoch, sequence: 0 });
     }
+    await this.refresh();
+    // If the topic was deleted meanwhile, the offset never appears.
+    while (this.#nextOffset <= offset && this.#resets === resets) {
+      this.#checkTime(startMs);
+      await sleep(REFUSED_PAUSE_MS);
+      await this.refresh();
+    }
+    return false;
+  }
+
+  /** Ends a write that takes too long, since all other changes of this node wait for it. */
+  #checkTime(startMs: number): void {
+    if (performance.now() - startMs > TIMEOUT_MS)
+      throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, undefined, this.#topic);
   }
 
   /** Returns the offset, or undefined if the leader expects another sequence. Retries are idempotent. */
@@ -205,6 +221,7 @@ export class SchemaLog {
 
   #reset(offset: number): void {
     if (this.#nextOffset !== 0) this.#reader.reset();
+    this.#resets++;
     this.#nextOffset = offset;
     this.#next = { epoch: 0, sequence: 0 };
   }
