@@ -1,5 +1,7 @@
 import { Transform } from 'node:stream';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { Limiter } from '../../base/index.ts';
 import { checkJsonLimits, HttpError, onClose } from '../api/index.ts';
 
 const MIB = 1024 * 1024;
@@ -12,12 +14,17 @@ const SMALL_REQUESTS_RESERVE_BYTES = 64 * MIB;
 const TINY_REQUEST_BYTES = 64 * 1024;
 /** A body is kept as bytes and as text. */
 const COPIES_OF_BODY = 2;
+/** Bodies from this size on take turns, since parsing one blocks the event loop. */
+const LARGE_BODY_BYTES = MIB;
+/** Maximum pause after parsing a large body. */
+const PAUSE_MS_MAX = 100;
 /** Node checks for progress once in this time, so a stalled client is noticed after twice as long at most. */
 const STALL_TIMEOUT_MS = 15_000;
 
-/** Limits the memory of request bodies, and disconnects clients that stop reading. */
+/** Limits the memory and the parsing time of request bodies, and disconnects clients that stop reading. */
 export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEOUT_MS): void {
   let totalBytes = 0;
+  const parsing = new Limiter(1);
   app.decorateRequest('reserveMemory');
   app.addHook('onRequest', async (request, reply) => {
     let ownBytes = 0;
@@ -48,14 +55,20 @@ export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEO
   app.addHook('preParsing', async (request, reply, body) => {
     const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
     if (encoding === undefined && Number(length ?? 0) * COPIES_OF_BODY <= TINY_REQUEST_BYTES) return body;
+    let bodyBytes = 0;
     const counted = new Transform({
       transform(chunk: Buffer, _, done) {
+        bodyBytes += chunk.length;
         try {
           request.reserveMemory(chunk.length * COPIES_OF_BODY);
         } catch (error) {
           return done(error as Error);
         }
         done(null, chunk);
+      },
+      flush(done) {
+        if (bodyBytes < LARGE_BODY_BYTES) done();
+        else void parsing.run(() => parseAndPause(done));
       },
     });
     // Not `pipeline`, which would destroy the connection before the refusal is sent.
@@ -74,4 +87,15 @@ export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEO
     }
     parse(request, body as string, done);
   });
+}
+
+/**
+ * Ends a body, which starts its parser, and then pauses about as long as parsing took. A request to the schema registry
+ * needs several turns of the event loop, and would otherwise wait for another large body in each of them.
+ */
+async function parseAndPause(endBody: () => void): Promise<void> {
+  const startMs = performance.now();
+  endBody();
+  await setImmediate();
+  await sleep(Math.min(performance.now() - startMs, PAUSE_MS_MAX));
 }

@@ -69,6 +69,23 @@ test('while requests hold all memory, large ones are refused and schemas can sti
   await eventually(async () => (await large()).startsWith('200'), 'the memory is free again');
 });
 
+test('large bodies that arrive together are parsed in turns, with other work between them', async (t) => {
+  const app = fastify({ bodyLimit: 4_000_000 });
+  t.after(() => app.close());
+  limitRequests(app);
+  const events: string[] = [];
+  app.post('/', async () => {
+    events.push('parsed');
+    await new Promise((resolve) => setImmediate(resolve));
+    events.push('other work');
+    return 'done';
+  });
+  await app.ready();
+  const payload = { text: 'x'.repeat(2_000_000) };
+  await Promise.all([0, 1].map(() => app.inject({ method: 'POST', url: '/', payload })));
+  assert.deepEqual(events, ['parsed', 'other work', 'parsed', 'other work']);
+});
+
 test('tails that start together do not pass their limit, and free their places', async () => {
   const clients = new AbortController();
   const tail = async (signal: AbortSignal) => (await fetch(`${web.url}/_api/topics/t/tail`, { signal })).status;
