@@ -26,6 +26,8 @@ export function subschemas(node: Record<string, unknown>): Record<string, unknow
  * id, and copying a property repeats it. A `$ref` to a repeated id leads to its first use.
  */
 export class UniqueIds {
+  /** For each address that a `$ref` resolves to, the address as it is written. */
+  readonly targets = new Map<string, string>();
   readonly #keyword: string;
   readonly #resolve: (base: string, id: string) => string;
   readonly #seen = new Set<string>();
@@ -42,6 +44,8 @@ export class UniqueIds {
   }
 
   #visit(node: Record<string, unknown>, base: string): void {
+    const [target = ''] = typeof node['$ref'] === 'string' ? node['$ref'].split('#') : [];
+    if (target !== '') this.targets.set(this.#resolve(base, target), target);
     for (const keyword of ['$dynamicAnchor', '$anchor']) {
       const anchor = node[keyword];
       if (typeof anchor === 'string' && !this.#isNew(this.#resolve(base, `#${anchor}`))) delete node[keyword];

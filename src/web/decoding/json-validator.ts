@@ -123,12 +123,19 @@ function compile(
   ids.add(root, '');
   // A name is a reference's address, also relative to that of the schema.
   const base = isObject(root) ? String(root['$id'] ?? root['id']) : '';
+  const add = (referenced: AnySchema | undefined, address: string): void => {
+    if (referenced !== undefined && ajv.schemas[address] === undefined && ajv.refs[address] === undefined)
+      ajv.addSchema(referenced, address);
+  };
+  const byName = new Map<string, AnySchema>();
   for (const { name, schema: text } of references) {
     const referenced = read(text);
     ids.add(referenced, name);
-    for (const address of new Set([name, URL.parse(name, base)?.href ?? name]))
-      if (ajv.schemas[address] === undefined && ajv.refs[address] === undefined) ajv.addSchema(referenced, address);
+    if (!byName.has(name)) byName.set(name, referenced);
+    for (const address of [name, URL.parse(name, base)?.href ?? name]) add(referenced, address);
   }
+  // As in the registry, a `$ref` also finds a reference by its plain name, whatever the base address is.
+  for (const [address, written] of ids.targets) add(byName.get(written), address);
   return { validate: ajv.compile(root), patterns };
 }
 

@@ -96,9 +96,8 @@ export async function checkUsable(target: Target, { parsed, text, resolved }: Ca
   try {
     await trySchemaChecks({ id: 0, type: parsed.type, schema: text, references });
   } catch (error) {
-    throw new InvalidSchemaError(
-      `values cannot be checked against it: ${(error as Error).message}. To register it anyway, set validateNewSchemas to false`,
-    );
+    const advice = 'To register it anyway, set validateNewSchemas to false';
+    throw new InvalidSchemaError(`values cannot be checked against it: ${(error as Error).message}. ${advice}`);
   }
 }
 

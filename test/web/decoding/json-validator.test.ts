@@ -28,6 +28,17 @@ it('names the field that a JSON Schema does not allow, also behind references', 
   }
 });
 
+it('finds a reference by its name from a schema that has another base address', async () => {
+  for (const id of [{}, { $id: 'https://example.org/line.json' }]) {
+    const references = [
+      { name: 'common/count.json', schema: '{"minimum":1}' },
+      { name: 'common/line.json', schema: JSON.stringify({ ...id, items: { $ref: 'common/count.json' } }) },
+    ];
+    const schema = { properties: { line: { $ref: 'common/line.json' } } };
+    await assert.rejects(encode(schema, '{"line":[0]}', references), { message: 'line[0] must be at least 1' });
+  }
+});
+
 it('checks each of the parts that have the same id or anchor', async () => {
   const [text, number] = [{ type: 'string' }, { type: 'number' }];
   const pair = (shared: object) => ({ properties: { a: { ...shared, ...text }, b: { ...shared, ...number } } });
