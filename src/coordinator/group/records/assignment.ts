@@ -1,4 +1,5 @@
 import type { Uuid } from '../../../base/index.ts';
+import type { TimestampMs } from '../../../log/index.ts';
 
 /** Partitions by topic id, in ascending order and without duplicates. */
 export type PartitionsByTopic = ReadonlyMap<Uuid, readonly number[]>;
@@ -8,6 +9,12 @@ export type PartitionsByTopic = ReadonlyMap<Uuid, readonly number[]>;
  * epoch or a later one.
  */
 export type OwnedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
+
+/** The group epoch that a target assignment was computed for, and when. */
+export interface TargetMetadata {
+  readonly assignmentEpoch: number;
+  readonly assignmentTimestampMs: TimestampMs;
+}
 
 /** The state of a member on the way to its target assignment. The numbers are those in the records. */
 export const MemberState = {

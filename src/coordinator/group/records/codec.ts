@@ -1,4 +1,4 @@
-import { type Uuid, ZERO_UUID } from '../../../base/index.ts';
+import { ZERO_UUID } from '../../../base/index.ts';
 import { consumerGroupCurrentMemberAssignmentRecord as currentAssignmentCodec } from '../../../protocol/generated/records/consumer-group-current-member-assignment.ts';
 import { consumerGroupMemberMetadataRecord as consumerMemberCodec } from '../../../protocol/generated/records/consumer-group-member-metadata.ts';
 import { consumerGroupMetadataRecord as consumerGroupCodec } from '../../../protocol/generated/records/consumer-group-metadata.ts';
@@ -10,6 +10,7 @@ import { legacyOffsetCommitRecord as legacyOffsetCodec } from '../../../protocol
 import { offsetCommitRecord as offsetCodec } from '../../../protocol/generated/records/offset-commit.ts';
 import { coordinatorRecordType, type Writer } from '../../../protocol/index.ts';
 import { encodeKey, encodeValue, smallWriter } from '../../runtime/index.ts';
+import { fromStoredMetadata, partitionList, partitionMap, toStoredMetadata } from './assignment-codec.ts';
 import { decodeClassicGroup, encodeClassicGroup } from './classic-codec.ts';
 import {
   decodeConsumerMember,
@@ -60,21 +61,12 @@ export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter()
     case 'target-metadata':
       return {
         key: encodeKey(writer, targetMetadataCodec, { groupId }),
-        value:
-          record.value &&
-          encodeValue(writer, targetMetadataCodec, {
-            assignmentEpoch: record.value.assignmentEpoch,
-            assignmentTimestamp: record.value.assignmentTimestampMs,
-          }),
+        value: record.value && encodeValue(writer, targetMetadataCodec, toStoredMetadata(record.value)),
       };
     case 'target-member':
       return {
         key: encodeKey(writer, targetMemberCodec, { groupId, memberId: record.memberId }),
-        value:
-          record.value &&
-          encodeValue(writer, targetMemberCodec, {
-            topicPartitions: [...record.value].map(([topicId, partitions]) => ({ topicId, partitions })),
-          }),
+        value: record.value && encodeValue(writer, targetMemberCodec, { topicPartitions: partitionList(record.value) }),
       };
     case 'current-assignment':
       return {
@@ -124,12 +116,12 @@ export function decodeRecord(key: Buffer, value: Buffer | null): GroupRecord | u
       return { kind: 'consumer-member', groupId, memberId, value: value && decodeConsumerMember(value) };
     }
     case targetMetadataCodec.recordType: {
-      const { groupId } = targetMetadataCodec.decodeKey(key);
-      return { kind: 'target-metadata', groupId, value: value && decodeTargetMetadata(value) };
+      const metadata = value && fromStoredMetadata(targetMetadataCodec.decodeValue(value));
+      return { kind: 'target-metadata', ...targetMetadataCodec.decodeKey(key), value: metadata };
     }
     case targetMemberCodec.recordType: {
-      const { groupId, memberId } = targetMemberCodec.decodeKey(key);
-      return { kind: 'target-member', groupId, memberId, value: value && decodeTarget(value) };
+      const target = value && partitionMap(targetMemberCodec.decodeValue(value).topicPartitions);
+      return { kind: 'target-member', ...targetMemberCodec.decodeKey(key), value: target };
     }
     case currentAssignmentCodec.recordType: {
       const { groupId, memberId } = currentAssignmentCodec.decodeKey(key);
@@ -173,16 +165,6 @@ function decodeOffset(bytes: Buffer): CommittedOffset {
     expireTimestampMs: value.expireTimestamp,
     topicId: value.topicId ?? ZERO_UUID,
   };
-}
-
-function decodeTargetMetadata(bytes: Buffer): { assignmentEpoch: number; assignmentTimestampMs: number } {
-  const value = targetMetadataCodec.decodeValue(bytes);
-  return { assignmentEpoch: value.assignmentEpoch, assignmentTimestampMs: value.assignmentTimestamp };
-}
-
-function decodeTarget(bytes: Buffer): Map<Uuid, readonly number[]> {
-  const { topicPartitions } = targetMemberCodec.decodeValue(bytes);
-  return new Map(topicPartitions.map(({ topicId, partitions }) => [topicId, [...partitions].sort((a, b) => a - b)]));
 }
 
 function decodeRegex(bytes: Buffer): { topics: readonly string[]; version: number; timestampMs: number } {

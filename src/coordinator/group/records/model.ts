@@ -1,6 +1,6 @@
 import type { Uuid } from '../../../base/index.ts';
 import type { Offset, TimestampMs } from '../../../log/index.ts';
-import type { MemberState, OwnedPartitions, PartitionsByTopic } from './assignment.ts';
+import type { MemberState, OwnedPartitions, PartitionsByTopic, TargetMetadata } from './assignment.ts';
 import type { ShareGroupRecord } from './share-model.ts';
 import type { StreamsRecord } from './streams-model.ts';
 
@@ -97,11 +97,7 @@ export type GroupRecord =
       readonly memberId: string;
       readonly value: ConsumerMemberRecord | null;
     }
-  | {
-      readonly kind: 'target-metadata';
-      readonly groupId: string;
-      readonly value: { readonly assignmentEpoch: number; readonly assignmentTimestampMs: TimestampMs } | null;
-    }
+  | { readonly kind: 'target-metadata'; readonly groupId: string; readonly value: TargetMetadata | null }
   | {
       readonly kind: 'target-member';
       readonly groupId: string;

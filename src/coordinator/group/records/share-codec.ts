@@ -10,7 +10,7 @@ import { shareGroupTargetAssignmentMemberRecord as targetCodec } from '../../../
 import { shareGroupTargetAssignmentMetadataRecord as targetMetadataCodec } from '../../../protocol/generated/records/share-group-target-assignment-metadata.ts';
 import { coordinatorRecordType, type Writer } from '../../../protocol/index.ts';
 import { encodeKey, encodeValue } from '../../runtime/index.ts';
-import type { PartitionsByTopic } from './assignment.ts';
+import { fromStoredMetadata, partitionList, partitionMap, toStoredMetadata } from './assignment-codec.ts';
 import type { ShareGroupRecord, ShareStatesRecord, ShareStateTopic } from './share-model.ts';
 
 /** The only state of a member in Kafka's records: share groups have nothing to revoke. */
@@ -36,17 +36,12 @@ export function encodeShareRecord(
     case 'share-target-metadata':
       return {
         key: encodeKey(writer, targetMetadataCodec, { groupId }),
-        value:
-          record.value &&
-          encodeValue(writer, targetMetadataCodec, {
-            assignmentEpoch: record.value.assignmentEpoch,
-            assignmentTimestamp: record.value.assignmentTimestampMs,
-          }),
+        value: record.value && encodeValue(writer, targetMetadataCodec, toStoredMetadata(record.value)),
       };
     case 'share-target-member':
       return {
         key: encodeKey(writer, targetCodec, { groupId, memberId: record.memberId }),
-        value: record.value && encodeValue(writer, targetCodec, { topicPartitions: listOf(record.value) }),
+        value: record.value && encodeValue(writer, targetCodec, { topicPartitions: partitionList(record.value) }),
       };
     case 'share-assignment':
       return {
@@ -57,7 +52,7 @@ export function encodeShareRecord(
             memberEpoch: record.value.memberEpoch,
             previousMemberEpoch: record.value.previousMemberEpoch,
             state: STABLE,
-            assignedPartitions: listOf(record.value.assigned),
+            assignedPartitions: partitionList(record.value.assigned),
           }),
       };
     case 'share-states':
@@ -78,21 +73,18 @@ export function decodeShareRecord(key: Buffer, value: Buffer | null): ShareGroup
     case memberCodec.recordType:
       return { kind: 'share-member', ...memberCodec.decodeKey(key), value: value && memberCodec.decodeValue(value) };
     case targetMetadataCodec.recordType: {
-      const { groupId } = targetMetadataCodec.decodeKey(key);
-      if (value === null) return { kind: 'share-target-metadata', groupId, value };
-      const { assignmentEpoch, assignmentTimestamp } = targetMetadataCodec.decodeValue(value);
-      const decoded = { assignmentEpoch, assignmentTimestampMs: assignmentTimestamp };
-      return { kind: 'share-target-metadata', groupId, value: decoded };
+      const metadata = value && fromStoredMetadata(targetMetadataCodec.decodeValue(value));
+      return { kind: 'share-target-metadata', ...targetMetadataCodec.decodeKey(key), value: metadata };
     }
     case targetCodec.recordType: {
-      const target = value && mapOf(targetCodec.decodeValue(value).topicPartitions);
+      const target = value && partitionMap(targetCodec.decodeValue(value).topicPartitions);
       return { kind: 'share-target-member', ...targetCodec.decodeKey(key), value: target };
     }
     case assignmentCodec.recordType: {
       const names = assignmentCodec.decodeKey(key);
       if (value === null) return { kind: 'share-assignment', ...names, value };
       const { memberEpoch, previousMemberEpoch, assignedPartitions } = assignmentCodec.decodeValue(value);
-      const decoded = { memberEpoch, previousMemberEpoch, assigned: mapOf(assignedPartitions) };
+      const decoded = { memberEpoch, previousMemberEpoch, assigned: partitionMap(assignedPartitions) };
       return { kind: 'share-assignment', ...names, value: decoded };
     }
     case statesCodec.recordType: {
@@ -102,14 +94,6 @@ export function decodeShareRecord(key: Buffer, value: Buffer | null): ShareGroup
     default:
       return undefined;
   }
-}
-
-function listOf(partitions: PartitionsByTopic) {
-  return [...partitions].map(([topicId, numbers]) => ({ topicId, partitions: numbers }));
-}
-
-function mapOf(topics: readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[]) {
-  return new Map(topics.map(({ topicId, partitions }) => [topicId, [...partitions].sort((a, b) => a - b)]));
 }
 
 function encodeStates(writer: Writer, { initializing, initialized, deleting }: ShareStatesRecord): Buffer {

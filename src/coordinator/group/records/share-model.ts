@@ -1,6 +1,5 @@
 import type { Uuid } from '../../../base/index.ts';
-import type { TimestampMs } from '../../../log/index.ts';
-import type { PartitionsByTopic } from './assignment.ts';
+import type { PartitionsByTopic, TargetMetadata } from './assignment.ts';
 
 /** The properties that a member of a share group has sent. */
 export interface ShareMemberRecord {
@@ -44,11 +43,7 @@ export type ShareGroupRecord =
       readonly memberId: string;
       readonly value: ShareMemberRecord | null;
     }
-  | {
-      readonly kind: 'share-target-metadata';
-      readonly groupId: string;
-      readonly value: { readonly assignmentEpoch: number; readonly assignmentTimestampMs: TimestampMs } | null;
-    }
+  | { readonly kind: 'share-target-metadata'; readonly groupId: string; readonly value: TargetMetadata | null }
   | {
       readonly kind: 'share-target-member';
       readonly groupId: string;

@@ -13,6 +13,7 @@ import { streamsGroupTopologyRecord as topologyCodec } from '../../../protocol/g
 import type { Writer } from '../../../protocol/index.ts';
 import { encodeKey, encodeValue } from '../../runtime/index.ts';
 import type { MemberState } from './assignment.ts';
+import { fromStoredMetadata, toStoredMetadata } from './assignment-codec.ts';
 import type { GroupRecord } from './model.ts';
 import type {
   ByRole,
@@ -52,12 +53,7 @@ export function encodeStreamsRecord(
     case 'streams-target-metadata':
       return {
         key: encodeKey(writer, targetMetadataCodec, { groupId }),
-        value:
-          record.value &&
-          encodeValue(writer, targetMetadataCodec, {
-            assignmentEpoch: record.value.assignmentEpoch,
-            assignmentTimestamp: record.value.assignmentTimestampMs,
-          }),
+        value: record.value && encodeValue(writer, targetMetadataCodec, toStoredMetadata(record.value)),
       };
     case 'streams-target-member':
       return {
@@ -92,15 +88,8 @@ export function decodeStreamsRecord(recordType: number, key: Buffer, value: Buff
     case memberCodec.recordType:
       return { kind: 'streams-member', ...memberCodec.decodeKey(key), value: value && memberCodec.decodeValue(value) };
     case targetMetadataCodec.recordType: {
-      const decoded = value && targetMetadataCodec.decodeValue(value);
-      return {
-        kind: 'streams-target-metadata',
-        ...targetMetadataCodec.decodeKey(key),
-        value: decoded && {
-          assignmentEpoch: decoded.assignmentEpoch,
-          assignmentTimestampMs: decoded.assignmentTimestamp,
-        },
-      };
+      const metadata = value && fromStoredMetadata(targetMetadataCodec.decodeValue(value));
+      return { kind: 'streams-target-metadata', ...targetMetadataCodec.decodeKey(key), value: metadata };
     }
     case targetCodec.recordType:
       return { kind: 'streams-target-member', ...targetCodec.decodeKey(key), value: value && decodeTarget(value) };

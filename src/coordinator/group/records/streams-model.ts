@@ -1,7 +1,6 @@
-import type { TimestampMs } from '../../../log/index.ts';
 import type { StreamsGroupMemberMetadataValue } from '../../../protocol/generated/records/streams-group-member-metadata.ts';
 import type { StreamsGroupTopologyValue } from '../../../protocol/generated/records/streams-group-topology.ts';
-import type { MemberState } from './assignment.ts';
+import type { MemberState, TargetMetadata } from './assignment.ts';
 
 /** Partition numbers by subtopology, in ascending order. A subtopology and a partition number together are a task. */
 export type TaskIds = ReadonlyMap<string, readonly number[]>;
@@ -58,11 +57,7 @@ export type StreamsRecord =
       readonly memberId: string;
       readonly value: StreamsMemberRecord | null;
     }
-  | {
-      readonly kind: 'streams-target-metadata';
-      readonly groupId: string;
-      readonly value: { readonly assignmentEpoch: number; readonly assignmentTimestampMs: TimestampMs } | null;
-    }
+  | { readonly kind: 'streams-target-metadata'; readonly groupId: string; readonly value: TargetMetadata | null }
   | {
       readonly kind: 'streams-target-member';
       readonly groupId: string;

@@ -1,6 +1,7 @@
 import type { Uuid } from '../../../../base/index.ts';
 import type { PartitionsByTopic } from '../../records/assignment.ts';
 import type { CurrentAssignmentRecord } from '../../records/model.ts';
+import { type DescribedGroup, describedGroup, failedGroup } from '../describe.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import { type ConsumerMember, partitionsOf } from './member.ts';
@@ -30,15 +31,8 @@ export interface DescribedConsumerMember {
   readonly memberType: number;
 }
 
-export interface DescribedConsumerGroup {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly groupId: string;
-  readonly groupState: string;
-  readonly groupEpoch: number;
-  readonly assignmentEpoch: number;
+export interface DescribedConsumerGroup extends DescribedGroup<DescribedConsumerMember> {
   readonly assignorName: string;
-  readonly members: readonly DescribedConsumerMember[];
 }
 
 /** Describes a consumer group; GROUP_ID_NOT_FOUND for an absent or a classic one. */
@@ -63,16 +57,7 @@ export function describeConsumerGroup(core: GroupCore, groupId: string): Describ
     targetAssignment: withNames(core, group.target(member.memberId)),
     memberType: member.facts.classic === null ? MEMBER_TYPE_CONSUMER : MEMBER_TYPE_CLASSIC,
   });
-  return {
-    errorCode: ErrorCode.NONE,
-    errorMessage: null,
-    groupId,
-    groupState: group.state,
-    groupEpoch: group.groupEpoch,
-    assignmentEpoch: group.assignmentEpoch,
-    assignorName: assignorOf(core, group),
-    members: [...group.members.values()].map(describe),
-  };
+  return { ...describedGroup(group, [...group.members.values()].map(describe)), assignorName: assignorOf(core, group) };
 }
 
 export function failedDescription(
@@ -80,16 +65,7 @@ export function failedDescription(
   errorCode: number,
   errorMessage: string | null,
 ): DescribedConsumerGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-  };
+  return { ...failedGroup(groupId, errorCode, errorMessage), assignorName: '' };
 }
 
 /** A member owns a partition that it has to revoke until it reports that it has done so. */

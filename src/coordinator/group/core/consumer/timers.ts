@@ -4,7 +4,7 @@ import { timerKey } from '../timer-key.ts';
 import type { ConsumerGroup } from './group.ts';
 
 /** Removes a member that has missed a deadline. */
-type Fence = (core: GroupCore, groupId: string, memberId: string) => void;
+export type Fence = (core: GroupCore, groupId: string, memberId: string) => void;
 
 /** Restarts the session timeout of a member. When it expires, the member is fenced. */
 export function extendSession(core: GroupCore, group: ConsumerGroup, memberId: string, fence: Fence): void {

@@ -1,6 +1,7 @@
 import type { Uuid } from '../../../../base/index.ts';
 import type { PartitionsByTopic } from '../../records/assignment.ts';
 import { ErrorCode } from '../error-code.ts';
+import type { StreamsGroup } from '../streams/group.ts';
 import type { ConsumerGroup } from './group.ts';
 import { type ConsumerMember, JOIN_EPOCH, owns } from './member.ts';
 
@@ -31,14 +32,14 @@ export function isEpochFenced(
  * for each partition.
  */
 export function commitError(
-  group: ConsumerGroup,
+  group: ConsumerGroup | StreamsGroup,
   caller: { readonly memberId: string; readonly generationIdOrMemberEpoch: number; readonly apiVersion: number },
 ): number {
   const memberEpoch = caller.generationIdOrMemberEpoch;
   if (memberEpoch < 0 && group.members.size === 0) return ErrorCode.NONE;
   const member = group.members.get(caller.memberId);
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-  if (member.facts.classic !== null) {
+  if ('classic' in member.facts && member.facts.classic !== null) {
     return memberEpoch === member.current.memberEpoch ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
   }
   if (caller.apiVersion < MEMBER_EPOCH_VERSION) return ErrorCode.UNSUPPORTED_VERSION;
@@ -60,7 +61,7 @@ export function isCommitStale(
   return ownedSince === undefined || memberEpoch < ownedSince;
 }
 
-export function fetchError(group: ConsumerGroup, memberId: string | null, memberEpoch: number): number {
+export function fetchError(group: ConsumerGroup | StreamsGroup, memberId: string | null, memberEpoch: number): number {
   if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
   const member = group.members.get(memberId ?? '');
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;

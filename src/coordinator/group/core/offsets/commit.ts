@@ -3,10 +3,10 @@ import type { Offset } from '../../../../log/index.ts';
 import type { GroupRecord } from '../../records/model.ts';
 import { extendSession } from '../classic/rebalance.ts';
 import { commitError as classicCommitError } from '../classic/validate.ts';
-import { commitError as consumerCommitError, isCommitStale } from '../consumer/validate.ts';
+import { commitError, isCommitStale } from '../consumer/validate.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
-import { isStreamsCommitStale, streamsCommitError } from '../streams/validate.ts';
+import { isStreamsCommitStale } from '../streams/validate.ts';
 import type { OffsetOfGroup } from './pending.ts';
 
 export interface PartitionCommit {
@@ -114,10 +114,9 @@ function admit(core: GroupCore, command: CommitCommand): number {
     if (command.generationIdOrMemberEpoch < 0) return ErrorCode.NONE;
     return command.apiVersion >= MEMBER_EPOCH_VERSION ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION;
   }
-  // Their progress is stored by the leaders of the partitions.
+  // Share groups commit no offsets: the leaders of the partitions store their progress.
   if (group.kind === 'share') return ErrorCode.GROUP_ID_NOT_FOUND;
-  if (group.kind === 'consumer') return consumerCommitError(group, command);
-  if (group.kind === 'streams') return streamsCommitError(group, command);
+  if (group.kind !== 'classic') return commitError(group, command);
   const errorCode = classicCommitError(group, command);
   if (errorCode !== ErrorCode.NONE) return errorCode;
   const member = group.members.get(command.memberId);

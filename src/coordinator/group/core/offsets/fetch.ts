@@ -1,11 +1,10 @@
 import { type Uuid, ZERO_UUID } from '../../../../base/index.ts';
 import type { Offset } from '../../../../log/index.ts';
 import type { CommittedOffset } from '../../records/model.ts';
-import { fetchError as consumerFetchError } from '../consumer/validate.ts';
+import { fetchError } from '../consumer/validate.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { Group } from '../group.ts';
 import type { GroupCore } from '../group-core.ts';
-import { streamsFetchError } from '../streams/validate.ts';
 import { LINKED_EPOCH } from './linked.ts';
 
 export interface FetchedPartition {
@@ -88,9 +87,8 @@ function fetchedPartition(
 function memberError(group: Group | undefined, { memberId, memberEpoch }: FetchCommand): number {
   switch (group?.kind) {
     case 'consumer':
-      return consumerFetchError(group, memberId, memberEpoch);
     case 'streams':
-      return streamsFetchError(group, memberId, memberEpoch);
+      return fetchError(group, memberId, memberEpoch);
     // Share groups have no committed offsets, which is no error, as in Kafka.
     default:
       return ErrorCode.NONE;

@@ -1,5 +1,5 @@
-import type { DescribedTopic } from '../consumer/describe.ts';
-import { withNames } from '../consumer/describe.ts';
+import { type DescribedTopic, withNames } from '../consumer/describe.ts';
+import { type DescribedGroup, describedGroup, failedGroup } from '../describe.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 
@@ -16,15 +16,8 @@ export interface DescribedShareMember {
   readonly assignment: readonly DescribedTopic[];
 }
 
-export interface DescribedShareGroup {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly groupId: string;
-  readonly groupState: string;
-  readonly groupEpoch: number;
-  readonly assignmentEpoch: number;
+export interface DescribedShareGroup extends DescribedGroup<DescribedShareMember> {
   readonly assignorName: string;
-  readonly members: readonly DescribedShareMember[];
 }
 
 /** Describes a share group; GROUP_ID_NOT_FOUND for an absent one or one of another type. */
@@ -36,21 +29,13 @@ export function describeShareGroup(core: GroupCore, groupId: string): DescribedS
       : `Share group ${groupId} not found.`;
     return failedShareDescription(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
-  return {
-    errorCode: ErrorCode.NONE,
-    errorMessage: null,
-    groupId,
-    groupState: group.state,
-    groupEpoch: group.groupEpoch,
-    assignmentEpoch: group.assignmentEpoch,
-    assignorName: ASSIGNOR,
-    members: [...group.members.values()].map(({ memberId, facts, current }) => ({
-      memberId,
-      ...facts,
-      memberEpoch: current.memberEpoch,
-      assignment: withNames(core, current.assigned),
-    })),
-  };
+  const members = [...group.members.values()].map(({ memberId, facts, current }) => ({
+    memberId,
+    ...facts,
+    memberEpoch: current.memberEpoch,
+    assignment: withNames(core, current.assigned),
+  }));
+  return { ...describedGroup(group, members), assignorName: ASSIGNOR };
 }
 
 export function failedShareDescription(
@@ -58,14 +43,5 @@ export function failedShareDescription(
   errorCode: number,
   errorMessage: string | null,
 ): DescribedShareGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-  };
+  return { ...failedGroup(groupId, errorCode, errorMessage), assignorName: '' };
 }

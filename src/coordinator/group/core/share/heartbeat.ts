@@ -1,6 +1,6 @@
-import type { PartitionsByTopic } from '../../records/assignment.ts';
 import type { ShareMemberRecord } from '../../records/share-model.ts';
 import { Changes } from '../consumer/changes.ts';
+import { type ConsumerHeartbeatResult, refused } from '../consumer/heartbeat.ts';
 import { JOIN_EPOCH, LEAVE_EPOCH, sameTargets } from '../consumer/member.ts';
 import { isAssignmentDue } from '../consumer/target.ts';
 import { hashTopics } from '../consumer/topics.ts';
@@ -22,14 +22,7 @@ export interface ShareHeartbeatCommand {
   readonly subscribedTopicNames: readonly string[] | null;
 }
 
-export interface ShareHeartbeatResult {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly memberId: string | null;
-  readonly memberEpoch: number;
-  readonly heartbeatIntervalMs: number;
-  /** null: unchanged. */
-  readonly assignment: PartitionsByTopic | null;
+export interface ShareHeartbeatResult extends ConsumerHeartbeatResult {
   /** What the share-state coordinator must do before the group can consume more partitions. */
   readonly initialization: Initialization | undefined;
 }
@@ -161,13 +154,5 @@ function sameNames(one: readonly string[], other: readonly string[]): boolean {
 }
 
 export function refusedShare(errorCode: number, errorMessage: string | null): ShareHeartbeatResult {
-  return {
-    errorCode,
-    errorMessage,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-    initialization: undefined,
-  };
+  return { ...refused(errorCode, errorMessage), initialization: undefined };
 }

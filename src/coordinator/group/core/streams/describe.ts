@@ -1,4 +1,5 @@
 import type { ByRole, StreamsMemberRecord, StreamsTopology, TaskIds } from '../../records/streams-model.ts';
+import { type DescribedGroup, describedGroup, failedGroup } from '../describe.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import type { TopologyDescription } from './derived-types.ts';
@@ -15,17 +16,10 @@ export interface DescribedStreamsMember extends StreamsMemberRecord {
   readonly targetAssignment: ByRole<TaskIds>;
 }
 
-export interface DescribedStreamsGroup {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly groupId: string;
-  readonly groupState: string;
-  readonly groupEpoch: number;
-  readonly assignmentEpoch: number;
+export interface DescribedStreamsGroup extends DescribedGroup<DescribedStreamsMember> {
   readonly topology: StreamsTopology | null;
   /** null if no member has sent it yet. */
   readonly topologyDescription: TopologyDescription | null;
-  readonly members: readonly DescribedStreamsMember[];
 }
 
 /** Describes a streams group; GROUP_ID_NOT_FOUND for an absent one or one of another protocol. */
@@ -46,15 +40,9 @@ export function describeStreamsGroup(core: GroupCore, groupId: string): Describe
     targetAssignment: group.target(memberId),
   });
   return {
-    errorCode: ErrorCode.NONE,
-    errorMessage: null,
-    groupId,
-    groupState: group.state,
-    groupEpoch: group.groupEpoch,
-    assignmentEpoch: group.assignmentEpoch,
+    ...describedGroup(group, [...group.members.values()].map(describe)),
     topology: group.topology ?? null,
     topologyDescription: descriptionOf(group) ?? null,
-    members: [...group.members.values()].map(describe),
   };
 }
 
@@ -63,15 +51,5 @@ export function failedStreamsDescription(
   errorCode: number,
   errorMessage: string | null,
 ): DescribedStreamsGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    topology: null,
-    topologyDescription: null,
-    members: [],
-  };
+  return { ...failedGroup(groupId, errorCode, errorMessage), topology: null, topologyDescription: null };
 }

@@ -1,10 +1,8 @@
 import { MemberState } from '../../records/assignment.ts';
+import type { Fence } from '../consumer/timers.ts';
 import type { GroupCore } from '../group-core.ts';
 import { timerKey } from '../timer-key.ts';
 import type { StreamsGroup } from './group.ts';
-
-/** Removes a member that has missed a deadline. */
-type Fence = (core: GroupCore, groupId: string, memberId: string) => void;
 
 /** Restarts the session timeout of a member. When it expires, the member is fenced. */
 export function extendStreamsSession(core: GroupCore, groupId: string, memberId: string, fence: Fence): void {

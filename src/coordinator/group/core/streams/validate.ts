@@ -1,14 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ByRole, StreamsTopology, TaskIds } from '../../records/streams-model.ts';
 import { JOIN_EPOCH, owns } from '../consumer/member.ts';
+import { commitError, MEMBER_EPOCH_VERSION } from '../consumer/validate.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { ConfiguredTopology } from './derived-types.ts';
 import type { StreamsGroup } from './group.ts';
 import type { StreamsMember } from './member.ts';
 import { areOwned, ROLES } from './tasks.ts';
-
-/** From this version on, OffsetCommit and OffsetFetch contain member epochs. */
-const MEMBER_EPOCH_VERSION = 9;
 
 /**
  * Whether a heartbeat is rejected because of its epoch. The previous epoch is accepted if the member has only tasks that
@@ -65,29 +63,13 @@ export function compareTopology(
   return topology.epoch < present.epoch ? 'stale' : 'conflict';
 }
 
-/**
- * Checks whether the caller may commit offsets: members may, and anyone while the group is empty. Epochs are checked
- * for each partition.
- */
-export function streamsCommitError(
-  group: StreamsGroup,
-  caller: { readonly memberId: string; readonly generationIdOrMemberEpoch: number; readonly apiVersion: number },
-): number {
-  const memberEpoch = caller.generationIdOrMemberEpoch;
-  if (memberEpoch < 0 && group.members.size === 0) return ErrorCode.NONE;
-  const member = group.members.get(caller.memberId);
-  if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-  if (caller.apiVersion < MEMBER_EPOCH_VERSION) return ErrorCode.UNSUPPORTED_VERSION;
-  return memberEpoch > member.current.memberEpoch ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.NONE;
-}
-
-/** Like {@link streamsCommitError}, for a transaction. Only a producer that names a member is compared with it. */
+/** Like {@link commitError}, for a transaction. Only a producer that names a member is compared with it. */
 export function transactionalStreamsCommitError(
   group: StreamsGroup,
   caller: { readonly memberId: string; readonly generationIdOrMemberEpoch: number },
 ): number {
   if (caller.memberId === '' && caller.generationIdOrMemberEpoch < 0) return ErrorCode.NONE;
-  return streamsCommitError(group, { ...caller, apiVersion: MEMBER_EPOCH_VERSION });
+  return commitError(group, { ...caller, apiVersion: MEMBER_EPOCH_VERSION });
 }
 
 /** A commit with a previous epoch is valid for a partition whose task the member has had since then. */
@@ -105,11 +87,4 @@ export function isStreamsCommitStale(
   const ownedSince =
     assigned.active.get(subtopologyId)?.get(partition) ?? pendingRevocation.active.get(subtopologyId)?.get(partition);
   return ownedSince === undefined || memberEpoch < ownedSince;
-}
-
-export function streamsFetchError(group: StreamsGroup, memberId: string | null, memberEpoch: number): number {
-  if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
-  const member = group.members.get(memberId ?? '');
-  if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-  return memberEpoch === member.current.memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
 }
