@@ -34,7 +34,7 @@ import { ClientTelemetry } from './telemetry/client-telemetry.ts';
 import type { BrokerServices, HandlerServices } from './types.ts';
 
 export interface BrokerOptions {
-  /** For a single listener without encryption and logins. */
+  /** The address of a single listener without encryption and authentication. */
   readonly address: ListenAddress;
   /** Replaces `address`. */
   readonly listeners?: readonly Pick<ListenerOptions, 'name' | 'protocol' | 'address'>[];
@@ -73,9 +73,9 @@ interface Logins {
 /** The Kafka server of a node: its listener, connections and handlers. */
 export interface Broker {
   /**
-   * Binds the addresses, calls `announce` with them, and serves after that. Clients that connect earlier wait: they would
-   * see a cluster that is still being created. Resolves with the first address; rejects with the system's error if it
-   * can't be bound, or with the error of `announce`.
+   * Binds the addresses, calls `announce` with them, and serves after that. Clients that connect earlier wait: they
+   * would see a cluster that is still being created. Resolves with the first address; rejects with the system's error
+   * if it can't be bound, or with the error of `announce`.
    */
   listen(announce?: (addresses: readonly AddressInfo[]) => Promise<void>): Promise<AddressInfo>;
   /** Undefined before `listen`. */
@@ -87,17 +87,23 @@ export interface Broker {
   connections(): Iterable<BrokerConnection>;
   /** Checks passwords with the settings of a port that is no listener for clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck;
-  /** Whether a user who has logged in without a connection for Kafka may do this, by default from this machine. Refusals are in the audit log. */
+  /**
+   * Whether a user who has logged in without a connection for Kafka may do this, by default from this machine. Refusals
+   * are in the audit log.
+   */
   allows(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string, host?: string): boolean;
-  /** The same without an entry in the audit log, for showing what is possible. `name` null: on any resource of the kind. */
+  /**
+   * Checks a permission without writing to the audit log, for showing what a user may do. `name` null: on any resource
+   * of the kind.
+   */
   permits(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string | null): boolean;
   /** The users with a password, and the sessions of the console. */
   logins(): Logins;
   /** The records that a share group has in delivery, in the partitions that this node leads. */
   shareDeliveries(groupId: string): readonly PartitionDeliveries[];
   /**
-   * Stops accepting connections and requests, answers those received, and closes all connections after `timeoutMs` at
-   * the latest.
+   * Stops accepting connections and requests, responds to those received, and closes all connections after `timeoutMs`
+   * at the latest.
    */
   drain(timeoutMs: number): Promise<void>;
   /** Closes everything at once. */

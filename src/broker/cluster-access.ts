@@ -12,7 +12,9 @@ export function onCluster<Request, Response>(
   };
 }
 
-/** The operations that the client may perform on the cluster, as a bit field; none if it may not describe the cluster. */
+/**
+ * The operations that the client may perform on the cluster, as a bit field; none if it may not describe the cluster.
+ */
 export function clusterOperations(context: RequestContext): number {
   const mayDescribe = context.permits(AclOperation.Describe, AclResource.Cluster, CLUSTER_RESOURCE);
   return mayDescribe ? context.authorizedOperations(AclResource.Cluster, CLUSTER_RESOURCE) : 0;

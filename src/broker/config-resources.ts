@@ -31,7 +31,7 @@ interface AlterResult extends Refusal {
   readonly resourceName: string;
 }
 
-/** Rejects broker ids other than this node's, because each node answers for itself. Throws ApiError. */
+/** Rejects broker ids other than this node's, because each node responds only for itself. Throws ApiError. */
 export function requireOwnBroker(services: BrokerServices, resourceName: string): void {
   if (!/^\d+$/.test(resourceName)) {
     throw new ApiError(ErrorCode.INVALID_REQUEST, `Broker id must be an integer, but it is: "${resourceName}".`);
@@ -204,7 +204,7 @@ export function requireClientMetrics({ metadata }: BrokerServices): void {
   }
 }
 
-/** For a disallowed setting Kafka answers INVALID_REQUEST for brokers and client metrics, INVALID_CONFIG for others. */
+/** For a disallowed setting Kafka returns INVALID_REQUEST for brokers and client metrics, INVALID_CONFIG for others. */
 function requireAllowed(
   services: BrokerServices,
   { resourceType, resourceName, configs }: AlteredResource,

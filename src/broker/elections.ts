@@ -7,7 +7,7 @@ import type { HandlerServices } from './types.ts';
 
 const ALIVE_METHOD = 'broker.alive';
 const NOTHING = Buffer.alloc(0);
-/** How long the leaders may take to answer whether they are alive. */
+/** Timeout for the leaders' responses to a liveness check. */
 const LIVENESS_TIMEOUT_MS = 50;
 /** How long a response waits for elections to end. */
 const ELECTION_WAIT_MS = 300;
@@ -17,7 +17,7 @@ const ELECTION_WAIT_MS = 300;
  */
 const FIRST_LEADER_WAIT_MS = 2_000;
 
-/** Answers other nodes that ask whether this one is alive. Call it once for each transport. */
+/** Serves the liveness checks of other nodes. Call it once for each transport. */
 export function serveLivenessChecks(transport: Transport | undefined): void {
   transport?.serve(ALIVE_METHOD, () => NOTHING);
 }

@@ -9,7 +9,7 @@ interface LeaderIdAndEpoch {
   readonly leaderEpoch: number;
 }
 
-/** For layouts in which a leader cannot be absent. */
+/** The placeholder for layouts in which a leader cannot be absent. */
 export const UNKNOWN_LEADER: LeaderIdAndEpoch = { leaderId: -1, leaderEpoch: -1 };
 
 interface NodeEndpoint {

@@ -4,7 +4,7 @@ import type { BrokerImage, MetadataView } from '../metadata/index.ts';
 
 /** As long as Apache Kafka goes on naming a broker that was killed: its default of `broker.session.timeout.ms`. */
 const GRACE_MS = 9_000;
-/** What librdkafka and its bindings call themselves in ApiVersions, in their name or their version. */
+/** Matches the software name or version that librdkafka and its bindings send in ApiVersions. */
 const LIBRDKAFKA = /rdkafka|confluent-kafka/;
 /** Releases of librdkafka that ask with an older version of Metadata never forget a broker. */
 const FORGETTING_VERSION = 12;

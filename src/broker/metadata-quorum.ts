@@ -47,7 +47,7 @@ export class MetadataQuorum {
     options.transport?.serve(METHOD, () => Buffer.from(JSON.stringify(this.#own() ?? null)));
   }
 
-  /** Undefined if the metadata log has no leader, or the leader does not answer. */
+  /** Undefined if the metadata log has no leader, or the leader does not respond. */
   async describe(): Promise<QuorumState | undefined> {
     const own = this.#own();
     if (own !== undefined) return own;

@@ -12,7 +12,7 @@ import type { ShareMetrics } from './share/metrics.ts';
 export class ApiMetrics {
   readonly name: string;
   requests = 0;
-  /** Requests that were answered with an error as a whole, or that closed their connection. */
+  /** Requests that failed as a whole, or that closed their connection. */
   errors = 0;
   bytesIn = 0;
   bytesOut = 0;

@@ -19,8 +19,8 @@ export interface BatchRefusal {
 }
 
 /**
- * Checks record batches of a backup as completely as those of producers, but for what only new records must have, and adopts
- * them. `from`: their first offset is not below it.
+ * Checks record batches of a backup as completely as those of producers, but for what only new records must have, and
+ * adopts them. `from`: their first offset is not below it.
  */
 export async function prepareRestored(
   clock: Clock,

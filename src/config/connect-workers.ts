@@ -1,7 +1,7 @@
 /** A worker of Kafka Connect, as connect.workers names it. */
 export interface ConnectWorker {
   readonly cluster: string;
-  /** Without the login, and without a slash at the end. */
+  /** The URL, without credentials and without a trailing slash. */
   readonly address: string;
   /** `user:password` for HTTP Basic. */
   readonly login: string | undefined;

@@ -19,9 +19,9 @@ const REPLACES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The same, with the settings that identify the node. They override only those in the file, which several nodes may
- * share. A flag and a variable that contradict each other are rejected, because either may be left over from another
- * node.
+ * Extends REPLACES with the settings that identify the node. These override only those in the file, which several nodes
+ * may share. A flag and a variable that contradict each other are rejected, because either may be left over from
+ * another node.
  */
 const REPLACES_IN_FILE: Readonly<Record<string, readonly string[]>> = {
   ...REPLACES,

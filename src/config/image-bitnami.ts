@@ -12,8 +12,8 @@ export const BITNAMI_PROPERTIES = `${FOLDERS[0]}/server.properties`;
 export const BITNAMI_SECURITY = /^(CLIENT_USERS|CLIENT_PASSWORDS|CERTIFICATE_PASSWORD|TLS_TYPE|TLS_TRUSTSTORE_FILE)$/;
 
 /**
- * The settings of security that the scripts of Bitnami's image derive from variables and mounted files. `given` are the other settings,
- * which override these. Throws ConfigError.
+ * The settings of security that the scripts of Bitnami's image derive from variables and mounted files. `given` are the
+ * other settings, which override these. Throws ConfigError.
  */
 export function bitnamiSecurity(
   environment: Environment,

@@ -18,8 +18,9 @@ const FOLDER_SETTINGS = ['data.dir', 'log.dirs', 'log.dir'];
 const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
 
 /**
- * Adds what the image chooses where Kafka's variables say nothing. Data goes to the volume that was mounted for Kafka, because /data would be
- * lost with the container. The HTTP ports are those that the image exposes, whichever listener comes first.
+ * Adds what the image chooses where Kafka's variables say nothing. Data goes to the volume that was mounted for Kafka,
+ * because /data would be lost with the container. The HTTP ports are those that the image exposes, whichever listener
+ * comes first.
  */
 export function withImageDefaults(
   variables: readonly Assignment[],

@@ -6,7 +6,9 @@ import { plainValue } from './sources.ts';
 
 export type ReadFile = (path: string) => Uint8Array | string;
 
-/** The content of a file that may be mounted into the container. Throws ConfigError if it is there and cannot be read. */
+/**
+ * The content of a file that may be mounted into the container. Throws ConfigError if it is there and cannot be read.
+ */
 export function mountedFile(path: string, readFile: ReadFile): Uint8Array | undefined {
   try {
     return Buffer.from(readFile(path));

@@ -16,7 +16,7 @@ interface Read {
 }
 
 const APACHE_PROPERTIES = '/mnt/shared/config/server.properties';
-/** Where the images of Apache and Confluent look for key stores and their passwords. */
+/** The folder in which the Apache and Confluent images look for key stores and their passwords. */
 const SECRETS = '/etc/kafka/secrets';
 const SECRET_FILES: Readonly<Record<string, string>> = {
   SSL_KEYSTORE_FILENAME: 'ssl.keystore.location',
@@ -38,8 +38,8 @@ const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;
 const REPLICAS = /^(default|offsets\.topic|transaction\.state\.log)\.replication\.factor$/;
 
 /**
- * Reads the KAFKA_* variables and mounted files of the container images of Apache, Confluent and Bitnami as their scripts do. `hostName` is
- * that of the container. Throws ConfigError.
+ * Reads the KAFKA_* variables and mounted files of the container images of Apache, Confluent and Bitnami as their
+ * scripts do. `hostName` is that of the container. Throws ConfigError.
  */
 export function readImageVariables(
   environment: Environment,
@@ -55,7 +55,9 @@ export function readImageVariables(
   return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
 }
 
-/** Variables override the file that is mounted for Apache's image. A file for Bitnami's image replaces the variables. */
+/**
+ * Variables override the file that is mounted for Apache's image. A file for Bitnami's image replaces the variables.
+ */
 function readSources(environment: Environment, readFile: ReadFile): Read {
   const alone = mountedProperties(BITNAMI_PROPERTIES, readFile);
   if (alone.length > 0) {
@@ -81,7 +83,7 @@ function overridden(lower: readonly KafkaProperty[], upper: readonly KafkaProper
 function readVariables(environment: Environment, readFile: ReadFile): Read {
   const properties: KafkaProperty[] = [];
   const forJava: string[] = [];
-  // Of two variables for one setting the last counts, and that is to be Bitnami's KAFKA_CFG_.
+  // If two variables name one setting, the last wins; Bitnami's KAFKA_CFG_ takes precedence.
   const entries = Object.entries(environment).sort(([a], [b]) => Number(isBitnami(a)) - Number(isBitnami(b)));
   for (const [label, text] of entries) {
     const [, name] = /^KAFKA_(?:CFG_)?([\w.-]+)$/.exec(label) ?? [];
@@ -122,8 +124,8 @@ function refuseZooKeeperCluster(properties: readonly KafkaProperty[]): void {
 }
 
 /**
- * Without `listeners`, the images listen on the advertised ports. Kafka advertises the name of its machine for a listener without a host,
- * which other containers can reach, unlike localhost.
+ * Without `listeners`, the images listen on the advertised ports. Kafka advertises the name of its machine for a
+ * listener without a host, which other containers can reach, unlike localhost.
  */
 function withBothListeners(properties: readonly KafkaProperty[], hostName: string): readonly KafkaProperty[] {
   const [listeners, advertised] = ['listeners', 'advertised.listeners'].map((name) =>

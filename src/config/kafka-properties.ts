@@ -31,7 +31,7 @@ export interface KafkaProperty {
   readonly label: string;
 }
 
-/** The same for settings from any source that was written for Kafka. */
+/** Reads settings from any source that was written for Kafka. */
 export function readKafkaSettings(properties: readonly KafkaProperty[]): {
   readonly assignments: readonly Assignment[];
   readonly warnings: readonly string[];
@@ -55,7 +55,7 @@ export function readKafkaSettings(properties: readonly KafkaProperty[]): {
   return { assignments: withoutOldNames(assignments, warnings), warnings };
 }
 
-/** A place in a file ends with a comma. */
+/** Adds a closing comma to a label that includes a position in a file. */
 function subject(label: string): string {
   return label.includes(',') ? `${label},` : label;
 }

@@ -33,8 +33,8 @@ export function clientListener(given: Given): Address | undefined {
 }
 
 /**
- * The address of this node for clients of the first listener in `advertised.listeners`; undefined when that is not set. Throws
- * ConfigError.
+ * The address of this node for clients of the first listener in `advertised.listeners`; undefined when that is not set.
+ * Throws ConfigError.
  */
 export function advertisedListener(given: Given): Address | undefined {
   const advertised = clientListeners(given, 'advertised.listeners');
@@ -119,8 +119,8 @@ export function protocolMap(text: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Completes the user's listener.security.protocol.map with the entries of `defaults`, which are those of --secure. The map of Kafka's
- * own server.properties is nobody's choice, and would leave every port open.
+ * Completes the user's listener.security.protocol.map with the entries of `defaults`, which are those of --secure. The
+ * map of Kafka's own server.properties is nobody's choice, and would leave every port open.
  */
 export function completedProtocolMap(own: string, defaults: string): string {
   const entries = [...protocolMap(own)];

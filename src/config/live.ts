@@ -16,7 +16,7 @@ export class ServerConfig implements LiveConfig {
   readonly #static: Overrides;
   #dynamicDefaults: Overrides = NONE;
   #dynamicBroker: Overrides = NONE;
-  /** Those of `#dynamicBroker` that are for one listener, by their canonical names. */
+  /** The overrides in `#dynamicBroker` that are for one listener, by their canonical names. */
   #dynamicListeners: Overrides = NONE;
   readonly #onRead: ((name: string) => void) | undefined;
   readonly #listeners = new Set<() => void>();
@@ -211,7 +211,10 @@ export class ServerConfig implements LiveConfig {
   }
 }
 
-/** Static settings in which dynamic ones of listeners have replaced those of the same name, for a process without the metadata. */
+/**
+ * Static settings in which dynamic ones of listeners have replaced those of the same name, for a process without the
+ * metadata.
+ */
 export function withListenerSettings(settings: Overrides, dynamic: Overrides): Overrides {
   const merged = new Map(settings);
   for (const [name, value] of dynamic) merged.set(canonicalName(name), value).delete(fileKey(canonicalName(name)));

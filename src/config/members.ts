@@ -79,7 +79,9 @@ function idsOf(given: Given, peers: readonly Peer[]): string {
   return `: its ids are positions, from 1 to ${peers.length}. Other ids are written before the host, as in ${items.map((item, at) => `${at}@${item}`).join(',')}.`;
 }
 
-/** The id of this node, from node.id or broker.id; undefined when neither is set. Throws ConfigError when they differ. */
+/**
+ * The id of this node, from node.id or broker.id; undefined when neither is set. Throws ConfigError when they differ.
+ */
 export function ownId(given: Given): number | undefined {
   const [nodeId, brokerId] = [given.number('node.id'), given.number('broker.id')];
   if (nodeId !== null && brokerId !== null && nodeId !== brokerId) {

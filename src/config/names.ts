@@ -54,7 +54,10 @@ export function isListenerSetting(canonical: string): boolean {
   return canonical.startsWith(LISTENER_PREFIX);
 }
 
-/** The name of a setting of one listener, in the form of {@link canonicalName}. `listener` may end with a dot and a SASL mechanism. */
+/**
+ * The name of a setting of one listener, in the form of {@link canonicalName}. `listener` may end with a dot and a SASL
+ * mechanism.
+ */
 export function listenerSettingName(listener: string, name: string): string {
   return canonicalName(`${LISTENER_PREFIX}${listener}.${name}`);
 }

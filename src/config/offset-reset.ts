@@ -1,4 +1,4 @@
-/** Where a group starts to consume a partition: at its end, its start, or at the records of the last `durationMs`. */
+/** A group's starting position in a partition: the end, the start, or the records of the last `durationMs`. */
 export type OffsetReset = 'latest' | 'earliest' | { readonly durationMs: number };
 
 const MS_PER_SECOND = 1_000;

@@ -49,7 +49,7 @@ export interface ServerOptions {
   readonly configFile: string | null;
   /** The values of all broker settings that were set, by name: the static level of LiveConfig. */
   readonly settings: ReadonlyMap<string, string>;
-  /** The settings that the user gave a value, each with its name as it was written and its place. */
+  /** The settings that the user gave a value, each with its name as it was written and its location. */
   readonly labels?: ReadonlyMap<string, string>;
   /** Lines for the log, about settings that have no effect, are not used or look like a mistake. */
   readonly warnings: readonly string[];
@@ -62,9 +62,10 @@ export type ParsedCommand =
   | { readonly kind: 'version' };
 
 /**
- * Parses the command line and resolves the options. In order of precedence: flags, CHRONIK_* variables, in a container KAFKA_*, the
- * configuration file, defaults. Does no I/O itself: `readFile` returns the configuration file as bytes or text, and
- * `hostName` is the name of the machine. `defaults` replace those of the schema. Throws ConfigError with one line for the user.
+ * Parses the command line and resolves the options. In order of precedence: flags, CHRONIK_* variables, in a container
+ * KAFKA_*, the configuration file, defaults. Does no I/O itself: `readFile` returns the configuration file as bytes or
+ * text, and `hostName` is the name of the machine. `defaults` replace those of the schema. Throws ConfigError with one
+ * line for the user.
  */
 export function parseServerOptions(
   args: readonly string[],
@@ -326,7 +327,7 @@ function warnings(
   return lines;
 }
 
-/** Formats `name = value (place)`, where the place is a line of a file, if any. */
+/** Formats `name = value (location)`, where the location is a line of a file, if any. */
 function placed(label: string, value: string): string {
   const [name, place] = label.split(' in ');
   return place === undefined ? `${name} = ${value}` : `${name} = ${value} (${place})`;

@@ -2,7 +2,10 @@ import { decodeText } from './file-text.ts';
 import { ConfigError } from './names.ts';
 import { unquoted } from './values.ts';
 
-/** The key under which the static settings have the path of the file that the value of `name` came from. No setting has such a name. */
+/**
+ * The key under which the static settings have the path of the file that the value of `name` came from. No setting has
+ * such a name.
+ */
 export function fileKey(name: string): string {
   return `${name}#file`;
 }

@@ -1,7 +1,7 @@
 import { brokerSchema, clientMetricsSchema, groupSchema, type Setting, topicSchema } from './schema/index.ts';
 import { ResourceType } from './types.ts';
 
-/** What the schema says of a setting, for people who want to change it. DescribeConfigs has no fields for this. */
+/** A setting's metadata from the schema, for people who want to change it. DescribeConfigs has no fields for this. */
 export interface SettingFacts {
   readonly defaultValue: string | null;
   readonly importance: 'high' | 'medium' | 'low';
@@ -11,7 +11,7 @@ export interface SettingFacts {
   readonly choices: readonly string[] | null;
   /** A change needs a restart. */
   readonly needsRestart: boolean;
-  /** It can only be changed for one broker at a time. */
+  /** The setting can only be changed for one broker at a time. */
   readonly isPerBroker: boolean;
   /** False if it is only accepted. */
   readonly works: boolean;
@@ -41,8 +41,8 @@ export function settingFacts(resourceType: number, name: string): SettingFacts |
 }
 
 /**
- * What can be set where DescribeConfigs only tells what was set: the dynamic defaults of all brokers, and subscriptions to client
- * metrics that don't exist yet.
+ * Lists the available settings where DescribeConfigs returns only those that were set: the dynamic defaults of all
+ * brokers, and subscriptions to client metrics that don't exist yet.
  */
 export function settableSettings(resourceType: number): readonly Pick<Setting, 'name' | 'type' | 'documentation'>[] {
   if (resourceType === ResourceType.ClientMetrics) return [...clientMetricsSchema.values()];

@@ -2,7 +2,7 @@ import { ConfigError, findSetting, flagName, hintFor, nearestName } from './name
 import type { Setting } from './schema/index.ts';
 import { invalidValue, normalValue, unquoted } from './values.ts';
 
-/** A value that a source assigns to a setting. `label` is the key as the user wrote it, with its place in a file. */
+/** A value that a source assigns to a setting. `label` is the key as the user wrote it, with its position in a file. */
 export interface Assignment {
   readonly setting: Setting;
   readonly value: string;

@@ -22,7 +22,10 @@ export class TrackedConfig extends ServerConfig {
     this.#read = read;
   }
 
-  /** Those of `names` that are about security or one listener, and have not been read. Settings that never work are left out. */
+  /**
+   * Returns the settings in `names` that are about security or one listener, and have not been read. Settings that
+   * never work are left out.
+   */
   unread(names: Iterable<string>): string[] {
     const isWatched = (name: string): boolean =>
       isListenerSetting(name) || ELSEWHERE.includes(name) || securitySettings.some((each) => each.name === name);

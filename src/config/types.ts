@@ -24,7 +24,9 @@ export interface SourcedValue {
   readonly source: ConfigSource;
 }
 
-/** Topic settings that the log uses, in bytes and milliseconds. -1 means unlimited; Kafka's largest long becomes 2^63. */
+/**
+ * Topic settings that the log uses, in bytes and milliseconds. -1 means unlimited; Kafka's largest long becomes 2^63.
+ */
 export interface LogSettings {
   readonly segmentBytesMax: number;
   readonly segmentMsMax: number;
@@ -65,9 +67,11 @@ export interface TopicSettings extends LogSettings {
   readonly remoteCopyLagBytes: number;
   /** The open segment is copied too when nothing was for this long; -1: never. */
   readonly remoteCopyIntervalMs: number;
-  /** Where the records of a topic come from that is only read here; '' for all other topics. */
+  /** The source of a read-only topic's records; '' for all other topics. */
   readonly remoteSource: string;
-  /** The topic is the copy of a link: it is read-only, and follows the log start of its source instead of a retention. */
+  /**
+   * The topic is the copy of a link: it is read-only, and follows the log start of its source instead of a retention.
+   */
   readonly isLinked: boolean;
   /** Absent if the topic validates no schemas. */
   readonly schemaRules?: SchemaRules | undefined;

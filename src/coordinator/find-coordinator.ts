@@ -87,8 +87,8 @@ function found(key: string, broker: BrokerImage | undefined): FindCoordinatorRes
 
 /**
  * Refuses a kind of coordinator that this server does not have. A transactional producer must give up immediately and
- * show the message. librdkafka does so only if authorization failed, and retries after any other code until its timeout;
- * Java's client omits the message for that very code.
+ * show the message. librdkafka does so only if authorization failed, and retries after any other code until its
+ * timeout; Java's client omits the message for that very code.
  */
 function refuse(key: string, keyType: number, apiVersion: number): FindCoordinatorResponseCoordinatorInput {
   if (keyType !== KeyType.Transaction) return notFound(key, ErrorCode.INVALID_REQUEST, null);

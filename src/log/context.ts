@@ -12,7 +12,7 @@ import type { ProducerLimit } from './state/producer-limit.ts';
 import type { TailBudget } from './tail/tail-budget.ts';
 import type { LogError } from './types.ts';
 
-/** What all logs of a node share. */
+/** Services and settings that all logs of a node share. */
 export interface LogContext extends EntryLogContext {
   readonly disk: Disk;
   readonly clock: Clock;

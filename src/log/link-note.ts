@@ -1,15 +1,16 @@
 import type { LeaderEpoch, Offset, TimestampMs } from './types.ts';
 
 /**
- * What the batches of a link's copy do not say about their source. It is the content of an entry of kind `Remote`, so it takes no
- * offset, is ordered with the batches, and reaches every future leader. Each note replaces the previous one.
+ * Information about a mirror partition's source that its batches do not contain. A note is the content of an entry of
+ * kind `Remote`, so it takes no offset, is ordered with the batches, and reaches every future leader. Each note
+ * replaces the previous one.
  */
 export interface LinkNote {
   /** The source had no records below this offset when copying began, or continued after deleted records. */
   readonly startOffset: Offset;
   /**
-   * The source's leader epochs with their first offsets in the copy, ascending; only the newest ones. `isGap`: the offsets have no
-   * batch of that epoch, they were only seen to be empty under it.
+   * The source's leader epochs with their first offsets in the copy, ascending; only the newest ones. `isGap`: the
+   * offsets have no batch of that epoch, they were only seen to be empty under it.
    */
   readonly epochs: readonly (readonly [epoch: LeaderEpoch, from: Offset, isGap: boolean])[];
   /** The copy has everything that the source had at this time. Kept up to date for compacted topics only. */

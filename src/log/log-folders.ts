@@ -44,7 +44,7 @@ export class LogFolders {
       return;
     }
     await slots.sync();
-    // It can exist already: a crash may have brought the log back after its folder was renamed once.
+    // The target folder can exist already: a crash may have brought the log back after its folder was renamed once.
     await disk.removeFolder(aside);
     await disk.rename(folder, aside);
     await files.forgetFolder(folder);

@@ -21,7 +21,7 @@ import { findMaxTimestamp, findTimestamp, type SearchedLog } from './segment/tim
 import { holdEntries } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type Offset, type TimestampMs } from './types.ts';
 
-/** Where a batch begins in a segment. */
+/** The start of a batch in a segment. */
 export interface BatchPlace {
   readonly position: number;
   readonly offset: Offset;
@@ -59,7 +59,8 @@ export class LogReader {
   // --- records by offset ---
 
   /**
-   * First offset that can be read. The same on all replicas of a tiered partition, even if they keep different segments.
+   * First offset that can be read. The same on all replicas of a tiered partition, even if they keep different
+   * segments.
    */
   get startOffset(): Offset {
     const { startOffset, deletedOffset } = this.#segments;
@@ -129,8 +130,8 @@ export class LogReader {
   }
 
   /**
-   * Goes on behind a gap that compaction has left. Leaves out what this node has itself: the copy may be compacted further,
-   * and lack the markers of transactions that this node reports as aborted.
+   * Goes on behind a gap that compaction has left. Leaves out what this node has itself: the copy may be compacted
+   * further, and lack the markers of transactions that this node reports as aborted.
    */
   #orNext(request: LogReadRequest, remote: LogRead): LogRead | Promise<LogRead> {
     const read = readBefore(remote, Math.max(request.offset, this.#segments.startOffset));
@@ -173,7 +174,7 @@ export class LogReader {
     const to = Math.min(endOffset, this.#copiedTo);
     const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(), endOffset));
     if (!this.hasOlder) return local;
-    // Of two records with the same timestamp, the older one counts.
+    // If two records have the same timestamp, the earlier one is returned.
     return (await this.#remoteSegments().maxTimestamp(this.startOffset, to, local?.timestamp ?? 0)) ?? local;
   }
 
@@ -210,7 +211,8 @@ export class LogReader {
 
   #openRemote(): RemoteSegments | undefined {
     const { remote } = this.#entryLog.state;
-    // It would combine the manifest that it knows with a newer one, which may lack the tombstones for its values.
+    // Otherwise the remote reader would combine the manifest that it knows with a newer one, which may lack the
+    // tombstones for its values.
     if (this.#remoteTo !== this.#segments.startOffset) this.#remote = undefined;
     this.#remoteTo = this.#segments.startOffset;
     this.#remote ??= this.#options.openRemote?.(this.#entryLog.id, () => remote.head!);
@@ -370,7 +372,10 @@ function readBefore(read: LogRead, offset: Offset): LogRead {
 
 function releaseNothing(): void {}
 
-/** Consumers only get past offsets without records through a later batch, so a gap at the end is returned as an empty one. */
+/**
+ * Consumers only get past offsets without records through a later batch, so a gap at the end is returned as an empty
+ * one.
+ */
 function gapRead(from: Offset, to: Offset): LogRead {
   const batch = buildEmptyBatch(from, to);
   return { buffers: [batch], sizeBytes: batch.length, nextOffset: to, release: releaseNothing };

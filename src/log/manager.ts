@@ -269,7 +269,8 @@ class NodeLogManager implements LogManager {
       if (this.#logs.inFolder(log.segments.folder) === undefined) await this.#folders.setAside(log);
     }
     await this.#folders.removeStrays(this.#logs);
-    // Also for logs without segments: the folder may have files of an older log of that name, to be removed with it.
+    // Logs without segments are included: the folder may have files of an older log of that name, to be removed with
+    // it.
     const folders = new Set(await disk.list(''));
     const logs = [...this.#logs.all()];
     // `||=`, because a log may have created its folder since they were listed.

@@ -38,8 +38,9 @@ export interface LogManagerOptions {
    */
   readonly raiseFormat?: () => boolean;
   /**
-   * Reads what an object store has of a partition; `head` returns the newest committed one. Called when such records are
-   * first needed, and again after the local start has moved. Without it, they cannot be read, and snapshots include all local segments.
+   * Reads what an object store has of a partition; `head` returns the newest committed one. Called when such records
+   * are first needed, and again after the local start has moved. Without it, they cannot be read, and snapshots include
+   * all local segments.
    */
   readonly openRemote?: ((id: LogId, head: () => RemoteHead) => RemoteSegments) | undefined;
   /** Memory for recent entries of all logs. Default 64 MiB. */

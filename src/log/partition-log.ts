@@ -12,7 +12,7 @@ import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs } from './typ
  * stored or counted twice.
  */
 export interface PartitionLog extends RaftLogStorage, RecordLog {
-  /** What an object store has of the partition: reads and look-ups below `localStartOffset` go there. */
+  /** The partition's contents in the object store: reads and look-ups below `localStartOffset` go there. */
   readonly remoteHead: RemoteHead | undefined;
   /** The newest note of a link in the log, and the newest that is committed. */
   readonly linkNote: LinkNote | undefined;
@@ -20,15 +20,15 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   /** Starts to load records that only the object store has, for a `read` that follows. See RemoteSegments.prepare. */
   prepareRead(offset: Offset, bytesMax: number): Promise<void> | undefined;
   /**
-   * The closed segments from `from` on whose records are committed and belong to no open transaction. `withOpen`: also the
-   * records behind them up to there, whose segment is still open. Rejects with LogError.
+   * The closed segments from `from` on whose records are committed and belong to no open transaction. `withOpen`: also
+   * the records behind them up to there, whose segment is still open. Rejects with LogError.
    */
   copySegments(from: Offset, withOpen?: boolean): Promise<SegmentCopies>;
   /** Closes the open segment if it has records, so that it can be copied. Rejects with LogError. */
   closeSegment(): Promise<void>;
   /**
-   * Closes the segments that are full, or have been open for `segment.ms`. Otherwise that waits for the next flush, which
-   * a quiet log may never need. Resolves with the time at which the open one is due. Rejects with LogError.
+   * Closes the segments that are full, or have been open for `segment.ms`. Otherwise that waits for the next flush,
+   * which a quiet log may never need. Resolves with the time at which the open one is due. Rejects with LogError.
    */
   closeDueSegments(): Promise<TimestampMs>;
   /** Compaction may have removed records of this node before this offset, and none from it on. */

@@ -154,7 +154,7 @@ export interface RaftLogStorage {
   resume(): Promise<void>;
   /**
    * Raises the commit index (never lowers it), and with it highWatermark and lastStableOffset. `index` refers to an
-   * entry that is in the log now, not to one that a waiting append or snapshot will put in its place.
+   * entry that is in the log now, not to one that a waiting append or snapshot will replace it with.
    */
   commitTo(index: Index): void;
   /** Sets the receiver of progress: the replica that owns the log. Replaces the previous one. */

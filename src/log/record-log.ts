@@ -8,8 +8,9 @@ export interface LogRead {
   /** Offset after the last returned record; the requested offset if nothing was returned. */
   readonly nextOffset: Offset;
   /**
-   * For records from an object store: their aborted transactions, to be used instead of `RecordLog.abortedTransactions`.
-   * That could look at newer objects, from which compaction has removed a transaction together with its records.
+   * For records from an object store: their aborted transactions, to be used instead of
+   * `RecordLog.abortedTransactions`. That could look at newer objects, from which compaction has removed a transaction
+   * together with its records.
    */
   readonly abortedTransactions?: () => readonly AbortedTransaction[];
   release(): void;

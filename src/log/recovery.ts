@@ -32,7 +32,7 @@ export class Recovery implements ReplayTarget {
   readonly #logs: LogRegistry;
   readonly #folders: FoundFolders;
   readonly #directEntries: DirectEntryReader;
-  /** For logs with entries in the write-ahead log. */
+  /** Replay state of the logs that have entries in the write-ahead log. */
   readonly #replays = new Map<UnifiedLog, EntryReplay>();
 
   /** Adds what it finds to `logs`, with `settings` until their owner opens them. */

@@ -1,8 +1,8 @@
 import type { LeaderEpoch, Offset } from './types.ts';
 
 /**
- * What an object store has of a partition, as the partition's own log says: the content of an entry of kind `Remote`.
- * So all replicas agree on it, and a store can have more than that, but never less.
+ * A partition's contents in the object store, as recorded in its own log: the content of an entry of kind `Remote`. So
+ * all replicas agree on it, and a store can have more than that, but never less.
  */
 export interface RemoteHead {
   /** Records in [startOffset, endOffset) can be read from the store. */

@@ -2,20 +2,20 @@ import type { AbortedTransaction, LogRead, LogReadRequest, TimestampOffset } fro
 import type { Offset, TimestampMs } from './types.ts';
 
 /**
- * Reads the records of one partition that an object store has (KIP-405). The log asks for those that its own segments no
- * longer have; all offsets are within its `RemoteHead`. Errors are LogErrors of the call; they do not take the log
+ * Reads the records of one partition that an object store has (KIP-405). The log asks for those that its own segments
+ * no longer have; all offsets are within its `RemoteHead`. Errors are LogErrors of the call; they do not take the log
  * offline.
  */
 export interface RemoteSegments {
   /**
-   * As `RecordLog.read`. May end before `endOffset`, and return nothing while the store is slow: ask again then. If there
-   * is nothing to return because compaction has removed it, `nextOffset` says where to go on. From `localStartOffset` on,
-   * the log has the records itself.
+   * As `RecordLog.read`. May end before `endOffset`, and return nothing while the store is slow: ask again then. If
+   * there is nothing to return because compaction has removed it, `nextOffset` says where to go on. From
+   * `localStartOffset` on, the log has the records itself.
    */
   read(request: LogReadRequest, localStartOffset: Offset): LogRead | Promise<LogRead>;
   /**
-   * Starts to load what `read` will need, so that several partitions do so at the same time. Undefined: nothing is missing.
-   * Else resolves when `read` has an answer: records or an error.
+   * Starts to load what `read` will need, so that several partitions do so at the same time. Undefined: nothing is
+   * missing. Else resolves when `read` has a result: records or an error.
    */
   prepare(offset: Offset, bytesMax: number): Promise<void> | undefined;
   /** First record in [from, to) with a timestamp at or after `timestamp`; undefined if there is none. */

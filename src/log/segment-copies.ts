@@ -14,11 +14,11 @@ export interface SegmentCopy {
   /** Offset after the last record. */
   readonly nextOffset: Offset;
   readonly sizeBytes: number;
-  /** Of the whole segment, also if only a part is copied; -1 if no record has a timestamp. */
+  /** Maximum timestamp of the whole segment, even if only a part is copied; -1 if no record has a timestamp. */
   readonly maxTimestamp: TimestampMs;
   readonly maxTimestampOffset: Offset;
   readonly createdMs: TimestampMs;
-  /** Those that overlap the segment. */
+  /** Aborted transactions that overlap the segment. */
   readonly abortedTransactions: readonly AbortedRange[];
   /** The rest of it, from the batch with `offset` on. Errors: LogError. */
   from(offset: Offset): Promise<SegmentCopy>;
@@ -29,7 +29,7 @@ export interface SegmentCopy {
   read(position: number): Promise<{ readonly bytes: Buffer; release(): void }>;
 }
 
-/** What a log has from an offset on. */
+/** The part of a log from an offset on. */
 export interface LogExtent {
   /** Oldest first. */
   readonly closed: readonly ClosedSegment[];
@@ -37,5 +37,5 @@ export interface LogExtent {
   readonly sizeBytes: number;
 }
 
-/** What decides whether a segment is copied or deleted. */
+/** The fields that decide whether a segment is uploaded or deleted. */
 export type ClosedSegment = Pick<SegmentCopy, 'baseOffset' | 'nextOffset' | 'sizeBytes' | 'maxTimestamp' | 'createdMs'>;

@@ -41,7 +41,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   lastCompactionMs = -1;
   readonly #context: LogContext;
   #onStartRaised: (() => void) | undefined;
-  /** The state on which the facts in the last checkpoint were based, to detect changes. */
+  /** The state on which the last checkpoint was based, to detect changes. */
   #checkpointed: readonly unknown[] = NO_ITEMS;
 
   /** `folder`: name of its folder on the disk. */
@@ -334,7 +334,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     // Not beyond what is written: entries that others committed, but this disk refused, would be missing after a crash.
     const reached = Math.min(offset, entryLog.writtenOffset);
     if (reached <= present) return;
-    // After a restart, the head must count at once: without it, the records in the object store would seem to be deleted.
+    // After a restart, the head must count at once: without it, the records in the object store would seem to be
+    // deleted.
     const headIndex = Math.min(entryLog.state.remote.image?.index ?? 0, entryLog.durableIndex);
     await entryLog.pushNote(
       (callbacks) => NoteItem.logStart(entryLog, entryLog.number, reached, flags, headIndex, callbacks),

@@ -7,8 +7,8 @@ import { isMissing } from './folder-errors.ts';
 const ATTEMPTS = 20;
 
 /**
- * Writes a file that appears at `path` complete and on disk, or not at all. `write` fills it under the name `unfinished`,
- * which must be on the same file system.
+ * Writes a file that appears at `path` complete and on disk, or not at all. `write` fills it under the name
+ * `unfinished`, which must be on the same file system.
  */
 export async function writeAtomically(
   path: string,

@@ -25,7 +25,7 @@ export class ObjectStoreMetrics {
     }
   }
 
-  /** For /metrics. */
+  /** Metric families for /metrics. */
   families(): readonly MetricFamily[] {
     return [
       {

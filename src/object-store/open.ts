@@ -13,8 +13,8 @@ export interface ObjectStoreServices {
 }
 
 /**
- * Opens the store at an address: s3://bucket/prefix, file:///folder or a path. Sends nothing yet: a store that cannot be reached
- * fails at its first request. Throws ObjectStoreError if the settings make no sense.
+ * Opens the store at an address: s3://bucket/prefix, file:///folder or a path. Sends nothing yet: a store that cannot
+ * be reached fails at its first request. Throws ObjectStoreError if the settings make no sense.
  */
 export async function openObjectStore(
   from: string | ObjectStoreSettings,

@@ -4,7 +4,7 @@ import { wrongSize } from './keys.ts';
 /** An error of the caller's own pieces, which no store explains as one of its own. */
 class PartsError extends Error {}
 
-/** The same pieces; if they fail, {@link errorOfCaller} finds the error again. */
+/** Passes the pieces through and marks their error, so that {@link errorOfCaller} can recognize it. */
 export async function* marked(parts: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   try {
     yield* parts;
@@ -18,7 +18,7 @@ export function errorOfCaller(error: unknown): { readonly thrown: unknown } | un
   return error instanceof PartsError ? { thrown: error.cause } : undefined;
 }
 
-/** The same pieces; fails if they are not `sizeBytes` together. */
+/** Passes the pieces through; fails if their total size is not `sizeBytes`. */
 export async function* exactly(pieces: AsyncIterable<Buffer>, key: string, sizeBytes: number): AsyncIterable<Buffer> {
   let given = 0;
   for await (const piece of pieces) {
@@ -67,8 +67,8 @@ export class PieceReader {
 }
 
 /**
- * Memory for parts that another thread sends. It is used again and again, because fresh memory costs a page fault for each
- * of its pages, and V8 runs a full collection for every 64 MB that threads hand over.
+ * Memory for parts that another thread sends. It is used again and again, because fresh memory costs a page fault for
+ * each of its pages, and V8 runs a full collection for every 64 MB that threads hand over.
  */
 export class PartMemory {
   readonly #free: SharedArrayBuffer[] = [];

@@ -1,7 +1,7 @@
 import type { S3Checksum, S3Keys, S3Limits } from './s3/messages.ts';
 import { ObjectStoreError } from './types.ts';
 
-/** Where a store is, and how to get in. */
+/** The location and credentials of an object store. */
 export interface ObjectStoreSettings {
   /** s3://bucket/prefix?region=…&endpoint=… or file:///folder */
   readonly url: string;
@@ -38,7 +38,7 @@ export function parseS3Url(text: string): S3Address {
     throw fail('write s3://bucket/prefix or file:///folder');
   if (url.username !== '' || url.password !== '')
     throw fail('keys do not belong there, because it is printed; set s3.access.key and s3.secret.key');
-  // They list in no order, and only prefixes that end with a slash.
+  // Directory buckets list keys unsorted, and only prefixes that end with a slash.
   if (url.hostname.endsWith('--x-s3'))
     throw fail('directory buckets (S3 Express One Zone) are not supported; use a general purpose bucket');
   const unknown = [...url.searchParams.keys()].find((name) => !PARAMETERS.includes(name));

@@ -13,13 +13,13 @@ export interface ObjectStore {
   put(key: string, body: Buffer, signal?: AbortSignal): Promise<void>;
   /**
    * Stores an object of any size from pieces of any size; `sizeBytes` is their total. The object is visible when it is
-   * complete, and an error leaves nothing. Takes over pieces that have their memory to themselves; others are the caller's
-   * again when the next one is asked for. Their own error is thrown as it is.
+   * complete, and an error leaves nothing. Takes over pieces that have their memory to themselves; others are the
+   * caller's again when the next one is asked for. Their own error is thrown as it is.
    */
   upload(key: string, sizeBytes: number, parts: AsyncIterable<Buffer>, signal?: AbortSignal): Promise<void>;
   /**
-   * Reads an object, or its bytes in [from, to), fewer if it ends before. `missing` if there is no such object, `invalid`
-   * if it has nothing at `from`.
+   * Reads an object, or its bytes in [from, to), fewer if it ends before. `missing` if there is no such object,
+   * `invalid` if it has nothing at `from`.
    */
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Buffer>;
   /** Objects whose keys start with `prefix` and come after `after`, ascending by the bytes of their keys. */
@@ -39,8 +39,8 @@ export interface ByteRange {
   readonly from: number;
   readonly to: number;
   /**
-   * Shared memory of the size of the range. A store may read into it, and return a view of it. After an error it may still be
-   * written to.
+   * Shared memory of the size of the range. A store may read into it, and return a view of it. After an error it may
+   * still be written to.
    */
   readonly into?: Uint8Array | undefined;
 }
@@ -56,9 +56,9 @@ export interface StoredObject {
  * Why a request failed:
  * - `missing`: there is no such object. (A missing bucket is `denied`.)
  * - `denied`: the store refuses until somebody changes its settings, keys or permissions.
- * - `busy`: the store answers, but cannot do it now: too many requests, an internal error, no space.
- * - `unreachable`: no answer, or none in time.
- * - `invalid`: the request makes no sense, or the answer is damaged.
+ * - `busy`: the store responds, but cannot do it now: too many requests, an internal error, no space.
+ * - `unreachable`: no response, or none in time.
+ * - `invalid`: the request makes no sense, or the response is damaged.
  */
 export type ObjectStoreFailure = 'missing' | 'denied' | 'busy' | 'unreachable' | 'invalid';
 
@@ -72,7 +72,9 @@ export class ObjectStoreError extends Error {
     this.reason = reason;
   }
 
-  /** Fields for a log line that has the message of `error`. Of this class that says everything; others need their stack. */
+  /**
+   * Fields for a log line that has the message of `error`. Of this class that says everything; others need their stack.
+   */
   static fieldsOf(error: unknown): { readonly err?: unknown } {
     return error instanceof ObjectStoreError ? {} : { err: error };
   }

@@ -31,12 +31,12 @@ function onRefusal(core: Core, peer: Progress, message: AppendResponseMessage): 
 /** The follower holds the leader's log up to `index`, durably. */
 function onAccepted(core: Core, peer: Progress, index: Index): void {
   const isNews = peer.acknowledge(index);
-  // A follower that has nothing new to acknowledge still leaves the probe state when it answers a probe.
+  // A follower that has nothing new to acknowledge still leaves the probe state when it responds to a probe.
   if (!isNews && !(peer.state === 'probe' && peer.match === index)) return;
   if (peer.state === 'probe') {
     peer.becomeReplicate();
   } else if (peer.state === 'snapshot') {
-    // It may have installed any snapshot: what counts is that this log reaches back to it.
+    // The peer may have installed any snapshot: what counts is that this log reaches back to it.
     if (peer.match + 1 >= core.log.firstIndex) peer.becomeReplicate();
   } else {
     peer.inflights.freeUpTo(index);
@@ -71,8 +71,8 @@ export function onUnreachable(peer: Progress): void {
 }
 
 /**
- * The snapshot has arrived or failed. In both cases, the next message waits for an answer, or for the next heartbeat's
- * answer.
+ * The snapshot has arrived or failed. In both cases, the next message waits for a response to it or to the next
+ * heartbeat.
  */
 export function onSnapshotReport(peer: Progress, succeeded: boolean): void {
   if (peer.state !== 'snapshot') return;

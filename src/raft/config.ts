@@ -74,7 +74,7 @@ export interface RaftConfig {
   readonly quiesceAfterTicks?: number;
   /**
    * Whether the caller knows that a peer is dead or silent. A group that has a quorum without it need not wait for its
-   * answer before it quiesces. Default: nobody is.
+   * response before it quiesces. Default: nobody is.
    */
   readonly isGone?: (peer: NodeId) => boolean;
   /** A leader steps down if its storage has work but completes nothing for this long. 0: never. Default 0. */
@@ -92,7 +92,7 @@ export interface RaftConfig {
 /** The part of a configuration that the groups of a process can have in common. */
 export type SharedRaftConfig = Omit<RaftConfig, 'storage' | 'applied'>;
 
-/** That part with all defaults filled in. */
+/** SharedRaftConfig with all defaults filled in. */
 export type RaftSettings = Required<SharedRaftConfig> & { readonly rules: ProtocolRules };
 
 const nobody = (): boolean => false;

@@ -88,7 +88,8 @@ export class Core {
   }
 
   /**
-   * Answers an Append or Snapshot message. From a node with a higher term, the response also informs a stale leader.
+   * Responds to an Append or Snapshot message. From a node with a higher term, the response also informs a stale
+   * leader.
    */
   sendAppendResponse(to: NodeId, index: Index): void {
     this.send({

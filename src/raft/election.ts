@@ -28,7 +28,7 @@ function startElection(core: Core, transfer: boolean): void {
 
 /**
  * Whether a committed membership change is not applied yet. If the storage does not have the entries in memory, the
- * answer is yes, and applying continues.
+ * result is true, and applying continues.
  */
 function hasUnappliedConfChange(core: Core): boolean {
   const { log } = core;
@@ -59,7 +59,7 @@ function requestVotes(
 }
 
 /**
- * Answers a candidate. Learners vote as well: a learner that does not know yet that it is a voter may have the vote
+ * Responds to a candidate. Learners vote as well: a learner that does not know yet that it is a voter may have the vote
  * that is needed. A granted response has the term of the request, which is one higher for a pre-vote; a refusal has
  * this node's term.
  */

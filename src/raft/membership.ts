@@ -25,7 +25,7 @@ function onMembershipChanged(core: Core): void {
   const { self, tracker } = core;
   if (core.role !== 'leader') return;
   if (self === undefined || self.isLearner) {
-    // It stayed leader to commit its own removal (dissertation, 4.2.2). Now the others can lead.
+    // This node stayed leader to commit its own removal (dissertation, 4.2.2). Now the others can lead.
     if (core.settings.stepDownOnRemoval) becomeFollower(core, core.term, NO_NODE);
     return;
   }

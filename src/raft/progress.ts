@@ -3,8 +3,8 @@ import type { ReplicationState } from './raft-node.ts';
 import type { Index, NodeId } from './types.ts';
 
 /**
- * What a leader knows of one peer, and how it may send to it (dissertation, 10.2.1: batching and pipelining). Entries
- * in (match, next) are in flight. Invariant: match < next.
+ * A leader's replication progress and flow control for one peer (dissertation, 10.2.1: batching and pipelining).
+ * Entries in (match, next) are in flight. Invariant: match < next.
  */
 export class Progress {
   readonly id: NodeId;
@@ -22,10 +22,10 @@ export class Progress {
   loading = false;
   /** Largest commit index sent; may be beyond the peer's log. */
   sentCommit: Index = 0;
-  /** The newest tick and read attempt whose heartbeats the peer has answered. */
+  /** The newest tick and read attempt whose heartbeats the peer has acknowledged. */
   ackedTick = 0;
   ackedReadId = 0;
-  /** Its answer in the election that this node has started; undefined: none yet. */
+  /** The peer's vote in the election that this node has started; undefined: none yet. */
   vote: boolean | undefined;
 
   constructor(id: NodeId, isLearner: boolean, next: Index, inflights: Inflights) {
@@ -48,7 +48,7 @@ export class Progress {
     this.#enter('probe');
   }
 
-  /** It is no longer known what the peer has: probes it from `next` on. */
+  /** Forgets the peer's progress, and probes its log from `next` on. */
   forget(next: Index): void {
     this.match = 0;
     this.next = next;
@@ -60,7 +60,10 @@ export class Progress {
     return this.state === 'snapshot' || this.flowPaused;
   }
 
-  /** It is no longer known where the logs agree. After a snapshot, everything that it covers counts as received. */
+  /**
+   * Starts to probe for the index at which the logs agree. After a snapshot, everything that it covers counts as
+   * received.
+   */
   becomeProbe(): void {
     const snapshotIndex = this.state === 'snapshot' ? this.pendingSnapshot : 0;
     this.#enter('probe');

@@ -59,8 +59,8 @@ export function proposeBatch(core: Core, batch: readonly Buffer[]): ProposeResul
 }
 
 /**
- * Appends a membership change. If it must wait for another one, an empty entry takes its place, as in etcd, so that a
- * batch keeps its order.
+ * Appends a membership change. If it must wait for another one, an empty entry is appended instead, as in etcd, so that
+ * a batch keeps its order.
  */
 export function proposeConfChange(core: Core, change: ConfChange, data: Buffer): ProposeResult {
   const reason = refusalReason(core, data.length);

@@ -11,7 +11,7 @@ import { type Index, NO_NODE } from './types.ts';
 // ends this. The caller watches whether the leader's process is alive: once per node instead of once per group.
 
 /**
- * Idle election timeouts after which a group may quiesce although a voter has not answered. The voter may be slow on a
+ * Idle election timeouts after which a group may quiesce although a voter has not responded. The voter may be slow on a
  * busy machine, and a leader without a quorum must find that out first, which takes up to two.
  */
 const ABSENT_TIMEOUTS = 3;
@@ -49,7 +49,7 @@ function isIdle(core: Core): boolean {
   return true;
 }
 
-/** Whether the peer has answered a heartbeat since the group became idle. The leader itself always has. */
+/** Whether the peer has acknowledged a heartbeat since the group became idle. The leader itself always has. */
 function hasAnsweredWhileIdle(core: Core, peer: Progress): boolean {
   return core.now - peer.ackedTick < core.idleTicks;
 }
@@ -60,7 +60,7 @@ function hasQuorumWhileIdle(core: Core): boolean {
 
 /**
  * Returns true if this follower quiesces, because it has and has applied exactly what the leader has. Otherwise it
- * answers, as to any heartbeat.
+ * responds, as to any heartbeat.
  */
 export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
   const { log } = core;

@@ -32,7 +32,7 @@ export function jointIndex<Member>(
 }
 
 /**
- * Counts the votes of one half. `voteOf` is undefined for a member that has not answered. Without members, the result
+ * Counts the votes of one half. `voteOf` is undefined for a member that has not responded. Without members, the result
  * is 'won'.
  */
 export function majorityVote<Member>(

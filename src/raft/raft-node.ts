@@ -38,14 +38,14 @@ export type ReadResult =
   | { readonly outcome: 'refused'; readonly reason: RefusalReason; readonly leader: NodeId };
 
 export type ReplicationState =
-  /** It is unknown where the logs agree: one message at a time. */
+  /** The index at which the logs agree is unknown: one message at a time. */
   | 'probe'
   /** Messages are sent without waiting for responses, as far as the in-flight window allows. */
   | 'replicate'
   /** A snapshot is being sent: nothing else is sent until its result is reported. */
   | 'snapshot';
 
-/** What the leader knows of a peer, itself included. */
+/** The leader's view of a peer, or of itself. */
 export interface PeerStatus {
   readonly id: NodeId;
   readonly learner: boolean;

@@ -3,7 +3,7 @@ import type { Index, NodeId } from './types.ts';
 
 /** A read that waits for the confirmation that its node still leads. */
 interface PendingRead {
-  /** The attempt that confirms it, when a quorum has answered its heartbeats. */
+  /** The attempt that confirms the read once a quorum has acknowledged its heartbeats. */
   readonly readId: number;
   /** The node that requested it (this one or a follower), and that node's number for the request. */
   readonly from: NodeId;

@@ -63,7 +63,7 @@ export function releasePostponedReads(core: Core): void {
   for (const { from, requestId } of core.reads.takePostponed()) startRead(core, from, requestId);
 }
 
-/** After a peer has answered a heartbeat, answers the reads that a quorum has confirmed, in order. */
+/** After a peer has acknowledged a heartbeat, releases the reads that a quorum has confirmed, in order. */
 export function confirmReads(core: Core): void {
   if (core.reads.waiting === 0) return;
   const quorumReadId = core.rules.quorumIndex(core.tracker, ackedReadIdOf);

@@ -28,7 +28,7 @@ export interface AppendWork {
   readonly responses: readonly Message[];
 }
 
-/** A linearizable read can be answered when the entries up to `index` are applied. */
+/** A linearizable read can be served when the entries up to `index` are applied. */
 export interface ReadState {
   /** As returned by `readIndex`. */
   readonly requestId: number;
@@ -51,8 +51,8 @@ export interface EntryLoad {
 }
 
 /**
- * What the caller must do now, in this order: start `append`; send `messages`, without waiting for it; start `loads`;
- * answer `readStates`; apply `committed`. The caller owns the arrays.
+ * The work that the caller must do now, in this order: start `append`; send `messages`, without waiting for it; start
+ * `loads`; serve `readStates`; apply `committed`. The caller owns the arrays.
  */
 export interface Ready {
   /** True when role or leader changed since the last Ready. */

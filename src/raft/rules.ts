@@ -102,7 +102,10 @@ export const protocolRules = {
     return ownTerm !== term;
   },
 
-  /** Where both logs may agree, given one entry of the other log; whole terms are skipped (paper, end of 5.3). */
+  /**
+   * The last entry at which both logs may agree, given one entry of the other log; whole terms are skipped (paper, end
+   * of 5.3).
+   */
   conflictHint(log: RaftLog, index: Index, term: Term): { readonly index: Index; readonly term: Term } {
     return log.lastIndexNotAbove(index, term);
   },
@@ -162,7 +165,7 @@ export const protocolRules = {
   },
 
   /**
-   * A quorum answered heartbeats that were sent after the read arrived, so no other leader had been elected by then
+   * A quorum acknowledged heartbeats that were sent after the read arrived, so no other leader had been elected by then
    * (6.4, step 3).
    */
   isReadConfirmed(readId: number, quorumReadId: number): boolean {

@@ -38,7 +38,7 @@ export class Tracker {
 
   /**
    * Adopts a configuration. Peers in `added` and unknown ones start as new members: without entries, probed from
-   * `lastIndex` on. They count as active, so that the leader does not step down before they can answer.
+   * `lastIndex` on. They count as active, so that the leader does not step down before they can respond.
    */
   switchTo(membership: MembershipConfig, added: ReadonlySet<NodeId>, lastIndex: Index): void {
     this.membership = membership;

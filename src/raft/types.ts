@@ -20,7 +20,7 @@ export const EntryKind = {
   NoOp: 1,
   /** A membership change; has no Kafka offset. */
   ConfChange: 2,
-  /** What an object store has of the partition; has no Kafka offset. The core treats it like any entry. */
+  /** Records the partition's contents in the object store; has no Kafka offset. The core treats it like any entry. */
   Remote: 3,
 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];

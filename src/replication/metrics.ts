@@ -3,7 +3,7 @@ import type { Index } from '../raft/index.ts';
 
 const MS_BOUNDS: readonly number[] = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
-/** What is timed in a group, in milliseconds. */
+/** The durations that are measured for a group, in milliseconds. */
 export type GroupDuration = 'commit' | 'replication' | 'election' | 'snapshotCreate' | 'snapshotApply';
 
 /** Counters of one group since it was opened, and times of its latest events (monotonic milliseconds; -1: never). */
@@ -30,7 +30,7 @@ export class GroupMetrics {
   isrShrinks = 0;
   isrExpands = 0;
   storageFailures = 0;
-  /** How often this node led and had to step down because no majority answered. */
+  /** How often this node led and had to step down because no majority responded. */
   quorumLosses = 0;
   /** Created with their first value, because most of a thousand groups have none. */
   readonly durations: Partial<Record<GroupDuration, HistogramCounts>> = {};

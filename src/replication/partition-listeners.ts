@@ -28,7 +28,10 @@ export class PartitionListeners {
     this.#log = log;
   }
 
-  /** Returns the function that removes the listener. `isStable`: call it only if the last stable offset or the log start has changed. */
+  /**
+   * Returns the function that removes the listener. `isStable`: call it only if the last stable offset or the log start
+   * has changed.
+   */
   onAdvance(listener: () => void, isStable: boolean): () => void {
     if (!isStable) {
       this.#ofAdvance ??= new Set();

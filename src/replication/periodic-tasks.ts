@@ -28,8 +28,8 @@ export interface PeriodicTasksOptions {
 }
 
 /**
- * What a partition checks from time to time: producer timeouts, the ISR, the next step of a membership change, and
- * whether the preferred leader can lead again. Idle partitions are not even looked at, so thousands of them cost nothing.
+ * Runs the periodic checks of partitions: producer timeouts, the ISR, the next step of a membership change, and whether
+ * the preferred leader can lead again. Idle partitions are skipped, so thousands of them cost nothing.
  */
 export class PeriodicTasks implements StateListener {
   readonly #options: PeriodicTasksOptions;

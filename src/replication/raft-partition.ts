@@ -44,7 +44,7 @@ import type {
 } from './types.ts';
 
 export interface DeletionSharing {
-  /** Sends the new log start offset to the followers. Resolves when those that can be reached have answered. */
+  /** Sends the new log start offset to the followers. Resolves when those that can be reached have responded. */
   share(partition: RaftPartition, offset: Offset): Promise<void>;
 }
 
@@ -263,8 +263,8 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   /**
-   * On the leader: writes to the log what the object store has now. Resolves with true when that is committed; with false
-   * if it was not, or if that is unknown because leadership was lost: `remoteHead` shows it later.
+   * On the leader: writes to the log what the object store has now. Resolves with true when that is committed; with
+   * false if it was not, or if that is unknown because leadership was lost: `remoteHead` shows it later.
    */
   proposeRemoteHead(head: RemoteHead): Promise<boolean> {
     return this.#remoteHeads.propose(head);

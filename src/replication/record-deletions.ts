@@ -54,7 +54,7 @@ export class RecordDeletions {
     if (deletedOffset > 0 && deletedOffset === logStartOffset) this.#remember(partition, deletedOffset);
   }
 
-  /** Tells the followers. Resolves when all connected ones have answered or failed. */
+  /** Tells the followers. Resolves when all connected ones have responded or failed. */
   async share(partition: RaftPartition, offset: Offset): Promise<void> {
     const deletion = this.#remember(partition, offset);
     await Promise.all(uninformed(partition, deletion).map((id) => this.#send(partition, deletion, id)));

@@ -111,7 +111,8 @@ async function writeInitialVoters(log: PartitionLog, voters: readonly NodeId[], 
   );
   if (log.failure !== undefined || log.hardState.term > hardState.term || log.lastIndex >= entries.length) return;
   const missing = entries.slice(log.lastIndex);
-  // A single voter need not wait: it answers nobody before later entries are durable, and these are durable then too.
+  // A single voter need not wait: it sends no response before later entries are durable, and these are durable then
+  // too.
   if (voters.length === 1) log.append(missing, hardState);
   else await appendDurably(log, missing, hardState);
   log.commitTo(hardState.commit);

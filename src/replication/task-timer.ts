@@ -32,8 +32,8 @@ export class TaskTimer {
     const dueMs = this.#clock.monotonicMs() + INTERVAL_MS;
     return this.#clock.setTimer(INTERVAL_MS, () => {
       const nowMs = this.#clock.monotonicMs();
-      // While the event loop is overloaded, leadership stays where it is: an election costs more than a leader in the
-      // wrong place.
+      // While the event loop is overloaded, leadership stays where it is: an election costs more than a leader on the
+      // wrong node.
       if (nowMs - dueMs > INTERVAL_MS) this.#busyMs = nowMs;
       const isBusy = nowMs - this.#busyMs < this.#preferredLeaderDelayMs();
       this.#running ??= this.#run({ transfers: isBusy ? 0 : TRANSFERS_PER_RUN }).finally(() => {

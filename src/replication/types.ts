@@ -37,7 +37,7 @@ export interface AppendResult {
 /** When an append is acknowledged. 0: at once; 1: when the leader has written it; -1: when a quorum has it on disk. */
 export type Acks = 0 | 1 | -1;
 
-/** What the broker has found out about the content of a client's batch. */
+/** The result of the broker's validation of the records in a client's batch. */
 export interface RecordsVerdict {
   /** The records of the batch, so that they are decompressed only once. */
   readonly uncompressed?: Buffer;
@@ -62,17 +62,18 @@ export interface AppendOptions {
   readonly guard?: TransactionGuard | undefined;
   /**
    * The client sent the batch before this one on the same connection, and still waits for its response or will send it
-   * again. If the log lacks that one, this one gets a retriable error. OUT_OF_ORDER_SEQUENCE_NUMBER would make librdkafka
-   * renumber all its unacknowledged batches under a new epoch, so that those that are stored already are stored twice.
+   * again. If the log lacks that one, this one gets a retriable error. OUT_OF_ORDER_SEQUENCE_NUMBER would make
+   * librdkafka renumber all its unacknowledged batches under a new epoch, so that those that are stored already are
+   * stored twice.
    */
   readonly followsUnacknowledged?: boolean | undefined;
-  /** For a topic with schema validation. */
+  /** Set if the topic has schema validation. */
   readonly recordsVerdict?: RecordsVerdict | undefined;
-  /** For a marker: see TransactionVersion. Default: 1. */
+  /** Applies to markers; see TransactionVersion. Default: 1. */
   readonly transactionVersion?: TransactionVersion | undefined;
   /**
-   * Only for a 'coordinator' that copies another log: the offset of the first record, not below the log end. The batch is
-   * stored as it is. Copy no transaction without its marker: nobody would end it.
+   * Only for a 'coordinator' that copies another log: the offset of the first record, not below the log end. The batch
+   * is stored as it is. Copy no transaction without its marker: nobody would end it.
    */
   readonly baseOffset?: Offset | undefined;
   /**
@@ -84,7 +85,8 @@ export interface AppendOptions {
 
 /**
  * Kafka's transaction.version. 1: the transactions of a producer can have the same epoch. 2: the marker that ends a
- * transaction raises the epoch by one, so a late batch or marker cannot be taken for one of the next transaction (KIP-890).
+ * transaction raises the epoch by one, so a late batch or marker cannot be taken for one of the next transaction
+ * (KIP-890).
  */
 export type TransactionVersion = 1 | 2;
 
@@ -103,11 +105,11 @@ export interface GuardedProducer {
  */
 export interface TransactionGuard {
   readonly producer: GuardedProducer;
-  /** False: the answer is known here, so append the batch without asking the coordinator. */
+  /** False: the result is known here, so append the batch without asking the coordinator. */
   readonly needsVerification: boolean;
   /**
-   * Must be called once: after `append` was called, or if there is nothing to append. `isRetried`: the coordinator gave
-   * no answer, so the client sends the batch again, and later ones must not overtake it.
+   * Must be called once: after `append` was called, or if there is nothing to append. `isRetried`: the coordinator did
+   * not respond, so the client sends the batch again, and later ones must not overtake it.
    */
   release(isRetried?: boolean): void;
 }
@@ -144,7 +146,7 @@ export interface PartitionStatus {
   readonly logStartOffset: Offset;
   /** The first offset that is on the disk of this node. */
   readonly localStartOffset: Offset;
-  /** What an object store has of the partition; undefined if nothing. */
+  /** The partition's contents in the object store; undefined if there are none. */
   readonly remoteHead: RemoteHead | undefined;
   /** The offset after the last committed record that this node knows of, leader or follower. */
   readonly highWatermark: Offset;
@@ -159,28 +161,26 @@ export interface PartitionStatus {
 export type Leadership = Pick<PartitionStatus, 'leaderId' | 'leaderEpoch' | 'isLeader' | 'isr' | 'failure'>;
 
 /**
- * One partition on this node: a Raft group with its log. All records are written and read through it.
- *
- * What it returns synchronously is immutable data, which a partition on another thread could answer from the latest
- * copy that it received. Everything that needs the log itself may return a promise.
+ * One partition on this node: a Raft group with its log. All records are written and read through it. Synchronous
+ * results are immutable data, which a partition on another thread could serve from the latest snapshot that it
+ * received. Everything that needs the log itself may return a promise.
  */
 export interface Partition {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
   readonly settings: PartitionSettings;
-  /** The same object until something changes. A later change does not alter it: read it again after an `await`. */
+  /** An immutable snapshot, replaced only when something changes: read it again after an `await`. */
   readonly status: PartitionStatus;
   /** A part of `status` that is several times cheaper to read, for callers that look at thousands of partitions. */
   readonly leadership: Leadership;
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader
-   * epoch); the caller may reuse the memory when the promise is settled. The batch gets its place in the log before the
-   * call returns, so batches are appended in the order of the calls. Operating errors are returned as error codes: the
-   * promise never rejects because of them.
-   *
-   * `memory` contains the batch and little else; it may be kept instead of a copy.
+   * epoch); the caller may reuse the memory when the promise is settled. The batch gets its position in the log before
+   * the call returns, so batches are appended in the order of the calls. Operating errors are returned as error codes:
+   * the promise never rejects because of them. `memory` contains the batch and little else; it may be kept instead of a
+   * copy.
    */
   append(records: Buffer, options: AppendOptions, memory?: TransferableBuffer): Promise<AppendResult>;
   /** To be called before a batch of a transaction is appended. Costs little if the transaction is open here already. */
@@ -192,8 +192,8 @@ export interface Partition {
    */
   read(offset: Offset, bytesMax: number, atLeastOneBatch: boolean, readCommitted: boolean): LogRead | Promise<LogRead>;
   /**
-   * Starts to load records that only an object store has, for a `read` that follows, so that the partitions of one fetch
-   * do not wait for each other. Undefined: nothing is missing. Else resolves when it makes sense to read.
+   * Starts to load records that only an object store has, for a `read` that follows, so that the partitions of one
+   * fetch do not wait for each other. Undefined: nothing is missing. Else resolves when it makes sense to read.
    */
   prepareRead(offset: Offset, bytesMax: number): Promise<void> | undefined;
   /**
@@ -259,7 +259,7 @@ export interface FollowerState {
    * entries in memory.
    */
   readonly logEndOffset: Offset;
-  /** Its node is connected and was heard recently. */
+  /** The replica's node is connected and was heard from recently. */
   readonly isActive: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { HandlerServices } from '../types.ts';
 const FIRST_VERSION_BY_TOPIC_ID = 13;
 const FIRST_VERSION_FROM_ANY_REPLICA = 11;
 
-/** What holds for all partitions of a fetch. */
+/** The parameters that apply to all partitions of a fetch. */
 export interface FetchTerms {
   readonly context: RequestContext;
   readonly readCommitted: boolean;
@@ -17,7 +17,7 @@ export interface FetchTerms {
   readonly rack: string;
   readonly maxWaitMs: number;
   readonly minBytes: number;
-  /** For all partitions together; the first batch may exceed it. */
+  /** Size limit for all partitions together; the first batch may exceed it. */
   readonly maxBytes: number;
 }
 

@@ -2,8 +2,9 @@ import type { FetchReader } from './fetch-reader.ts';
 import type { PartitionFetch } from './partition-fetch.ts';
 
 /**
- * Reads all partitions and, if the result is too small, waits for one of them to advance. Synchronous if there is enough
- * in memory. Ends when there is enough data, the time is over, a partition has urgent news, or the client has left.
+ * Reads all partitions and, if the result is too small, waits for one of them to advance. Synchronous if there is
+ * enough in memory. Ends when there is enough data, the time is over, a partition has urgent news, or the client has
+ * left.
  */
 export function gather(reader: FetchReader): undefined | Promise<void> {
   const reading = reader.read(reader.set.fetches);
@@ -50,8 +51,8 @@ class FetchWait {
   }
 
   /**
-   * Limits the wait for a follower to `follower.read.max.wait.ms`, whatever the client asks for. An object store gets at
-   * least `remote.fetch.max.wait.ms`, also if the client would not wait for new records.
+   * Limits the wait for a follower to `follower.read.max.wait.ms`, whatever the client asks for. An object store gets
+   * at least `remote.fetch.max.wait.ms`, also if the client would not wait for new records.
    */
   #waitMs(): number {
     const { services, terms, set, waitsForStore } = this.#reader;
@@ -62,7 +63,7 @@ class FetchWait {
     return waitsForStore ? Math.max(waitMs, config.number('remote.fetch.max.wait.ms')) : waitMs;
   }
 
-  /** Reads partitions again when an object store has answered. */
+  /** Reads partitions again when an object store has responded. */
   #watchLoads(fetches: readonly PartitionFetch[]): void {
     for (const fetch of fetches) void fetch.loading?.then(() => this.#onAdvance(fetch));
   }

@@ -39,7 +39,7 @@ export class PartitionFetch implements PartitionOutcome {
   /** Set while the records must be loaded from an object store first. Resolves when it makes sense to read again. */
   loading: Promise<void> | undefined;
   readonly reads: LogRead[] = [];
-  /** For read_committed: the aborted transactions of each read. */
+  /** The aborted transactions of each read; only with read_committed. */
   #aborted: Aborted[] | undefined;
   #nextOffset: number;
   #endOffset = 0;
@@ -60,8 +60,8 @@ export class PartitionFetch implements PartitionOutcome {
   }
 
   /**
-   * The bytes that were read; 0 while they are only batches without records. Some clients do not advance over these, and ask
-   * again at once, until a record follows in the same response.
+   * The bytes that were read; 0 while they are only batches without records. Some clients do not advance over these,
+   * and ask again at once, until a record follows in the same response.
    */
   get usefulBytes(): number {
     return this.#hasRecords ? this.sizeBytes : 0;
@@ -232,8 +232,8 @@ export class PartitionFetch implements PartitionOutcome {
     const from = this.#nextOffset;
     this.#nextOffset = read.nextOffset;
     if (readCommitted) {
-      // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records that
-      // were deleted while they were read are not returned.
+      // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records
+      // that were deleted while they were read are not returned.
       if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
       else
         this.#noteAborted(read.abortedTransactions?.() ?? partition.abortedTransactions(from, read.nextOffset), from);

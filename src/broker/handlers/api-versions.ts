@@ -10,7 +10,7 @@ const NO_NODE = -1;
 
 /**
  * ApiVersions, versions 0 to 5: the APIs and features of this broker, whose other handlers are `others`. Unknown
- * versions are answered before that, in the layout of version 0 (KIP-511).
+ * versions are handled before that, in the layout of version 0 (KIP-511).
  */
 export function apiVersionsHandler(
   services: Pick<BrokerServices, 'nodeId' | 'metadata'>,

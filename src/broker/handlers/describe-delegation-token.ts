@@ -11,7 +11,10 @@ import { refusalOf } from '../api-errors.ts';
 import { mayAskForTokens } from '../security/delegation-tokens.ts';
 import type { HandlerServices } from '../types.ts';
 
-/** DescribeDelegationToken, versions 1 to 3: the client's own tokens, and others that it may describe, with their secrets. */
+/**
+ * DescribeDelegationToken, versions 1 to 3: the client's own tokens, and others that it may describe, with their
+ * secrets.
+ */
 export function describeDelegationTokenHandler({
   tokens,
 }: HandlerServices): ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponseInput> {

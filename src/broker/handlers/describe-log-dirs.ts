@@ -20,8 +20,8 @@ interface Volume {
 const UNKNOWN_VOLUME: Volume = { totalBytes: -1, usableBytes: -1 };
 
 /**
- * DescribeLogDirs, versions 1 to 5: the only data directory of this node, and the size of each partition in it. What an object store has
- * of a partition is in tagged fields, which Kafka's clients skip.
+ * DescribeLogDirs, versions 1 to 5: the only data directory of this node, and the size of each partition in it. What an
+ * object store has of a partition is in tagged fields, which Kafka's clients skip.
  */
 export function describeLogDirsHandler(
   services: HandlerServices,

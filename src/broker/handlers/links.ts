@@ -10,8 +10,8 @@ import { onCluster } from '../cluster-access.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**
- * CreateLink, DescribeLinks, AlterLink and DeleteLink, version 0, which only Chronik has. A link reads with the credentials of the
- * nodes and creates topics and ACLs, so changes need the permission to alter the cluster.
+ * CreateLink, DescribeLinks, AlterLink and DeleteLink, version 0, which only Chronik has. A link reads with the
+ * credentials of the nodes and creates topics and ACLs, so changes need the permission to alter the cluster.
  */
 export function linkHandlers({ links, metadata }: BrokerServices): AnyApiHandler[] {
   if (links === undefined) return [];

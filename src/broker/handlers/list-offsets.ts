@@ -88,7 +88,7 @@ function needsStore(services: BrokerServices, topic: string, { partitionIndex, t
   return status !== undefined && status.logStartOffset < status.localStartOffset;
 }
 
-/** The look-ups of one request in an object store. After a time, those that have no answer are given up. */
+/** The look-ups of one request in an object store. Unfinished look-ups are abandoned after a timeout. */
 class RemoteLookUps {
   readonly #services: BrokerServices;
   readonly #timeoutMs: number;
@@ -157,7 +157,7 @@ async function answerOf(
   }
 }
 
-/** Undefined if no record that can be read is the answer. */
+/** Undefined if no readable record matches. */
 async function find(
   partition: Partition,
   timestamp: number,
@@ -198,7 +198,7 @@ function firstPendingOffset(partition: Partition): Offset {
   return partition.settings.remoteEnabled ? Math.max(lastOffset + 1, logStartOffset) : -1;
 }
 
-/** Kafka answers these questions only with offsets that a consumer can read, or with none. */
+/** For these look-ups, Kafka returns only offsets that a consumer can read, or none. */
 function readable(partition: Partition, offset: Offset, readCommitted: boolean): TimestampOffset | undefined {
   if (offset < 0) return NOTHING;
   const { lastStableOffset, highWatermark } = partition.status;

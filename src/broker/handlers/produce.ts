@@ -19,7 +19,7 @@ import { UnacknowledgedBatches } from '../unacknowledged-batches.ts';
 
 type PartitionAnswer = ProduceResponsePartitionProduceResponseInput;
 
-/** What the batches of one request share. */
+/** The state that the batches of one request share. */
 interface Appending {
   readonly services: BrokerServices;
   readonly context: RequestContext;
@@ -34,8 +34,9 @@ const FIRST_VERSION_BY_TOPIC_ID = 13;
 const ADMIN_CLIENT_ID = '__admin_client';
 
 /**
- * Produce, versions 3 to 13: one batch for each partition. The next request of the connection may begin when all batches
- * have their place in the log, so that requests are appended in order. The response waits for the acknowledgements.
+ * Produce, versions 3 to 13: one batch for each partition. The next request of the connection may begin when all
+ * batches have their position in the log, so that requests are appended in order. The response waits for the
+ * acknowledgements.
  */
 export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequest, ProduceResponseInput> {
   const connections = new WeakMap<object, UnacknowledgedBatches>();
@@ -105,7 +106,7 @@ async function appendAll(
   return Promise.all(answers);
 }
 
-/** Batches whose schemas or transaction are being verified must have their place in the log first. */
+/** Batches whose schemas or transaction are being verified must have their position in the log first. */
 function letNextBegin({ context, transaction, checks }: Appending): void {
   const appending =
     checks.length === 0 ? transaction?.appending : Promise.all(checks).then(() => transaction?.appending);
@@ -124,7 +125,7 @@ function onlyPartition(request: ProduceRequest): ProduceRequestPartitionProduceD
   return partitionData.length === 1 ? partitionData[0] : undefined;
 }
 
-/** Returns a refusal, or what the partition will answer. */
+/** Returns an error response, or the partition's append result. */
 function append(
   appending: Appending,
   topic: ProduceRequestTopicProduceData,

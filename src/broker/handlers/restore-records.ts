@@ -13,9 +13,10 @@ import { prepareRestored } from '../restored-batches.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**
- * RestoreRecords, version 0, which only Chronik has: appends record batches of a backup with the offsets that they have. The log must
- * end at `logEndOffset`, so that neither a repeated request nor somebody else's records can get between them. Raises the log start to
- * `logStartOffset`. Whoever may use it can give a topic any content, so it takes the permissions to write to the topic and to alter it.
+ * RestoreRecords, version 0, which only Chronik has: appends record batches of a backup with the offsets that they
+ * have. The log must end at `logEndOffset`, so that neither a repeated request nor somebody else's records can get
+ * between them. Raises the log start to `logStartOffset`. Whoever may use it can give a topic any content, so it takes
+ * the permissions to write to the topic and to alter it.
  */
 export function restoreRecordsHandler(
   services: BrokerServices,
@@ -80,7 +81,7 @@ function append(partition: Partition, batch: Buffer, timeoutMs: number): Promise
   });
 }
 
-/** What the original log had deleted is deleted here too, also where a batch reaches over its start. */
+/** Deletes the records that the original log had deleted, even if a batch spans its start offset. */
 async function startAt(
   partition: Partition,
   offset: number,

@@ -4,7 +4,10 @@ import { ErrorCode, type SaslAuthenticateRequest, type SaslAuthenticateResponseI
 
 const NOTHING = Buffer.alloc(0);
 
-/** SaslAuthenticate, versions 0 to 2: one message of a login. A refused client is disconnected after the response. */
+/**
+ * SaslAuthenticate, versions 0 to 2: one message of the authentication exchange. A refused client is disconnected after
+ * the response.
+ */
 export function saslAuthenticateHandler(): ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponseInput> {
   return {
     api: saslAuthenticateApi,

@@ -3,8 +3,9 @@ import { saslHandshakeApi } from '../../protocol/generated/sasl-handshake.ts';
 import { ErrorCode, type SaslHandshakeRequest, type SaslHandshakeResponseInput } from '../../protocol/index.ts';
 
 /**
- * SaslHandshake, versions 0 and 1: chooses the mechanism of a login. After version 0, the messages of the login have no headers. On a PLAINTEXT or SSL listener, responds as Kafka does: no
- * mechanism is enabled, and the connection can be used without a login.
+ * SaslHandshake, versions 0 and 1: chooses the authentication mechanism. After version 0, the SASL messages have no
+ * headers. On a PLAINTEXT or SSL listener, responds as Kafka does: no mechanism is enabled, and the connection can be
+ * used without authentication.
  */
 export function saslHandshakeHandler(): ApiHandler<SaslHandshakeRequest, SaslHandshakeResponseInput> {
   return {

@@ -13,7 +13,7 @@ import { CLOSING_EPOCH, OPENING_EPOCH } from '../share/sessions.ts';
 import type { ShareGroups } from '../share/share-groups.ts';
 import type { BrokerServices } from '../types.ts';
 
-/** ShareAcknowledge, versions 1 and 2: acknowledges records without fetching others. Answers when that is stored. */
+/** ShareAcknowledge, versions 1 and 2: acknowledges records without fetching others. Responds when they are stored. */
 export function shareAcknowledgeHandler(
   services: BrokerServices,
   groups: ShareGroups,

@@ -21,7 +21,7 @@ const RECORD_LIMIT = 1;
 
 /**
  * ShareFetch, versions 1 and 2: delivers records to a share consumer, which locks them, and takes acknowledgements of
- * earlier ones (KIP-932). Answers as soon as there is a record, whatever `minBytes` is: its lock has begun.
+ * earlier ones (KIP-932). Responds as soon as there is a record, whatever `minBytes` is: its lock has begun.
  */
 export function shareFetchHandler(
   services: BrokerServices,
@@ -65,7 +65,7 @@ export function shareFetchHandler(
   };
 }
 
-/** A request that renews locks must not ask for records, so that it is answered at once (KIP-1222). */
+/** A request that renews locks must not ask for records, so that it gets its response at once (KIP-1222). */
 function asksForRecords({ maxBytes, minBytes, maxRecords, maxWaitMs }: ShareFetchRequest): boolean {
   return maxBytes !== 0 || minBytes !== 0 || maxRecords !== 0 || maxWaitMs !== 0;
 }

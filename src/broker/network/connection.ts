@@ -15,7 +15,7 @@ import type { Turns, TurnTaker } from './turns.ts';
 /** API key, version and correlation id: the shortest possible request. */
 const REQUEST_BYTES_MIN = 8;
 
-/** What all connections of a broker share. */
+/** The services that all connections of a broker share. */
 export interface ConnectionShared extends PipelineShared {
   readonly failures: RequestFailures;
   readonly flushQueue: FlushQueue;
@@ -154,7 +154,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     this.#regulateReading();
   }
 
-  /** Stops reading requests, answers those received, then closes the connection. */
+  /** Stops reading requests, responds to those received, then closes the connection. */
   drain(): void {
     if (this.#isClosed || this.#isDraining) return;
     this.#isDraining = true;
@@ -192,7 +192,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     this.#pipeline.add(request);
   }
 
-  /** Answers a message of a login that has no header, and neither has the answer. A refused client is only disconnected. */
+  /** Handles a SASL message that has no header; nor has the response. A rejected client is only disconnected. */
   async #answerBare(login: SaslLogin, message: Buffer): Promise<void> {
     try {
       const answer = await login.answerBare(message);
@@ -273,7 +273,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     this.#proceed();
   }
 
-  /** The client has closed its sending direction. Its requests are still handled and answered. */
+  /** The client has closed its sending direction. Its requests are still handled and get responses. */
   #onEnd(): void {
     if (this.#isClosed) return;
     this.#hasInputEnded = true;

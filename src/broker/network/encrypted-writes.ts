@@ -6,14 +6,15 @@ const PIECE_BYTES = 256 << 10;
 const SMALL_BYTES = 16 << 10;
 
 /**
- * Makes an encrypted socket write one piece after the other. Node would copy all that wait into one buffer and encrypt that into
- * another, both in fresh memory: for a large response, page faults then take half of the time, in one turn of the event loop.
+ * Makes an encrypted socket write one piece after the other. Node would copy all that wait into one buffer and encrypt
+ * that into another, both in fresh memory: for a large response, page faults then take half of the time, in one turn of
+ * the event loop.
  */
 export function writeOneByOne(socket: ClientSocket): void {
   Object.assign(socket, { _writev: undefined });
 }
 
-/** The same bytes, in pieces for {@link writeOneByOne}. */
+/** Splits the bytes into pieces for {@link writeOneByOne}. */
 export function encryptedPieces(chunks: readonly Buffer[]): Buffer[] {
   const pieces: Buffer[] = [];
   let small: Buffer[] = [];

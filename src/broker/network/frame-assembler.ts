@@ -67,7 +67,9 @@ export class FrameAssembler {
     return this.#target;
   }
 
-  /** Processes `length` bytes from the start of `chunk`, which may be the {@link target}. Throws {@link InvalidRequest}. */
+  /**
+   * Processes `length` bytes from the start of `chunk`, which may be the {@link target}. Throws {@link InvalidRequest}.
+   */
   accept(chunk: Buffer, length: number): void {
     if (this.#target !== undefined && chunk === this.#target) {
       this.#filled += length;

@@ -6,17 +6,17 @@ import { readAddressLimits } from './address-limits.ts';
 export interface ConnectionLimits {
   /** A request that announces more is rejected before anything is allocated (socket.request.max.bytes). */
   requestBytesMax: number;
-  /** The same for clients that have to log in and have not (sasl.server.max.receive.size). */
+  /** Request size limit for clients that have yet to authenticate (sasl.server.max.receive.size). */
   loginBytesMax: number;
   /** Connections of the node (max.connections). */
   connectionsMax: number;
   /** New connections per second (max.connection.creation.rate). Above it, they wait. */
   connectionRateMax: number;
-  /** What listeners have settings of their own for, by name. */
+  /** The limits of listeners that have their own settings, by listener name. */
   listeners: ReadonlyMap<string, { readonly connectionsMax: number; readonly connectionRateMax: number }>;
-  /** Connections on which nobody has logged in yet, where that is necessary (connection.login.max), */
+  /** Maximum number of connections that have yet to authenticate (connection.login.max). */
   pendingLoginsMax: number;
-  /** and how long they may take, with the handshake (connection.login.timeout.ms). */
+  /** Time limit for authentication, including the handshake (connection.login.timeout.ms). */
   loginMsMax: number;
   /** Connections of one address (max.connections.per.ip), and its exceptions (max.connections.per.ip.overrides). */
   connectionsPerAddressMax: number;
@@ -28,9 +28,15 @@ export interface ConnectionLimits {
    * not read.
    */
   requestMemoryBytesMax: number;
-  /** Unanswered requests of one connection (connection.inflight.requests.max). At the limit, it is not read. */
+  /**
+   * Maximum in-flight requests per connection (connection.inflight.requests.max). At the limit, the connection is not
+   * read.
+   */
   connectionRequestsMax: number;
-  /** The same in bytes (connection.inflight.bytes.max). A single larger request is still received. */
+  /**
+   * Maximum in-flight request bytes per connection (connection.inflight.bytes.max). A single larger request is still
+   * received.
+   */
   connectionRequestBytesMax: number;
   /** Responses of one connection that its client has not read. Above the limit, its requests are not processed. */
   connectionOutgoingBytesMax: number;

@@ -6,8 +6,8 @@ export interface PendingLogin {
 }
 
 /**
- * The connections that nobody has logged in on. They are closed after a time, and there is a limit for their number: beyond it, the
- * oldest one of the address that has most of them makes room, so that no address can keep others out.
+ * The connections that nobody has logged in on. They are closed after a time, and there is a limit for their number:
+ * beyond it, the oldest one of the address that has most of them makes room, so that no address can keep others out.
  */
 export class PendingLogins {
   readonly #limits: { readonly pendingLoginsMax: number; readonly loginMsMax: number };

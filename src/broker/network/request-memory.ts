@@ -23,11 +23,11 @@ export class RequestMemory {
   #bytesMax: number;
   /** Memory of incomplete frames. */
   #assemblingBytes = 0;
-  /** Memory of complete requests, until they are answered. */
+  /** Memory of complete requests, until their responses are sent. */
   #requestBytes = 0;
   #stalled = new Set<StalledReader>();
   // Produce requests have a slab of their own. The log keeps their batches for a while, and thereby the slab: a few
-  // bytes of records would keep a slab full of requests that were answered long ago.
+  // bytes of records would keep a slab full of requests that completed long ago.
   #produceSlab = Buffer.alloc(0);
   #produceUsed = 0;
   #otherSlab = Buffer.alloc(0);

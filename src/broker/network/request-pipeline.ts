@@ -4,7 +4,7 @@ import type { RequestSteps } from '../requests/steps.ts';
 import type { ConnectionLimits } from './limits.ts';
 import type { RequestMemory } from './request-memory.ts';
 
-/** What the pipelines of all connections share. */
+/** The services that the pipelines of all connections share. */
 export interface PipelineShared {
   readonly steps: RequestSteps;
   readonly limits: ConnectionLimits;
@@ -27,14 +27,14 @@ export interface PipelineOwner {
 }
 
 /**
- * The requests of one connection, from their frames to their responses. Begins and answers them in order. As in Kafka,
+ * The requests of one connection, from their frames to their responses. Begins them and responds in order. As in Kafka,
  * one request is handled at a time, except that Produce requests begin while earlier ones wait for their
  * acknowledgement: the batches of those are already in the log.
  */
 export class RequestPipeline {
   readonly #owner: PipelineOwner;
   readonly #shared: PipelineShared;
-  /** Unanswered requests, in order; those before #next have begun. */
+  /** In-flight requests, in order; those before #next have begun. */
   readonly #requests: Request[] = [];
   #next = 0;
   #running = 0;
@@ -64,7 +64,7 @@ export class RequestPipeline {
     );
   }
 
-  /** All requests were answered. */
+  /** No request is in flight. */
   get isEmpty(): boolean {
     return this.#requests.length === 0;
   }
@@ -101,11 +101,11 @@ export class RequestPipeline {
     this.#isProceeding = false;
   }
 
-  /** Whether the request may begin although earlier ones have not been answered. */
+  /** Whether the request may begin although earlier ones have no response yet. */
   #mayOverlap(request: Request): boolean {
     const previous = this.#requests[this.#next - 1]!;
     if (previous.route !== request.route || !(previous.letsNextBegin || previous.isDone)) return false;
-    // Requests count for a quota when they are answered, so all that overlap would pass before the first pause.
+    // Requests count for a quota when they complete, so all that overlap would pass before the first pause.
     return this.#shared.steps.mayProduce(request, this.#requestBytes);
   }
 
@@ -143,7 +143,7 @@ export class RequestPipeline {
     } else this.#finish(request, response);
   }
 
-  /** Closes the connection first, so that later responses cannot take the place of the missing one. */
+  /** Closes the connection first, so that later responses cannot be mistaken for the missing one. */
   #fail(request: Request, error: unknown): void {
     this.#owner.fail(request, error);
     this.#finish(request, undefined);

@@ -6,14 +6,17 @@ import type { TlsEndpoint } from './tls-endpoint.ts';
 
 /** A listener for clients, with what it asks of them. */
 export interface ServedListener {
-  /** Its configured name, for contexts and logs. */
+  /** The listener's configured name, for contexts and logs. */
   readonly name: string;
   readonly address: ListenAddress;
   /** Undefined: connections are not encrypted. */
   readonly tls?: TlsEndpoint | undefined;
-  /** Begins the login of a connection from `host`; undefined: clients do not log in. */
+  /** Begins the authentication of a connection from `host`; undefined if clients do not authenticate. */
   readonly login?: ((host: string, setPrincipal: (principal: Principal) => void) => SaslLogin) | undefined;
-  /** Who the client is before a login, such as the owner of its certificate. Default: ANONYMOUS, as in Kafka. A text is why it is refused. */
+  /**
+   * The client's principal before SASL authentication, such as the subject of its certificate. Default: ANONYMOUS, as
+   * in Kafka. A string is the reason for rejecting the client.
+   */
   readonly principalOf?: ((socket: ClientSocket) => Principal | string) | undefined;
 }
 

@@ -138,7 +138,7 @@ export class NetworkServer {
     this.#memory.bytesMax = this.#options.limits.requestMemoryBytesMax;
   }
 
-  /** Stops accepting, answers the requests received, and closes all connections after `timeoutMs` at the latest. */
+  /** Stops accepting, responds to the requests received, and closes all connections after `timeoutMs` at the latest. */
   async drain(timeoutMs: number): Promise<void> {
     for (const port of this.#ports) port.close();
     this.#admission.close();

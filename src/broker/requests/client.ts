@@ -27,7 +27,7 @@ export class Client {
   readonly connectionId: string;
   readonly host: string;
   readonly listener: string;
-  /** Who the client is; changes when it authenticates. */
+  /** The client's identity; changes when it authenticates. */
   principal: Principal;
   /** Undefined on a listener where clients do not log in. */
   login: SaslLogin | undefined;

@@ -1,4 +1,6 @@
-/** The bytes of a client are not a request that can be answered. The connection is closed, as in Kafka. */
+/**
+ * A client sent bytes that are not a request to which the broker can respond. The connection is closed, as in Kafka.
+ */
 export class InvalidRequest extends Error {
   override readonly name = 'InvalidRequest';
 }

@@ -30,7 +30,7 @@ export class TransportRequests implements NodeRequests {
     this.#transport = transport;
   }
 
-  /** Starts to answer requests, of this node and others. */
+  /** Starts to serve requests from this node and others. */
   serve(handlers: readonly AnyApiHandler[]): void {
     assert(this.#handlers === undefined, 'the handlers are given once');
     this.#handlers = new Map(handlers.map((handler) => [handler.api.apiKey, handler as ApiHandler<unknown, unknown>]));

@@ -24,7 +24,7 @@ export class RequestSteps {
 
   /**
    * Parses the header. Checks API and version in the fixed first bytes, because the rest of the layout depends on them.
-   * Throws InvalidRequest if the request cannot be answered.
+   * Throws InvalidRequest if the request cannot be served.
    */
   parse(client: Client, frame: Buffer, receivedMs: number): Request {
     const apiKey = frame.readInt16BE(0);
@@ -99,7 +99,7 @@ export class RequestSteps {
     const { api, metrics } = route;
     metrics.latencySeconds.observe((nowMs - request.receivedMs) / 1000);
     if (response === undefined) return 0;
-    // An ApiVersions request of an unknown version is answered in version 0, which every client can read (KIP-511).
+    // An ApiVersions request of an unknown version gets a response in version 0, which every client can read (KIP-511).
     const version = isOutside(route, request.apiVersion) ? 0 : request.apiVersion;
     const writer = this.#writer;
     try {

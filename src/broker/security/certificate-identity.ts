@@ -3,8 +3,8 @@ import { type CertificateCheck, certificateOwner } from '../../security/index.ts
 import { ANONYMOUS, type ServedListener } from '../network/served-listener.ts';
 
 /**
- * Says who a client is by its certificate. `rules`: ssl.principal.mapping.rules, or undefined where a login says it. Throws
- * ConfigError.
+ * Derives a client's principal from its certificate. `rules`: ssl.principal.mapping.rules, or undefined if SASL
+ * provides the principal. Throws ConfigError.
  */
 export function certificateIdentity(rules: string | undefined, check: CertificateCheck): ServedListener['principalOf'] {
   const ownerOf = rules === undefined ? () => ANONYMOUS : certificateOwner(rules);

@@ -19,13 +19,17 @@ export const QUOTA_EXCEEDED = 'The throttling quota has been exceeded.';
 
 /** Counters that are kept; beyond that, those of clients that come back begin anew. */
 const COUNTERS_MAX = 100_000;
-/** The requests that create and delete partitions, with the first version whose clients know THROTTLING_QUOTA_EXCEEDED. */
+/**
+ * The requests that create and delete partitions, with the first version whose clients know THROTTLING_QUOTA_EXCEEDED.
+ */
 const STRICT_VERSIONS: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.CreatePartitions, 3],
   [ApiKey.DeleteTopics, 5],
 ]);
-/** As in Kafka, this many seconds' worth of partitions may be created at once, and a client pays for all that are more. */
+/**
+ * As in Kafka, this many seconds' worth of partitions may be created at once, and a client pays for all that are more.
+ */
 const MUTATIONS = { burstSeconds: 11, debtSeconds: Number.POSITIVE_INFINITY };
 /** As in Kafka, a client pauses for all its bytes, however large its requests are; here up to ten minutes. */
 const BYTES = { burstSeconds: 1, debtSeconds: 600 };
@@ -102,7 +106,8 @@ export class ClientQuotas implements Quotas {
 
   /**
    * Counts partitions that a request is about to create or delete (KIP-599); below 0: that were not. Returns
-   * THROTTLING_QUOTA_EXCEEDED if the client has to wait first. Clients that do not know this error only pause afterwards.
+   * THROTTLING_QUOTA_EXCEEDED if the client has to wait first. Clients that do not know this error only pause
+   * afterwards.
    */
   claimPartitions(context: RequestContext, partitions: number): number {
     const quota = this.#quotaOf(context, QuotaKey.Mutations);

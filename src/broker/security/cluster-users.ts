@@ -25,7 +25,7 @@ export class ClusterUsers {
     this.#controller = controller;
   }
 
-  /** The same on all nodes once there is a user; see ScramOptions. */
+  /** A secret that is identical on all nodes once there is a user; see ScramOptions. */
   get secret(): Buffer {
     const common = this.#metadata.dynamicConfigs(SecurityResource.User, COMMON).get(SECRET);
     return common === undefined ? this.#ownSecret : Buffer.from(common, 'base64');

@@ -9,9 +9,9 @@ import { SaslError, type SaslMechanism, SecurityResource } from '../../security/
 const SESSIONS_MAX = 5_000;
 /** A further session of a user ends the oldest one. */
 const USER_SESSIONS_MAX = 10;
-/** Expired sessions that one login removes. */
+/** Maximum number of expired sessions that one login removes. */
 const REMOVALS_MAX = 100;
-/** Together below the time that the web process waits for an answer. */
+/** The sum of these timeouts is below the time that the web process waits for a response. */
 const CATCH_UP_MS_MAX = 2_000;
 const WRITE_MS_MAX = 5_000;
 const RETRY_MS = 1_000;
@@ -34,7 +34,10 @@ export interface SessionOwner {
   readonly method: 'password' | 'oidc';
 }
 
-/** What a login was checked against, such as the stored password. A session is valid only while this stays the same. */
+/**
+ * Returns the value that a user was authenticated against, such as the stored password. A session is valid only while
+ * this stays the same.
+ */
 export type BasisOf = (owner: SessionOwner) => string | undefined;
 
 export interface FoundSession {
@@ -56,8 +59,8 @@ interface StoredSession {
 }
 
 /**
- * The sessions of browsers in the console, which are part of the cluster's metadata. The browser has a session's secret, and the metadata
- * has a salt: the ticket for the brokers takes both. See docs/internals/console-sessions.md.
+ * The sessions of browsers in the console, which are part of the cluster's metadata. The browser has a session's
+ * secret, and the metadata has a salt: the ticket for the brokers takes both. See docs/internals/console-sessions.md.
  */
 export class ConsoleSessions {
   readonly #services: Services;
@@ -145,7 +148,7 @@ export class ConsoleSessions {
     return ids.length;
   }
 
-  /** The login of the web process as the owner of a session. Its message is that of PLAIN. */
+  /** Authenticates the web process as the owner of a session. The message has the format of PLAIN. */
   readonly mechanism: SaslMechanism = () => ({
     next: async (message) => {
       const [, id = '', ticket = ''] = message.toString().split('\0');
@@ -208,8 +211,8 @@ export class ConsoleSessions {
   }
 
   /**
-   * Another node may have opened a session a moment ago. Anyone can ask for an unknown session, so there is one call to the controller
-   * at a time, and those who come meanwhile share the next.
+   * Another node may have opened a session a moment ago. Anyone can ask for an unknown session, so there is one call to
+   * the controller at a time, and those who come meanwhile share the next.
    */
   #catchUp(): Promise<boolean> {
     this.#nextCatchUp ??= this.#lastCatchUp.then(() => {

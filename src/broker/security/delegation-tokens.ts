@@ -34,7 +34,7 @@ interface Services {
 interface Entry {
   readonly token: DelegationToken;
   readonly secret: Buffer;
-  /** For logins, made when they are needed. */
+  /** SCRAM credentials for authentication, derived on demand. */
   readonly credentials: Map<ScramName, Promise<ScramToken['credential']>>;
 }
 
@@ -102,7 +102,9 @@ export class DelegationTokens {
     return { token, secret: tokenSecret(token.id, this.#key) };
   }
 
-  /** Lets the token be valid for this long from now on; 0 or less: as long as usual. Resolves with the time of its end. */
+  /**
+   * Lets the token be valid for this long from now on; 0 or less: as long as usual. Resolves with the time of its end.
+   */
   async renew(token: DelegationToken, periodMs: number): Promise<number> {
     const expiresMs = this.#endOf(token, periodMs);
     await this.#write(token.id, writeToken({ ...token, expiresMs }), writeToken(token));

@@ -9,7 +9,7 @@ const REPORT_TIMEOUT_MS = 1_000;
 /** Counters in one report; with more, it is sent early. */
 const REPORT_SIZE_MAX = 1_000;
 
-/** What the clients of one counter have used. */
+/** The usage of the clients that share one quota counter. */
 export interface QuotaUse {
   readonly counter: string;
   readonly key: QuotaKey;
@@ -51,7 +51,7 @@ export class LoopQuotas {
     if (this.#unreported.size >= REPORT_SIZE_MAX) void this.report();
   }
 
-  /** Resolves when the others have counted all that was noted. One that does not answer misses it. */
+  /** Resolves when the others have counted all that was noted. A loop that does not respond misses the report. */
   async report(): Promise<void> {
     const { transport, otherLoops } = this.#services;
     const payload = Buffer.from(JSON.stringify([...this.#unreported.values()]));

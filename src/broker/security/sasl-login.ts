@@ -4,25 +4,25 @@ import { ApiKey, ErrorCode } from '../../protocol/index.ts';
 import { SaslError, type SaslExchange, type SaslIdentity, type SaslMechanism } from '../../security/index.ts';
 import { InvalidRequest } from '../requests/invalid-request.ts';
 
-/** Requests that are possible without a login; also to log in again on the same connection (KIP-368). */
+/** Requests that are allowed before authentication, and for re-authentication on the same connection (KIP-368). */
 const LOGIN_APIS: ReadonlySet<number> = new Set([ApiKey.ApiVersions, ApiKey.SaslHandshake, ApiKey.SaslAuthenticate]);
 const NOTHING = Buffer.alloc(0);
 
 export interface SaslLoginOptions {
-  /** What the listener offers, by name. */
+  /** The mechanisms that the listener offers, by name. */
   readonly mechanisms: ReadonlyMap<string, SaslMechanism>;
   /** Accepted without being offered. */
   readonly unlisted?: ReadonlyMap<string, SaslMechanism>;
-  /** A login lasts as long at most; 0: no limit (connections.max.reauth.ms). */
+  /** Maximum lifetime of an authenticated session; 0: no limit (connections.max.reauth.ms). */
   readonly lifetimeMsMax: (mechanism: string) => number;
-  /** How long a refused client waits for the answer (connection.failed.authentication.delay.ms). */
+  /** How long a refused client waits for the response (connection.failed.authentication.delay.ms). */
   readonly failureDelayMs: () => number;
   readonly clock: Clock;
-  /** Called after each login; `host` and `failure` are for the log. */
+  /** Called after each authentication attempt; `host` and `failure` are for the log. */
   readonly onLogin: (mechanism: string, host: string, failure: string | undefined) => void;
 }
 
-/** The login of one connection on a listener that asks for it. */
+/** The SASL authentication of one connection, on a listener that requires it. */
 export class SaslLogin implements Login {
   readonly #options: SaslLoginOptions;
   readonly #host: string;
@@ -48,7 +48,7 @@ export class SaslLogin implements Login {
     return this.#user !== undefined;
   }
 
-  /** What the client sends next is a message of the login without any header (SaslHandshake version 0). */
+  /** Whether the client's next message is a SASL message without a header (SaslHandshake version 0). */
   get awaitsBareMessage(): boolean {
     return this.#isBare && this.#exchange !== undefined;
   }
@@ -73,7 +73,7 @@ export class SaslLogin implements Login {
     if (make === undefined) return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms };
     if (this.#exchange !== undefined) return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms };
     if (this.isDone && (mechanism !== this.#mechanism || isBare)) {
-      // As in Kafka, the second login uses the mechanism of the first, and the headers.
+      // As in Kafka, re-authentication must use the original mechanism, and messages with headers.
       return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms };
     }
     this.#mechanism = mechanism;
@@ -105,7 +105,10 @@ export class SaslLogin implements Login {
     }
   }
 
-  /** Answers a message without a header; undefined if the login is refused. Throws InvalidRequest if the client does not wait. */
+  /**
+   * Responds to a message without a header; undefined if authentication fails. Throws InvalidRequest if the client does
+   * not wait.
+   */
   async answerBare(message: Buffer): Promise<Buffer | undefined> {
     if (this.#isAnswering) throw new InvalidRequest('it goes on with its login before it has got an answer');
     this.#isAnswering = true;
@@ -114,7 +117,7 @@ export class SaslLogin implements Login {
     return errorCode === ErrorCode.NONE ? authBytes : undefined;
   }
 
-  /** Returns for how long the login lasts, in milliseconds; 0: no limit. */
+  /** Returns the lifetime of the authenticated session, in milliseconds; 0: no limit. */
   #begin({ user, expiresMs, hasToken, groups, hasEnded }: SaslIdentity): number {
     const { clock, lifetimeMsMax, onLogin } = this.#options;
     this.#exchange = undefined;

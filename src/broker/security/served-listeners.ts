@@ -37,7 +37,7 @@ interface Services {
 /** Resolves whether somebody has this password; `host` is the address of the client, for the log. */
 export type PasswordCheck = (user: string, password: string, host: string) => Promise<boolean>;
 
-/** Creates the listeners of a broker with what their protocols ask for: encryption and logins. */
+/** Creates the listeners of a broker with the encryption and authentication that their protocols require. */
 export class ServedListeners {
   readonly #services: Services;
   /** One for each encrypted listener. */
@@ -139,14 +139,14 @@ export class ServedListeners {
     const options: SaslLoginOptions = {
       mechanisms: new Map(logins.map((each) => [each.mechanism, saslMechanism(each, { users, tokens, keysOf })])),
       unlisted: new Map([[SESSION_MECHANISM, sessions.mechanism]]),
-      // A session needs no second login: it is checked for each request.
+      // A session needs no re-authentication: it is checked for each request.
       lifetimeMsMax: (mechanism) => logins.find((each) => each.mechanism === mechanism)?.lifetimeMsMax ?? 0,
       ...this.#reports(listener),
     };
     return (host, setPrincipal) => new SaslLogin(options, host, setPrincipal);
   }
 
-  /** What follows from logins on a listener. */
+  /** The options for delaying, counting and logging authentication attempts on a listener. */
   #reports(listener: string): Pick<SaslLoginOptions, 'failureDelayMs' | 'clock' | 'onLogin'> {
     const { config, metrics, clock, logger } = this.#services;
     return {

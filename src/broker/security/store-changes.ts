@@ -8,8 +8,8 @@ import {
 import { nodeListener, protocolOf, tlsOptions } from '../../security/index.ts';
 
 /**
- * Says why the key and trust stores cannot be used that a broker would have with the dynamic settings `wanted`; undefined if they can.
- * `changed`: the names that the request sets.
+ * Says why the key and trust stores cannot be used that a broker would have with the dynamic settings `wanted`;
+ * undefined if they can. `changed`: the names that the request sets.
  */
 export function storeProblem(
   config: LiveConfig,

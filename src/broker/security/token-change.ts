@@ -9,7 +9,10 @@ interface Result {
   readonly expiryTimestampMs: number;
 }
 
-/** Changes the token with this secret, if the client owns it or is one of its renewers. `change` resolves with the time of its end. */
+/**
+ * Changes the token with this secret, if the client owns it or is one of its renewers. `change` resolves with the time
+ * of its end.
+ */
 export async function changeToken(
   tokens: DelegationTokens,
   { principal, login }: RequestContext,

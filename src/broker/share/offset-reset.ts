@@ -3,7 +3,7 @@ import type { ShareGroupSettings } from '../../coordinator/index.ts';
 import type { Offset } from '../../log/index.ts';
 import type { Partition } from '../../replication/index.ts';
 
-/** Where a share group starts in a partition that it has not consumed before. Rejects with LogError. */
+/** The offset at which a share group starts in a partition that it has not consumed before. Rejects with LogError. */
 export async function firstOffset(
   partition: Partition,
   { offsetReset, isReadCommitted }: ShareGroupSettings,

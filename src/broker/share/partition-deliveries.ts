@@ -11,7 +11,7 @@ export interface PartitionDeliveries {
   readonly acquired: number;
   /** Delivered before, and available again. */
   readonly released: number;
-  /** Those of them that wait for the end of their retry delay. */
+  /** The number of released records that wait for their retry delay to end. */
   readonly delayed: number;
   /** On their way to the dead-letter queue. */
   readonly givenUp: number;

@@ -2,7 +2,7 @@ import type { AbortedTransaction, LogRead } from '../../log/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import type { AcquiredRecords, ReadBatch } from './state/acquisition.ts';
 
-/** A batch with its place in a buffer of the log. */
+/** A batch with its position in a buffer of the log. */
 export interface PlacedBatch extends ReadBatch {
   readonly buffer: Buffer;
   readonly from: number;

@@ -9,7 +9,7 @@ import type { Deliveries } from './state/deliveries.ts';
 import { retryDelay } from './state-writer.ts';
 import type { ShareContext } from './types.ts';
 
-/** What a consumer asks for. */
+/** The parameters of a consumer's request for records. */
 export interface DeliveryTerms {
   readonly memberId: string;
   readonly recordsMax: number;

@@ -2,7 +2,10 @@ import type { ShareGroupSettings } from '../../coordinator/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import type { ReleaseTerms, RetryWait } from './state/deliveries.ts';
 
-/** When a record that fails at `nowMs` is delivered again, by its deliveries so far; undefined if the group has no delay. */
+/**
+ * When a record that fails at `nowMs` is delivered again, by its deliveries so far; undefined if the group has no
+ * delay.
+ */
 export function retryTimes({ backoffMs, backoffMsMax }: ShareGroupSettings, nowMs: number): ReleaseTerms['retryAtMs'] {
   if (backoffMs === 0) return undefined;
   // A first delay above the maximum applies too, and does not grow.

@@ -12,11 +12,11 @@ export const CLOSING_EPOCH = -1;
 export interface SessionPartition {
   readonly topicId: Uuid;
   readonly partition: number;
-  /** What the last response said about it; undefined if none has mentioned it. */
+  /** The partition's error code in the last response; undefined if none has mentioned it. */
   reportedError: number | undefined;
 }
 
-/** What a share consumer fetches, remembered by the broker between its requests (KIP-932). */
+/** The partitions that a share consumer fetches, remembered by the broker between its requests (KIP-932). */
 export class ShareSession {
   readonly groupId: string;
   readonly memberId: string;
@@ -25,7 +25,7 @@ export class ShareSession {
   isClosed = false;
   /** In the order in which they are read: those that returned records come last. */
   readonly partitions = new Map<string, SessionPartition>();
-  /** Those that count for the limit of all sessions. */
+  /** The number of partitions that count towards the limit of all sessions. */
   countedPartitions = 0;
   /** Stops watching the connection. */
   endWatch: () => void = () => {};
@@ -50,7 +50,9 @@ export class ShareSession {
   }
 }
 
-/** The sessions of all share consumers of this node. None is evicted: at the limit, new ones are refused, as in Kafka. */
+/**
+ * The sessions of all share consumers of this node. None is evicted: at the limit, new ones are refused, as in Kafka.
+ */
 export class ShareSessions {
   readonly #sessionsMax: () => number;
   readonly #onClosed: (session: ShareSession) => void;
@@ -74,8 +76,8 @@ export class ShareSessions {
   }
 
   /**
-   * Opens a session, which ends with the connection, and replaces an earlier one of the same consumer. Undefined if there
-   * are too many.
+   * Opens a session, which ends with the connection, and replaces an earlier one of the same consumer. Undefined if
+   * there are too many.
    */
   open(groupId: string, memberId: string, connection: AbortSignal): ShareSession | undefined {
     const earlier = this.#groups.get(groupId)?.get(memberId);

@@ -13,7 +13,7 @@ import type { StoreOutcome } from './types.ts';
 /** Partitions that are read without a look at the clock, which takes far less than a millisecond. */
 const PARTITIONS_AT_ONCE = 50;
 
-/** What a fetch asks for, all partitions together. */
+/** The parameters of a fetch, for all partitions together. */
 export interface ShareFetchTerms {
   readonly maxWaitMs: number;
   readonly recordsMax: number;
@@ -23,7 +23,7 @@ export interface ShareFetchTerms {
   readonly isStrict: boolean;
 }
 
-/** What a fetch found out about one partition. */
+/** The result of a fetch for one partition. */
 export interface PartitionOutcome {
   readonly partition: Partition | undefined;
   readonly errorCode: number;

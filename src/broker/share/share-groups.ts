@@ -8,16 +8,16 @@ import { ShareSessions } from './sessions.ts';
 import { SharePartitions } from './share-partitions.ts';
 import type { ShareStateStore } from './types.ts';
 
-/** What the broker needs to serve share groups. */
+/** The broker's dependencies for serving share groups. */
 export interface ShareOptions {
-  /** Where the states of their partitions are stored. */
+  /** The store for the states of share partitions. */
   readonly states: ShareStateStore;
   readonly requests: NodeRequests;
   /** The current settings of a group. */
   readonly settingsOf: (groupId: string) => ShareGroupSettings;
 }
 
-/** What this node does for share groups as the leader of partitions: the sessions of consumers, and their records. */
+/** Serves share groups on the partitions that this node leads: the sessions of consumers, and their records. */
 export class ShareGroups {
   readonly metrics = new ShareMetrics();
   readonly sessions: ShareSessions;

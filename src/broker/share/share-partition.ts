@@ -16,9 +16,9 @@ export interface ShareWaiter {
 }
 
 /**
- * A partition that this node leads, as one share group consumes it. Loads the state from its coordinator, and stores all
- * changes there before they are acknowledged. Closes itself when the leader changes or the state is replaced; the next
- * fetch opens another one.
+ * A partition that this node leads, as one share group consumes it. Loads the state from its coordinator, and stores
+ * all changes there before they are acknowledged. Closes itself when the leader changes or the state is replaced; the
+ * next fetch opens another one.
  */
 export class SharePartition {
   readonly key: ShareKey;

@@ -55,7 +55,7 @@ export interface DeadLetterQueue {
   send(groupId: string, source: Partition, letters: DeadLetters, isCancelled: () => boolean): Promise<void>;
 }
 
-/** What share partitions need from their node. */
+/** The node's services that share partitions need. */
 export interface ShareContext {
   readonly clock: Clock;
   readonly states: ShareStateStore;

@@ -18,8 +18,8 @@ export function plainBuckets(bounds: readonly number[], counts: readonly number[
 }
 
 /**
- * The buckets of an exponential histogram, whose bounds are the powers of 2^(2^-scale), `offset` being the power below the
- * first count. Finer ones are merged to powers of 2, so that reports with different scales can be added up. `count`
+ * The buckets of an exponential histogram, whose bounds are the powers of 2^(2^-scale), `offset` being the power below
+ * the first count. Finer ones are merged to powers of 2, so that reports with different scales can be added up. `count`
  * includes the values up to 0.
  */
 export function exponentialBuckets(

@@ -1,7 +1,7 @@
 import type { RequestContext } from '../../api/index.ts';
 import type { Uuid } from '../../base/index.ts';
 
-/** What a subscription can select clients by, under Kafka's names. */
+/** The attributes by which a subscription can select clients, under Kafka's names. */
 export interface ClientFacts {
   readonly client_instance_id: Uuid;
   readonly client_id: string;

@@ -15,7 +15,7 @@ const CLIENTS_MAX = 10_000;
 const VALUES_BYTES_MAX = 33_554_432;
 /** Limit of the metrics that a client sends at once, decompressed. */
 const DECOMPRESSED_BYTES_MAX = 4_194_304;
-/** What clients may choose from, by preference. They may also send uncompressed. */
+/** The codecs that clients may choose from, in order of preference. Uncompressed data is accepted too. */
 export const COMPRESSION_TYPES: readonly number[] = [
   Compression.Zstd,
   Compression.Lz4,
@@ -131,7 +131,7 @@ export class ClientTelemetry {
     try {
       const payload = decompress(compressionType, metrics, DECOMPRESSED_BYTES_MAX);
       await runInSteps(this.#clock, this.#store(client, payload));
-      // It may have been forgotten meanwhile.
+      // The client may have been forgotten meanwhile.
       if (this.#clients.get(client.facts.client_instance_id) === client) client.values.complete();
       else client.values.abandon();
       return ErrorCode.NONE;

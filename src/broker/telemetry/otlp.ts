@@ -14,7 +14,7 @@ export type Attributes = readonly (readonly [name: string, value: string])[];
 export interface DataPoint {
   readonly name: string;
   readonly attributes: Attributes;
-  /** Of a histogram: the sum of what was observed. */
+  /** For a histogram, the sum of the observed values. */
   readonly value: number;
   /** Only histograms have them. */
   readonly buckets?: Buckets;
@@ -24,12 +24,12 @@ export interface DataPoint {
   readonly isDelta: boolean;
 }
 
-/** What a payload consists of: facts about the client, and values. */
+/** A part of a payload: the client's resource attributes, or a data point. */
 export type TelemetryPart = { readonly resource: Attributes } | DataPoint;
 
 /**
- * Decodes the metrics of a client: a MetricsData message of OpenTelemetry (OTLP). Returns the values of gauges, sums and
- * histograms, and skips summaries, which OpenTelemetry has given up. Throws ProtobufError.
+ * Decodes the metrics of a client: a MetricsData message of OpenTelemetry (OTLP). Returns the values of gauges, sums
+ * and histograms, and skips summaries, which OpenTelemetry has given up. Throws ProtobufError.
  */
 export function* decodeTelemetry(payload: Buffer): Generator<TelemetryPart> {
   const data = new ProtobufReader(payload);

@@ -7,7 +7,7 @@ import { compileMatch } from './client-match.ts';
 const INTERVAL_MS_DEFAULT = 300_000;
 const ALL_METRICS = '*';
 
-/** What one client has to send: the sum of all subscriptions that match it. */
+/** The metrics that one client has to send: the union of all subscriptions that match it. */
 export interface ClientSubscription {
   /** Follows from the other fields and the client, so every node gives it the same one. */
   readonly id: number;

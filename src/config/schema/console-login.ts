@@ -3,7 +3,7 @@ import { list, long, password, type Setting, string } from './setting.ts';
 const DAY_MS = 86_400_000;
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
 
-/** Undefined for a text that is no HTTP(S) URL, or that has a login, a query or a fragment. */
+/** Undefined if the text is not an HTTP(S) URL, or has credentials, a query or a fragment. */
 function plainUrl(text: string): URL | undefined {
   const url = URL.parse(text);
   if (url === null || !['http:', 'https:'].includes(url.protocol)) return undefined;

@@ -1,6 +1,6 @@
 import { boolean, password, type Setting, string } from './setting.ts';
 
-/** Where the object store is, and how to get in. */
+/** The location and credentials of the object store. */
 export const objectStoreSettings: readonly Setting[] = [
   boolean(
     'remote.log.storage.system.enable',

@@ -3,7 +3,7 @@ import type { MetadataView } from '../../metadata/index.ts';
 
 /** The settings of a share group for the delivery of records. */
 export interface ShareGroupSettings {
-  /** Where the group starts in a partition whose stored start offset is -1. */
+  /** The group's starting position in a partition whose stored start offset is -1. */
   readonly offsetReset: OffsetReset;
   readonly isReadCommitted: boolean;
   /** Number of times that a record is delivered. */
@@ -17,7 +17,7 @@ export interface ShareGroupSettings {
   readonly allowsRenewal: boolean;
   /** The topic for dead letters; '' if there is none. */
   readonly deadLetterTopic: string;
-  /** What the name of that topic must start with. */
+  /** Required prefix of the dead-letter topic's name. */
   readonly deadLetterPrefix: string;
   /** Whether that topic is created when it does not exist. */
   readonly createsDeadLetterTopic: boolean;

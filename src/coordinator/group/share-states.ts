@@ -9,7 +9,7 @@ import { endInitialization, type Initialization } from './core/index.ts';
 import type { GroupRuntime } from './group-definition.ts';
 import type { PartitionsByTopic } from './records/assignment.ts';
 
-/** For ListOffsets: the offset after the last record. */
+/** The ListOffsets timestamp that requests the end offset. */
 const LATEST = -1;
 const LIST_OFFSETS_VERSION = 7;
 const TIMEOUT_MS = 5_000;
@@ -53,7 +53,9 @@ export class ShareStates {
     });
   }
 
-  /** Resolves when the present initialization of a group has ended, or after a time limit; undefined if there is none. */
+  /**
+   * Resolves when the present initialization of a group has ended, or after a time limit; undefined if there is none.
+   */
   whenInitialized(groupId: string): Promise<void> | undefined {
     const running = this.#running.get(groupId);
     if (running === undefined) return undefined;
@@ -122,7 +124,7 @@ export class ShareStates {
 
   /**
    * The offsets after the last records of partitions, from their leaders, by `topic/partition`. Partitions whose leader
-   * does not answer are missing. With another `timestamp` of ListOffsets, the offsets there.
+   * does not respond are missing. With another `timestamp` of ListOffsets, the offsets there.
    */
   async endOffsets(
     wanted: readonly { readonly topic: string; readonly partition: number }[],

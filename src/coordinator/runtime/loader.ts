@@ -26,7 +26,7 @@ interface LoadOptions<Core, Rec> {
   readonly isCancelled: () => boolean;
 }
 
-/** What a load has read. */
+/** Totals of one load of a partition. */
 export interface LoadedData {
   readonly records: number;
   readonly sizeBytes: number;

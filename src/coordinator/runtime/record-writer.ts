@@ -14,7 +14,10 @@ const ENCODER_SLAB_BYTES = 8192;
  * long.
  */
 const BATCH_RECORDS_MAX = 1_000;
-/** A request with this many records has taken its share of this turn of the event loop, so their batch is built in the next. */
+/**
+ * A request with this many records has taken its share of this turn of the event loop, so their batch is built in the
+ * next.
+ */
 const LARGE_WRITE_RECORDS = 500;
 /** Limit for the batches of transactions that are appended together. */
 const TRANSACTIONAL_BATCHES_MAX = 100;
@@ -55,8 +58,8 @@ interface RecordWriterOptions<Rec> {
  * Appends records to a coordinator partition. Only one batch is in flight; the next one contains everything that was
  * written meanwhile. So concurrent requests share one write, and the records on which a write depends are committed
  * before it. Batches of transactions depend on none of each other, so those that follow one another in the queue are in
- * flight together. The queue holds at most one write for each request in flight and for each timer that has fired, so the
- * number of connections and members limits it.
+ * flight together. The queue holds at most one write for each request in flight and for each timer that has fired, so
+ * the number of connections and members limits it.
  */
 export class RecordWriter<Rec> {
   readonly #options: RecordWriterOptions<Rec>;

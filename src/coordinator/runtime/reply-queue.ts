@@ -6,8 +6,8 @@ const REPLIES_AT_ONCE = 100;
 const PAUSE_MS = 2;
 
 /**
- * Sends the replies to requests that have waited, a limited number at once: the end of a rebalance answers all members
- * of a group together. Holds one reply for each request at most.
+ * Sends the replies to requests that have waited, a limited number at once: the end of a rebalance responds to all
+ * members of a group together. Holds one reply for each request at most.
  */
 export class ReplyQueue {
   readonly #clock: Clock;

@@ -4,18 +4,18 @@ import type { PartitionCoordinator } from './partition-coordinator.ts';
 import type { CoordinatorRuntime, Located } from './runtime.ts';
 
 /**
- * Puts `question` to the state machine that coordinates `key`. Resolves with its reply, or with `fail(errorCode)` if this
- * node does not coordinate the key now. State machines always reply, at the latest when they are unloaded. An immediate
- * reply may depend on a change that is still being written and that a new leader could lack, so it is sent only when
- * that change is committed.
+ * Runs `operation` on the state machine that coordinates `key`. Resolves with its reply, or with `fail(errorCode)` if
+ * this node does not coordinate the key now. State machines always reply, at the latest when they are unloaded. An
+ * immediate reply may depend on a change that is still being written and that a new leader could lack, so it is sent
+ * only when that change is committed.
  */
 export function ask<Core, Rec, Result>(
   runtime: CoordinatorRuntime<Core, Rec>,
   key: string,
   fail: (errorCode: number) => Result,
-  question: (core: Core, reply: (result: Result) => void) => void,
+  operation: (core: Core, reply: (result: Result) => void) => void,
 ): Promise<Result> {
-  return askPartition(runtime, runtime.partitionFor(key), fail, question);
+  return askPartition(runtime, runtime.partitionFor(key), fail, operation);
 }
 
 /** Like {@link ask}, for a partition of the coordinator's topic, which transaction markers name. */
@@ -23,14 +23,14 @@ export async function askPartition<Core, Rec, Result>(
   runtime: CoordinatorRuntime<Core, Rec>,
   partitionId: number,
   fail: (errorCode: number) => Result,
-  question: (core: Core, reply: (result: Result) => void) => void,
+  operation: (core: Core, reply: (result: Result) => void) => void,
 ): Promise<Result> {
   const located = runtime.coordinatorOf(partitionId);
   const coordinator = located instanceof Promise ? await located : located;
   if (typeof coordinator === 'number') return fail(coordinator);
   return new Promise((resolve) => {
     let isImmediate = true;
-    question(coordinator.core, (result) => {
+    operation(coordinator.core, (result) => {
       if (!isImmediate) {
         runtime.replies.add(() => resolve(result));
         return;
@@ -41,23 +41,23 @@ export async function askPartition<Core, Rec, Result>(
   });
 }
 
-/** Questions of a request that are started in one turn of the event loop, which takes a few milliseconds at most. */
+/** Items of a request that are started in one turn of the event loop; this many take a few milliseconds at most. */
 const ASKED_AT_ONCE = 50;
 
 /**
- * Calls `question` for each item of a request, in steps, since administrators may name everything at once. The results are in
- * the order of the items.
+ * Calls `operation` for each item of a request, in steps, since administrators may name everything at once. The results
+ * are in the order of the items.
  */
 export async function askEach<Core, Rec, Item, Result>(
   runtime: CoordinatorRuntime<Core, Rec>,
   items: readonly Item[],
-  question: (item: Item) => Promise<Result>,
+  operation: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const steps = new Steps(runtime.clock);
   const answers: Promise<Result>[] = [];
   for (const item of items) {
     if (answers.length > 0 && answers.length % ASKED_AT_ONCE === 0) await steps.next();
-    const answer = question(item);
+    const answer = operation(item);
     // If it fails, Promise.all reports that once all have been asked.
     answer.catch(() => {});
     answers.push(answer);

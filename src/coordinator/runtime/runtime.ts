@@ -33,8 +33,8 @@ export interface RuntimeOptions {
 export type Located<Core, Rec> = PartitionCoordinator<Core, Rec> | number;
 
 /**
- * Runs one kind of coordinator on this node: a state machine for each partition of the coordinator's topic that the node
- * leads. Loads and unloads them as leadership changes. Requests reach them through the functions in `requests.ts`.
+ * Runs one kind of coordinator on this node: a state machine for each partition of the coordinator's topic that the
+ * node leads. Loads and unloads them as leadership changes. Requests reach them through the functions in `requests.ts`.
  */
 export class CoordinatorRuntime<Core, Rec> {
   readonly clock: Clock;
@@ -133,8 +133,8 @@ export class CoordinatorRuntime<Core, Rec> {
   }
 
   /**
-   * Returns the coordinator of a partition if it serves requests, otherwise the error code for the response. Waits for a
-   * while if it is loading; otherwise the result is synchronous, so that the caller's work counts for the turn of the
+   * Returns the coordinator of a partition if it serves requests, otherwise the error code for the response. Waits for
+   * a while if it is loading; otherwise the result is synchronous, so that the caller's work counts for the turn of the
    * event loop in which its request was started.
    */
   coordinatorOf(partitionId: number): Located<Core, Rec> | Promise<Located<Core, Rec>> {

@@ -9,11 +9,11 @@ import type { Timers } from './timers.ts';
  * no I/O, and changes its state only by records. `Rec` is a decoded record.
  */
 export interface CoordinatorDefinition<Core, Rec> {
-  /** For the names of metrics: `chronik_<name>_coordinator_…`. */
+  /** Used in metric names: `chronik_<name>_coordinator_…`. */
   readonly name: string;
   /** The compacted topic that contains the records. */
   readonly topic: string;
-  /** What the topic contains, for log messages and metrics, such as "groups and offsets". */
+  /** The topic's contents, for log messages and metrics, such as "groups and offsets". */
   readonly contents: string;
   readonly codec: RecordCodec<Rec>;
   /** The topic with its settings, for its creation. */
@@ -70,9 +70,9 @@ export interface CoordinatorContext<Rec> {
    */
   persist(records: readonly Rec[], done: (errorCode: number) => void, isApplied?: boolean): void;
   /**
-   * Writes `records` as one batch of a transaction. Apply them in `done` and not before, because the log may refuse them:
-   * that of a fenced producer fails with INVALID_PRODUCER_EPOCH, and the state stays loaded. `done` is called in the
-   * order of the log.
+   * Writes `records` as one batch of a transaction. Apply them in `done` and not before, because the log may refuse
+   * them: that of a fenced producer fails with INVALID_PRODUCER_EPOCH, and the state stays loaded. `done` is called in
+   * the order of the log.
    */
   persistInTransaction(
     producer: TransactionalProducer,

@@ -9,7 +9,7 @@ export interface StoredState {
   readonly key: SharePartition;
   /** The state now. Epoch and timestamps are those of the last snapshot. */
   readonly value: ShareSnapshotValue;
-  /** What has changed since the last snapshot. */
+  /** Changes since the last snapshot. */
   readonly changes: readonly StateBatch[];
   /** Updates since the last snapshot. */
   readonly updates: number;
@@ -49,8 +49,8 @@ export class ShareStateCore {
   }
 
   /**
-   * Applies one record of the log. The topic is compacted, so only the last update of a partition is certain to be there:
-   * each one contains all changes since its snapshot. One that belongs to another snapshot is out of date.
+   * Applies one record of the log. The topic is compacted, so only the last update of a partition is certain to be
+   * there: each one contains all changes since its snapshot. One that belongs to another snapshot is out of date.
    */
   apply({ kind, key, value }: ShareStateRecord): void {
     const name = coordinatorKey(key);

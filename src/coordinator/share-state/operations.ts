@@ -63,7 +63,7 @@ export function initializeState(
 
 /**
  * Reads the state for a new leader of the partition, and refuses writes of earlier leaders from then on. It is a write
- * even if the epoch is known, so that a coordinator that has been replaced without noticing cannot answer.
+ * even if the epoch is known, so that a coordinator that has been replaced without noticing cannot respond.
  */
 export function readState(
   core: ShareStateCore,

@@ -1,9 +1,9 @@
 import type { StateBatch } from './model.ts';
 
 /**
- * Adds the changes of a write to the known states. Both may contain the same offsets: the later delivery wins, which has
- * the higher count, and of the same delivery the later state. So the order of two writes does not matter. Offsets before
- * `startOffset` are finished and dropped. `known` is sorted and does not overlap; the result is the same.
+ * Adds the changes of a write to the known states. Both may contain the same offsets: the later delivery wins, which
+ * has the higher count, and of the same delivery the later state. So the order of two writes does not matter. Offsets
+ * before `startOffset` are finished and dropped. `known` is sorted and does not overlap; the result is the same.
  */
 export function mergeBatches(
   known: readonly StateBatch[],

@@ -25,7 +25,7 @@ interface Waiting<Item, Result> {
   readonly reject: (error: unknown) => void;
 }
 
-/** What concerns one API, group and node. */
+/** The queue for one API, group and node. */
 interface Queue {
   readonly waiting: Waiting<unknown, unknown>[];
   inFlight: number;
@@ -33,9 +33,9 @@ interface Queue {
 }
 
 /**
- * Bundles requests for the partitions of one group: what is added in the same turn of the event loop leaves together, and
- * so does what waits while REQUESTS_MAX requests to a node are in flight. So the acknowledgements of many consumers share
- * requests, and those of a few need not wait for each other.
+ * Bundles requests for the partitions of one group: what is added in the same turn of the event loop leaves together,
+ * and so does what waits while REQUESTS_MAX requests to a node are in flight. So the acknowledgements of many consumers
+ * share requests, and those of a few need not wait for each other.
  */
 export class StateRequests {
   readonly #requests: NodeRequests;
@@ -46,7 +46,7 @@ export class StateRequests {
     this.#requests = requests;
   }
 
-  /** Resolves with the result for the partition. Rejects with NodeRequestError if the node does not answer. */
+  /** Resolves with the result for the partition. Rejects with NodeRequestError if the node does not respond. */
   add<Item, Result>(nodeId: number, api: StateApi<Item, Result>, key: SharePartition, item: Item): Promise<Result> {
     const name = `${nodeId}/${api.apiKey}/${key.groupId}`;
     const queue = this.#queues.get(name) ?? { waiting: [], inFlight: 0, isPlanned: false };
@@ -75,7 +75,7 @@ export class StateRequests {
     if (queue.inFlight === 0 && !queue.isPlanned) this.#queues.delete(name);
   }
 
-  /** Each partition is a topic of its own in the request, so that the answers have the order of the bundle. */
+  /** Each partition is a topic of its own in the request, so that the results have the order of the bundle. */
   async #send(
     nodeId: number,
     api: StateApi<unknown, unknown>,

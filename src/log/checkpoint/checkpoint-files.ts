@@ -4,12 +4,12 @@ export const CHECKPOINT_FILE = 'checkpoint';
 export const CHECKPOINT_COPY = 'checkpoint.copy';
 const COPY_BYTES = 256 << 10;
 
-/** The name under which a new file is written, before it takes the place of `path`. */
+/** The name under which a new file is written, before it replaces `path`. */
 export function nextOf(path: string): string {
   return `${path}.next`;
 }
 
-/** Puts the finished file `nextOf(path)` in the place of `path`. Errors: DiskError. */
+/** Replaces `path` with the finished file `nextOf(path)`. Errors: DiskError. */
 export async function putInPlace(disk: Disk, path: string): Promise<void> {
   await disk.rename(nextOf(path), path);
   await disk.syncFolder('');

@@ -130,7 +130,8 @@ class RecordFiles {
   /** Undefined if a damaged part could belong to any log. */
   async read(start: number): Promise<CheckpointContent | undefined> {
     let end = await this.#load(start, Number.POSITIVE_INFINITY);
-    // What follows the last end record was being written when the node died. That is rare, so it is not looked for first.
+    // Bytes after the last end record were being written when the node died. That is rare, so they are not looked for
+    // first.
     if (end?.isFollowed === true) end = await this.#load(start, end.position);
     if (end === undefined) return undefined;
     if (this.#logs.size !== end.head.logCount) return undefined;

@@ -7,7 +7,7 @@ import { RebuiltBatch } from './rebuilt-batch.ts';
  */
 export const UNCOMPRESSED_BYTES_MAX = 512 << 20;
 
-/** What a compaction pass knows of the log. */
+/** The inputs from which a compaction pass decides which records to keep. */
 export interface CompactionRules {
   /**
    * The last offset below `endOffset` of the key in [from, to) of `bytes`, if the key is in the dirty part; else a
@@ -17,7 +17,8 @@ export interface CompactionRules {
   /** Records from here on are kept as they are, because this pass does not know what follows them. */
   readonly endOffset: Offset;
   /**
-   * Whether the producer's batch at `offset` belongs to an aborted transaction that is reported to readers, or ends one.
+   * Whether the producer's batch at `offset` belongs to an aborted transaction that is reported to readers, or ends
+   * one.
    */
   isAborted(producerId: number, offset: Offset): boolean;
   /**

@@ -4,7 +4,10 @@ import { closeSync, openSync, readSync } from 'node:fs';
 const SYSTEM_CALL = '/proc/thread-self/syscall';
 const LINE_BYTES = 256;
 
-/** The address of `buffer`, whose first 256 bytes are overwritten. Undefined if the system does not tell: only Linux does. */
+/**
+ * The address of `buffer`, whose first 256 bytes are overwritten. Undefined if the system does not tell: only Linux
+ * does.
+ */
 export function addressOf(buffer: Buffer): bigint | undefined {
   let descriptor: number | undefined;
   try {

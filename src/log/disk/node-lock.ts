@@ -24,9 +24,8 @@ interface Held {
 }
 
 /**
- * A folder that this process has locked until `release` or its end. Folder and lock file stay open, so that
- * the operating system does not reuse their inode numbers: a folder that has taken the place of this one
- * has another number.
+ * A folder that this process has locked until `release` or its end. Folder and lock file stay open, so that the
+ * operating system does not reuse their inode numbers: a folder that has replaced this one has another number.
  */
 export class LockedFolder {
   readonly #held: Held;

@@ -7,8 +7,9 @@ const IN_USE_CODES: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'EBUSY']);
 const PAUSES_MS = [10, 50, 200, 500, 1_000, 2_000];
 
 /**
- * Windows can rename and delete a file that Node has open, but can neither replace it nor rename its folder. Those two take several steps
- * here. The log only does them to segments and to folders of deleted logs, and repeats them after a crash.
+ * Windows can rename and delete a file that Node has open, but can neither replace it nor rename its folder. Those two
+ * take several steps here. The log only does them to segments and to folders of deleted logs, and repeats them after a
+ * crash.
  */
 export class WindowsRenames {
   readonly #open = new Set<{ path: string }>();

@@ -485,7 +485,7 @@ export class EntryLog implements WalOwner {
   }
 }
 
-/** Where the entries in the segments of `image` end. */
+/** The end of the entries in the segments of `image`. */
 export function flushedEnd({ flushedIndex, flushedTerm, flushedOffset }: LogImage): FlushedEnd {
   return { index: flushedIndex, term: flushedTerm, nextOffset: flushedOffset };
 }

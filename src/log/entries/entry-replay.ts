@@ -38,7 +38,7 @@ export class EntryReplay {
   readonly #log: ReplayedLog;
   /** Index of an entry that was found before entries that precede it in the log; 0 if there is none. */
   #gapEnd: Index = 0;
-  /** Where an entry was expected but not found. */
+  /** The location at which an entry was expected but not found. */
   #lostAt: string | undefined;
 
   constructor(log: ReplayedLog) {

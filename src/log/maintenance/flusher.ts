@@ -68,13 +68,13 @@ export interface FlusherOptions {
  * files are to be reused.
  */
 export class Flusher {
-  /** For these and all other changes of segments. */
+  /** Queue for flushes and all other changes of segments. */
   readonly queue: MaintenanceQueue;
   readonly #options: FlusherOptions;
   readonly #flushSoon = new Set<MaintainedLog>();
   /**
-   * Numbers of the logs that may have entries to flush. After a crash memory is short until thousands of logs know again
-   * what is committed, and each of their commits would otherwise lead to a search through all logs.
+   * Numbers of the logs that may have entries to flush. After a crash memory is short until thousands of logs know
+   * again what is committed, and each of their commits would otherwise lead to a search through all logs.
    */
   readonly #flushable = new Set<number>();
   #isMemoryShort = false;
@@ -206,7 +206,7 @@ export class Flusher {
     for (const log of bySize) if (budget.isFull) await this.#flush(log);
   }
 
-  /** Also forgets the logs that were flushed or deleted meanwhile. */
+  /** Returns the logs that can be flushed, and forgets those that were flushed or deleted meanwhile. */
   #flushableLogs(): MaintainedLog[] {
     const found: MaintainedLog[] = [];
     for (const number of this.#flushable) {

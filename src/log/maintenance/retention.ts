@@ -72,12 +72,12 @@ async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: Timest
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
   const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
   const retained = startAfterRetention(log, nowMs);
-  // The store may still have values whose tombstones compaction has removed here. So it must not take the place of only
-  // some of the compacted segments.
+  // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
+  // the compacted segments.
   if (movesToStore(settings)) {
     return { start: Math.max(startOffset, expiredRemotely, retained < compactedTo ? 0 : retained), isFinal: false };
   }
-  // Also if the topic is not tiered yet: another replica could copy what this one has removed.
+  // This applies even if the topic is not tiered yet: another replica could upload what this one has removed.
   const isFinal = log.hasStore && !log.beginsInStore && (settings.cleanupCompact || compactedTo > 0);
   return { start: Math.max(startOffset, expiredRemotely, retained), isFinal };
 }
@@ -116,7 +116,9 @@ interface Limits {
   readonly removableTo: Offset;
 }
 
-/** While an object store gets the segments, they stay until it has them, and then only as long as the node keeps copies. */
+/**
+ * While an object store gets the segments, they stay until it has them, and then only as long as the node keeps copies.
+ */
 function limitsOf({ segments, remoteHead }: UnifiedLog): Limits {
   const { settings } = segments;
   const { retentionMs, retentionBytes, localRetentionMs, localRetentionBytes } = settings;
@@ -163,15 +165,16 @@ function timestampOf(segment: Segment): TimestampMs {
 }
 
 /**
- * The time from which the age of a segment counts. As in Kafka (KAFKA-20609), a timestamp in the future keeps no segment
- * on the node that an object store gets: its last write counts then. After a restart, the next segment tells when that was.
+ * The time from which the age of a segment counts. As in Kafka (KAFKA-20609), a timestamp in the future keeps no
+ * segment on the node that an object store gets: its last write counts then. After a restart, the next segment tells
+ * when that was.
  */
 function agesFrom(log: UnifiedLog, segment: Segment, next: Segment | undefined, nowMs: TimestampMs): TimestampMs {
   if (segment.maxTimestamp <= nowMs || !movesToStore(log.segments.settings)) return timestampOf(segment);
   return segment.writtenMs ?? (next ?? segment).createdMs;
 }
 
-/** Of the open segment, or else of the first unflushed records; undefined if unknown. */
+/** Timestamp of the open segment, or else of the first unflushed records; undefined if unknown. */
 function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
   const { open } = log.segments;
   if (open !== undefined && open.sizeBytes > 0) return timestampOf(open);
@@ -179,7 +182,7 @@ function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
   return undefined;
 }
 
-/** Of the open segment and the unflushed records; undefined if both are empty. */
+/** Newest timestamp of the open segment and the unflushed records; undefined if both are empty. */
 function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | undefined {
   const { open } = log.segments;
   let newest = open === undefined || open.sizeBytes === 0 ? undefined : agesFrom(log, open, undefined, nowMs);

@@ -64,7 +64,7 @@ export class DirectEntryReader {
 
   /**
    * Reads the batch that `frame` refers to; the frame's payload is intact. Errors: DiskError, except for a missing file
-   * or a place that the disk has lost.
+   * or a region that the disk has lost.
    */
   async read(folder: string, frame: Frame): Promise<FoundEntry> {
     const payload = frame.payload!;

@@ -87,7 +87,8 @@ export class EntryReader {
 const NOTHING: Chunk = { position: 0, bytes: Buffer.alloc(0), release: () => undefined };
 
 /**
- * Collects the requested entries from `bytes`, which begin at `begin`. `next` is the place after the last one visited.
+ * Collects the requested entries from `bytes`, which begin at `begin`. `next` is the position after the last entry
+ * visited.
  */
 class EntryCut {
   readonly entries: Entry[] = [];

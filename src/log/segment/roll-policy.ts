@@ -4,7 +4,9 @@ import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LogSettings } from '../types.ts';
 import { baseOffsetFor, type Segment } from './segment.ts';
 
-/** Decides when a log begins a new segment (Kafka's segment.bytes, segment.ms, segment.jitter.ms, segment.index.bytes). */
+/**
+ * Decides when a log begins a new segment (Kafka's segment.bytes, segment.ms, segment.jitter.ms, segment.index.bytes).
+ */
 export class RollPolicy {
   readonly #clock: Clock;
   readonly #random: Random;

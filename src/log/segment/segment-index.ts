@@ -74,17 +74,17 @@ export class SegmentIndex {
     this.#timeCount++;
   }
 
-  /** Where to start looking for the batch with `offset`; undefined: at `coveredFrom`. */
+  /** The indexed position at which to start looking for the batch with `offset`; undefined: at `coveredFrom`. */
   placeForOffset(offset: Offset): IndexedPlace | undefined {
     return this.#place(this.#search(0, offset - this.#baseOffset));
   }
 
-  /** The last indexed place at or before `position`. */
+  /** The last indexed position at or before `position`. */
   placeAtPosition(position: number): IndexedPlace | undefined {
     return this.#place(this.#search(1, position));
   }
 
-  /** Where to start looking for the entry with Raft index `index`. */
+  /** The indexed position at which to start looking for the entry with Raft index `index`. */
   placeForIndex(index: Index): IndexedPlace | undefined {
     return this.#place(this.#search(2, index - this.#baseIndex));
   }
@@ -101,7 +101,7 @@ export class SegmentIndex {
     return low === 0 ? this.#baseOffset : this.#baseOffset + this.#timeOffsets[low - 1]!;
   }
 
-  /** Adds the places of `later`, which begins where this index ends. */
+  /** Adds the indexed positions of `later`, which begins where this index ends. */
   followedBy(later: SegmentIndex): void {
     for (let at = 0; at < later.#placeCount; at++) {
       const [offset, position, index] = later.#places.subarray(at * 3, at * 3 + 3);
@@ -132,7 +132,7 @@ export class SegmentIndex {
     return file;
   }
 
-  /** The Raft indexes of the same places, relative to the segment's first one: int32 each. */
+  /** The Raft indexes of the indexed positions, relative to the segment's first one: int32 each. */
   encodeIndexes(): Buffer {
     const file = Buffer.alloc(this.#placeCount * 4);
     for (let at = 0; at < this.#placeCount; at++) file.writeInt32BE(this.#places[at * 3 + 2]!, at * 4);
@@ -169,7 +169,7 @@ export class SegmentIndex {
     return index;
   }
 
-  /** The last place whose `field` is at or below `target`; -1 if there is none. */
+  /** The last indexed position whose `field` is at or below `target`; -1 if there is none. */
   #search(field: number, target: number): number {
     let low = 0;
     let high = this.#placeCount;

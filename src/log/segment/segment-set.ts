@@ -32,8 +32,8 @@ type SegmentFacts = Required<
 >;
 
 /**
- * Whether a node must keep all segments of a snapshot, even those that it had left to an object store: the store may have
- * values whose tombstones compaction has removed from them.
+ * Whether a node must keep all segments of a snapshot, even those that it had left to an object store: the store may
+ * have values whose tombstones compaction has removed from them.
  */
 export function isNeededWhole({ remote, cleanOffset }: Pick<LogFacts, 'remote' | 'cleanOffset'>): boolean {
   return remote !== undefined && cleanOffset > 0;
@@ -275,7 +275,7 @@ export class SegmentSet {
     const { bases, replacement, cleanOffset, cleanCount } = swap;
     const at = this.#all.findIndex((segment) => segment.baseOffset === bases[0]);
     const added = replacement === null ? [] : [this.#fromImage(replacement)];
-    // So that reads from memory do not return records that were removed.
+    // Evict the entries, so that reads from memory do not return records that were removed.
     this.#tail.evict(this.#all[at + bases.length - 1]!.lastIndex);
     this.cleanOffset = Math.max(this.cleanOffset, cleanOffset);
     this.cleanCount = Math.max(this.cleanCount, cleanCount);

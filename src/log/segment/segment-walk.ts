@@ -84,7 +84,7 @@ export function checkBatch(segment: Segment, buffer: Buffer, at: number, positio
 }
 
 /**
- * Reads from a segment file. Reports a place that the disk cannot read as damage. Errors: DiskError,
+ * Reads from a segment file. Reports a region that the disk cannot read as damage. Errors: DiskError,
  * LogError('damaged').
  */
 export async function readSegment(

@@ -13,7 +13,9 @@ import { UnsyncedFiles } from './unsynced-files.ts';
 
 /** Largest write to a segment: large enough for the page cache to take it in large pieces. */
 const STAGING_BYTES = 4 << 20;
-/** The part that is used grows by this much with each write: the first touch of all its pages would take up to 16 ms. */
+/**
+ * The part that is used grows by this much with each write: the first touch of all its pages would take up to 16 ms.
+ */
 const STAGING_STEP_BYTES = 512 << 10;
 
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
@@ -22,7 +24,7 @@ const SMALL_BYTES = 64 << 10;
 /** Raft's own entries in a segment, all of which are in memory and in checkpoints. */
 const OWN_ENTRIES_MAX = 1_000;
 
-/** What to flush of a log: everything, or only what fills whole blocks. */
+/** How much of a log to flush: everything, or only whole blocks. */
 export type FlushExtent = 'all' | 'whole-blocks';
 
 /** The part of an `EntryLog` that flushes need. */
@@ -120,7 +122,9 @@ export class SegmentWriter {
     return open.createdMs + this.rollPolicy.ageMsMax(settings, open);
   }
 
-  /** Flushes `log`, and seals its open segment if that is due, without waiting for another record. Errors: DiskError. */
+  /**
+   * Flushes `log`, and seals its open segment if that is due, without waiting for another record. Errors: DiskError.
+   */
   async rollIfDue(log: FlushableLog): Promise<void> {
     await this.flush(log);
     if (this.dueMs(log.segments) <= this.nowMs()) await this.roll(log);

@@ -27,7 +27,10 @@ export function isUnfinished(name: string, number: { readonly clean: number; rea
   return name.endsWith(`.${number.clean}${CLEANED}`) || name.endsWith(`.${number.install}${RECEIVED}`);
 }
 
-/** The base offset of a new segment at `offset` that begins with this batch: that of the batch, if the index could not address it. */
+/**
+ * The base offset of a new segment at `offset` that begins with this batch: that of the batch, if the index could not
+ * address it.
+ */
 export function baseOffsetFor(offset: Offset, batch: TailEntry): Offset {
   return batch.nextOffset - offset <= 0x7fff_ffff ? offset : batch.baseOffset;
 }

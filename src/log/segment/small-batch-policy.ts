@@ -27,9 +27,9 @@ export interface SmallBatchPolicyOptions {
 }
 
 /**
- * Decides whether small batches of busy logs are written directly to their segments too. That halves the bytes, but takes
- * a synced write for each log: faster on a volume with a throughput limit, and slower on a disk that is limited by its
- * syncs. Nothing tells the two apart beforehand, so under heavy load the other way is tried from time to time.
+ * Decides whether small batches of busy logs are written directly to their segments too. That halves the bytes, but
+ * takes a synced write for each log: faster on a volume with a throughput limit, and slower on a disk that is limited
+ * by its syncs. Nothing tells the two apart beforehand, so under heavy load the other way is tried from time to time.
  */
 export class SmallBatchPolicy {
   readonly #options: SmallBatchPolicyOptions;

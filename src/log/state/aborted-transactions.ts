@@ -25,14 +25,14 @@ interface BoundedRange extends AbortedRange {
 interface Block {
   readonly bytes: Buffer;
   readonly count: number;
-  /** Of its last range. */
+  /** Last offset of the block's last range. */
   readonly lastOffset: Offset;
   readonly laterFrom: Offset;
 }
 
 /**
- * The aborted transactions of one log, in the order of their markers. A producer that aborts all the time leaves millions
- * of them before retention deletes its records, so all but the newest are packed, in about 12 bytes each.
+ * The aborted transactions of one log, in the order of their markers. A producer that aborts all the time leaves
+ * millions of them before retention deletes its records, so all but the newest are packed, in about 12 bytes each.
  */
 export class AbortedTransactions {
   /** Oldest first. */
@@ -59,7 +59,7 @@ export class AbortedTransactions {
     }
   }
 
-  /** Those that overlap [from, to). */
+  /** Yields the aborted transactions that overlap [from, to). */
   *overlapping(from: Offset, to: Offset): Generator<AbortedRange, void> {
     const blocks = this.#blocks;
     for (let at = positionOf(blocks, from); at < blocks.length; at++) {

@@ -37,7 +37,7 @@ export interface LogFacts {
   readonly transactions: TransactionsImage;
   /** Missing in checkpoints of release 0.1. */
   readonly membership?: MembershipImage | undefined;
-  /** What an object store has of the partition; missing if nothing. */
+  /** The partition's contents in the object store; missing if there are none. */
   readonly remote?: RemoteImage | undefined;
   /** The log is compacted below this offset, and dirty from here on. */
   readonly cleanOffset: Offset;

@@ -18,7 +18,7 @@ export interface MembershipImage {
 
 const NOBODY: MembershipConfig = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
 
-/** For a log whose membership was never set. */
+/** The membership of a log that never had one set. */
 export const NO_MEMBERSHIP: MembershipImage = { index: 0, config: NOBODY, changes: [] };
 
 /**
@@ -31,8 +31,8 @@ export class MembershipRecord {
   /** Oldest first; only those that are not applied: usually none, never two that are not committed. */
   #changes: readonly Entry[];
   /**
-   * The state before, kept while the entries that led to the current membership are not on disk: after a crash, others
-   * may take their place.
+   * The previous state, kept while the entries that led to the current membership are not on disk: after a crash,
+   * others may replace them.
    */
   #before: { readonly index: Index; readonly config: MembershipConfig; readonly changes: readonly Entry[] } | undefined;
 

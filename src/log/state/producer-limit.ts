@@ -83,7 +83,7 @@ export class ProducerLimit {
     this.#sink();
   }
 
-  /** Moves the top to its place in the heap. */
+  /** Moves the top to its position in the heap. */
   #sink(): void {
     const heap = this.#heap;
     const candidate = heap[0]!;

@@ -31,9 +31,9 @@ export interface ProducerState {
 }
 
 /**
- * The same in memory: an array of numbers, which takes a third of the space of objects and gives the garbage collector
- * nothing to follow. Immutable: an append creates a new one, so undoing it means keeping the old one. First the fields
- * of `Field`, then those of `BatchField` for each batch.
+ * A producer's state in memory: an array of numbers, which takes a third of the space of objects and gives the garbage
+ * collector nothing to follow. Immutable: an append creates a new one, so undoing it means keeping the old one. First
+ * the fields of `Field`, then those of `BatchField` for each batch.
  */
 export type ProducerFacts = readonly number[];
 

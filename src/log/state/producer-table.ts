@@ -138,7 +138,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
     const openedAt = before?.[Field.TxnStartOffset] ?? -1;
     const txnStartOffset = batchHeader.isTransactional(batch, 0) && openedAt === -1 ? baseOffset : openedAt;
     const kept = before !== undefined && before[Field.Epoch] === producerEpoch ? before.length : FIELDS;
-    // Of five batches, the oldest is dropped.
+    // If five batches are stored already, the oldest is dropped.
     const skipped = kept === FIELDS + BATCHES_KEPT * BATCH_FIELDS ? BATCH_FIELDS : 0;
     // Allocated with its final length, because an array that grows takes memory in advance.
     const facts = new Array<number>(kept - skipped + BATCH_FIELDS);
@@ -229,7 +229,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
    * Yields between pieces of the work.
    */
   *expire(beforeMs: TimestampMs): Generator<void> {
-    // Those that write meanwhile move to the end of the map.
+    // Producers that write meanwhile move to the end of the map.
     let left = this.#producers.size;
     for (const [producerId, facts] of this.#producers) {
       if (isExpired(facts, beforeMs)) this.#drop(producerId);

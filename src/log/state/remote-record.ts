@@ -23,7 +23,7 @@ export class RemoteRecord {
     return this.#committed?.head;
   }
 
-  /** Where the log itself begins, if it continues another one; else 0. */
+  /** The offset at which this log begins, if it continues another one; else 0. */
   get beginAt(): Offset {
     return this.#committed?.beginAt ?? 0;
   }
@@ -33,7 +33,7 @@ export class RemoteRecord {
     return (this.#pending.at(-1) ?? this.#committed)?.link;
   }
 
-  /** The same object until another head is committed. */
+  /** The committed state; the object stays the same until another head is committed. */
   get image(): RemoteImage | undefined {
     return this.#committed;
   }

@@ -11,7 +11,10 @@ export interface OwnEntry {
   readonly data: string;
 }
 
-/** What must be known of a segment without opening it. Stored in checkpoints, the write-ahead log and manifests. */
+/**
+ * The metadata of a segment that is needed without opening it. Stored in checkpoints, the write-ahead log and
+ * manifests.
+ */
 export interface SegmentImage {
   readonly baseOffset: Offset;
   readonly firstIndex: Index;

@@ -56,7 +56,7 @@ export class TransactionTable {
   /** In the order of their first offsets; the first one is never stable. */
   #unstable: UnstableTransaction[] = [];
   #stableCount = 0;
-  /** Those whose end is not committed, in the order of their markers. */
+  /** Transactions whose end is not committed, in the order of their markers. */
   readonly #ending: UnstableTransaction[] = [];
   readonly #aborted = new AbortedTransactions();
 

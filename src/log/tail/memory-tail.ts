@@ -20,7 +20,7 @@ export interface FlushedEnd {
  * `TailBudget` limits the memory of all tails of a node.
  */
 export class MemoryTail implements TailHolder {
-  /** Of the last entry of the log, in memory or flushed; `endOffset` is the offset after its last record. */
+  /** Index and term of the log's last entry, in memory or flushed; `endOffset` is the offset after its last record. */
   lastIndex: Index = 0;
   lastTerm: Term = 0;
   endOffset: Offset = 0;

@@ -42,7 +42,8 @@ export class TailBudget {
   /** Evictable, but a peer still needs them; oldest first. */
   #neededByPeers: FlushedPiece[] = [];
   /**
-   * Runs while memory is over its limit because of `#neededByPeers`. `#freedBytes` counts what was freed since it was set.
+   * Runs while memory is over its limit because of `#neededByPeers`. `#freedBytes` counts what was freed since it was
+   * set.
    */
   #peerTimer: Timer | undefined;
   #freedBytes = 0;

@@ -9,7 +9,7 @@ import { FrameType } from '../wal/wal-format.ts';
 import type { StoredBytes } from './entry-memory.ts';
 
 /**
- * Memory that an entry takes besides its bytes: this object, the view and its places in lists (heap snapshot, Node 24).
+ * Memory that an entry takes besides its bytes: this object, the view and its slots in lists (heap snapshot, Node 24).
  */
 const ENTRY_OVERHEAD_BYTES = 300;
 
@@ -95,7 +95,7 @@ export class TailEntry implements Entry, WalItem {
   }
 }
 
-/** Where the log continues after this entry, if the entry says so; else 0. */
+/** The offset at which the log continues after this entry, if the entry says so; else 0. */
 function beginAtOf({ kind, data }: Entry): Offset {
   return kind === EntryKind.Remote ? (decodeRemoteHead(data).beginAt ?? 0) : 0;
 }

@@ -20,7 +20,7 @@ import {
 } from './wal-format.ts';
 import { WAL_FOLDER, type WalSlot, type WalSlots } from './wal-slots.ts';
 
-/** Where replay begins, as the checkpoint states it. */
+/** The position at which replay begins, as the checkpoint states it. */
 export interface ReplayStart {
   readonly salt: Buffer;
   readonly generation: number;
@@ -37,7 +37,7 @@ export interface ReplayTarget {
   onDamagedFrame(frame: Frame, where: string): void;
 }
 
-/** Where the write-ahead log continues. */
+/** The position at which the write-ahead log continues. */
 export interface ReplayEnd {
   readonly nextGeneration: number;
   readonly nextSequence: number;

@@ -18,7 +18,9 @@ import type { WalSlot, WalSlots } from './wal-slots.ts';
 /** Limits the size of a write, so that an acknowledgement waits no more than a few milliseconds for it. */
 const COMMIT_BYTES_MAX = 4 << 20;
 const COMMIT_FRAMES_MAX = 16_384;
-/** Longest wait for the next requests of producers that were just answered, and the share of their bytes to wait for. */
+/**
+ * Longest wait for the next requests of producers that just got a response, and the share of their bytes to wait for.
+ */
 const GATHER_MS_MAX = 3;
 const GATHER_SHARE = 0.9;
 
@@ -32,8 +34,8 @@ const PADDING = Buffer.alloc(COMMIT_ALIGNMENT_BYTES);
 /** Receives completion callbacks for its frames. */
 export interface WalOwner {
   /**
-   * Its frames replace entries whose bytes in a segment are overwritten next, so they are synced even if others are not: a
-   * power loss would otherwise bring back references to these bytes.
+   * The owner's frames replace entries whose bytes in a segment are overwritten next, so they are synced even if others
+   * are not: a power loss would otherwise bring back references to these bytes.
    */
   readonly isReplacing?: boolean;
   /** `item` is durable, and so is everything that was pushed before it. */
@@ -74,7 +76,7 @@ export interface WalOptions {
   /** Returns an error if no entries can be accepted at present. */
   readonly refusal: () => LogError | undefined;
   readonly beforeCommit: BeforeCommit | undefined;
-  /** Whether commits are so expensive that each one waits for the producers that the last one has answered. */
+  /** Whether commits are so expensive that each one waits for the producers that the last one has acknowledged. */
   readonly shouldGather: () => boolean;
   /** Called after each switch to another WAL file. */
   readonly onRotated: () => void;

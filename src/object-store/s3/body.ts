@@ -30,7 +30,7 @@ function codeOf(bytes: Buffer, compute: typeof crc32): string {
   return code.toString('base64');
 }
 
-/** Compares the checksum that Google answers with: it cannot be told one before. */
+/** Verifies the checksum in Google's response, because Google does not accept one in the request. */
 export function checkReceived({ Body: sent }: Body, output: object): void {
   const { googleHash = '' } = output as { readonly googleHash?: string };
   const stored = /crc32c=([^,\s]+)/.exec(googleHash)?.[1];

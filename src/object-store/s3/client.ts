@@ -14,8 +14,8 @@ interface HttpMessage {
 }
 
 /**
- * The official client, without its own retries and checksums, which would be computed in JavaScript. `stallMs`: how long a
- * connection may be silent.
+ * The official client, without its own retries and checksums, which would be computed in JavaScript. `stallMs`: how
+ * long a connection may be silent.
  */
 export function makeClient(start: S3Start, region: string, meter: TrafficMeter, stallMs: number): S3Client {
   const { endpoint, keys, limits } = start;
@@ -30,7 +30,7 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter, 
     maxAttempts: 1,
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // It would need a connection of its own for each part, and many stores do not support it.
+    // "Expect: 100-continue" would need a connection of its own for each part, and many stores do not support it.
     expectContinueHeader: false,
     requestHandler: {
       connectionTimeout: limits.connectMs,
@@ -66,9 +66,9 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter, 
 }
 
 /**
- * Bodies of PUT are not signed: their checksum is a signed header. Other bodies are short. Stores that know only MD5 get
- * that for the requests that need a checksum. Deletions have it everywhere, because many stores demand it there although they
- * take CRC-32 for objects.
+ * Bodies of PUT are not signed: their checksum is a signed header. Other bodies are short. Stores that know only MD5
+ * get that for the requests that need a checksum. Deletions have it everywhere, because many stores demand it there
+ * although they take CRC-32 for objects.
  */
 function prepareBody({ headers, method, query, body }: HttpMessage, { checksum }: S3Start): void {
   const isMd5 = checksum === 'md5' || query?.['delete'] !== undefined;

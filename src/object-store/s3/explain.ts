@@ -31,7 +31,7 @@ const USE_MD5 = 'set s3.checksum=md5, or add checksum=md5 to the parameters of i
 const ARCHIVED =
   'the object is archived. Restore it in the store, and remove the rule that moves objects to a class that cannot be read at once';
 
-/** By the code of the store's answer. Google and others use Amazon's codes. */
+/** Meanings of the error codes in the store's responses. Google and others use Amazon's codes. */
 const CODES: Readonly<Record<string, Meaning>> = {
   NoSuchKey: ['missing', 'there is no such object'],
   NotFound: ['missing', 'there is no such object'],
@@ -129,14 +129,14 @@ function meaning(error: ClientError, { mayAskInstance }: Place, attempt: number)
       : ['denied', withoutKeys(error.message)];
   }
   if (status === 400 && /content-md5/i.test(error.message ?? '')) return CODES['MissingContentMD5']!;
-  // Before the status: an answer that broke off has one, but not the code that says what it means.
+  // Checked before the status: a truncated response has a status, but lacks the error code that explains it.
   const network = networkError(error);
   if (network !== undefined) return network;
   if (status === 429) return ['busy', 'it gets too many requests', 'later'];
   if (status !== undefined && status >= 500)
     return ['busy', `it answers ${status} ${code}`, status === 503 ? 'later' : 'soon'];
   if (status === 403 || status === 401) return CODES['AccessDenied']!;
-  // Only the codes above say that an object is missing: a wrong answer must not look like lost data.
+  // Only the codes above say that an object is missing: a wrong response must not look like lost data.
   if (status !== undefined && status >= 400)
     return [
       status === 404 ? 'denied' : 'invalid',

@@ -1,6 +1,6 @@
 import type { ByteRange, ObjectStoreFailure, StoredObject } from '../types.ts';
 
-/** What the thread needs to know. Everything can be sent to it. */
+/** Startup options of the S3 thread. All fields can be sent between threads. */
 export interface S3Start {
   readonly bucket: string;
   /** If it is not given, that of the bucket is found out. */
@@ -23,7 +23,7 @@ export interface S3Keys {
   readonly sessionToken?: string;
 }
 
-/** What the store compares with the bytes that it receives. */
+/** The checksum with which the store verifies the bytes that it receives. */
 export type S3Checksum = 'crc32' | 'md5' | 'none';
 
 export interface S3Limits {
@@ -32,7 +32,9 @@ export interface S3Limits {
   readonly stallMs: number;
   /** Requests that take longer are slower than any network worth using: this time, and one second for each 64 KiB. */
   readonly requestMs: number;
-  /** Replaces `stallMs` while the store copies an object or joins its parts: not all stores send something meanwhile. */
+  /**
+   * Replaces `stallMs` while the store copies an object or joins its parts: not all stores send something meanwhile.
+   */
   readonly assemblyStallMs: number;
   readonly attempts: number;
   /** No attempt starts later than this after the first. */
@@ -50,7 +52,7 @@ export interface UploadedPart {
 
 export interface ObjectPage {
   readonly objects: readonly StoredObject[];
-  /** Where the next page starts; undefined after the last one. */
+  /** Start of the next page; undefined after the last page. */
   readonly next: string | undefined;
 }
 
@@ -89,7 +91,7 @@ export type S3CallName = keyof S3Calls;
 export type S3Input<Name extends S3CallName> = Parameters<S3Calls[Name]>[0];
 export type S3Output<Name extends S3CallName> = ReturnType<S3Calls[Name]>;
 
-/** Who sends the requests. */
+/** Sends requests to the store. */
 export interface S3Caller {
   /** Throws ObjectStoreError, or the reason of the signal. The buffers in `transfer` are empty afterwards. */
   ask<Name extends S3CallName>(
@@ -115,7 +117,7 @@ export interface Attempt {
   readonly seconds: number;
 }
 
-/** What was sent and received since the last report. */
+/** Traffic since the last report. */
 export interface Traffic {
   readonly attempts: readonly Attempt[];
   readonly sentBytes: number;

@@ -48,7 +48,7 @@ function trimmed({ accessKeyId, secretAccessKey, sessionToken }: S3Keys): S3Keys
   return { accessKeyId: accessKeyId.trim(), secretAccessKey: secretAccessKey.trim(), ...token };
 }
 
-/** Google refuses the header with the checksum, but answers with its own. */
+/** Google rejects the checksum header, but returns its own checksum in the response. */
 function checksumFor(endpoint: string | undefined): S3Checksum {
   return endpoint !== undefined && /[/.]googleapis\.com$/.test(endpoint) ? 'none' : 'crc32';
 }

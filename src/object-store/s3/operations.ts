@@ -18,7 +18,7 @@ import { ObjectStoreError } from '../types.ts';
 import { bodyOf, checkReceived, readBody } from './body.ts';
 import type { S3Calls, S3Checksum, S3Input, S3Output } from './messages.ts';
 
-/** What one attempt of a request uses. */
+/** The context of one attempt of a request. */
 export interface Sending {
   readonly client: S3Client;
   readonly bucket: string;
@@ -117,7 +117,7 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
       await client.send(command, { abortSignal: signal });
     } catch (error) {
       if ((error as Error).name !== 'NoSuchUpload') throw error;
-      // An earlier attempt may have completed it, and its answer was lost.
+      // An earlier attempt may have completed the upload, and its response was lost.
       const stored = await client
         .send(new HeadObjectCommand({ Bucket: bucket, Key: key }), { abortSignal: signal })
         .catch(() => undefined);
@@ -155,7 +155,7 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
   },
 };
 
-/** An error that a successful answer contains for one of its objects, as if it were that of the request. */
+/** Converts the error for one object within a successful response to an error of the whole request. */
 function statusError(code: string, message: string): Error {
   const httpStatusCode = code === 'AccessDenied' ? 403 : code === 'SlowDown' ? 503 : 500;
   return Object.assign(new Error(message), { name: code, $metadata: { httpStatusCode } });

@@ -41,7 +41,7 @@ export class S3Requests {
           try {
             return await send(input, { client, bucket, checksum, signal: AbortSignal.any([ended, late]) });
           } catch (error) {
-            // An answer that is cut off looks like a broken connection.
+            // A response that the deadline cuts off looks like a broken connection.
             throw late.aborted ? Object.assign(new Error('too slow'), { code: 'ETIMEDOUT' }) : error;
           }
         },
@@ -59,7 +59,7 @@ export class S3Requests {
     );
   }
 
-  /** What was sent and received since the last call. */
+  /** Returns the traffic since the last call. */
   takeTraffic(): Traffic {
     return this.#meter.take();
   }
@@ -94,7 +94,7 @@ function sizeOf(input: S3Input<S3CallName>): number {
   return 'to' in input ? UNKNOWN_BYTES : 0;
 }
 
-/** For error messages. */
+/** Describes the operation, for error messages. */
 function doing(name: S3CallName, input: S3Input<S3CallName>): string {
   if (name === 'GetBucketLifecycleConfiguration') return 'read the rules';
   if ('olderThanMs' in input) return 'list the uploads';

@@ -9,8 +9,8 @@ const READ_BYTES = 63 << 10;
 let buffer: Buffer | undefined;
 
 /**
- * Opens a socket for HTTP that reads into one buffer for the whole thread. The parser copies what it keeps. A buffer for each read
- * would make V8 run a full collection for every 64 MB, which took a quarter of the time of a download.
+ * Opens a socket for HTTP that reads into one buffer for the whole thread. The parser copies what it keeps. A buffer
+ * for each read would make V8 run a full collection for every 64 MB, which took a quarter of the time of a download.
  */
 export function connectReadingShared(connect: Connect, ...[options, onSocket]: Parameters<Connect>): Socket {
   const shared = buffer ?? Buffer.allocUnsafeSlow(READ_BYTES);

@@ -4,7 +4,9 @@ import { copyOf, errorOfCaller, exactly, marked, PartMemory, PieceReader } from 
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from '../types.ts';
 import type { S3Caller, S3CallName, S3Input, S3Output, UploadedPart } from './messages.ts';
 
-/** Size of the parts of a large upload. Amazon's client needs about as much CPU time for a request as for sending 4 MB. */
+/**
+ * Size of the parts of a large upload. Amazon's client needs about as much CPU time for a request as for sending 4 MB.
+ */
 const PART_BYTES = 16 * 1024 * 1024;
 /** S3's limit for one upload; larger objects have larger parts. */
 const PARTS_MAX = 10_000;
@@ -12,7 +14,7 @@ const PARTS_MAX = 10_000;
 const PARTS_AT_ONCE = 4;
 /** Uploads of processes that ended meanwhile. No upload takes this long. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
-/** Where the segments of topics are, the only objects that are uploaded in parts. */
+/** Key prefix of topic segments, the only objects that are uploaded in parts. */
 const SEGMENTS_FOLDER = 'topics/';
 /** The whole key counts, because other programs have that folder too, such as the S3 sink of Kafka Connect. */
 const SEGMENT_KEY = /^topics\/[\w.-]+\/[\w-]{22}\/\d+\/segments\/\d{20}-\d+-\d+$/;
@@ -86,7 +88,8 @@ export class S3Store implements ObjectStore {
 
   async keepsDeleted(): Promise<boolean> {
     if (!this.#isVersioned) return false;
-    // A bucket without rules answers with an error, and the keys need no permission to read them.
+    // A bucket without lifecycle rules returns an error, and the credentials are not required to allow reading the
+    // rules.
     return !(await this.#ask('GetBucketLifecycleConfiguration', { prefix: this.#prefix }).catch(() => false));
   }
 

@@ -52,7 +52,7 @@ export class TrafficMeter {
     const connect = agent.createConnection.bind(agent);
     agent.createConnection = (options, callback) => {
       const socket = connectReadingShared(connect, options, callback);
-      // What waits for a connection counts as written.
+      // Bytes that wait for the connection count as written, so only connected sockets are measured.
       socket.once('connect', () => this.#sockets.add(socket));
       socket.once('close', () => {
         if (!this.#sockets.delete(socket)) return;

@@ -2,7 +2,7 @@ import { crc32c } from '@node-rs/crc32';
 
 /** Up to this size, the call of the library takes longer than a loop. */
 const LOOP_BYTES_MAX = 512;
-/** Of CRC-32C, lowest bit first. */
+/** The CRC-32C polynomial, lowest bit first. */
 const POLYNOMIAL = 0x82f6_3b78;
 
 /** At `256 * n + byte`: the remainder of that byte followed by n zero bytes, so that four bytes take one step. */

@@ -64,7 +64,7 @@ export function buildLeaderChange(
 /** The content of a control batch; `type` is -1 if the type is unknown. */
 export interface ControlRecord {
   readonly type: number;
-  /** For commit and abort markers; otherwise -1. */
+  /** The coordinator's epoch in commit and abort markers; otherwise -1. */
   readonly coordinatorEpoch: number;
 }
 

@@ -17,7 +17,10 @@ export interface RecordsSummary {
   readonly uncompressedBytes: number;
 }
 
-/** Limit for the decompressed records of a producer's batch: larger than any real batch, but it stops decompression bombs. */
+/**
+ * Limit for the decompressed records of a producer's batch: larger than any real batch, but it stops decompression
+ * bombs.
+ */
 export const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
 
 export interface InspectOptions {

@@ -97,14 +97,15 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const verdict = validateAppend(records, options, this.#partition.settings, log, this.#clock.wallMs(), this.#guards);
     if (verdict.kind === 'refused') {
       const result = { logStartOffset: log.logStartOffset, ...verdict.result };
-      // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has stored.
+      // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has
+      // stored.
       const isGap = result.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.#isReplicated;
       return isGap ? this.#ifStillLeader(result) : Promise.resolve(result);
     }
     if (verdict.kind === 'duplicate') {
       const { lastIndex, baseOffset, lastOffset, appendTimeMs } = verdict;
-      // The original may have reached the last replica while no producer waited, and a quiesced group reports no further
-      // progress.
+      // The original may have reached the last replica while no producer waited, and a quiesced group reports no
+      // further progress.
       if (options.acks === -1) this.#acknowledgeProgress();
       return this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
     }

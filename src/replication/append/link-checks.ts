@@ -19,8 +19,9 @@ const OTHER_END: WaitEnd = {
 };
 
 /**
- * Decides about a batch for the copy of a link; undefined: append it. 'needless': a marker of this cluster's coordinator before the
- * fence. Its transaction can have no records here, and the marker would take an offset of the source.
+ * Decides about a batch for the copy of a link; undefined: append it. 'needless': a marker of this cluster's
+ * coordinator before the fence. Its transaction can have no records here, and the marker would take an offset of the
+ * source.
  */
 export function linkVerdict(
   records: Buffer,

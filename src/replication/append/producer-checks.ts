@@ -4,7 +4,7 @@ import type { AppendOptions } from '../types.ts';
 import { type AppendVerdict, refuse } from './append-verdict.ts';
 import type { TransactionGuards } from './transaction-guards.ts';
 
-// What the log knows of a producer decides about its next batch (Kafka's ProducerStateManager and ProducerAppendInfo;
+// Checks a producer's next batch against its state in the log (Kafka's ProducerStateManager and ProducerAppendInfo;
 // KIP-98, KIP-890). Each check returns undefined if the batch may be appended.
 
 const EARLIER_FAILED = 'The batch before this one was not stored; send both again.';
@@ -103,7 +103,7 @@ function checkMarker(
   const producerEpoch = batchHeader.producerEpoch(records, 0);
   const isOpen = known !== undefined && known.currentTxnStartOffset !== -1;
   if (known !== undefined && producerEpoch === known.producerEpoch && isOpen && transactionVersion === 2) {
-    // It repeats the marker of the previous transaction.
+    // This marker repeats the marker of the previous transaction.
     return refuseEpoch(known, producerEpoch);
   }
   if (known !== undefined && coordinatorEpoch < known.coordinatorEpoch) {

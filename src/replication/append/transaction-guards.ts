@@ -30,7 +30,7 @@ export class TransactionGuards {
   // The maps are created when needed, because most of thousands of partitions see no transaction.
   /** The valid guards that need a verification, with the term in which they were taken. */
   #valid: Map<TransactionGuard, Term> | undefined;
-  /** The first batch of each producer that will be sent again because its coordinator gave no answer. */
+  /** The first batch of each producer that will be sent again because its coordinator did not respond. */
   #retried: Map<ProducerId, Retried> | undefined;
 
   constructor(group: GuardedGroup) {
@@ -88,8 +88,8 @@ export class TransactionGuards {
     for (const guard of this.#valid?.keys() ?? []) {
       const { producer } = guard;
       if (producer.producerId !== producerId) continue;
-      // With version 2, the marker of a transaction has a higher epoch than its batches. So this one has ended an earlier
-      // transaction, for which the coordinator has waited.
+      // With version 2, the marker of a transaction has a higher epoch than its batches. So this one has ended an
+      // earlier transaction, for which the coordinator has waited.
       const isEarlier = producer.transactionVersion === 2 && producerEpoch <= producer.producerEpoch;
       if (!isEarlier) this.#valid?.delete(guard);
     }

@@ -44,8 +44,8 @@ export function takeOwnership(batch: Buffer, memory: TransferableBuffer | undefi
 }
 
 /**
- * Keeps the batches that a leader with peers proposes. The memory of a request returns to its connection when it is
- * answered, but a message to a slow peer may still need the batch then. The log and all peers share one copy; all but
+ * Keeps the batches that a leader with peers proposes. The memory of a request returns to its connection with the
+ * response, but a message to a slow peer may still need the batch then. The log and all peers share one copy; all but
  * the smallest copies return to a pool when none of them needs it any more.
  */
 export class BatchMemory {

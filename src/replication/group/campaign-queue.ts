@@ -33,7 +33,9 @@ const STARTS_PER_INTERVAL = 50;
  * attempts would end those that are about to succeed.
  */
 const RUNNING_MAX = 256;
-/** Campaigns that are looked at in each interval. The others wait behind them, or the work would grow with their square. */
+/**
+ * Campaigns that are looked at in each interval. The others wait behind them, or the work would grow with their square.
+ */
 const PLANNED_MAX = 10_240;
 /** Replicas campaign one after the other, this many milliseconds apart, so that they do not split the votes. */
 const RANK_DELAY_MS = 40;
@@ -155,8 +157,8 @@ export class CampaignQueue {
       campaign.term = group.term;
       return false;
     }
-    // A new campaign would discard the votes that are still on their way. But after a split vote, the one that is missing
-    // is that of the node that is gone.
+    // A new campaign would discard the votes that are still on their way. But after a split vote, the one that is
+    // missing is that of the node that is gone.
     if (group.role !== 'candidate' || group.isRefusedCandidate) group.campaign();
     campaign.term = group.term + 1;
     campaign.attemptsLeft--;

@@ -20,8 +20,8 @@ export interface SchedulerOptions {
 }
 
 /**
- * Time between two ticks for each active group, in milliseconds: about three times what its heartbeats cost. Otherwise they
- * would leave no time for the work after which the groups can quiesce.
+ * Time between two ticks for each active group, in milliseconds: about three times what its heartbeats cost. Otherwise
+ * they would leave no time for the work after which the groups can quiesce.
  */
 const TICK_MS_PER_GROUP = 0.1;
 /** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */

@@ -12,8 +12,8 @@ import type { ReplicationSettings } from '../settings.ts';
 import { GroupStorage, type StorageOwner } from './group-storage.ts';
 
 /**
- * Ticks without work after which a group quiesces: one for a heartbeat, one for its answer. Each further one would cost
- * a node with thousands of rarely used partitions more than their records do.
+ * Ticks without work after which a group quiesces: one for a heartbeat, one for its response. Each further one would
+ * cost a node with thousands of rarely used partitions more than their records do.
  */
 const QUIESCE_AFTER_TICKS = 2;
 /** If elections take longer than an election timeout on a slow machine, the timeout grows up to this factor. */

@@ -30,7 +30,7 @@ export class StoppingPeers {
     this.#peers.delete(peer);
   }
 
-  /** Announces to `peers` that this node is about to stop. Resolves when all have answered or failed. */
+  /** Announces to `peers` that this node is about to stop. Resolves when all have responded or failed. */
   async announce(peers: Iterable<NodeId>): Promise<void> {
     const calls = [...peers].map((peer) => this.#transport.call(peer, METHOD, NOTHING, { timeoutMs: TIMEOUT_MS }));
     await Promise.allSettled(calls);

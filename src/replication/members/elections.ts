@@ -72,8 +72,8 @@ export class Elections implements StateListener {
         if (state === 'dead') this.#campaignWithout(peer, state);
       } else if (peer === this.#latestLeader && state !== 'refused') this.#campaignWithout(peer, state);
     } else if (group.isLeader && group.members.some(({ id }) => id === peer)) {
-      // Messages to a peer that is back may be lost. And a leader that is left without a majority must notice it. The others
-      // stay quiesced: the heartbeats of thousands of groups would delay the elections of the peer's own.
+      // Messages to a peer that is back may be lost. And a leader that is left without a majority must notice it. The
+      // others stay quiesced: the heartbeats of thousands of groups would delay the elections of the peer's own.
       if (state === 'up') group.reportUnreachable(peer);
       if (state === 'up' || !this.#replicas.hasConnectedQuorum) group.wake();
     }
@@ -82,7 +82,7 @@ export class Elections implements StateListener {
   onRole(hasLostLeadership: boolean): void {
     const { isLeader, leaderId, term } = this.#group;
     if (leaderId !== NO_NODE) this.#latestLeader = leaderId;
-    // No majority answered, and no other leader is known: campaigns again, to continue as soon as the others are back.
+    // No majority responded, and no other leader is known: campaigns again, to continue as soon as the others are back.
     if (hasLostLeadership && term === this.#ledTerm) this.#context.scheduler.scheduleCampaign(this.#group, 0);
     if (isLeader) this.#ledTerm = term;
   }

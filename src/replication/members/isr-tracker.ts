@@ -11,7 +11,7 @@ export interface MemberProgress {
   caughtUpMs: number;
   /** Since when it has kept up at every check; -1 if it does not. */
   keepingUpSinceMs: number;
-  /** It has kept up at least once since this node leads. */
+  /** The replica has caught up at least once since this node became leader. */
   hasKeptUp: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface MemberProgress {
 export interface MemberView {
   readonly id: NodeId;
   readonly match: Index;
-  /** Its node is connected and was heard recently. */
+  /** The replica's node is connected and was heard from recently. */
   readonly isAlive: boolean;
 }
 

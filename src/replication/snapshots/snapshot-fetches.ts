@@ -31,7 +31,7 @@ export interface SnapshotFetchesOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: ReplicationMetrics;
-  /** For all fetches together. */
+  /** Rate limit for all snapshot fetches together. */
   readonly bytesPerSecondMax: () => number;
   readonly after: (delayMs: number, callback: () => void) => void;
 }

@@ -14,7 +14,7 @@ const OFFERS_MAX = 32;
  * Milliseconds.
  */
 const IDLE_MS_MAX = 10_000;
-/** Limit for the bytes of one answer. */
+/** Maximum size of one response. */
 const PIECE_BYTES_MAX = 1 << 20;
 
 export const READ_METHOD = 'replication.snapshot-read';

@@ -4,7 +4,7 @@ import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
-/** What the store should be said to have from now on, and when to look at the partition again. */
+/** The result of an upload round: the remote contents to commit, and when to check the partition again. */
 export interface Round {
   readonly contents: RemoteContents;
   /** Without waiting for anything. */
@@ -16,8 +16,8 @@ export interface Round {
 }
 
 /**
- * Copies what a log has after the end of `contents`, and leaves out what has expired. For logs that are not compacted, so
- * that no segment changes once it is closed.
+ * Uploads the log's records after the end of `contents`, and leaves out expired ones. For logs that are not compacted,
+ * so that no segment changes once it is closed.
  */
 export async function copyAppended(
   partition: CopiedPartition,
@@ -46,7 +46,7 @@ export async function copyAppended(
       if (!hasMore || uploads.isEnough) return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };
       const next = wanted.slice(0, objectLength(wanted.slice(0, due.count), settings));
       current = await copyNext(partition, current, next, uploads);
-      // What was written meanwhile can wait for the next interval.
+      // Records written meanwhile can wait for the next interval.
       if (next.length === wanted.length) isOverdue = false;
     } finally {
       copies.release();
@@ -91,7 +91,9 @@ export function from(contents: RemoteContents, startOffset: number): RemoteConte
   return { ...contents, startOffset, segments };
 }
 
-/** When records have waited for `remote.copy.interval.ms`, so that the open segment is copied too. */
+/**
+ * The time at which records will have waited for `remote.copy.interval.ms`, so that the open segment is uploaded too.
+ */
 export function nextCopyMs(
   { log, settings }: CopiedPartition,
   { segments, endOffset }: RemoteContents,

@@ -5,9 +5,9 @@ import type { SegmentIndexBuilder } from '../format/index.ts';
 const { HEADER_BYTES } = batchHeader;
 
 /**
- * Follows the batches of a segment through pieces that end anywhere, and indexes them. Does not compute their checksums,
- * which would double the cost of a copy: the log has compared those that this process did not write itself, and whoever
- * reads the copy compares them again.
+ * Follows the batches of a segment through pieces that end anywhere, and indexes them. Does not compute their
+ * checksums, which would double the cost of an upload: the log has verified those that this process did not write
+ * itself, and readers of the object verify them again.
  */
 export class BatchWalk {
   readonly #index: SegmentIndexBuilder;

@@ -6,7 +6,7 @@ import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
-/** Average limit for copying again what compaction has rewritten, for each partition. */
+/** Average rate limit per partition for uploading segments again that compaction has rewritten. */
 const REWRITTEN_BYTES_PER_SECOND = 4 << 20;
 
 /** A segment of which the store has nothing, or only the beginning. */
@@ -16,13 +16,13 @@ interface Missing {
 }
 
 /**
- * Copies a compacted log. The segments that the store has must be those that the log had at one moment: a mixture could
- * lack the newest value of a key, or have an old value whose deletion is gone. So they are agreed on together, when the
- * last one is stored.
+ * Uploads a compacted log. The segments that the store has must be those that the log had at one moment: a mixture
+ * could lack the newest value of a key, or have an old value whose deletion is gone. So they are committed together,
+ * when the last one is stored.
  */
 export class CompactedSegments {
   readonly #partition: CopiedPartition;
-  /** What is stored, by base offset, agreed on or not. */
+  /** Uploaded segments by base offset, committed or not. */
   readonly #stored = new Map<Offset, RemoteSegment>();
   #restUntilMs: TimestampMs = 0;
 
@@ -30,7 +30,10 @@ export class CompactedSegments {
     this.#partition = partition;
   }
 
-  /** Copies the segments that `contents` lacks. Returns it unchanged until nothing is missing. `hiddenFrom`: see firstHiddenOffset. */
+  /**
+   * Uploads the segments that `contents` lacks. Returns it unchanged until nothing is missing. `hiddenFrom`: see
+   * firstHiddenOffset.
+   */
   async copy(contents: RemoteContents, uploads: Uploads, nowMs: TimestampMs, hiddenFrom: Offset): Promise<Round> {
     const { log, settings } = this.#partition;
     for (const segment of contents.segments) {
@@ -69,7 +72,7 @@ export class CompactedSegments {
         if (uploads.isEnough) return { contents, hasMore: true, nextMs: nowMs, expiryMs };
         const added = await this.#upload(missing, uploads);
         copiedTo = Math.max(copiedTo, added.nextOffset);
-        // What was written meanwhile can wait for the next interval.
+        // Records written meanwhile can wait for the next interval.
         if (missing.copy === segments.at(-1)) isOverdue = false;
       } finally {
         copies.release();
@@ -77,7 +80,7 @@ export class CompactedSegments {
     }
   }
 
-  /** To be called when `next` is agreed on in the place of `previous`. */
+  /** Call this when `next` has been committed and replaces `previous`. */
   agreed(previous: RemoteContents, next: RemoteContents, nowMs: TimestampMs): void {
     this.#stored.clear();
     const known = new Set(previous.segments.map(({ key }) => key));
@@ -87,8 +90,8 @@ export class CompactedSegments {
   }
 
   /**
-   * The objects with records that this node does not have, from a time when the log was not compacted. They stay as they
-   * are, including one that ends within the node's segments.
+   * The objects with records that this node does not have, from a time when the log was not compacted. They stay as
+   * they are, including one that ends within the node's segments.
    */
   #olderOf({ segments }: RemoteContents): readonly RemoteSegment[] {
     const { logStartOffset, localStartOffset } = this.#partition.log;
@@ -102,8 +105,8 @@ export class CompactedSegments {
   }
 
   /**
-   * What the store has of the segments, and the first one that it lacks. Of the open segment, records from `neededTo` on
-   * may be missing.
+   * Finds the segments that the store has, and the first one that it lacks. In the open segment, records from
+   * `neededTo` on may be missing.
    */
   async #compare(
     segments: readonly SegmentCopy[],
@@ -139,7 +142,7 @@ export class CompactedSegments {
     return sizeBytes === copy.sizeBytes && !found.some((each) => hasForgottenAborts(each, copy)) ? found : [];
   }
 
-  /** Copies the rest of a segment, together with small objects before it. */
+  /** Uploads the rest of a segment, together with small objects before it. */
   async #upload({ copy, stored }: Missing, uploads: Uploads): Promise<RemoteSegment> {
     const rest = stored.length === 0 ? copy : await copy.from(stored.at(-1)!.nextOffset);
     const mergedFrom = mergeStart(stored, rest.sizeBytes, copy.baseOffset, this.#partition.settings);
@@ -150,8 +153,8 @@ export class CompactedSegments {
 }
 
 /**
- * Whether the index of an object names aborted transactions that the log has forgotten. Compaction may remove their markers
- * then, and readers would skip the next transaction of the same producer.
+ * Whether the index of an object names aborted transactions that the log has forgotten. Compaction may remove their
+ * markers then, and readers would skip the next transaction of the same producer.
  */
 function hasForgottenAborts(
   { baseOffset, nextOffset, recordsBytes, indexBytes }: RemoteSegment,

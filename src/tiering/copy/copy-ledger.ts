@@ -8,8 +8,9 @@ import type { CopiedPartition, CopyServices } from './types.ts';
 const READ_BYTES = 256 << 10;
 
 /**
- * The ledger of a copy that has grown from `from` to `to`. Reads these batches again, and those after them until it is known
- * what became of the transactions that are open at `to`. Rejects with LogError or the signal's reason.
+ * Extends the ledger after the uploaded range has grown from `from` to `to`. Reads these batches again, and those after
+ * them until it is known what became of the transactions that are open at `to`. Rejects with LogError or the signal's
+ * reason.
  */
 export async function extendLedger(
   { log }: CopiedPartition,
@@ -25,7 +26,7 @@ export async function extendLedger(
     return readFrom(log, offset, endOffset);
   };
   const tracker = new TransactionTracker(ledger);
-  // Records may have been deleted before they were copied.
+  // Records may have been deleted before they were uploaded.
   if (log.logStartOffset > from) tracker.skip(from, log.logStartOffset);
   for (let offset = from; offset < to; ) {
     const batches = await read(offset, to);

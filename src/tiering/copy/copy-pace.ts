@@ -3,7 +3,7 @@ import type { Clock } from '../../base/index.ts';
 /** Unused time that may be made up for, so that short pauses do not lower the rate. */
 const CREDIT_MS = 1_000;
 
-/** Limits what all copies of a node together read: bytes per second, and one piece in a turn of the event loop. */
+/** Limits the combined reads of a node's uploads: bytes per second, and one piece per turn of the event loop. */
 export class CopyPace {
   readonly #clock: Clock;
   readonly #bytesPerSecondMax: () => number;

@@ -2,15 +2,18 @@ import type { TopicSettings } from '../../config/index.ts';
 import type { ClosedSegment, LogExtent, Offset, TimestampMs } from '../../log/index.ts';
 import type { RemoteSegment } from '../format/index.ts';
 
-/** Which segments may be copied now, and when the next one may: a time, or Infinity if that depends on new records. */
+/**
+ * The segments that may be uploaded now, and when the next one is due: a time, or Infinity if that depends on new
+ * records.
+ */
 export interface DueSegments {
   readonly count: number;
   readonly nextMs: TimestampMs;
 }
 
 /**
- * KIP-1241: a segment is copied when its newest record is `remoteCopyLagMs` old or `remoteCopyLagBytes` follow it;
- * -1 stands for the local retention, after which the segment would leave the node. `bytesBehind`: size of the records
+ * KIP-1241: a segment is uploaded when its newest record is `remoteCopyLagMs` old or `remoteCopyLagBytes` follow it; -1
+ * stands for the local retention, after which the segment would leave the node. `bytesBehind`: size of the records
  * after the last of `segments`.
  */
 export function dueSegments(
@@ -33,13 +36,16 @@ export function dueSegments(
   return { count: segments.length, nextMs: Number.POSITIVE_INFINITY };
 }
 
-/** The same for a part of a log. */
+/** Like {@link dueSegments}, for a part of a log. */
 export function dueIn({ closed, sizeBytes }: LogExtent, settings: TopicSettings, nowMs: TimestampMs): DueSegments {
   const closedBytes = closed.reduce((sum, segment) => sum + segment.sizeBytes, 0);
   return dueSegments(closed, sizeBytes - closedBytes, settings, nowMs);
 }
 
-/** When `intervalMs` have passed since a copy. At once if its time is in the future: another leader's clock was wrong. */
+/**
+ * The time `intervalMs` after an upload. Due at once if the upload's time is in the future: another leader's clock was
+ * wrong.
+ */
 export function endOfInterval(copiedMs: TimestampMs, intervalMs: number, nowMs: TimestampMs): TimestampMs {
   return copiedMs > nowMs + intervalMs ? nowMs : copiedMs + intervalMs;
 }
@@ -75,9 +81,9 @@ const MERGED_MIN = 8;
 const SMALL_BYTES = 16 << 10;
 
 /**
- * Where the next object should begin, so that many small ones do not accumulate: at the end of `copied`, or earlier, to
- * replace the last ones. They must still be on this node, from `localStartOffset` on. A record is copied again at most
- * once for each factor of eight in size.
+ * The offset at which the next object should begin, so that many small ones do not accumulate: at the end of `copied`,
+ * or earlier, to replace the last ones. They must still be on this node, from `localStartOffset` on. A record is
+ * uploaded again at most once for each factor of eight in size.
  */
 export function mergeStart(
   copied: readonly RemoteSegment[],

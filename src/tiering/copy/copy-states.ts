@@ -9,37 +9,37 @@ import { type CopyError, mayCopy } from './types.ts';
 /** Batches that one call reads for their timestamps. Further partitions get theirs in the next calls. */
 const READS_MAX = 200;
 
-/** How far a partition is copied to the object store, as its leader knows. */
+/** A partition's upload progress, as its leader knows it. */
 export interface CopyState {
   readonly partition: number;
-  /** 'stopped': copying is switched off. 'attached': the records belong to another cluster. */
+  /** 'stopped': uploads are disabled. 'attached': the records belong to another cluster. */
   readonly mode: 'copying' | 'stopped' | 'attached';
-  /** The store has the records before this offset; null before the first copy. */
+  /** The store has the records before this offset; null before the first upload. */
   readonly copiedOffset: number | null;
   /** Offsets that only the nodes have. */
   readonly pendingRecords: number;
-  /** Size of the closed segments that should have been copied. */
+  /** Size of the closed segments that should have been uploaded. */
   readonly lagBytes: number;
   /** Timestamp of the first record that the store lacks; null if there is none, or if it is not known yet. */
   readonly firstPendingMs: number | null;
   readonly error: CopyError | null;
 }
 
-/** Tells how far partitions are copied. Does nothing until it is asked. */
+/** Reports the upload progress of partitions. Computes it only on request. */
 export class CopyStates {
   readonly #copier: Pick<RemoteCopier, 'lastErrorOf'>;
   readonly #clock: Clock;
   readonly #isAllowed: () => boolean;
   readonly #times = new WeakMap<Replica, { readonly offset: number; readonly timestampMs: number | null }>();
 
-  /** `isAllowed`: whether the node may copy at all. */
+  /** `isAllowed`: whether the node may upload at all. */
   constructor(copier: Pick<RemoteCopier, 'lastErrorOf'>, clock: Clock, isAllowed: () => boolean) {
     this.#copier = copier;
     this.#clock = clock;
     this.#isAllowed = isAllowed;
   }
 
-  /** Of those replicas that are leaders. */
+  /** Returns the states of the replicas that are leaders. */
   async of(replicas: readonly Replica[]): Promise<CopyState[]> {
     const states: CopyState[] = [];
     let readsLeft = READS_MAX;

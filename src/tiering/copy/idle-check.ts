@@ -5,8 +5,8 @@ import { dueIn, endOfInterval } from './copy-plan.ts';
 import { type CopiedPartition, isCopiedWhole, mayCopy } from './types.ts';
 
 /**
- * Remembers what decides whether a partition has something to copy or to delete, so that the manifest need not be read
- * for each record that is written.
+ * Caches the values that decide whether a partition has something to upload or to delete, so that the manifest need not
+ * be read for each record that is written.
  */
 export class IdleCheck {
   #head: RemoteHead | undefined;
@@ -28,7 +28,7 @@ export class IdleCheck {
   /** When there will be something to do if nothing changes; undefined if there may be now. */
   idleUntil(partition: CopiedPartition, nowMs: TimestampMs): TimestampMs | undefined {
     const { log, settings, remoteHead: head } = partition;
-    // Compaction changes segments that were copied before.
+    // Compaction changes segments that were uploaded before.
     if (head === undefined || head !== this.#head || settings !== this.#settings || isCopiedWhole(partition))
       return undefined;
     const { retentionBytes, cleanupDelete, remoteCopyIntervalMs } = settings;

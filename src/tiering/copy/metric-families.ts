@@ -5,7 +5,7 @@ import { dueIn } from './copy-plan.ts';
 import type { RemoteCopier } from './remote-copier.ts';
 import { mayCopy } from './types.ts';
 
-/** What a node has copied and deleted, under names like Kafka's. */
+/** Metrics of a node's uploads and deletions, with names like Kafka's. */
 export function copyFamilies({ metrics, removals, health }: RemoteCopier): readonly MetricFamily[] {
   const family = (type: 'counter' | 'gauge', name: string, help: string, value: () => number): MetricFamily =>
     plainFamily(`chronik_remote_${name}`, help, type, value);
@@ -28,7 +28,7 @@ export function copyFamilies({ metrics, removals, health }: RemoteCopier): reado
   ];
 }
 
-/** Of each partition that this node leads and that uses the object store. */
+/** Metrics of each partition that this node leads and that uses the object store. */
 export function copyPartitionMetrics(clock: Clock): readonly PartitionMetric[] {
   const lagOf = (replica: Replica) => overdueSegments(replica, clock.wallMs());
   return [
@@ -48,7 +48,7 @@ export function copyPartitionMetrics(clock: Clock): readonly PartitionMetric[] {
   ];
 }
 
-/** The segments that should have been copied; undefined if this replica copies nothing. */
+/** The segments that should have been uploaded; undefined if this replica uploads nothing. */
 export function overdueSegments(replica: Replica, nowMs: number): readonly ClosedSegment[] | undefined {
   const { isLeader, settings, log, remoteHead } = replica;
   if (!isLeader || !mayCopy(settings) || settings.remoteSource !== '') return undefined;

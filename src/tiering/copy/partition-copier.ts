@@ -41,8 +41,8 @@ interface AgreedContents extends RemoteContents {
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
 /**
- * Copies one partition to the object store, and removes from there what has expired, while this node leads it in one
- * term. Each round ends with a head in the partition's log; what a round stores counts only then.
+ * Uploads one partition's segments to the object store and deletes expired ones there, while this node leads it in one
+ * term. Each round ends with a head in the partition's log; the round's uploads count only then.
  */
 export class PartitionCopier {
   readonly partition: CopiedPartition;
@@ -52,7 +52,7 @@ export class PartitionCopier {
   readonly #idleCheck = new IdleCheck();
   /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
   readonly #loose = new Map<string, UnneededObject>();
-  /** What the last round saw: without a change, there is nothing to do before `#nextMs`. */
+  /** The inputs of the last round: without a change, there is nothing to do before `#nextMs`. */
   #seen: readonly unknown[] = [];
   #nextMs: TimestampMs = 0;
   #retryMs = 0;
@@ -83,7 +83,7 @@ export class PartitionCopier {
     return this.#look().some((fact, at) => fact !== this.#seen[at]);
   }
 
-  /** While copying is disabled, objects stay that somebody may be restoring. */
+  /** While uploads are disabled, orphans are kept, because somebody may be restoring them. */
   get #isSearchDue(): boolean {
     const { settings } = this.partition;
     const mayDelete = mayCopy(settings) || (!settings.remoteEnabled && settings.remoteDeleteOnDisable);
@@ -174,10 +174,10 @@ export class PartitionCopier {
     return round.hasMore;
   }
 
-  /** Of a topic that no longer uses the store. */
+  /** Deletes the objects of a partition whose topic no longer uses the store. */
   async #deleteAll(head: RemoteHead | undefined, signal: AbortSignal): Promise<boolean> {
     this.#nextMs = Number.POSITIVE_INFINITY;
-    // It remembers objects that are deleted now.
+    // Discard the state of compacted uploads: it refers to objects that are being deleted.
     this.#compacted = undefined;
     if (head === undefined || head.manifest === '') return false;
     // This is also the way out if somebody has deleted the manifest: the search finds the other objects.
@@ -286,8 +286,8 @@ export class PartitionCopier {
   }
 
   /**
-   * Deletes the objects that the newest manifest does not name: crashes and earlier leaders have left them. The same head
-   * is agreed on again first, so that no other one can be committed that names them.
+   * Deletes the objects that the newest manifest does not name: crashes and earlier leaders have left them. The same
+   * head is agreed on again first, so that no other one can be committed that names them.
    */
   async #searchOrphans(signal: AbortSignal): Promise<void> {
     const { partition } = this;
@@ -300,7 +300,7 @@ export class PartitionCopier {
       for await (const { key, sizeBytes } of store.list(partitionPrefix(partition.log.id))) {
         signal.throwIfAborted();
         const term = parseObjectKey(key)?.term ?? Number.POSITIVE_INFINITY;
-        // What this leader has stored and not agreed on yet is no orphan.
+        // Objects that this leader has uploaded but not yet committed are not orphans.
         const isKnown = needed.has(key) || this.#loose.has(key) || removals.has(key);
         if (term <= this.term && !isKnown) orphans.push({ key, sizeBytes });
       }
@@ -310,8 +310,8 @@ export class PartitionCopier {
   }
 
   /**
-   * An empty first head, if the store has objects although no head was ever committed: a leader failed during the first copy, and
-   * its successor has nothing to copy. Not for a log without records, which may have been lost.
+   * An empty first head, if the store has objects although no head was ever committed: a leader failed during the first
+   * upload, and its successor has nothing to upload. Not for a log without records, which may have been lost.
    */
   async #headForOrphans(signal: AbortSignal): Promise<RemoteHead | undefined> {
     const { partition } = this;

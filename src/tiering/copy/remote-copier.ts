@@ -12,7 +12,7 @@ import { StoreHealth } from './store-health.ts';
 import type { CopiedPartition, CopyError, CopyServices } from './types.ts';
 
 const CLOSE_MS_MAX = 2_000;
-/** So that records wait a quarter longer than `remote.copy.interval.ms` at most, and the time of the copy itself. */
+/** Checks per `remote.copy.interval.ms`; records wait at most a quarter longer than that, plus the upload itself. */
 const LOOKS_PER_INTERVAL = 4;
 
 export interface RemoteCopierOptions
@@ -25,14 +25,14 @@ export interface RemoteCopierOptions
 }
 
 /**
- * Copies the partitions that this node leads to the object store. One timer looks at all of them; those without changes
+ * Uploads the partitions that this node leads to the object store. One timer checks all of them; those without changes
  * cost a few comparisons each.
  */
 export class RemoteCopier {
   readonly #options: RemoteCopierOptions;
   readonly #services: CopyServices;
   readonly #deletedTopics: DeletedTopics;
-  /** Of the partitions that this node leads and that use the store. */
+  /** Uploaders of the partitions that this node leads and that use the store. */
   readonly #copiers = new Map<CopiedPartition, PartitionCopier>();
   readonly #waiting = new Set<PartitionCopier>();
   readonly #running = new Map<PartitionCopier, { readonly abort: AbortController; readonly ended: Promise<void> }>();
@@ -72,7 +72,7 @@ export class RemoteCopier {
     return this.#services.health;
   }
 
-  /** Of the partition itself or of the whole store; one that lasts comes first. */
+  /** The last error of the partition or of the whole store; an error that persists takes precedence. */
   lastErrorOf(partition: CopiedPartition): CopyError | undefined {
     return [this.#copiers.get(partition)?.lastError, this.health.lastError]
       .filter((error) => error !== undefined)
@@ -174,7 +174,7 @@ export class RemoteCopier {
     this.#running.set(copier, { abort, ended });
   }
 
-  /** Returns whether the partition should be copied again soon. Never rejects: the next attempt comes later. */
+  /** Returns whether the uploader should run again soon. Never rejects: the next attempt comes later. */
   async #run(copier: PartitionCopier, signal: AbortSignal): Promise<boolean> {
     try {
       return await copier.run(signal);

@@ -7,7 +7,7 @@ import { timestampOf } from './copy-plan.ts';
 export interface RetainedSegment {
   readonly nextOffset: Offset;
   readonly sizeBytes: number;
-  /** Of its newest record. */
+  /** Timestamp of the segment's newest record. */
   readonly timestamp: TimestampMs;
 }
 

@@ -5,8 +5,8 @@ import type { CopiedPartition } from './types.ts';
 const PARTITIONS_MAX = 3;
 
 /**
- * Checks that the store is the one that has this node's older partitions. With a wrong address, or without its disk, new
- * partitions would fill another store, and lose their records when the right one is back.
+ * Checks that the store is the one that has this node's older partitions. With a wrong address, or without its disk,
+ * new partitions would fill another store, and lose their records when the right one is back.
  */
 export class StoreCheck {
   readonly #store: ObjectStore;
@@ -18,7 +18,7 @@ export class StoreCheck {
     this.#partitions = partitions;
   }
 
-  /** To be called before a partition is copied for the first time. Throws ObjectStoreError. */
+  /** Call this before a partition's first upload. Throws ObjectStoreError. */
   async confirm(signal: AbortSignal): Promise<void> {
     if (this.#isConfirmed) return;
     const missing: string[] = [];

@@ -3,7 +3,7 @@ import { backoffMs } from '../../base/index.ts';
 import type { ObjectStoreError } from '../../object-store/index.ts';
 
 const PAUSE_MS_MIN = 1_000;
-/** Also how soon copying goes on after somebody has corrected a setting of the store. */
+/** Longest pause after failures; also limits how long uploads take to resume after a store setting is corrected. */
 const PAUSE_MS_MAX = 60_000;
 
 /**

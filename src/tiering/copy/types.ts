@@ -9,7 +9,7 @@ import type { ManifestCache } from './manifest-cache.ts';
 import type { ObjectRemovals } from './object-removals.ts';
 import type { StoreHealth } from './store-health.ts';
 
-/** What copying needs of a partition; a RaftPartition has it. */
+/** The part of RaftPartition that uploads need. */
 export interface CopiedPartition {
   readonly topic: string;
   readonly topicId: string;
@@ -47,14 +47,14 @@ export interface CopiedPartition {
 export interface CopySettings {
   /** How often to look for something to do, in milliseconds. */
   readonly intervalMs: number;
-  /** Partitions that are copied at the same time. */
+  /** Maximum number of partitions that are uploaded concurrently. */
   readonly partitionsMax: number;
   readonly bytesPerSecondMax: number;
   /** How often to look for orphans, in milliseconds. */
   readonly orphanSearchMs: number;
 }
 
-/** The last failure of a copy, since this node has started. */
+/** The last upload failure since this node started. */
 export interface CopyError {
   readonly message: string;
   readonly timeMs: number;
@@ -68,14 +68,14 @@ export function mayCopy({ remoteEnabled, remoteCopyDisabled }: TopicSettings): b
 }
 
 /**
- * Whether the log must be copied as a whole. Also after its policy has changed: segments that were compacted may lack the
- * tombstones for values in the store, so they cannot be appended to these.
+ * Whether the log must be uploaded as a whole. Also after its policy has changed: segments that were compacted may lack
+ * the tombstones for values in the store, so they cannot be appended to these.
  */
 export function isCopiedWhole({ settings, log, remoteHead }: CopiedPartition): boolean {
   return settings.cleanupCompact || (mayCopy(settings) && log.compactedTo > (remoteHead?.endOffset ?? 0));
 }
 
-/** What the store has of a partition, without what follows from its name. */
+/** A partition's contents in the store, without the fields that follow from its name. */
 export interface RemoteContents {
   readonly startOffset: Offset;
   readonly endOffset: Offset;

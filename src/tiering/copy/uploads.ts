@@ -3,7 +3,7 @@ import type { ObjectWriter, RemoteSegment } from '../format/index.ts';
 import { uploadSegments } from './segment-upload.ts';
 import type { CopiedPartition, CopyServices } from './types.ts';
 
-/** What was copied until one of these limits is agreed on before more is copied: it need not be copied again then. */
+/** Limits of one round. Its uploads are committed before more begin, so that they need not be repeated. */
 const BYTES_MAX = 1 << 30;
 const OBJECTS_MAX = 64;
 const DURATION_MS_MAX = 60_000;

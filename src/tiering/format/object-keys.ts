@@ -18,17 +18,17 @@ const TOPIC_KEY = /^topics\/([a-zA-Z0-9._-]+)\/([a-zA-Z0-9_-]{22})\//;
 const PARTITION_KEY = /^topics\/([a-zA-Z0-9._-]+)\/([a-zA-Z0-9_-]{22})\/(\d{1,10})\//;
 const OBJECT_NAME = /^(?:manifests\/(\d{10})-(\d{13})|segments\/(\d{20})-(\d{1,10})-(\d{1,13}))$/;
 
-/** Who wrote an object: the leader of `term`, which never uses a counter again. */
+/** The writer of an object: the leader of `term`, which never uses a counter again. */
 export interface ObjectWriter {
   readonly term: LeaderEpoch;
   /** Begins with the time in milliseconds, so that names also tell when an object was written. */
   readonly counter: number;
 }
 
-/** What the key of an object says about it. */
+/** The fields encoded in an object's key. */
 export interface RemoteObjectName extends ObjectWriter {
   readonly id: LogId;
-  /** Only of a segment. */
+  /** Set only for segments. */
   readonly baseOffset?: Offset;
 }
 
@@ -58,7 +58,7 @@ export function segmentKey(partitionPrefix: string, baseOffset: Offset, { term, 
   return `${partitionPrefix}${SEGMENTS}${digits(baseOffset, OFFSET_DIGITS)}-${term}-${counter}`;
 }
 
-/** Who wrote the segment `key`, which begins with `partitionPrefix`. Faster than `parseObjectKey`. */
+/** The writer of the segment `key`, which begins with `partitionPrefix`. Faster than `parseObjectKey`. */
 export function segmentWriter(partitionPrefix: string, key: string): ObjectWriter {
   const termAt = partitionPrefix.length + SEGMENTS.length + OFFSET_DIGITS + 1;
   const counterAt = key.indexOf('-', termAt) + 1;

@@ -12,7 +12,7 @@ const FIRST_BYTES = 1024;
 const MAGIC = 0x5243_4b43;
 const FOOT_BYTES = 16;
 
-/** What a packed object contains. The numbers are stored: never reuse one. */
+/** The content type of a packed object. The numbers are stored: never reuse one. */
 export const PackedKind = { Manifest: 1, SegmentIndex: 2 } as const;
 export type PackedKind = (typeof PackedKind)[keyof typeof PackedKind];
 
@@ -51,7 +51,9 @@ export class PackedWriter extends NumberWriter {
   }
 }
 
-/** Reads what {@link PackedWriter} wrote, in the same order. Throws RemoteFormatError instead of reading past the end. */
+/**
+ * Reads what {@link PackedWriter} wrote, in the same order. Throws RemoteFormatError instead of reading past the end.
+ */
 export class PackedReader {
   readonly #bytes: Buffer;
   #position: number;

@@ -5,9 +5,9 @@ import { PackedKind, PackedReader, PackedWriter } from './packed-bytes.ts';
 const VERSION = 1;
 const PLACE_BYTES_MIN = 3;
 const ABORTED_BYTES_MIN = 3;
-/** Offsets and the first place, whose fields are absolute. */
+/** Space for the offsets and the first index point, whose fields are absolute. */
 const HEAD_BYTES_MAX = 64;
-/** A place is noted for the first batch after this many bytes. */
+/** An index point is added for the first batch after this many bytes. */
 const PLACE_INTERVAL_BYTES = 64 * 1024;
 /** Larger timestamps, which are no times, count as this one, so that differences are exact. */
 const TIMESTAMP_MAX = 2 ** 51;
@@ -20,8 +20,8 @@ export interface AbortedTransactionRange {
 }
 
 /**
- * The index at the end of a segment object. Element `i` of the arrays describes place `i`, where a batch begins. The
- * first place is the first batch.
+ * The index at the end of a segment object. Element `i` of the arrays describes index point `i` ("place" in names), the
+ * start of a batch. The first point is the first batch.
  */
 export interface SegmentIndex {
   readonly baseOffset: Offset;
@@ -32,22 +32,22 @@ export interface SegmentIndex {
   readonly positions: Float64Array;
   /** Largest timestamp of all records before the batch; -1 if there is none. */
   readonly timestamps: Float64Array;
-  /** Those that overlap the segment, in the order of their markers. */
+  /** Aborted transactions that overlap the segment, in the order of their markers. */
   readonly abortedTransactions: readonly AbortedTransactionRange[];
 }
 
-/** The place from which to read the batch with the record at `offset`. */
+/** The index point from which to read the batch with the record at `offset`. */
 export function placeOfOffset(index: SegmentIndex, offset: Offset): number {
   return Math.max(0, countUntil(index.offsets, (value) => value <= offset) - 1);
 }
 
-/** The place from which to look for the first record with a timestamp at or after `timestamp`. */
+/** The index point from which to look for the first record with a timestamp at or after `timestamp`. */
 export function placeOfTimestamp(index: SegmentIndex, timestamp: TimestampMs): number {
   const wanted = Math.min(timestamp, TIMESTAMP_MAX);
   return Math.max(0, countUntil(index.timestamps, (value) => value < wanted) - 1);
 }
 
-/** Collects the places of a segment while its batches pass. */
+/** Collects the index points of a segment while its batches pass. */
 export class SegmentIndexBuilder {
   readonly #places: { readonly offset: Offset; readonly position: number; readonly timestamp: TimestampMs }[] = [];
   #nextPlaceAt = 0;
@@ -74,12 +74,12 @@ export class SegmentIndexBuilder {
   }
 }
 
-/** Space for each place, which suffices for nearly all. */
+/** Bytes reserved for each index point; enough for nearly all. */
 const PLACE_BYTES = 10;
 
 /**
- * Space for the index of a segment, which must be known before the segment was read. `recordsBytes`: size of its batches.
- * 160 KB for 1 GiB.
+ * Space for the index of a segment, which must be known before the segment was read. `recordsBytes`: size of its
+ * batches. 160 KB for 1 GiB.
  */
 export function indexBytesFor(recordsBytes: number, abortedTransactions: readonly AbortedTransactionRange[]): number {
   const writer = new PackedWriter();
@@ -88,8 +88,8 @@ export function indexBytesFor(recordsBytes: number, abortedTransactions: readonl
 }
 
 /**
- * Encodes an index. With `sizeBytes`, it has exactly this size: places are left out if it needs more, and the beginning is
- * filled otherwise.
+ * Encodes an index. With `sizeBytes`, it has exactly this size: index points are left out if it needs more, and the
+ * beginning is filled otherwise.
  */
 export function encodeSegmentIndex(index: SegmentIndex, sizeBytes?: number): Buffer {
   if (sizeBytes === undefined) return encodeEvery(1, index);
@@ -100,7 +100,7 @@ export function encodeSegmentIndex(index: SegmentIndex, sizeBytes?: number): Buf
   }
 }
 
-/** With every `step`-th place. */
+/** Encodes the index with only every `step`-th point. */
 function encodeEvery(step: number, index: SegmentIndex): Buffer {
   const writer = new PackedWriter();
   writer.uint(index.baseOffset);

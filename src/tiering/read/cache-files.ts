@@ -40,8 +40,8 @@ interface CacheFile {
 }
 
 /**
- * Pieces of objects as files, which survive restarts. Nothing is synced, so a file may be damaged after a crash: whoever
- * reads one checks its contents. An error means that there is no such file; the cache never fails a read.
+ * Pieces of objects as files, which survive restarts. Nothing is synced, so a file may be damaged after a crash:
+ * whoever reads one checks its contents. An error means that there is no such file; the cache never fails a read.
  */
 export class CacheFiles {
   readonly #options: CacheFilesOptions;

@@ -10,11 +10,11 @@ import { type Chunk, chunkKey } from './segment-chunks.ts';
 import type { RemoteReadSettings } from './settings.ts';
 
 /**
- * How long a chunk waits for its reader to come (back), until it has been read to the end. Else more readers than there is
- * memory for would take it from each other for ever.
+ * How long a chunk waits for its reader to come (back), until it has been read to the end. Else more readers than there
+ * is memory for would take it from each other for ever.
  */
 const KEPT_MS = 3_000;
-/** Clients that do not take their response for this long keep its memory, but not the place in the cache. */
+/** Clients that do not take their response for this long keep its memory, but not their share of the cache. */
 const STALLED_MS = 30_000;
 /** Share of the memory for what is read ahead. */
 const AHEAD_SHARE = 0.5;
@@ -34,7 +34,7 @@ export class LoadedChunk {
   /** End of what was read so far. A read that begins before it is one of another reader. */
   readTo: Offset = -1;
   usedMs: number;
-  /** It was read ahead, and nobody has asked for it. */
+  /** The chunk was read ahead, and no reader has requested it yet. */
   isAhead: boolean;
   readonly #bytes: Buffer;
 

@@ -4,9 +4,9 @@ import { decodeSegmentIndex, RemoteFormatError } from '../format/index.ts';
 import type { Chunk, Epochs } from './segment-chunks.ts';
 
 /**
- * Throws RemoteFormatError unless `bytes` are the whole batches that the chunk should have, and the index behind them if
- * it has one. The CRC of a batch, which its producer computed, covers neither its offset nor its leader epoch: these must
- * fit the manifest.
+ * Throws RemoteFormatError unless `bytes` are the whole batches that the chunk should have, and the index behind them
+ * if it has one. The CRC of a batch, which its producer computed, covers neither its offset nor its leader epoch: these
+ * must fit the manifest.
  */
 export function checkChunk(bytes: Buffer, chunk: Chunk): void {
   const end = chunk.to - chunk.from;

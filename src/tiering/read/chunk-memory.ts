@@ -6,8 +6,9 @@ const USED_BYTES_MIN = (CHUNK_BYTES * 3) / 4;
 const SPARES_MAX = 4;
 
 /**
- * Buffers for chunks of the usual size, which are used again and again. Fresh memory costs a page fault for each of its pages, and
- * V8 runs a full collection for every 64 MB that threads hand over; so they are shared with the store's thread.
+ * Buffers for chunks of the usual size, which are used again and again. Fresh memory costs a page fault for each of its
+ * pages, and V8 runs a full collection for every 64 MB that threads hand over; so they are shared with the store's
+ * thread.
  */
 export class ChunkMemory {
   #spares: SharedArrayBuffer[] = [];

@@ -2,8 +2,9 @@
 const REUSED_SHARE = 0.75;
 
 /**
- * The entries of a cache in the order in which they should leave it: first those that were used once, least recently used
- * first, then those that were used again. So a scan through a whole topic replaces little but what it has read itself.
+ * The entries of a cache in the order in which they should leave it: first those that were used once, least recently
+ * used first, then those that were used again. So a scan through a whole topic replaces little but what it has read
+ * itself.
  */
 export class EvictionOrder<Entry extends { readonly sizeBytes: number }> {
   readonly #bytesMax: () => number;
@@ -65,7 +66,7 @@ export class EvictionOrder<Entry extends { readonly sizeBytes: number }> {
     return true;
   }
 
-  /** What should leave first comes first. The visited entry may be deleted. */
+  /** Iterates in eviction order. The visited entry may be deleted. */
   *[Symbol.iterator](): Generator<readonly [string, Entry], void> {
     yield* this.#once;
     yield* this.#reused;

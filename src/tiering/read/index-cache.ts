@@ -27,7 +27,9 @@ export interface IndexCacheOptions {
   readonly chunkBytes: number;
 }
 
-/** Manifests, and the indexes of segments. Each is loaded once, however many wait for it, and their memory is limited. */
+/**
+ * Manifests, and the indexes of segments. Each is loaded once, however many wait for it, and their memory is limited.
+ */
 export class IndexCache {
   readonly #options: IndexCacheOptions;
   readonly #cached: EvictionOrder<Cached>;
@@ -106,7 +108,7 @@ export class IndexCache {
     return done;
   }
 
-  /** Also keeps what is larger than all the memory: its reader could not go on otherwise. */
+  /** Adds an entry, even one larger than the memory limit: its reader could not continue otherwise. */
   #add(key: string, loaded: Cached): void {
     const bytesMax = this.#options.settings().indexBytesMax - loaded.sizeBytes;
     for (const [oldest] of this.#cached) {

@@ -1,6 +1,6 @@
 import type { MetricFamily, MetricSample } from '../../base/index.ts';
 
-/** What the caches hold: manifests, indexes of segments, and records in memory or on disk. */
+/** The kinds of cache: manifests, indexes of segments, and records in memory or on disk. */
 export type CacheKind = 'manifest' | 'index' | 'memory' | 'disk';
 
 const KINDS: readonly CacheKind[] = ['manifest', 'index', 'memory', 'disk'];

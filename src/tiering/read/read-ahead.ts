@@ -8,8 +8,8 @@ import { type SequentialReader, SequentialReaders } from './sequential-readers.t
 const DEPTH_MAX = 12;
 
 /**
- * Loads what the sequential readers of a log will ask for next: one chunk when a reader continues for the first time, and
- * twice as many whenever it reaches one of them.
+ * Loads what the sequential readers of a log will ask for next: one chunk when a reader continues for the first time,
+ * and twice as many whenever it reaches one of them.
  */
 export class ReadAhead {
   readonly #chunks: ChunkCache;

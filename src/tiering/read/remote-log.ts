@@ -28,7 +28,7 @@ import { findMaxTimestamp, findTimestamp, type SearchedObjects } from './timesta
 const FAILURE_MS = 1_000;
 const FAILURES_MAX = 16;
 
-/** What the logs of a node share. */
+/** Caches and services that all remote logs of a node share. */
 export interface SharedReads {
   readonly indexes: IndexCache;
   readonly chunks: ChunkCache;
@@ -179,7 +179,7 @@ export class RemoteLog implements RemoteSegments {
     const { queue, chunks, clock, settings, failed, metrics } = this.#shared;
     const { waitingMax, waitMsMax } = settings();
     if (queue.size + chunks.waiting >= waitingMax) {
-      // There is no place for another one: the client tries again.
+      // Too many loads are waiting already: the client retries.
       await new Promise<void>((resolve) => void clock.setTimer(waitMsMax, resolve));
       return;
     }

@@ -56,7 +56,7 @@ export class RemoteReads {
     await this.#files?.open();
   }
 
-  /** For `LogManagerOptions.openRemote`. */
+  /** Implements `LogManagerOptions.openRemote`. */
   open(id: LogId, head: () => RemoteHead): RemoteSegments {
     return new RemoteLog(id, head, this.#shared);
   }

@@ -14,8 +14,8 @@ interface Waiting {
 }
 
 /**
- * Limits the requests to the object store: how many run at the same time, and the bytes of a second. What somebody waits
- * for comes before what is read ahead, each in the order of the calls.
+ * Limits the requests to the object store: how many run at the same time, and the bytes of a second. What somebody
+ * waits for comes before what is read ahead, each in the order of the calls.
  */
 export class RequestQueue {
   readonly #clock: Clock;

@@ -12,7 +12,7 @@ export interface Chunk {
   readonly loadTo: number;
   /** Offset of the first batch. */
   readonly firstOffset: Offset;
-  /** Where the next chunk or segment begins. */
+  /** First offset of the next chunk or segment. */
   readonly nextOffset: Offset;
   /** Leader epochs of the partition, to check the batches. */
   readonly epochs: Epochs;
@@ -44,12 +44,12 @@ export function wholeSegment(segment: RemoteSegment, epochs: Epochs): Chunk {
   return { objectKey: key, from: 0, to: recordsBytes, loadTo, firstOffset: baseOffset, nextOffset, epochs };
 }
 
-/** Divides a segment into chunks that begin at places of its index, always in the same way. */
+/** Divides a segment into chunks that begin at points of its index, always in the same way. */
 export class SegmentChunks {
   readonly segment: RemoteSegment;
   readonly index: SegmentIndex;
   readonly #isSmall: boolean;
-  /** Numbers of the places where chunks begin. */
+  /** Numbers of the index points at which chunks begin. */
   readonly #starts: readonly number[];
 
   /** A chunk has at most `chunkBytes`, unless its first batches are larger. */
@@ -89,7 +89,7 @@ export class SegmentChunks {
     return { chunk, position, index };
   }
 
-  /** Number of the last chunk that begins at or before a place. */
+  /** Number of the last chunk that begins at or before an index point. */
   #startBefore(place: number): number {
     let [low, high] = [0, this.#starts.length - 1];
     while (low < high) {

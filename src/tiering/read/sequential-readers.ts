@@ -7,9 +7,9 @@ const READERS_MAX = 32;
 export interface SequentialReader {
   /** How many chunks are loaded before it asks for them. */
   depth: number;
-  /** Where the chunks begin that it has not reached yet, oldest first. */
+  /** Start offsets of the prefetched chunks that the reader has not reached yet, oldest first. */
   readonly ahead: Offset[];
-  /** Where the first chunk begins that is not loaded yet. */
+  /** Start offset of the first chunk that is not loaded yet. */
   aheadTo: Offset;
   isLoading: boolean;
 }

@@ -56,7 +56,7 @@ export async function findMaxTimestamp(
     const chunks = await objects.loadIndex(segment);
     const range = { from: maxTimestampOffset, to: maxTimestampOffset + 1 };
     let found = await firstIn(objects, chunks, range, maxTimestamp, (record) => record.timestamp === maxTimestamp);
-    // It can be outside of the range if the partition begins or ends within the segment.
+    // The segment's latest record can be outside the range if the partition begins or ends within the segment.
     if (found === undefined || !isInside(found)) {
       found = await latestIn(objects, chunks, { from: Math.max(from, baseOffset), to: Math.min(to, nextOffset) });
     }

@@ -44,8 +44,9 @@ function isLocal({ address, headers }: Requester): boolean {
 }
 
 /**
- * Scripts can change User-Agent and Accept-Language, but not leave them out, and none of the headers that begin with Sec-. Node's
- * `fetch` sends Accept-Language too, with Sec-Fetch-Mode; a browser sends that only together with Sec-Fetch-Site.
+ * Scripts can change User-Agent and Accept-Language, but not leave them out, and none of the headers that begin with
+ * Sec-. Node's `fetch` sends Accept-Language too, with Sec-Fetch-Mode; a browser sends that only together with
+ * Sec-Fetch-Site.
  */
 function isBrowser(headers: IncomingHttpHeaders): boolean {
   if (headers['user-agent']?.startsWith('Mozilla/') === true || headers['sec-fetch-site'] !== undefined) return true;

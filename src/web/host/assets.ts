@@ -25,8 +25,8 @@ interface Asset {
 }
 
 /**
- * The files of the console, made by tools/bundle-ui.mjs. Everything is at the root, with relative addresses, so that a reverse proxy
- * can serve it below any path.
+ * The files of the console, made by tools/bundle-ui.mjs. Everything is at the root, with relative addresses, so that a
+ * reverse proxy can serve it below any path.
  */
 export class Assets {
   #files: Promise<ReadonlyMap<string, Asset>> | undefined;

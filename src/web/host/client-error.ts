@@ -12,7 +12,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
 };
 const NOT_HTTP: Answer = [400, 'Bad Request', 'this is no valid HTTP request; Kafka clients connect to another port'];
 
-/** Answers what is no request, in the form of all errors. The connection ends then. */
+/** Responds to malformed HTTP in the usual error format, and closes the connection. */
 export function answerClientError(error: NodeJS.ErrnoException, socket: Socket): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy();

@@ -29,8 +29,8 @@ const OPERATIONS: readonly (readonly [route: RegExp, Operation, Kind?])[] = [
 ];
 
 /**
- * Says in words which permission the user lacks: a broker's error code tells only the kind of resource. The console recognizes
- * "needs OPERATION on the KIND NAME", and adds the command that grants it.
+ * Says in words which permission the user lacks: a broker's error code tells only the kind of resource. The console
+ * recognizes "needs OPERATION on the KIND NAME", and adds the command that grants it.
  */
 export async function missingPermission(request: FastifyRequest, error: KafkaError): Promise<string> {
   const refused = KINDS.get(error.code);

@@ -17,11 +17,11 @@ export function nodeRoutes(app: FastifyInstance, description: ApiDescription, as
       name: `node-${nodeId}`,
       cluster_name: 'chronik',
       cluster_uuid: clusterId,
-      // Of the interface of Elasticsearch that search resembles: some clients refuse older ones.
+      // The version of the Elasticsearch API that search imitates: some clients reject older ones.
       version: {
         number: '8.0.0',
         chronik: version(),
-        // Typed clients, such as that for Java, refuse an answer without these. Chronik has no date of its build.
+        // Typed clients, such as that for Java, reject a response without these fields. Chronik has no build date.
         build_flavor: 'default',
         build_type: 'chronik',
         build_hash: version(),

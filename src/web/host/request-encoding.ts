@@ -2,7 +2,10 @@ import { Transform } from 'node:stream';
 import { errorCodes, type FastifyInstance } from 'fastify';
 import { requestUtf8 } from '../api/index.ts';
 
-/** Gives the parsers of all routes UTF-8: they would put a question mark in the place of each letter of another encoding. */
+/**
+ * Converts request bodies to UTF-8 for the parsers of all routes, which would replace each letter of another encoding
+ * with a question mark.
+ */
 export function convertRequests(app: FastifyInstance): void {
   app.addHook('preParsing', async ({ headers, routeOptions }, reply, body) => {
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
@@ -28,7 +31,7 @@ export function convertRequests(app: FastifyInstance): void {
       { receivedEncodedLength: 0 },
     );
     body.on('error', (error) => converted.destroy(error));
-    // The body of a request that is answered without it is discarded, as Node does.
+    // Discards the request body if the response is sent without reading it, as Node does.
     const discard = (): void => void body.unpipe(converted).resume();
     reply.raw.once('finish', discard);
     // Not before the parser listens, which would miss an error.

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { Channel, type Logger } from '../../base/index.ts';
 import type { FromWeb, LocalNode, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebUser } from '../api/index.ts';
 
-/** How long the server may take to answer a question. */
+/** Timeout for a request to the server process. */
 const ANSWER_MS_MAX = 10_000;
 
 interface ServerEvents {

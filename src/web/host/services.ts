@@ -6,7 +6,10 @@ import { SchemaStore } from '../registry/index.ts';
 
 const CLIENT_ID = 'chronik-console';
 
-/** Creates what the process owns. Returns the services of requests without a login; they are not used with logins. */
+/**
+ * Creates the services that the process owns. Returns those for unauthenticated requests, which are unused if
+ * authentication is enabled.
+ */
 export function createServices(node: LocalNode, logger: Logger): WebServices {
   const { facts } = node;
   const kafka = new KafkaClient([facts.kafka], CLIENT_ID);
@@ -18,7 +21,7 @@ export function createServices(node: LocalNode, logger: Logger): WebServices {
   return servicesOf(host, node, kafka);
 }
 
-/** `address` has the user's login. */
+/** `address` includes the user's credentials. */
 export function userServices(host: WebHost, user: WebUser, address: ClusterAddress): WebServices {
   const node: LocalNode = {
     facts: { ...host.facts, kafka: address },

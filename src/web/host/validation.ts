@@ -15,8 +15,8 @@ const PLACES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Checks requests against the schemas of their routes. A schema is compiled for the first request that needs it: compiling all of them
- * would take most of the process's start.
+ * Checks requests against the schemas of their routes. A schema is compiled for the first request that needs it:
+ * compiling all of them would take most of the process's start.
  */
 export function makeValidators(): (part: Part) => (data: unknown) => Checked {
   let ajv: Ajv | undefined;

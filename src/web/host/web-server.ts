@@ -25,13 +25,13 @@ import { convertRequests } from './request-encoding.ts';
 import { limitRequests } from './request-limits.ts';
 import { makeValidators } from './validation.ts';
 
-/** Of a request body; a record can have about as much. */
+/** Maximum size of a request body; about the maximum size of a record. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
-/** Of the address and the headers of a request. Filters and queries may be part of an address. */
+/** Maximum size of a request's URL and headers. A URL may contain filters and queries. */
 const HEADER_BYTES_MAX = 64 * 1024;
 /** Names of topics have up to 249 characters, each of which may take three in an address. */
 const PARAMETER_LENGTH_MAX = 750;
-/** For a request to arrive, with its body. */
+/** Time limit for receiving a request, including its body. */
 const REQUEST_TIMEOUT_MS = 60_000;
 /** When the server closes, requests in progress have this long to complete. */
 const DRAIN_MS = 500;
@@ -74,8 +74,8 @@ export class WebServer {
       requestTimeout: REQUEST_TIMEOUT_MS,
       routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX, ignoreTrailingSlash: true },
       schemaController: {
-        // Schemas of answers are documentation: everything is sent, whether it is described or not.
-        // The type of validators is that of Ajv's own, which is not the only one that works.
+        // Response schemas are documentation: everything is sent, whether it is described or not. The type of
+        // validators is that of Ajv's own, which is not the only one that works.
         compilersFactory: { buildValidator: makeValidators as never, buildSerializer: () => () => JSON.stringify },
       },
       clientErrorHandler: answerClientError,

@@ -34,8 +34,8 @@ export interface DeadLetterBatch {
 }
 
 /**
- * Builds the next batch for the dead-letter queue. Its headers, whose names are Kafka's, tell where a record comes from.
- * Records that the log does not have any more are represented by their headers.
+ * Builds the next batch for the dead-letter queue. Its headers, whose names are Kafka's, tell where a record comes
+ * from. Records that the log does not have any more are represented by their headers.
  */
 export async function deadLetterBatch(options: BatchOptions): Promise<DeadLetterBatch> {
   const { letters, copies, bytesMax, timestampMs } = options;

@@ -33,8 +33,8 @@ interface SenderOptions {
 }
 
 /**
- * Writes records that share groups have given up to their dead-letter queues (KIP-1191): at least once, unless the queue
- * cannot be written to for half a minute, or its settings are wrong.
+ * Writes records that share groups have given up to their dead-letter queues (KIP-1191): at least once, unless the
+ * queue cannot be written to for half a minute, or its settings are wrong.
  */
 export class DeadLetterSender implements DeadLetterQueue {
   readonly #options: SenderOptions;

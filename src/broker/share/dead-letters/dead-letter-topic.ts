@@ -13,8 +13,8 @@ export interface DeadLetterFault {
 }
 
 /**
- * Finds the topic for the dead letters of a group, or creates it if the settings allow that. Everyone who can write to a
- * source topic can also write to its dead-letter queue indirectly, so the owner of that topic must agree (KIP-1191).
+ * Finds the topic for the dead letters of a group, or creates it if the settings allow that. Everyone who can write to
+ * a source topic can also write to its dead-letter queue indirectly, so the owner of that topic must agree (KIP-1191).
  */
 export async function deadLetterTopic(
   metadata: MetadataView,

@@ -30,7 +30,7 @@ export interface AcquiredRecords {
   readonly deliveryCount: number;
 }
 
-/** What will happen to the records that were read. */
+/** The planned outcome for the records that were read. */
 export interface AcquisitionPlan {
   readonly runs: readonly (Run & { readonly isHidden: boolean })[];
   readonly acquired: readonly AcquiredRecords[];
@@ -38,8 +38,8 @@ export interface AcquisitionPlan {
 
 /**
  * Chooses the records for one consumer. `ranges`, of which the one at `at` contains `from`, covers all of `batches`.
- * These follow each other in the log; offsets between them belong to records that compaction has removed. `endOffset`: the
- * records from there on were not delivered before.
+ * These follow each other in the log; offsets between them belong to records that compaction has removed. `endOffset`:
+ * the records from there on were not delivered before.
  */
 export function planAcquisition(
   ranges: readonly Readonly<RecordRange>[],

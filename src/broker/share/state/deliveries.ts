@@ -9,12 +9,12 @@ import { loadBatches, type StoredBatch, storedBatches } from './stored-batches.t
 /** Each unfinished record can take one range, and the finished ones behind it another. */
 const RANGES_PER_LOCK_MAX = 2;
 
-/** What a consumer says about consecutive offsets: one type for all of them, or one for each. */
+/** A consumer's acknowledgement of consecutive offsets: one type for all of them, or one for each. */
 export interface Acknowledgement extends Run {
   readonly types: readonly number[];
 }
 
-/** What happens to records that were delivered without success. */
+/** The rules for records whose delivery failed. */
 export interface ReleaseTerms {
   /** After this number of deliveries, a record is given up. */
   readonly deliveriesMax: number;
@@ -134,8 +134,8 @@ export class Deliveries {
   }
 
   /**
-   * Applies the acknowledgements of a consumer, which ascend and do not overlap: all, or none if one is refused. Records
-   * before the start are ignored: retention has deleted them.
+   * Applies the acknowledgements of a consumer, which ascend and do not overlap: all, or none if one is refused.
+   * Records before the start are ignored: retention has deleted them.
    */
   acknowledge(
     memberId: string,
@@ -228,7 +228,7 @@ export class Deliveries {
     this.#tidy();
   }
 
-  /** What has changed since the last call; undefined if nothing has. */
+  /** Returns the changes since the last call; undefined if there are none. */
   takeChange(): StateChange | undefined {
     if (this.hasDelays) this.#joinFinished();
     const batches = storedBatches(this.#ranges);
@@ -238,8 +238,9 @@ export class Deliveries {
   }
 
   /**
-   * Finished records pile up behind a waiting one, and differ in ways that no longer matter, as records and the markers of
-   * transactions do. They get the state and count that win at the coordinator, so that they become one range there too.
+   * Finished records pile up behind a waiting one, and differ in ways that no longer matter, as records and the markers
+   * of transactions do. They get the state and count that win at the coordinator, so that they become one range there
+   * too.
    */
   #joinFinished(): void {
     const runs: { first: Offset; last: Offset; deliveryCount: number; ranges: number }[] = [];

@@ -1,4 +1,4 @@
-/** What has happened to a record in a share group, with the codes that Kafka stores. */
+/** The delivery state of a record in a share group, with the codes that Kafka stores. */
 export const RecordState = {
   Available: 0,
   Acquired: 1,

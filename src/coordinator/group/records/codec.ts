@@ -90,7 +90,8 @@ export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter()
 }
 
 /**
- * Decodes a record of `__consumer_offsets`; undefined for kinds that this coordinator does not know. Byte fields are copied from the log's buffers. Throws CodecError if the bytes do not match their type.
+ * Decodes a record of `__consumer_offsets`; undefined for kinds that this coordinator does not know. Byte fields are
+ * copied from the log's buffers. Throws CodecError if the bytes do not match their type.
  */
 export function decodeRecord(key: Buffer, value: Buffer | null): GroupRecord | undefined {
   const recordType = coordinatorRecordType(key);

@@ -9,7 +9,7 @@ export interface ShareMemberRecord {
   readonly subscribedTopicNames: readonly string[];
 }
 
-/** What a member of a share group consumes. Partitions need not be revoked, because members share them. */
+/** The assignment of a share group member. Partitions need not be revoked, because members share them. */
 export interface ShareAssignmentRecord {
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;

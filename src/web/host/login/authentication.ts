@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
 const RETRY_SECONDS = 2;
-/** What a browser needs to sign in, besides the console's page. These routes have no `request.services`. */
+/** The routes that a browser needs to sign in, besides the console's page. They have no `request.services`. */
 const PUBLIC = new Set(['/assets/:file', '/_session', '/_session/oidc', `/${OIDC_CALLBACK_PATH}`]);
 /** Forms cannot send it, and scripts of other origins need a permission that this server never gives. */
 const OWN_PAGE_HEADER = 'x-requested-with';
@@ -26,11 +26,11 @@ export interface LoginParts {
 
 interface Visitor {
   readonly session: Session;
-  /** Undefined for a login in the Authorization header. */
+  /** Undefined if the credentials are in the Authorization header. */
   readonly signedIn?: SignedIn;
 }
 
-/** A hook that gives a request the services of its user, or answers it with a refusal. */
+/** A hook that gives a request the services of its user, or rejects it. */
 export async function authenticate(
   parts: LoginParts,
   request: FastifyRequest,
@@ -46,7 +46,7 @@ export async function authenticate(
     const { session, signedIn } = visitor;
     if (signedIn !== undefined) {
       if (method !== 'GET' && method !== 'HEAD') checkOwnPage(request);
-      // Unlike Authorization, a cookie does not keep shared caches from storing an answer.
+      // Unlike Authorization, a cookie does not keep shared caches from storing a response.
       reply.raw.setHeader('cache-control', 'no-store');
     }
     session.track(reply);
@@ -85,14 +85,17 @@ function checkAudience({ checksAudience }: LoginParts, { headers }: FastifyReque
   throw new HttpError(401, 'MCP accepts access tokens only if the server has sasl.oauthbearer.expected.audience');
 }
 
-/** Guards against requests that other sites forge, in addition to SameSite and the check of the origin. Throws HttpError. */
+/**
+ * Guards against requests that other sites forge, in addition to SameSite and the check of the origin. Throws
+ * HttpError.
+ */
 export function checkOwnPage({ headers }: FastifyRequest): void {
   if (headers[OWN_PAGE_HEADER] === undefined)
     throw new HttpError(403, 'this request needs the header X-Requested-With, which the pages of the console send');
 }
 
 export function refuse(reply: FastifyReply, status: number, error: string): FastifyReply {
-  // For Basic, a browser would open its own dialog.
+  // A Basic challenge would make the browser open its own dialog.
   const challenge = showsLoginPage(reply.request.headers)
     ? 'Bearer realm="Chronik"'
     : 'Basic realm="Chronik", charset="UTF-8"';
@@ -102,7 +105,10 @@ export function refuse(reply: FastifyReply, status: number, error: string): Fast
   return reply.code(status).header('cache-control', 'no-store').send({ error, status });
 }
 
-/** Some programs, such as PowerShell, call themselves Mozilla and wait for the challenge of Basic. They name no language. */
+/**
+ * Some programs, such as PowerShell, call themselves Mozilla and wait for the challenge of Basic. They name no
+ * language.
+ */
 function showsLoginPage(headers: IncomingHttpHeaders): boolean {
   if (headers['sec-fetch-site'] !== undefined) return true;
   return headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined;

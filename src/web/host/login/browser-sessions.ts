@@ -14,7 +14,10 @@ export interface SignedIn {
   readonly expiresMs: number;
 }
 
-/** The sessions of browsers, by the secret in their cookie. The cluster stores them: see docs/internals/console-sessions.md. */
+/**
+ * The sessions of browsers, by the secret in their cookie. The cluster stores them: see
+ * docs/internals/console-sessions.md.
+ */
 export class BrowserSessions {
   readonly cookie: Cookie;
   readonly #host: WebHost;
@@ -36,7 +39,10 @@ export class BrowserSessions {
     return this.#host.ownNode.ask('openSession', owner);
   }
 
-  /** Administrators need the console most when the cluster cannot store anything, so this process then keeps the session. */
+  /**
+   * Administrators need the console most when the cluster cannot store anything, so this process then keeps the
+   * session.
+   */
   async openWithPassword(credentials: Password): Promise<string> {
     const { config, logger } = this.#host;
     const { user: name } = credentials;

@@ -41,8 +41,8 @@ export class ClusterLogin {
   }
 
   /**
-   * Resolves with the address of the cluster for clients of this user, or with undefined if the credentials are refused. Rejects
-   * if no broker can be asked.
+   * Resolves with the address of the cluster for clients of this user, or with undefined if the credentials are
+   * refused. Rejects if no broker can be asked.
    */
   async check(credentials: Credentials): Promise<ClusterAddress | undefined> {
     const { detours } = this.#login;

@@ -4,7 +4,7 @@ import type { WebHost } from '../../api/index.ts';
 /** With several paths, a browser has several cookies of one name. */
 const VALUES_MAX = 4;
 
-/** Where a browser sends a cookie. */
+/** The URLs to which a browser sends a cookie. */
 export interface CookieScope {
   readonly isSecure: boolean;
   /** Undefined: the folder of the request's URL as the browser sees it, which includes the path of a proxy. */
@@ -18,7 +18,10 @@ export class Cookie {
   /** The host of console.url, if the console is at its root and has HTTPS. */
   readonly #ownHost: string | undefined;
 
-  /** Browsers share cookies among the ports of a host, so the name includes the cluster. Without `seconds`, it ends with the browser. */
+  /**
+   * Browsers share cookies among the ports of a host, so the name includes the cluster. Without `seconds`, it ends with
+   * the browser.
+   */
   constructor(purpose: string, { facts, config }: WebHost, sameSite: 'Strict' | 'Lax', seconds?: number) {
     this.#name = `chronik-${purpose}-${facts.clusterId.replaceAll(/[^\w-]/g, '')}`;
     const url = URL.parse(config.string('console.url'));
@@ -57,7 +60,10 @@ export class Cookie {
   }
 }
 
-/** For a request to a route next to the console's page. Origin has the scheme that the browser uses, also behind a proxy. */
+/**
+ * For a request to a route next to the console's page. Origin has the scheme that the browser uses, also behind a
+ * proxy.
+ */
 export function scopeOfRequest({ headers, protocol }: FastifyRequest): CookieScope {
   const origin = URL.parse(headers.origin ?? '');
   if (origin !== null) return { isSecure: origin.protocol === 'https:' };
@@ -66,7 +72,7 @@ export function scopeOfRequest({ headers, protocol }: FastifyRequest): CookieSco
   return { isSecure: protocol === 'https' || isForwarded };
 }
 
-/** The same scope, from the URL of the console's page. */
+/** Derives the cookie scope from the URL of the console's page. */
 export function scopeOfUrl({ protocol, pathname }: URL): CookieScope {
   return { isSecure: protocol === 'https:', path: pathname.replace(/(?<=.)\/$/, '') };
 }

@@ -5,10 +5,10 @@ export interface Password {
   readonly password: string;
 }
 
-/** What the web process logs in with at the brokers. */
+/** The credentials with which the web process authenticates to the brokers. */
 export type Credentials = Password | { readonly token: string } | BrowserSession;
 
-/** What a request logs in with: HTTP Basic, in UTF-8, or an access token. Undefined if it has nothing of the kind. */
+/** Parses a request's credentials: HTTP Basic, in UTF-8, or an access token. Undefined if it has neither. */
 export function credentialsOf(authorization: string | undefined): Credentials | undefined {
   const token = /^bearer +([\w-]+\.[\w-]+\.[\w-]+)$/i.exec(authorization?.trim() ?? '')?.[1];
   if (token !== undefined) return { token };

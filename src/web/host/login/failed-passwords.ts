@@ -24,8 +24,8 @@ export class FailedPasswords {
   }
 
   /**
-   * Runs `check`, which resolves with undefined for a wrong password. Beyond the limit, throws HttpError 429 instead, for
-   * the right password too: any other response would tell it from the wrong ones.
+   * Runs `check`, which resolves with undefined for a wrong password. Beyond the limit, throws HttpError 429 instead,
+   * for the right password too: any other response would tell it from the wrong ones.
    */
   async attempt<Result>(
     address: string | undefined,

@@ -11,7 +11,7 @@ import { addSessionRoutes } from './session-routes.ts';
 import { Sessions } from './sessions.ts';
 import { SingleSignOn } from './single-sign-on.ts';
 
-/** Makes all requests to `app` need a login. The result has the routes with which browsers sign in and out. */
+/** Requires authentication for all requests to `app`. The result has the routes with which browsers sign in and out. */
 export function requireLogins(app: FastifyInstance, host: WebHost, login: WebLogin): Required<WebModule> {
   const cluster = new ClusterLogin(host.facts, login, host.config);
   const browsers = new BrowserSessions(host);

@@ -16,7 +16,9 @@ export function claimOf(claims: Claims, name: string): unknown {
   return member(claims, name) ?? name.split('.').reduce(member, claims) ?? undefined;
 }
 
-/** The user whom verified claims describe. Throws if they name nobody, lack a required value, or have unusable groups. */
+/**
+ * The user whom verified claims describe. Throws if they name nobody, lack a required value, or have unusable groups.
+ */
 export function userOfClaims(
   claims: Claims,
   { userClaim, userPrefix, groupsClaim, requiredClaims }: ClaimSettings,

@@ -9,7 +9,7 @@ const DISCOVERY_MS_MAX = 3_600_000;
 export interface Attempt {
   readonly state: string;
   readonly nonce: string;
-  /** Of PKCE. */
+  /** The PKCE code verifier. */
   readonly verifier: string;
 }
 
@@ -78,7 +78,8 @@ export class OidcClient {
       undefined,
       secret ? withSecret(secret.value) : openid.None(),
       {
-        // The library would rely on TLS alone and not verify signatures. The setting allows http:// only for this machine.
+        // The library would rely on TLS alone and not verify signatures. The setting allows http:// only for this
+        // machine.
         execute: [
           openid.enableNonRepudiationChecks,
           ...(issuer.protocol === 'http:' ? [openid.allowInsecureRequests] : []),
@@ -114,7 +115,7 @@ function joined(ofToken: Claims, info: Claims): Claims {
   return { ...info, ...(!isSameAddress && { email_verified: false }), ...ofToken };
 }
 
-/** The library's errors also carry the provider's answers, with tokens: only codes and messages are used. */
+/** The library's errors also carry the provider's responses, with tokens: only codes and messages are used. */
 function reasonOf(error: unknown): string {
   if (error instanceof openid.AuthorizationResponseError)
     return `the provider refuses the user (${codeOf(error.error)})`;
@@ -124,7 +125,7 @@ function reasonOf(error: unknown): string {
   if (error instanceof openid.WWWAuthenticateChallengeError) return `the provider answers ${error.status}: ${advice}`;
   const { message, cause } = error as Error;
   if (cause instanceof Response) return `${message} (status ${cause.status})`;
-  // Its own message is general, and that of the cause says which check has failed.
+  // A ClientError's own message is generic; the message of its cause says which check has failed.
   return error instanceof openid.ClientError && cause instanceof Error ? cause.message : message;
 }
 

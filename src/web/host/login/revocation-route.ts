@@ -13,7 +13,10 @@ const schema = {
   response: { 200: { type: 'object', properties: { ended: { type: 'integer' } } } },
 };
 
-/** For an account that is disabled at the provider, or a cookie that may be stolen. Denying ACLs do not stop a super user. */
+/**
+ * For an account that is disabled at the provider, or a cookie that may be stolen. Denying ACLs do not stop a super
+ * user.
+ */
 export function addRevocationRoute(app: FastifyInstance, browsers: BrowserSessions): void {
   app.delete<{ Querystring: { principal: string } }>(
     '/_api/access/sessions',

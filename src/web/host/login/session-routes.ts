@@ -54,7 +54,7 @@ const passwordSchema = {
   },
 };
 
-/** For a server without logins. */
+/** Adds the session route of a server without authentication. */
 export function addOpenSessionRoute(app: FastifyInstance): void {
   app.get('/_session', { schema: stateSchema }, async () => ({ needsLogin: false }));
 }

@@ -4,7 +4,7 @@ import type { Credentials } from './credentials.ts';
 
 interface Login {
   readonly credentials: Credentials;
-  /** Of the browser's session; undefined for a login in the Authorization header. */
+  /** The secret of the browser's session; undefined if the credentials are in the Authorization header. */
   readonly secret: string | undefined;
   readonly user: WebUser;
 }

@@ -9,7 +9,7 @@ import { Session } from './session.ts';
 
 /** For browsers, and as many for programs, so that people cannot crowd out the clients of the schema registry. */
 const SESSIONS_MAX = 64;
-/** Logins that wait for the brokers, which delay the refusal of a wrong password. */
+/** Maximum number of authentication attempts that wait for the brokers, which delay the refusal of a wrong password. */
 const LOGINS_MAX = 64;
 /** Deleted users and changed passwords take effect within this time, also for requests in progress. */
 const CHECK_MS = 60_000;
@@ -38,7 +38,10 @@ export class Sessions {
     return [...this.#sessions.values()].some(({ isBusy }) => isBusy);
   }
 
-  /** `secret` is that of the browser's session, if any. Undefined if the brokers refuse the login. Rejects with HttpError. */
+  /**
+   * `secret` is that of the browser's session, if any. Undefined if the brokers refuse the credentials. Rejects with
+   * HttpError.
+   */
   async find(credentials: Credentials, secret?: string): Promise<Session | undefined> {
     const key = keyOf(secret ?? credentials);
     const known = this.#sessions.get(key) ?? this.#logins.get(key);
@@ -99,7 +102,7 @@ export class Sessions {
       if (session.idleMs > IDLE_MS_MAX || (await this.#isRefused(session))) await this.#end(key);
   }
 
-  /** Without an answer the user stays: the brokers refuse every request anyway. */
+  /** If the brokers do not respond, the session is kept: the brokers refuse every request anyway. */
   async #isRefused({ login: { credentials, secret } }: Session): Promise<boolean> {
     try {
       if (secret !== undefined && (await this.#browsers.find(secret)) === undefined) return true;

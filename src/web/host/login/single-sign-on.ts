@@ -8,7 +8,7 @@ import { Cookie, type CookieScope, scopeOfUrl } from './cookies.ts';
 import { userOfClaims } from './oidc-claims.ts';
 import type { Attempt, OidcClient } from './oidc-client.ts';
 
-/** For the user to sign in at the provider. */
+/** Time allowed for the user to sign in at the provider. */
 const ATTEMPT_SECONDS = 600;
 const PROBLEM_SECONDS = 60;
 /** Browsers keep cookies of up to 4 KB. */
@@ -18,9 +18,12 @@ const PROBLEM_LENGTH_MAX = 500;
 const EXCHANGES_MAX = 32;
 const CALLBACKS_MAX = 512;
 
-/** The two steps of a login with OpenID Connect. The browser keeps what is needed between them, so that any node can take the second. */
+/**
+ * The two steps of a login with OpenID Connect. The browser keeps what is needed between them, so that any node can
+ * take the second.
+ */
 export class SingleSignOn {
-  /** For the login page. It leads to console.url, because the provider sends the browser back there. */
+  /** The link on the login page. It leads to console.url, because the provider sends the browser back there. */
   readonly link: { readonly name: string; readonly url: string };
   readonly #settings: OidcSettings;
   readonly #parts: LoginParts;
@@ -141,7 +144,9 @@ export class SingleSignOn {
   }
 }
 
-/** All from one secret, so that nobody can make a cookie that fits the state or the nonce of somebody else's attempt. */
+/**
+ * All from one secret, so that nobody can make a cookie that fits the state or the nonce of somebody else's attempt.
+ */
 function attemptOf(seed: string): Attempt {
   const derive = (purpose: string): string => createHmac('sha256', seed).update(purpose).digest('base64url');
   return { state: derive('state'), nonce: derive('nonce'), verifier: derive('verifier') };

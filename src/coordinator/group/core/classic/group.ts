@@ -274,7 +274,7 @@ export class ClassicGroup {
     return this.usesConsumerProtocol && this.state !== 'Empty' && this.state !== 'Dead';
   }
 
-  /** As far as they are known. */
+  /** The members' subscribed topics; empty if they are unknown. */
   get subscribedTopics(): Iterable<string> {
     return this.#subscribedTopics ?? [];
   }

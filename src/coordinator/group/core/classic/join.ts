@@ -208,7 +208,7 @@ function updateMember(group: ClassicGroup, member: ClassicMember, command: JoinC
   member.sessionTimeoutMs = command.sessionTimeoutMs;
 }
 
-/** A static member that has restarted takes over its old place, in a stable group without a rebalance (KIP-345). */
+/** A static member that has restarted replaces its old member; in a stable group, without a rebalance (KIP-345). */
 function rejoinStaticMember(
   core: GroupCore,
   group: ClassicGroup,

@@ -67,7 +67,7 @@ export type Reply<Result> = (result: Result) => void;
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 
-/** What a member sends about itself with each JoinGroup. */
+/** The properties that a member sends with each JoinGroup. */
 export interface ClassicMemberFacts {
   readonly memberId: string;
   readonly groupInstanceId: string | null;

@@ -118,7 +118,7 @@ function refusalOf(
         `Group ${groupId} is full: it has ${sizeMax} members (group.consumer.max.size).`,
       );
     }
-    // A classic member does not announce that it leaves temporarily: a new one may take its place at any time.
+    // A classic member does not announce that it leaves temporarily: a new one may replace it at any time.
     const isHeld = holder?.facts.classic === null && holder.current.memberEpoch !== STATIC_LEAVE_EPOCH;
     if (isHeld && holder.memberId !== memberId) {
       return refused(

@@ -5,7 +5,7 @@ import type { ConsumerMemberRecord, CurrentAssignmentRecord } from '../../record
 /** The epochs that a ConsumerGroupHeartbeat may contain besides those from the coordinator (KIP-848). */
 export const JOIN_EPOCH = 0;
 export const LEAVE_EPOCH = -1;
-/** A static member leaves, but keeps its place until its session ends. */
+/** A static member leaves, but keeps its membership and assignment until its session ends. */
 export const STATIC_LEAVE_EPOCH = -2;
 
 /** A member of a consumer group, as its records describe it. Immutable: a new record creates a new object. */

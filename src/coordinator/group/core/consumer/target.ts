@@ -19,7 +19,7 @@ const SMALL_GROUP_SIZE = 500;
  */
 const ASSIGNMENT_INTERVAL_MS = 1_000;
 
-/** What the time of an assignment depends on, for groups of any type with server-side assignors. */
+/** The fields that decide when an assignment is due, for any group type with server-side assignors. */
 type AssignedGroup = Pick<
   ConsumerGroup,
   'groupEpoch' | 'assignmentEpoch' | 'assignmentTimestampMs' | 'subscribedTopics'

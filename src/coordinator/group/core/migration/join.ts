@@ -47,7 +47,7 @@ export function joinAsClassicMember(
   updateFacts(core, changes, groupId, before, facts);
   const current = advance(core, changes, group, memberId, ownedBy(core, subscription));
   core.env.timers.cancel(timerKey('join', groupId, memberId));
-  // It may have replaced the last member of the consumer protocol, which had the same instance id.
+  // The new member may have replaced the last member of the consumer protocol, which had the same instance id.
   if (!downgradeIfAllClassic(core, changes, group)) awaitClassicStep(core, group, memberId, 'sync', fence);
   changes.commit((failure) => {
     if (failure !== ErrorCode.NONE) {

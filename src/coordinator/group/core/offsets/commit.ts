@@ -59,12 +59,14 @@ export function commitOffsets(core: GroupCore, command: CommitCommand, reply: (r
   core.persist(records, (errorCode) => reply(errorCode === ErrorCode.NONE ? errorCodes : allWith(command, errorCode)));
 }
 
-/** The same error for all partitions of the command. */
+/** Returns `errorCode` for every partition of the command. */
 export function allWith({ topics }: CommitCommand, errorCode: number): CommitResult {
   return topics.map(({ partitions }) => partitions.map(() => errorCode));
 }
 
-/** Checks each partition of a command whose sender may commit. Returns the valid offsets, and the errors of the others. */
+/**
+ * Checks each partition of a command whose sender may commit. Returns the valid offsets, and the errors of the others.
+ */
 export function checkPartitions(
   core: GroupCore,
   command: CommitCommand,

@@ -81,8 +81,9 @@ function balance(consumers: readonly Consumer[], partitions: readonly Partition[
 }
 
 /**
- * Sets how many partitions each member takes, and gives it those that it had, up to that number. If the places cannot be
- * divided evenly, members with few partitions of other topics get one more, and of these the ones that had more.
+ * Sets how many partitions each member takes, and gives it those that it had, up to that number. If the assignments
+ * cannot be divided evenly, members with few partitions of other topics get one more, and of these the ones that had
+ * more.
  */
 function keepPrevious(
   consumers: readonly Consumer[],

@@ -17,21 +17,21 @@ export interface ShareHeartbeatCommand {
   readonly groupId: string;
   readonly memberId: string;
   readonly memberEpoch: number;
-  /** For both, null means: unchanged. */
+  /** For rackId and subscribedTopicNames, null means unchanged. */
   readonly rackId: string | null;
   readonly subscribedTopicNames: readonly string[] | null;
 }
 
 export interface ShareHeartbeatResult extends ConsumerHeartbeatResult {
-  /** What the share-state coordinator must do before the group can consume more partitions. */
+  /** The states that the share-state coordinator must initialize before the group can consume more partitions. */
   readonly initialization: Initialization | undefined;
 }
 
 type Reply = (result: ShareHeartbeatResult) => void;
 
 /**
- * Handles ShareGroupHeartbeat (KIP-932), with which a member joins, stays in or leaves a group. The format of the request
- * has been checked.
+ * Handles ShareGroupHeartbeat (KIP-932), with which a member joins, stays in or leaves a group. The format of the
+ * request has been checked.
  */
 export function heartbeatShareGroup(
   core: GroupCore,

@@ -9,11 +9,11 @@ import { tooManyShareGroups } from './limit.ts';
 import { recordInitializing } from './states.ts';
 import { bumpShareEpoch } from './target.ts';
 
-/** What to do in the share-state coordinator next, or why nothing may be done. */
+/** The next operation for the share-state coordinator, or the error that prevents it. */
 export interface StatesPlan {
   readonly errorCode: number;
   readonly errorMessage: string | null;
-  /** For states that are started again. */
+  /** The epoch for states that are initialized again. */
   readonly stateEpoch: number;
   readonly partitions: PartitionsByTopic;
 }
@@ -42,8 +42,8 @@ export function planShareReset(
 }
 
 /**
- * Prepares the deletion of the states of some topics, or of all with null, of a group without members. The result has the
- * partitions whose states exist or may exist. After their deletion the caller calls {@link endShareDeletion}.
+ * Prepares the deletion of the states of some topics, or of all with null, of a group without members. The result has
+ * the partitions whose states exist or may exist. After their deletion the caller calls {@link endShareDeletion}.
  */
 export function planShareDeletion(
   core: GroupCore,

@@ -3,8 +3,8 @@ import type { Group } from '../group.ts';
 import { newShareMember, ShareGroup } from './group.ts';
 
 /**
- * Applies one record of a share group to the state. Compaction may have removed earlier records, so a record creates its
- * group or member if it does not exist. Tombstones for what does not exist are ignored.
+ * Applies one record of a share group to the state. Compaction may have removed earlier records, so a record creates
+ * its group or member if it does not exist. Tombstones for what does not exist are ignored.
  */
 export function applyShareRecord(groups: Map<string, Group>, record: ShareGroupRecord): void {
   const found = groups.get(record.groupId);

@@ -16,9 +16,9 @@ export interface Initialization {
 }
 
 /**
- * Returns the partitions of subscribed topics that have no state yet, and records that they get one. The caller asks the
- * share-state coordinator and then calls {@link endInitialization}. Undefined if there are none, or while others get
- * theirs.
+ * Returns the partitions of subscribed topics that have no state yet, and records that they get one. The caller asks
+ * the share-state coordinator and then calls {@link endInitialization}. Undefined if there are none, or while others
+ * get theirs.
  */
 export function beginInitialization(core: GroupCore, changes: Changes, group: ShareGroup): Initialization | undefined {
   if (group.isInitializing) return undefined;

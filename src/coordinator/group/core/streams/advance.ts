@@ -55,8 +55,8 @@ export function takeStreamsPlace(core: GroupCore, changes: Changes, identity: St
 }
 
 /**
- * Records what has changed in the properties of a member and in the topology. The group epoch increases if tasks may have
- * to be reassigned because of that, or because of the topics or settings.
+ * Records what has changed in the properties of a member and in the topology. The group epoch increases if tasks may
+ * have to be reassigned because of that, or because of the topics or settings.
  */
 export function updateStreamsMember(
   core: GroupCore,

@@ -3,10 +3,10 @@ import type { StreamsGroupTopologyDescriptionUpdateRequest } from '../../../../p
 import type { StreamsTopology } from '../../records/streams-model.ts';
 import type { GroupStatus } from './status.ts';
 
-// What a coordinator derives for a streams group, or learns from its members: the log has none of it.
+// State of a streams group that the coordinator derives or learns from the members. None of it is in the log.
 
 export interface ConfiguredSubtopology {
-  /** Its tasks are numbered from 0, like the partitions of its inputs. */
+  /** The subtopology's tasks are numbered from 0, like its input partitions. */
   readonly taskCount: number;
   /** Whether its tasks have state, which standby tasks can copy. */
   readonly isStateful: boolean;
@@ -26,10 +26,7 @@ export interface ConfiguredTopology {
 /** The processors of an application and their connections, for people (KIP-1331). */
 export type TopologyDescription = StreamsGroupTopologyDescriptionUpdateRequest['topologyDescription'];
 
-/**
- * What the coordinator knows of a group's description. It is in memory only: the next coordinator asks the members
- * again.
- */
+/** A group's topology description. Kept in memory only: the next coordinator requests it from the members again. */
 export interface KnownDescription {
   readonly topology: StreamsTopology | undefined;
   readonly description: TopologyDescription | undefined;
@@ -43,7 +40,7 @@ export interface TopicPartitions {
   readonly partitions: readonly number[];
 }
 
-/** Where the state of which input partitions can be queried. */
+/** An endpoint for interactive queries, and the input partitions whose state it serves. */
 export interface EndpointTasks {
   readonly userEndpoint: { readonly host: string; readonly port: number };
   readonly activePartitions: readonly TopicPartitions[];

@@ -10,9 +10,9 @@ import { NO_TASKS } from './tasks.ts';
 export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';
 
 /**
- * A group of Kafka Streams clients (KIP-1071). They describe their topology, from which the coordinator derives the tasks
- * and the internal topics. As in consumer groups, the group epoch increases with each change, a target assignment is
- * computed for it, and each member moves to its target on its own.
+ * A group of Kafka Streams clients (KIP-1071). They describe their topology, from which the coordinator derives the
+ * tasks and the internal topics. As in consumer groups, the group epoch increases with each change, a target assignment
+ * is computed for it, and each member moves to its target on its own.
  */
 export class StreamsGroup {
   readonly kind = 'streams';
@@ -33,7 +33,7 @@ export class StreamsGroup {
   readonly targets = new Map<string, ByRole<TaskIds>>();
   readonly holders = new TaskHolders();
 
-  // What follows is not in the log. A new coordinator derives it again, or learns it from the members.
+  // The fields below are not in the log. A new coordinator derives them again, or learns them from the members.
   /** The last result of configuredTopology for this group, and its input. */
   configured:
     | {

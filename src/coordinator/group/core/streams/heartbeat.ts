@@ -81,7 +81,7 @@ export function heartbeatStreamsGroup(
   const { groupId, memberId, reported } = command;
   const changes = new Changes(core);
   const classic = core.classicGroup(groupId);
-  // It has no members. Its offsets stay, so that an application can change its protocol.
+  // The classic group is empty. Its offsets stay, so that an application can change its protocol.
   if (classic !== undefined) upgrade(core, changes, classic);
   const before = takeStreamsPlace(core, changes, command);
   const facts = factsOf(caller, command, before.facts);

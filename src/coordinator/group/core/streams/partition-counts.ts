@@ -23,7 +23,7 @@ export function repartitionCounts(topology: StreamsTopology, countOf: CountOf): 
   while (open.size > 0) {
     const derived = deriveCounts(subtopologies, counts, open, countOf);
     const complete = [...derived].filter(([, { isComplete }]) => isComplete);
-    // What is left otherwise are loops, in which a topic depends on itself. One starts from the inputs that are known.
+    // Otherwise only cycles remain, in which a topic depends on itself. Start with one topic that has a known input.
     const decided = complete.length > 0 ? complete : [...derived].filter(([, { count }]) => count > 0).slice(0, 1);
     if (decided.length === 0) return undefined;
     for (const [topic, { count }] of decided) {

@@ -17,9 +17,9 @@ export interface ReconcileTasksInput {
 type Tasks = Map<string, Map<number, number>>;
 
 /**
- * Computes the next step of a member towards its target (KIP-1071). First the member gives up the tasks that it must not
- * keep, or not in that role. Once it has reported that, it moves to the target's epoch and gets the tasks for which no
- * other member stands in the way. Returns the same object if nothing changes.
+ * Computes the next step of a member towards its target (KIP-1071). First the member gives up the tasks that it must
+ * not keep, or not in that role. Once it has reported that, it moves to the target's epoch and gets the tasks for which
+ * no other member stands in the way. Returns the same object if nothing changes.
  */
 export function reconcileTasks(input: ReconcileTasksInput): StreamsAssignmentRecord {
   const { member, targetEpoch, target, reported, holders } = input;

@@ -1,4 +1,4 @@
-/** What a heartbeat response tells about the group besides the assignment (KIP-1071). */
+/** Status codes that a heartbeat response reports about the group besides the assignment (KIP-1071). */
 export const StatusCode = {
   StaleTopology: 0,
   MissingSourceTopics: 1,

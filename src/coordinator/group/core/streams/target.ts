@@ -55,8 +55,8 @@ function assignmentSettings(core: GroupCore, groupId: string): AssignmentSetting
 }
 
 /**
- * The first assignment of a group waits for more members, so that the tasks do not have to move when these join. Returns
- * the milliseconds that are left; 0 if the group need not wait.
+ * The first assignment of a group waits for more members, so that the tasks do not have to move when these join.
+ * Returns the milliseconds that are left; 0 if the group need not wait.
  */
 export function assignmentDelayMs(core: GroupCore, group: StreamsGroup): number {
   const leftMs = group.delayedUntilMs - core.env.wallMs();
@@ -64,7 +64,10 @@ export function assignmentDelayMs(core: GroupCore, group: StreamsGroup): number 
   return leftMs > 0 && leftMs <= core.env.settings.streams.initialRebalanceDelayMs(group.groupId) ? leftMs : 0;
 }
 
-/** Computes the target assignment for the group epoch if it is older and may be computed now, and records what has changed. */
+/**
+ * Computes the target assignment for the group epoch if it is older and may be computed now, and records what has
+ * changed.
+ */
 export function updateTargetAssignment(core: GroupCore, changes: Changes, group: StreamsGroup): void {
   if (group.groupEpoch <= group.assignmentEpoch) return;
   if (assignmentDelayMs(core, group) > 0) {

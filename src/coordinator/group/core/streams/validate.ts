@@ -9,8 +9,8 @@ import type { StreamsMember } from './member.ts';
 import { areOwned, ROLES } from './tasks.ts';
 
 /**
- * Whether a heartbeat is rejected because of its epoch. The previous epoch is accepted if the member has only tasks that
- * are assigned to it: it has missed the last response.
+ * Whether a heartbeat is rejected because of its epoch. The previous epoch is accepted if the member has only tasks
+ * that are assigned to it: it has missed the last response.
  */
 export function isStreamsEpochFenced(
   { current }: StreamsMember,
@@ -23,8 +23,8 @@ export function isStreamsEpochFenced(
 }
 
 /**
- * Returns why a member cannot have the tasks that it reports, in one sentence; undefined if it can. Tasks that no longer
- * exist are valid until it has given them up.
+ * Returns why a member cannot have the tasks that it reports, in one sentence; undefined if it can. Tasks that no
+ * longer exist are valid until it has given them up.
  */
 export function invalidTasks(
   { current }: StreamsMember,
@@ -47,8 +47,8 @@ export function invalidTasks(
 }
 
 /**
- * What a topology from a member that joins means for the group. One with a higher epoch replaces the present one, and a
- * stopped application may come back with any: it has no tasks that could belong to the old one.
+ * Compares the topology of a joining member with the group's. A higher epoch replaces the current topology. A stopped
+ * application may come back with any topology: it has no tasks that could belong to the old one.
  */
 export function compareTopology(
   group: StreamsGroup | undefined,

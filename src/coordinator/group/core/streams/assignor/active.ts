@@ -1,6 +1,6 @@
 import { type Task, type Worker, WorkersByLoad } from './worker.ts';
 
-/** What earlier assignments tell about a task. */
+/** The members that held a task or its state in earlier assignments. */
 export interface TaskHistory {
   /** The member that had the active task. */
   readonly owner: Worker | undefined;

@@ -66,7 +66,9 @@ export class WorkersByLoad {
     for (const worker of workers) this.#put(worker);
   }
 
-  /** Gives the task to the first of the least loaded workers that are accepted, and returns it; undefined if none is. */
+  /**
+   * Gives the task to the first of the least loaded workers that are accepted, and returns it; undefined if none is.
+   */
   place(role: Role, task: Task, accepts: (worker: Worker) => boolean): Worker | undefined {
     while (this.#levels[this.#lowest]?.length === 0) this.#lowest += 1;
     for (let load = this.#lowest; load < this.#levels.length; load++) {
