@@ -6,7 +6,7 @@ import { CopyPace } from './copy-pace.ts';
 import { DeletedTopics, type DeletedTopicsSource } from './deleted-topics.ts';
 import { ManifestCache } from './manifest-cache.ts';
 import { ObjectRemovals } from './object-removals.ts';
-import { PartitionCopier } from './partition-copier.ts';
+import { SegmentUploader } from './segment-uploader.ts';
 import { StoreCheck } from './store-check.ts';
 import { StoreHealth } from './store-health.ts';
 import type { CopiedPartition, CopyError, CopyServices } from './types.ts';
@@ -33,9 +33,9 @@ export class RemoteCopier {
   readonly #services: CopyServices;
   readonly #deletedTopics: DeletedTopics;
   /** Uploaders of the partitions that this node leads and that use the store. */
-  readonly #copiers = new Map<CopiedPartition, PartitionCopier>();
-  readonly #waiting = new Set<PartitionCopier>();
-  readonly #running = new Map<PartitionCopier, { readonly abort: AbortController; readonly ended: Promise<void> }>();
+  readonly #uploaders = new Map<CopiedPartition, SegmentUploader>();
+  readonly #waiting = new Set<SegmentUploader>();
+  readonly #running = new Map<SegmentUploader, { readonly abort: AbortController; readonly ended: Promise<void> }>();
   /** The shortest `remote.copy.interval.ms` of a partition. */
   #promisedMs = Number.POSITIVE_INFINITY;
   #timer: Timer | undefined;
@@ -74,7 +74,7 @@ export class RemoteCopier {
 
   /** The last error of the partition or of the whole store; an error that persists takes precedence. */
   lastErrorOf(partition: CopiedPartition): CopyError | undefined {
-    return [this.#copiers.get(partition)?.lastError, this.health.lastError]
+    return [this.#uploaders.get(partition)?.lastError, this.health.lastError]
       .filter((error) => error !== undefined)
       .sort((a, b) => Number(b.isCurrent) - Number(a.isCurrent) || b.timeMs - a.timeMs)[0];
   }
@@ -98,7 +98,7 @@ export class RemoteCopier {
   }
 
   *#lookAtEach(): Iterable<void> {
-    const known = new Set(this.#copiers.keys());
+    const known = new Set(this.#uploaders.keys());
     this.#promisedMs = Number.POSITIVE_INFINITY;
     for (const partition of this.#options.partitions()) {
       yield;
@@ -106,8 +106,8 @@ export class RemoteCopier {
       known.delete(partition);
       const { remoteCopyIntervalMs } = partition.settings;
       if (remoteCopyIntervalMs > 0) this.#promisedMs = Math.min(this.#promisedMs, remoteCopyIntervalMs);
-      const copier = this.#copierOf(partition);
-      if (!this.#running.has(copier) && copier.isDue) this.#waiting.add(copier);
+      const uploader = this.#uploaderOf(partition);
+      if (!this.#running.has(uploader) && uploader.isDue) this.#waiting.add(uploader);
     }
     for (const partition of known) this.#forget(partition);
   }
@@ -132,52 +132,52 @@ export class RemoteCopier {
     timer.cancel();
   }
 
-  #copierOf(partition: CopiedPartition): PartitionCopier {
-    const known = this.#copiers.get(partition);
+  #uploaderOf(partition: CopiedPartition): SegmentUploader {
+    const known = this.#uploaders.get(partition);
     if (known?.term === partition.leaderEpoch) return known;
     if (known !== undefined) this.#forget(partition);
-    const copier = new PartitionCopier(partition, this.#services);
-    this.#copiers.set(partition, copier);
-    return copier;
+    const uploader = new SegmentUploader(partition, this.#services);
+    this.#uploaders.set(partition, uploader);
+    return uploader;
   }
 
   #forget(partition: CopiedPartition): void {
-    this.#waiting.delete(this.#copiers.get(partition)!);
-    this.#copiers.delete(partition);
+    this.#waiting.delete(this.#uploaders.get(partition)!);
+    this.#uploaders.delete(partition);
   }
 
   #startNext(): void {
     const { health } = this.#services;
-    for (const copier of this.#waiting) {
+    for (const uploader of this.#waiting) {
       if (this.#isClosed || this.#running.size >= this.#options.settings().partitionsMax) return;
       if (!health.mayBegin(this.#running.size)) break;
-      this.#waiting.delete(copier);
-      this.#start(copier);
+      this.#waiting.delete(uploader);
+      this.#start(uploader);
     }
     if (this.#waiting.size === 0 || this.#running.size > 0) return;
     this.#retryTimer?.cancel();
     this.#retryTimer = this.#options.clock.setTimer(health.pauseMs, () => this.#startNext());
   }
 
-  #start(copier: PartitionCopier): void {
-    const { partition, term } = copier;
+  #start(uploader: SegmentUploader): void {
+    const { partition, term } = uploader;
     const abort = new AbortController();
     const stopListening = partition.onStateChange(() => {
       if (!partition.isLeader || partition.leaderEpoch !== term) abort.abort();
     });
-    const ended = this.#run(copier, abort.signal).then((hasMore) => {
+    const ended = this.#run(uploader, abort.signal).then((hasMore) => {
       stopListening();
-      this.#running.delete(copier);
-      if (hasMore && this.#copiers.get(partition) === copier) this.#waiting.add(copier);
+      this.#running.delete(uploader);
+      if (hasMore && this.#uploaders.get(partition) === uploader) this.#waiting.add(uploader);
       this.#startNext();
     });
-    this.#running.set(copier, { abort, ended });
+    this.#running.set(uploader, { abort, ended });
   }
 
   /** Returns whether the uploader should run again soon. Never rejects: the next attempt comes later. */
-  async #run(copier: PartitionCopier, signal: AbortSignal): Promise<boolean> {
+  async #run(uploader: SegmentUploader, signal: AbortSignal): Promise<boolean> {
     try {
-      return await copier.run(signal);
+      return await uploader.run(signal);
     } catch (error) {
       if (signal.aborted) return false;
       this.metrics.copyErrors++;
@@ -186,13 +186,13 @@ export class RemoteCopier {
         return true;
       }
       const message = failureOf(error);
-      if (!copier.isFailing && message !== undefined) this.#warn(copier, error, message);
-      copier.postpone(message);
+      if (!uploader.isFailing && message !== undefined) this.#warn(uploader, error, message);
+      uploader.postpone(message);
       return false;
     }
   }
 
-  #warn({ partition: { topic, partition }, term }: PartitionCopier, error: unknown, message: string): void {
+  #warn({ partition: { topic, partition }, term }: SegmentUploader, error: unknown, message: string): void {
     this.#options.logger.warn(
       { topic, partition, term, ...ObjectStoreError.fieldsOf(error) },
       `cannot copy ${topic}-${partition} to the object store, and will try again later: ${message}`,

@@ -44,7 +44,7 @@ const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
  * Uploads one partition's segments to the object store and deletes expired ones there, while this node leads it in one
  * term. Each round ends with a head in the partition's log; the round's uploads count only then.
  */
-export class PartitionCopier {
+export class SegmentUploader {
   readonly partition: CopiedPartition;
   readonly term: number;
   readonly #services: CopyServices;
