@@ -62,7 +62,7 @@ export interface BrokerOptions {
   readonly onFatal?: (error: AssertionError) => void;
 }
 
-/** A user who has logged in without a connection for Kafka. */
+/** A user who has authenticated without a Kafka connection. */
 type OutsideUser = Pick<Principal, 'name' | 'groups'>;
 
 interface Logins {
@@ -88,7 +88,7 @@ export interface Broker {
   /** Checks passwords with the settings of a port that is no listener for clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck;
   /**
-   * Whether a user who has logged in without a connection for Kafka may do this, by default from this machine. Refusals
+   * Whether a user who has authenticated without a Kafka connection may do this, by default from this machine. Refusals
    * are in the audit log.
    */
   allows(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string, host?: string): boolean;

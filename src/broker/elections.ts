@@ -23,13 +23,13 @@ export function serveLivenessChecks(transport: Transport | undefined): void {
 }
 
 /**
- * Resolves when no partition of the topics is electing a leader, after {@link ELECTION_WAIT_MS} at the latest, or {@link
- * FIRST_LEADER_WAIT_MS} if a new partition waits for its first leader.
+ * Resolves when no partition of the topics is electing a leader, after {@link ELECTION_WAIT_MS} at the latest, or
+ * {@link FIRST_LEADER_WAIT_MS} if a new partition waits for its first leader.
  *
  * Clients that lose a leader ask for the metadata within a millisecond. The kernel closes the youngest connections of a
- * dead process first, so they ask before other nodes can have noticed its death. Therefore this node first asks the leaders that
- * it would name whether they are alive. A client that receives the old leader retries after a second (librdkafka), and
- * one that receives none after 100 ms; the election itself takes a few dozen milliseconds.
+ * dead process first, so they ask before other nodes can have noticed its death. Therefore this node first asks the
+ * leaders that it would name whether they are alive. A client that receives the old leader retries after a second
+ * (librdkafka), and one that receives none after 100 ms; the election itself takes a few dozen milliseconds.
  */
 export async function waitForElections(services: HandlerServices, topics: readonly TopicImage[]): Promise<void> {
   const { metadata, clock, transport } = services;

@@ -15,11 +15,13 @@ interface Services {
 }
 
 /**
- * The brokers that a Metadata response names: those that serve, and for librdkafka also those that were fenced a moment ago.
+ * The brokers that a Metadata response names: those that serve, and for librdkafka also those that were fenced a moment
+ * ago.
  *
  * librdkafka gives up a broker that a response does not name. If that was the coordinator of a group,
- * `send_offsets_to_transaction` waits for it forever (confluentinc/librdkafka#5511). While the broker is named, the client
- * asks for the new coordinator after a second. A killed node is fenced here within milliseconds, which would leave no time for that.
+ * `send_offsets_to_transaction` waits for it forever (confluentinc/librdkafka#5511). While the broker is named, the
+ * client asks for the new coordinator after a second. A killed node is fenced here within milliseconds, which would
+ * leave no time for that.
  */
 export class ListedBrokers {
   readonly #services: Services;

@@ -40,7 +40,7 @@ export class RequestMetrics {
   loginsFailed = 0;
   /** When the certificate of a listener ends, in milliseconds since 1970. */
   readonly certificateEndsMs = new Map<string, number>();
-  /** Connections that were closed because nobody had logged in. */
+  /** Connections that were closed because their clients did not authenticate in time. */
   loginsLate = 0;
   /** Closed because of bytes that are not a valid request. */
   connectionsInvalidClosed = 0;

@@ -10,7 +10,7 @@ import {
   validateBatch,
 } from '../protocol/index.ts';
 
-/** As for a batch from a producer. */
+/** The decompression limits are those for a producer's batch. */
 const decompression = { uncompressedBytesMax: 128 * 1024 * 1024, gapsAllowed: true };
 
 export interface BatchRefusal {

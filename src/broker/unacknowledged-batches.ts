@@ -15,10 +15,11 @@ export interface TrackedBatch {
 }
 
 /**
- * The latest batch of each idempotent producer and partition on one connection, while it has no response or must be sent
- * again. Kept by connection, since a batch can be refused before this node has its partition.
+ * The latest batch of each idempotent producer and partition on one connection, while it has no response or must be
+ * sent again. Kept by connection, since a batch can be refused before this node has its partition.
  *
- * A batch that is sent again does not follow the latest one, so a real gap is reported at the second attempt at the latest.
+ * A batch that is sent again does not follow the latest one, so a real gap is reported at the second attempt at the
+ * latest.
  */
 export class UnacknowledgedBatches {
   readonly #latest = new Map<string, TrackedBatch>();

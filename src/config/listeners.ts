@@ -5,7 +5,7 @@ import { splitList } from './values.ts';
 
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
-/** Whether clients of a listener encrypt (SSL) and log in (SASL). */
+/** Whether clients of a listener encrypt (SSL) and authenticate (SASL). */
 export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
 
 /** One entry of Kafka's `listeners`; the host is '*' when it is omitted. */
@@ -15,7 +15,7 @@ interface Listener extends Address {
 
 /** A listener for clients. */
 export interface ListenerOptions {
-  /** In capitals. */
+  /** The name in upper case. */
   readonly name: string;
   readonly protocol: SecurityProtocol;
   /** The address to listen on; host '*' means all addresses, port 0 any free port. */

@@ -47,7 +47,7 @@ export interface LogSnapshot {
   /** Last included entry, and its term. */
   readonly index: Index;
   readonly term: Term;
-  /** As of `index`. */
+  /** The membership as of `index`. */
   readonly membership: MembershipConfig;
   /** Everything that `installSnapshot` needs, except the bytes of the segments. */
   readonly manifest: Buffer;

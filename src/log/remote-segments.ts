@@ -22,6 +22,6 @@ export interface RemoteSegments {
   offsetForTimestamp(timestamp: TimestampMs, from: Offset, to: Offset): Promise<TimestampOffset | undefined>;
   /** First record in [from, to) with the largest timestamp; undefined if there is none, or if that is below `least`. */
   maxTimestamp(from: Offset, to: Offset, least: TimestampMs): Promise<TimestampOffset | undefined>;
-  /** As in RecordLog. */
+  /** See RecordLog.abortedTransactions. */
   abortedTransactions(from: Offset, to: Offset): Promise<readonly AbortedTransaction[]>;
 }

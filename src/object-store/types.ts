@@ -1,10 +1,10 @@
 /**
  * Named objects in a bucket or folder. An object is written as a whole and never changed; a name that is written again
- * has either content. All methods throw {@link ObjectStoreError}, or the signal's reason after an abort. What may pass by
- * itself has then been tried several times.
+ * has either content. All methods throw {@link ObjectStoreError}, or the signal's reason after an abort. Transient
+ * failures have been retried several times by then.
  *
- * Keys consist of names separated by `/`; a name has up to 255 of the characters `A-Z a-z 0-9 . _ = -`, and a key at most
- * 900. No key may be the folder of another.
+ * Keys consist of names separated by `/`; a name has up to 255 of the characters `A-Z a-z 0-9 . _ = -`, and a key at
+ * most 900. No key may be the folder of another.
  */
 export interface ObjectStore {
   /** Address without secrets, such as s3://bucket/prefix. For log lines and errors. */
@@ -34,7 +34,7 @@ export interface ObjectStore {
   close(): Promise<void>;
 }
 
-/** From `from`, inclusive, to `to`, exclusive. */
+/** Bytes from `from`, inclusive, to `to`, exclusive. */
 export interface ByteRange {
   readonly from: number;
   readonly to: number;

@@ -39,7 +39,7 @@ export class Inflights {
     return this.#count >= this.#countMax || this.#bytes >= this.#bytesMax;
   }
 
-  /** Only if not full. Indexes must increase. */
+  /** Adds a message; the window must not be full. Indexes must increase. */
   add(lastIndex: Index, sizeBytes: number): void {
     assert(this.#count < this.#countMax, 'nothing is added to a full window');
     if (this.#count === this.#indexes.length) this.#grow();

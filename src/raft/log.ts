@@ -261,7 +261,7 @@ export class RaftLog {
     return payloadBytes;
   }
 
-  /** As `startApplying`, without a limit. */
+  /** Like `startApplying`, without a limit. */
   startApplyingTo(index: Index): void {
     this.#applying = index;
   }

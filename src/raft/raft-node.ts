@@ -123,7 +123,7 @@ export interface RaftNode {
    * calls.
    */
   propose(data: Buffer, kind?: EntryKind): ProposeResult;
-  /** As `propose`, for one or more entries: appends all or none. */
+  /** Like `propose`, for one or more entries: appends all or none. */
   proposeBatch(data: readonly Buffer[]): ProposeResult;
   /** Proposes a membership change; there can be only one at a time (dissertation, 4.1). */
   proposeConfChange(change: ConfChange): ProposeResult;

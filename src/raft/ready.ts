@@ -30,7 +30,7 @@ export interface AppendWork {
 
 /** A linearizable read can be served when the entries up to `index` are applied. */
 export interface ReadState {
-  /** As returned by `readIndex`. */
+  /** The id returned by `readIndex`. */
   readonly requestId: number;
   readonly index: Index;
 }

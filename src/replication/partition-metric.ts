@@ -47,7 +47,7 @@ interface Described {
   readonly labels: 'topic' | 'node';
 }
 
-/** One number of each partition. */
+/** A metric with one value per partition. */
 export interface PartitionMetric extends Described {
   readonly kind: 'partition';
   readonly type: 'gauge' | 'counter';
@@ -59,7 +59,7 @@ export interface PartitionMetric extends Described {
   readonly alarm?: number;
 }
 
-/** One number of each follower of each partition that this node leads. */
+/** A metric with one value per follower of each partition that this node leads. */
 export interface FollowerMetric extends Described {
   readonly kind: 'follower';
   readonly value: (follower: Follower) => number;

@@ -244,7 +244,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.log.prepareRead(offset, bytesMax);
   }
 
-  // --- for copies in an object store; see PartitionLog ---
+  // --- for uploads to an object store; see PartitionLog ---
 
   get remoteHead(): RemoteHead | undefined {
     return this.log.remoteHead;

@@ -240,7 +240,7 @@ export interface Partition {
    * `readCommitted`: not when only the high watermark has changed.
    */
   onAdvance(listener: () => void, readCommitted?: boolean): () => void;
-  /** As `onAdvance`, but not when only records were committed or deleted. */
+  /** Like `onAdvance`, but not when only records were committed or deleted. */
   onStateChange(listener: () => void): () => void;
 }
 

@@ -16,7 +16,7 @@ export interface FetchSet {
   watch(onAdvance: (fetch: PartitionFetch) => void, onEnd: () => void): () => void;
   /** Watches partitions again that have advanced and were read. */
   watchAgain(fetches: readonly PartitionFetch[]): void;
-  /** To be called when the response reports all partitions that were read. */
+  /** Call this when the response reports all partitions that were read. */
   settle(): void;
   /** To be called when the response is dropped: all partitions that were read are due again. */
   abandon(): void;

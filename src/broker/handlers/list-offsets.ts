@@ -191,7 +191,7 @@ function lastRemoteOffset({ settings, status }: Partition): Offset {
   return settings.remoteEnabled ? (status.remoteHead?.endOffset ?? 0) - 1 : -1;
 }
 
-/** The first offset that still has to be copied to the object store (KIP-1023). */
+/** The first offset that still has to be uploaded to the object store (KIP-1023). */
 function firstPendingOffset(partition: Partition): Offset {
   const { logStartOffset } = partition.status;
   const lastOffset = lastRemoteOffset(partition);

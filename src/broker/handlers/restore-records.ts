@@ -15,8 +15,8 @@ import type { BrokerServices } from '../types.ts';
 /**
  * RestoreRecords, version 0, which only Chronik has: appends record batches of a backup with the offsets that they
  * have. The log must end at `logEndOffset`, so that neither a repeated request nor somebody else's records can get
- * between them. Raises the log start to `logStartOffset`. Whoever may use it can give a topic any content, so it takes
- * the permissions to write to the topic and to alter it.
+ * between them. Raises the log start to `logStartOffset`. A caller can give a topic any content, so it takes the
+ * permissions to write to the topic and to alter it.
  */
 export function restoreRecordsHandler(
   services: BrokerServices,

@@ -50,7 +50,7 @@ export class Admission {
     else this.#wait(socket, delayMs, () => this.#admit(socket, address, listener, serve));
   }
 
-  /** To be called when an admitted connection has ended. */
+  /** Call this when an admitted connection has ended. */
   leave(address: string, listener: string): void {
     this.#counts.leave(address, listener);
   }
@@ -65,12 +65,12 @@ export class Admission {
     return pending;
   }
 
-  /** To be called when the client has logged in, or the connection has ended. */
+  /** Call this when the client has authenticated, or the connection has ended. */
   forget(pending: PendingLogin): void {
     this.#pendingLogins.leave(pending);
   }
 
-  /** Closes connections whose clients take too long to log in. */
+  /** Closes connections whose clients take too long to authenticate. */
   closeLate(): void {
     const { clock, limits } = this.#options;
     for (const pending of this.#pendingLogins.closeLate(clock.monotonicMs()))

@@ -1,4 +1,4 @@
-/** A connection whose client has not logged in yet, or not completed the handshake. */
+/** A connection whose client has not authenticated yet, or not completed the handshake. */
 export interface PendingLogin {
   readonly address: string;
   readonly sinceMs: number;
@@ -6,8 +6,8 @@ export interface PendingLogin {
 }
 
 /**
- * The connections that nobody has logged in on. They are closed after a time, and there is a limit for their number:
- * beyond it, the oldest one of the address that has most of them makes room, so that no address can keep others out.
+ * The unauthenticated connections. They are closed after a time, and there is a limit for their number: beyond it, the
+ * oldest one of the address that has most of them makes room, so that no address can keep others out.
  */
 export class PendingLogins {
   readonly #limits: { readonly pendingLoginsMax: number; readonly loginMsMax: number };
@@ -30,7 +30,7 @@ export class PendingLogins {
     return crowded;
   }
 
-  /** To be called when its client has logged in, or the connection is closed. */
+  /** Call this when the client has authenticated, or the connection is closed. */
   leave(pending: PendingLogin): void {
     if (!this.#all.delete(pending)) return;
     const own = this.#byAddress.get(pending.address)!;

@@ -20,5 +20,5 @@ export interface ServedListener {
   readonly principalOf?: ((socket: ClientSocket) => Principal | string) | undefined;
 }
 
-/** The principal of every client that has neither logged in nor shown a certificate. */
+/** The principal of every client that has neither authenticated with SASL nor presented a certificate. */
 export const ANONYMOUS: Principal = { type: 'User', name: 'ANONYMOUS' };

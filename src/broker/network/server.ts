@@ -60,7 +60,7 @@ export class NetworkServer {
   readonly #admission: Admission;
   readonly #memory: RequestMemory;
   readonly #connections = new Set<Connection>();
-  /** Connections on which clients have to log in. */
+  /** Connections on which clients have to authenticate. */
   readonly #pendingLogins = new WeakMap<Connection, PendingLogin>();
   readonly #warnings: LogThrottle;
   readonly #shared: ConnectionShared;
@@ -133,7 +133,7 @@ export class NetworkServer {
     for (const { client, lastActiveMs } of this.#connections) yield { client, idleMs: nowMs - lastActiveMs };
   }
 
-  /** To be called after the limits have changed. */
+  /** Call this after the limits have changed. */
   limitsChanged(): void {
     this.#memory.bytesMax = this.#options.limits.requestMemoryBytesMax;
   }

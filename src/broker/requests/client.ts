@@ -29,7 +29,7 @@ export class Client {
   readonly listener: string;
   /** The client's identity; changes when it authenticates. */
   principal: Principal;
-  /** Undefined on a listener where clients do not log in. */
+  /** Undefined on a listener where clients do not authenticate. */
   login: SaslLogin | undefined;
   /** Closes the connection. */
   disconnect: () => void = () => {};

@@ -113,7 +113,7 @@ export class Request implements RequestContext, TransferableBuffer {
     return () => frames.release(frame);
   }
 
-  /** To be called after the request was handled. */
+  /** Call this after the request was handled. */
   returnFrame(): void {
     if (this.#frame === undefined) return;
     this.#frames!.release(this.#frame);

@@ -31,7 +31,7 @@ export class CertificateExpiry {
     this.check();
   }
 
-  /** To be called now and then. */
+  /** Call this periodically. */
   check(): void {
     const nowMs = this.#services.clock.wallMs();
     if (nowMs < this.#endMs - EXPIRY_WARNING_MS || nowMs < this.#warnedMs + DAY_MS) return;

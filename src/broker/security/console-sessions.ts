@@ -15,7 +15,7 @@ const REMOVALS_MAX = 100;
 const CATCH_UP_MS_MAX = 2_000;
 const WRITE_MS_MAX = 5_000;
 const RETRY_MS = 1_000;
-/** As many as a stored SCRAM password has. */
+/** As many iterations as a stored SCRAM password has. */
 const FINGERPRINT_ITERATIONS = 4_096;
 /** The setting that holds the session, in the resource with its id. */
 const KEY = 'session';
@@ -27,7 +27,7 @@ interface Services {
 }
 
 export interface SessionOwner {
-  /** As in ACLs, without `User:`. */
+  /** The user name as in ACLs, without `User:`. */
   readonly name: string;
   readonly groups: readonly string[];
   readonly displayName: string;
@@ -64,7 +64,7 @@ interface StoredSession {
  */
 export class ConsoleSessions {
   readonly #services: Services;
-  /** By the settings of a resource, which are replaced at each change. */
+  /** Parsed sessions, keyed by the settings of a resource, which are replaced at each change. */
   readonly #parsed = new WeakMap<object, StoredSession>();
   /** Ids of sessions that have ended on this node, until they are removed from the metadata. */
   readonly #ending = new Set<string>();

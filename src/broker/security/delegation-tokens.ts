@@ -119,7 +119,7 @@ export class DelegationTokens {
     return periodMs < 0 ? periodMs : expiresMs;
   }
 
-  /** The token as a user that logs in. Undefined if there is none, or it has expired. */
+  /** Returns the token's credential for SCRAM authentication. Undefined if there is none, or it has expired. */
   async login(id: string, mechanism: ScramName): Promise<ScramToken | undefined> {
     const entry = this.#entries.get(id);
     if (entry === undefined || this.hasExpired(entry.token)) return undefined;

@@ -31,7 +31,7 @@ export class SaslLogin implements Login {
   #exchange: SaslExchange | undefined;
   #isBare = false;
   #user: string | undefined;
-  /** On the monotonic clock. */
+  /** The time at which the authenticated session ends, on the monotonic clock. */
   #endsMs = Number.POSITIVE_INFINITY;
   #hasEnded: (() => boolean) | undefined;
   #hasFailed = false;
@@ -43,7 +43,7 @@ export class SaslLogin implements Login {
     this.#setPrincipal = setPrincipal;
   }
 
-  /** Somebody has logged in on this connection. */
+  /** Whether a client has authenticated on this connection. */
   get isDone(): boolean {
     return this.#user !== undefined;
   }

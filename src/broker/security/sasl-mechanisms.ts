@@ -51,7 +51,7 @@ export function passwordCheck(
   };
 }
 
-/** In a time that does not tell how much of the password is right. */
+/** Compares in constant time, so that timing does not reveal how much of the password is right. */
 function isEqual(known: string, given: string): boolean {
   const [a, b] = [Buffer.from(known), Buffer.from(given)];
   return a.length === b.length && timingSafeEqual(a, b);

@@ -40,7 +40,7 @@ export type PasswordCheck = (user: string, password: string, host: string) => Pr
 /** Creates the listeners of a broker with the encryption and authentication that their protocols require. */
 export class ServedListeners {
   readonly #services: Services;
-  /** One for each encrypted listener. */
+  /** A certificate renewal function for each encrypted listener. */
   readonly #renewals: (() => void)[] = [];
   readonly #issuers: IssuerKeys[] = [];
   #timer: Timer | undefined;

@@ -13,7 +13,7 @@ export interface PartitionDeliveries {
   readonly released: number;
   /** The number of released records that wait for their retry delay to end. */
   readonly delayed: number;
-  /** On their way to the dead-letter queue. */
+  /** Records on their way to the dead-letter queue. */
   readonly givenUp: number;
   /** The ranges with the most deliveries. */
   readonly worst: readonly {

@@ -56,7 +56,7 @@ export class ShareSession {
 export class ShareSessions {
   readonly #sessionsMax: () => number;
   readonly #onClosed: (session: ShareSession) => void;
-  /** By group, then by member. */
+  /** Sessions by group, then by member. */
   readonly #groups = new Map<string, Map<string, ShareSession>>();
   #count = 0;
   #partitions = 0;

@@ -23,7 +23,7 @@ export interface ShareWaiter {
 export class SharePartition {
   readonly key: ShareKey;
   readonly partition: Partition;
-  /** Why it was closed; undefined while it is open. */
+  /** The reason why the share partition was closed; undefined while it is open. */
   end: StoreOutcome | undefined;
   readonly #context: ShareContext;
   readonly #onClosed: (share: SharePartition) => void;

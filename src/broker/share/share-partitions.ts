@@ -8,7 +8,7 @@ const UNUSED: StoreOutcome = { errorCode: ErrorCode.SHARE_SESSION_NOT_FOUND, err
 /** The share partitions that this node has in memory: those that consumers with an open session have fetched. */
 export class SharePartitions {
   readonly #context: ShareContext;
-  /** By group, then by topic id and partition. */
+  /** Share partitions by group, then by topic id and partition. */
   readonly #groups = new Map<string, Map<string, SharePartition>>();
 
   constructor(context: ShareContext) {
@@ -55,7 +55,7 @@ export class SharePartitions {
     );
   }
 
-  /** To be called when the node stops. */
+  /** Call this when the node stops. */
   closeAll(): void {
     const outcome = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The node is stopping.' };
     for (const groupId of [...this.#groups.keys()]) for (const share of this.ofGroup(groupId)) share.close(outcome);

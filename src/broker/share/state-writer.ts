@@ -34,10 +34,9 @@ interface WriterOptions {
 }
 
 /**
- * Stores the changes of one share partition. Everything that changes during a write is part of the next one.
- *
- * A write is repeated until its result is known. So no change is ever reverted: whoever waits for it is told after a
- * while that its result is unknown.
+ * Stores the changes of one share partition. Everything that changes during a write is part of the next one. A write is
+ * repeated until its result is known. So no change is ever reverted: a waiting caller is told after a while that its
+ * result is unknown.
  */
 export class StateWriter {
   readonly #options: WriterOptions;

@@ -40,7 +40,7 @@ export class ClientTelemetry {
   readonly #random: Random;
   readonly #subscriptions: Subscriptions;
   readonly #budget = new ValueBudget(VALUES_BYTES_MAX);
-  /** In the order of their latest requests. */
+  /** Clients in the order of their latest requests. */
   readonly #clients = new Map<Uuid, TelemetryClient>();
   /** One report is decoded at a time, which bounds the memory for decompressed ones. */
   readonly #decoding = new Limiter(1);

@@ -16,7 +16,7 @@ export interface DataPoint {
   readonly attributes: Attributes;
   /** For a histogram, the sum of the observed values. */
   readonly value: number;
-  /** Only histograms have them. */
+  /** Set only for histograms. */
   readonly buckets?: Buckets;
   /** A sum that only grows, and not a momentary value. */
   readonly isCounter: boolean;

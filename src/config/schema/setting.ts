@@ -11,7 +11,7 @@ type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 export interface Setting {
   readonly name: string;
   readonly type: SettingType;
-  /** As text, in Kafka's spelling; null when there is none. */
+  /** The default as text, in Kafka's spelling; null when there is none. */
   readonly defaultValue: string | null;
   /** Apache Kafka's default if it differs from ours; `documentation` gives the reason. */
   readonly kafkaDefault?: string;

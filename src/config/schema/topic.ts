@@ -7,7 +7,7 @@ function checkThrottledReplicas(value: string): string | undefined {
   return valid ? undefined : '* or a list of partition:broker';
 }
 
-/** Each copy costs requests to the object store. */
+/** Enforces a minimum interval, because each upload costs requests to the object store. */
 function checkInterval(value: string): string | undefined {
   return Number(value) >= 0 && Number(value) < 1_000 ? 'at least 1000, or -1 for no limit' : undefined;
 }

@@ -54,15 +54,15 @@ export async function askEach<Core, Rec, Item, Result>(
   operation: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const steps = new Steps(runtime.clock);
-  const answers: Promise<Result>[] = [];
+  const results: Promise<Result>[] = [];
   for (const item of items) {
-    if (answers.length > 0 && answers.length % ASKED_AT_ONCE === 0) await steps.next();
-    const answer = operation(item);
-    // If it fails, Promise.all reports that once all have been asked.
-    answer.catch(() => {});
-    answers.push(answer);
+    if (results.length > 0 && results.length % ASKED_AT_ONCE === 0) await steps.next();
+    const result = operation(item);
+    // Promise.all reports a failure once all operations have been started.
+    result.catch(() => {});
+    results.push(result);
   }
-  return Promise.all(answers);
+  return Promise.all(results);
 }
 
 /** {@link readEach} for a single key. */
@@ -80,9 +80,9 @@ export async function readOne<Core, Rec, Result>(
  * Reads from the state machines that coordinate the items of a request, without changing anything. The results are in
  * the order of the items.
  *
- * Resolves after a majority has confirmed, once for each partition, that this node is still the leader: a leader without
- * contact to the others does not know what was committed to its successor, and a consumer that resumed from an older
- * offset would read records twice.
+ * Resolves after a majority has confirmed, once for each partition, that this node is still the leader: a leader
+ * without contact to the others does not know what was committed to its successor, and a consumer that resumed from an
+ * older offset would read records twice.
  */
 export async function readEach<Core, Rec, Item, Result>(
   runtime: CoordinatorRuntime<Core, Rec>,

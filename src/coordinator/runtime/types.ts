@@ -92,7 +92,7 @@ export interface TransactionalProducer {
 
 /** The end of a transaction in one partition: a marker in its log. */
 export interface TransactionEnd extends Omit<TransactionMarker, 'timestampMs'> {
-  /** Not known for markers that are read from the log. Default: 1. */
+  /** The transaction version is not known for markers that are read from the log. Default: 1. */
   readonly transactionVersion?: TransactionVersion | undefined;
 }
 

@@ -91,7 +91,7 @@ function handlerOf<Item extends { readonly partition: number }, Result extends O
   };
 }
 
-/** Only brokers use these APIs. */
+/** Rejects requests from clients: only brokers may use these APIs. */
 function refuseClients<Item extends { readonly partition: number }>(
   context: RequestContext,
   { topics }: StateRequest<Item>,

@@ -39,7 +39,7 @@ interface Queue {
  */
 export class StateRequests {
   readonly #requests: NodeRequests;
-  /** By node, API and group. */
+  /** Queues by node, API and group. */
   readonly #queues = new Map<string, Queue>();
 
   constructor(requests: NodeRequests) {

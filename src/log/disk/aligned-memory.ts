@@ -22,8 +22,9 @@ const ADDRESSES_MIN = 2 ** 31;
 /**
  * Page-aligned memory, which direct writes need. JavaScript cannot ask for it, so all buffers are cut from one region.
  *
- * Where the system tells the address of a buffer, the region comes from `malloc`, which can back it with huge pages; see
- * docs/internals/memory.md. Elsewhere it is a WebAssembly.Memory, which reserves 8 GB of addresses, whatever its size.
+ * Where the system tells the address of a buffer, the region comes from `malloc`, which can back it with huge pages;
+ * see docs/internals/memory.md. Elsewhere it is a WebAssembly.Memory, which reserves 8 GB of addresses, whatever its
+ * size.
  */
 export class AlignedMemory {
   readonly #addressOf: typeof addressOf;

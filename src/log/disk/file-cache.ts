@@ -24,7 +24,7 @@ const SYNCED = '\0synced';
 export class FileCache {
   readonly #disk: Disk;
   readonly #filesMax: number;
-  /** In order of use, oldest first. */
+  /** Cached files in order of use, oldest first. */
   readonly #files = new Map<string, CachedFile>();
 
   constructor(disk: Disk, filesMax: number) {
@@ -77,7 +77,7 @@ export class FileCache {
     await this.#forget(path + DIRECT + SYNCED);
   }
 
-  /** As `forget`, for all files of a folder. */
+  /** Like `forget`, for all files of a folder. */
   async forgetFolder(folder: string): Promise<void> {
     for (const key of [...this.#files.keys()]) if (key.startsWith(`${folder}/`)) await this.#forget(key);
   }

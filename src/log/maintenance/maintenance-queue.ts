@@ -43,7 +43,7 @@ export class MaintenanceQueue {
     });
   }
 
-  /** As `run`, for a job that nobody waits for. */
+  /** Like `run`, for a job that nobody waits for. */
   push(job: Job): void {
     this.#jobs.push(job);
     this.wake();

@@ -53,7 +53,7 @@ interface Piece {
  */
 export class DirectEntryReader {
   readonly #files: FileCache;
-  /** By path, in the order of reading. */
+  /** Pieces by path, in the order of reading. */
   readonly #pieces = new Map<string, Piece>();
   /** Total size of the entries read. */
   readBytes = 0;

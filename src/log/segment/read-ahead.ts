@@ -41,7 +41,7 @@ export class ReadAhead {
     const begun = this.#waiting.find((waiting) => waiting.segment === segment && waiting.position === position);
     if (begun !== undefined) return begun.loading;
     if (!this.hasRoom) discard(this.#waiting.shift()!);
-    // Whoever takes it reads again, and gets the error then.
+    // On failure, the reader that takes the result reads again and gets the error.
     const loading = load().catch(() => undefined);
     this.#waiting.push({ segment, position, loading });
     return loading;

@@ -40,8 +40,8 @@ export function isNeededWhole({ remote, cleanOffset }: Pick<LogFacts, 'remote' |
 }
 
 /**
- * The segments of one log, and where the log starts. Whoever changes them makes the change durable first: `LogStart`,
- * `Swap` and `Install` frames of the write-ahead log repeat it at the next start.
+ * The segments of one log, and where the log starts. A caller that changes them makes the change durable first:
+ * `LogStart`, `Swap` and `Install` frames of the write-ahead log repeat it at the next start.
  */
 export class SegmentSet {
   /** Folder of the files. */

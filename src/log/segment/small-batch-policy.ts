@@ -36,7 +36,7 @@ export class SmallBatchPolicy {
   #prefersDirect = false;
   #isTrial = false;
   #intervalWindows = INTERVAL_WINDOWS_MIN;
-  /** Until the current trial ends, or the next one begins. */
+  /** Windows until the current trial ends, or the next one begins. */
   #windowsLeft = INTERVAL_WINDOWS_MIN;
   /** Bytes per second in the latest windows. */
   #rates: number[] = [];

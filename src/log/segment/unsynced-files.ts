@@ -63,7 +63,7 @@ export class UnsyncedFiles {
     await Promise.all(Array.from({ length: atOnce }, syncFolders));
   }
 
-  /** As `sync`, for one folder. */
+  /** Like `sync`, for one folder. */
   async syncFolder(folder: string): Promise<void> {
     for (const path of this.#paths.get(folder) ?? []) await this.#syncFile(path);
     this.#paths.delete(folder);

@@ -37,7 +37,7 @@ export interface ProducerState {
  */
 export type ProducerFacts = readonly number[];
 
-/** By producer id, in the order of the last append. */
+/** Producer states by producer id, in the order of the last append. */
 export type ProducerFactsById = ReadonlyMap<ProducerId, ProducerFacts>;
 
 export const Field = { Epoch: 0, CoordinatorEpoch: 1, TxnStartOffset: 2, LastTimestampMs: 3 } as const;

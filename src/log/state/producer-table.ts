@@ -63,7 +63,7 @@ const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: t
  */
 export class ProducerTable implements ProducerStates, LimitedProducers {
   readonly #limit: ProducerLimit;
-  /** In the order of the last append. */
+  /** Producers in the order of their last append. */
   #producers = NO_PRODUCERS;
   /** Undoes appends above the commit index; oldest first. */
   #undo: Undo[] = [];

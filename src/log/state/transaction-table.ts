@@ -22,7 +22,7 @@ export interface TransactionsImage<Id = ProducerId> {
   readonly aborted: AbortedRanges<Id>;
 }
 
-/** With producer ids that JSON can hold. */
+/** The stored form, with producer ids that JSON can hold. */
 export interface StoredTransactions extends TransactionsImage<StoredProducerId> {
   readonly aborted: readonly AbortedRange<StoredProducerId>[];
 }
@@ -53,7 +53,7 @@ const STABLE_MAX = 64;
  * readers must skip.
  */
 export class TransactionTable {
-  /** In the order of their first offsets; the first one is never stable. */
+  /** Transactions in the order of their first offsets; the first one is never stable. */
   #unstable: UnstableTransaction[] = [];
   #stableCount = 0;
   /** Transactions whose end is not committed, in the order of their markers. */
@@ -95,7 +95,7 @@ export class TransactionTable {
     while ((this.#unstable.at(-1)?.startIndex ?? 0) >= index) this.#unstable.pop();
   }
 
-  /** As `abortedIn`, with the offsets of the markers. */
+  /** Like `abortedIn`, with the offsets of the markers. */
   abortedRanges(from: Offset, to: Offset): readonly AbortedRange[] {
     return [...this.#aborted.overlapping(from, to)];
   }

@@ -50,7 +50,7 @@ export class MemoryTail implements TailHolder {
     return this.#unflushedBytes;
   }
 
-  /** Without Raft's own entries. */
+  /** Size of the unflushed batches, without Raft's own entries. */
   get unflushedBatchBytes(): number {
     return this.#unflushedBytes - this.#unflushedOwnBytes;
   }

@@ -30,8 +30,8 @@ interface FlushedPiece {
  * wait for every in-sync replica. Without its entries in memory, the peer would be served from disk, more slowly than
  * new records arrive, and never catch up. Producers do not wait for a peer that is much slower: a majority suffices.
  *
- * Entries that no majority can commit, which may last for hours, do not make producers wait: they are allowed in addition to the
- * limit, up to the same size again.
+ * Entries that no majority can commit, which may last for hours, do not make producers wait: they are allowed in
+ * addition to the limit, up to the same size again.
  */
 export class TailBudget {
   readonly bytesMax: number;

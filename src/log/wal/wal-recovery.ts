@@ -45,7 +45,7 @@ export interface ReplayEnd {
 
 interface FoundSlot {
   readonly slot: WalSlot;
-  /** From the header of the first commit, which may be incomplete. */
+  /** The generation in the header of the first commit, which may be incomplete. */
   readonly generation: number;
   readonly sequence: number;
   readonly isSynced: boolean;

@@ -52,7 +52,8 @@ export function readBody(stream: Readable, target: Uint8Array): Promise<Uint8Arr
   stream.on('data', (chunk: Buffer) => {
     if (filled + chunk.length > length) return fail(brokenOff(filled + chunk.length, length));
     filled += copyToShared(chunk, target, filled);
-    // Else V8 runs a full collection for every 64 MB. The HTTP parser is done with a chunk when the next one comes.
+    // Free the chunk now, or V8 runs a full collection for every 64 MB. The HTTP parser is done with a chunk when the
+    // next one comes.
     if (copied !== undefined) freeOwnMemory(copied);
     copied = chunk;
   });

@@ -64,7 +64,7 @@ const CODES: Readonly<Record<string, Meaning>> = {
   MissingContentMD5: ['denied', `the store demands an MD5 checksum: ${USE_MD5}`],
   InvalidObjectState: ['denied', ARCHIVED],
   ObjectNotInActiveTierError: ['denied', ARCHIVED],
-  // These two are from the service that gives keys for a role.
+  // These two codes come from STS, which issues credentials for a role.
   IDPCommunicationError: ['unreachable', 'the service for keys cannot reach the identity provider', 'soon'],
   Throttling: ['busy', 'the service for keys gets too many requests', 'later'],
   InsufficientStorage: ['busy', 'it is full'],
@@ -75,7 +75,7 @@ const CODES: Readonly<Record<string, Meaning>> = {
 const CERTIFICATE =
   'its certificate is not trusted. Name the file with the certificate of its authority in the variable NODE_EXTRA_CA_CERTS';
 
-/** By the code of an error of the network. */
+/** Meanings of network error codes. */
 const NETWORK: Readonly<Record<string, Meaning>> = {
   ENOTFOUND: ['unreachable', 'no address is known for its name: is s3.endpoint right?', 'soon'],
   EAI_AGAIN: ['unreachable', 'the name server does not answer', 'soon'],

@@ -3,7 +3,7 @@ import type { ByteRange, ObjectStoreFailure, StoredObject } from '../types.ts';
 /** Startup options of the S3 thread. All fields can be sent between threads. */
 export interface S3Start {
   readonly bucket: string;
-  /** If it is not given, that of the bucket is found out. */
+  /** The bucket's region; discovered if it is not given. */
   readonly region: string | undefined;
   /** Undefined: Amazon's own. */
   readonly endpoint: string | undefined;
@@ -66,7 +66,7 @@ export interface S3Calls {
     readonly after: string | undefined;
     readonly from: string | undefined;
   }): ObjectPage;
-  /** At most 1000. */
+  /** Deletes at most 1000 objects. */
   DeleteObjects(input: { readonly keys: readonly string[] }): void;
   CopyObject(input: { readonly from: string; readonly to: string }): void;
   /** Returns the id of the upload. */
@@ -76,7 +76,7 @@ export interface S3Calls {
     input: Upload & { readonly sizeBytes: number; readonly parts: readonly UploadedPart[] },
   ): void;
   AbortMultipartUpload(input: Upload): void;
-  /** At most 1000 uploads that began longer ago. */
+  /** Lists at most 1000 uploads that began more than `olderThanMs` ago. */
   ListMultipartUploads(input: { readonly prefix: string; readonly olderThanMs: number }): readonly Upload[];
   /** Returns whether a rule of the bucket removes the earlier versions of the objects below `prefix`. */
   GetBucketLifecycleConfiguration(input: { readonly prefix: string }): boolean;

@@ -28,7 +28,7 @@ export interface Sending {
 
 type Send<Name extends keyof S3Calls> = (input: S3Input<Name>, sending: Sending) => Promise<S3Output<Name>>;
 
-/** One attempt of each request. */
+/** The implementation of each request; each makes a single attempt. */
 export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
   async PutObject({ key, bytes }, { client, bucket, checksum, signal }) {
     const body = bodyOf(bytes, checksum);

@@ -19,7 +19,7 @@ export class S3Requests {
   readonly #start: S3Start;
   readonly #meter = new TrafficMeter();
   readonly #limiter = new Limiter(REQUESTS_MAX);
-  /** By the time for which their connections may be silent. */
+  /** Clients by the time for which their connections may be idle. */
   readonly #clients = new Map<number, S3Client>();
   #region: string;
 

@@ -25,7 +25,7 @@ const KEYS_PER_DELETION = 1000;
 export class S3Store implements ObjectStore {
   readonly description: string;
   readonly #caller: S3Caller;
-  /** Before each key: empty, or ends with `/`. */
+  /** Prefix of every key: empty, or ends with `/`. */
   readonly #prefix: string;
   readonly #parts = new Limiter(PARTS_AT_ONCE);
   readonly #memory = new PartMemory(PART_BYTES);

@@ -16,7 +16,7 @@ export type AppendVerdict =
     }
   | {
       readonly kind: 'accepted';
-      /** As it will be stored, except for base offset and leader epoch. */
+      /** The batch as it will be stored, except for base offset and leader epoch. */
       readonly batch: Buffer;
       readonly appendTimeMs: TimestampMs;
     };

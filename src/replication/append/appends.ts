@@ -49,7 +49,7 @@ const READ_ONLY: WaitEnd = {
  * replicas as min.insync.replicas requires (acks=all).
  */
 export class Appends implements EntryListener, StateListener, IsrListener {
-  /** The partition is the copy of a link, and will accept producers soon. */
+  /** The partition is a link's mirror, and will accept producers soon. */
   isPromoting = false;
   readonly #group: RaftGroup;
   readonly #replicas: ReplicaSet;

@@ -19,7 +19,7 @@ const OTHER_END: WaitEnd = {
 };
 
 /**
- * Decides about a batch for the copy of a link; undefined: append it. 'needless': a marker of this cluster's
+ * Checks a batch for a link's mirror partition; undefined: append it. 'needless': a marker of this cluster's
  * coordinator before the fence. Its transaction can have no records here, and the marker would take an offset of the
  * source.
  */

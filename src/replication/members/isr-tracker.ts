@@ -9,7 +9,7 @@ export interface MemberProgress {
    * lastCaughtUpTimeMs).
    */
   caughtUpMs: number;
-  /** Since when it has kept up at every check; -1 if it does not. */
+  /** The time since which the replica has kept up at every check; -1 if it does not. */
   keepingUpSinceMs: number;
   /** The replica has caught up at least once since this node became leader. */
   hasKeptUp: boolean;

@@ -7,7 +7,7 @@ import type { Uploads } from './uploads.ts';
 /** The result of an upload round: the remote contents to commit, and when to check the partition again. */
 export interface Round {
   readonly contents: RemoteContents;
-  /** Without waiting for anything. */
+  /** Whether another round can start without waiting. */
   readonly hasMore: boolean;
   /** Wall clock; Infinity: when something has changed. */
   readonly nextMs: TimestampMs;
@@ -83,7 +83,7 @@ function withSegment(contents: RemoteContents, added: RemoteContents['segments']
   return { ...contents, segments: [...kept, added], endOffset: added.nextOffset };
 }
 
-/** Without everything before `startOffset`, which may be behind the end. */
+/** Drops everything before `startOffset`, which may be beyond the end. */
 export function from(contents: RemoteContents, startOffset: number): RemoteContents {
   if (startOffset <= contents.startOffset) return contents;
   if (startOffset >= contents.endOffset) return { startOffset, endOffset: startOffset, segments: [] };

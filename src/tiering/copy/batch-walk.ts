@@ -39,7 +39,7 @@ export class BatchWalk {
     this.#position += piece.length;
   }
 
-  /** To be called after the last piece. */
+  /** Call this after the last piece. */
   end(): void {
     if (this.#headerBytes > 0) throw this.#damaged('ends within a batch');
   }

@@ -16,7 +16,7 @@ export class IdleCheck {
   /** Size of the oldest segment in the store. */
   #oldestBytes = 0;
 
-  /** To be called after a round that left nothing to do. */
+  /** Call this after a round that left nothing to do. */
   note({ remoteHead, settings }: CopiedPartition, { contents: { segments }, expiryMs }: Round): void {
     this.#head = remoteHead;
     this.#settings = settings;

@@ -30,7 +30,7 @@ import { Uploads } from './uploads.ts';
 
 /** When a new leader looks for orphans: late writes of its predecessor have ended by then. */
 const FIRST_SEARCH_MS = 10 * 60_000;
-/** After an error that concerns this partition alone. Doubles each time. */
+/** Retry delay after an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
 

@@ -127,7 +127,7 @@ export class PackedReader {
     return count;
   }
 
-  /** To be thrown when the content contradicts itself. */
+  /** Creates the error to throw when the content contradicts itself. */
   damaged(reason: string): RemoteFormatError {
     return new RemoteFormatError(`${this.#what} is damaged: ${reason}.`);
   }

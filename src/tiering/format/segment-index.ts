@@ -53,7 +53,7 @@ export class SegmentIndexBuilder {
   #nextPlaceAt = 0;
   #maxTimestamp: TimestampMs = -1;
 
-  /** To be called for each batch, in order. */
+  /** Call this for each batch, in order. */
   add(position: number, baseOffset: Offset, maxTimestamp: TimestampMs): void {
     if (position >= this.#nextPlaceAt) {
       this.#places.push({ offset: baseOffset, position, timestamp: this.#maxTimestamp });

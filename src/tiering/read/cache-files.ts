@@ -8,7 +8,7 @@ import type { RemoteReadMetrics } from './metrics.ts';
 const WRITTEN_BYTES_PER_SECOND = 16 << 20;
 /** Pieces that wait to be written, in memory. Others are not cached. */
 const WAITING_MAX = 2;
-/** At the same time: the log's reads and writes need the same threads. */
+/** Limit for concurrent reads: the log's reads and writes need the same threads. */
 const READS_MAX = 2;
 /** With less room in the file system, the cache is emptied, and stays empty until there is some more. */
 const USED_SHARE_MAX = 0.9;
@@ -40,8 +40,8 @@ interface CacheFile {
 }
 
 /**
- * Pieces of objects as files, which survive restarts. Nothing is synced, so a file may be damaged after a crash:
- * whoever reads one checks its contents. An error means that there is no such file; the cache never fails a read.
+ * Pieces of objects as files, which survive restarts. Nothing is synced, so a file may be damaged after a crash: the
+ * reader verifies its contents. An error means that there is no such file; the cache never fails a read.
  */
 export class CacheFiles {
   readonly #options: CacheFilesOptions;

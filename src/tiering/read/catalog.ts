@@ -44,7 +44,7 @@ export class Catalog {
     return 'end';
   }
 
-  /** As `find`, but loads what is missing. `isWanted`: somebody waits for it. */
+  /** Like `find`, but loads what is missing. `isWanted`: somebody waits for it. */
   async load(offset: Offset, isWanted: boolean): Promise<ChunkPlace | 'end'> {
     for (;;) {
       const found = this.find(offset);

@@ -144,7 +144,7 @@ export class ChunkCache {
     const sizeBytes = chunk.loadTo - chunk.from;
     if (this.#hungry.size > 0 || !this.#hasRoomAhead(sizeBytes) || !this.#reserve(sizeBytes, false)) return false;
     this.#options.metrics.aheadBytes += sizeBytes;
-    // Whoever needs it loads it again, and gets the error.
+    // On failure, the reader that needs the chunk loads it again and gets the error.
     this.#begin(chunk, key, { isWanted: false }, undefined).catch(() => {});
     return true;
   }

@@ -60,7 +60,7 @@ export class WebServer {
     });
   }
 
-  /** `anonymous` serves all requests unless users have to log in. */
+  /** `anonymous` serves all requests unless users have to authenticate. */
   static async create(anonymous: WebServices, makers: readonly MakeWebModule[]): Promise<WebServer> {
     const { host } = anonymous;
     const { login } = host.facts;
@@ -154,7 +154,7 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): (request: Fast
       throw new Error(`${method} ${url} must say who may use it: config.access`);
   });
   const setting = config.string('console.changes');
-  // For users who have logged in, the ACLs decide, wherever they connect from.
+  // For authenticated users, the ACLs decide, wherever they connect from.
   const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
   const ownName = URL.parse(config.string('console.url'))?.hostname ?? facts.advertisedHost;
   const refusalFor = (request: FastifyRequest, access: RouteAccess): string | undefined => {

@@ -36,7 +36,7 @@ export class TransactionCore {
    */
   readonly unfinished = new Map<string, number>();
   readonly #context: CoordinatorContext<TransactionRecord>;
-  /** By transactional id. Each request in progress has one entry at most. */
+  /** Waiting requests by transactional id. Each request in progress has one entry at most. */
   readonly #waiting = new Map<string, Set<Waiter>>();
   #waits = 0;
   #isUnloaded = false;

@@ -3,7 +3,7 @@ import type { LogFields } from '../../../base/index.ts';
 import { onClose, type SignedInUser, type WebHost } from '../../api/index.ts';
 
 const TEXT_LENGTH_MAX = 1_000;
-/** As many as one request may change settings. */
+/** Limit for field names; as many as the settings that one request may change. */
 const FIELD_NAMES_MAX = 500;
 const FIELD_NAME_LENGTH_MAX = 100;
 /** Parameters with which a route only tells what would happen. */

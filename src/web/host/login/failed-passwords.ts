@@ -16,7 +16,7 @@ interface Guesses {
 /** Limits how fast a password can be guessed through this process. */
 export class FailedPasswords {
   readonly #nowMs: () => number;
-  /** By a hash of address and user; the oldest first. */
+  /** Failed attempts by a hash of address and user; the oldest first. */
   readonly #guesses = new Map<string, Guesses>();
 
   constructor(nowMs: () => number = () => performance.now()) {

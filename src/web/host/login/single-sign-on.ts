@@ -77,7 +77,7 @@ export class SingleSignOn {
     );
   }
 
-  /** Why the last attempt of this browser has failed. Tells it once. */
+  /** Returns the reason why this browser's last attempt failed, only once. */
   takeProblem(request: FastifyRequest, reply: FastifyReply): string | undefined {
     const [encoded] = this.#problem.values(request);
     if (encoded === undefined) return undefined;

@@ -12,7 +12,7 @@ export interface TopicPartitions {
 
 export interface OffsetDeleteResult {
   readonly errorCode: number;
-  /** In the order of the request; empty if `errorCode` is set. */
+  /** Results in the order of the request; empty if `errorCode` is set. */
   readonly topics: readonly { readonly topic: string; readonly errorCode: number }[];
 }
 

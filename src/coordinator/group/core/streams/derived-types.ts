@@ -15,7 +15,7 @@ export interface ConfiguredSubtopology {
 
 /** A topology with what follows from the topics that exist now. */
 export interface ConfiguredTopology {
-  /** By subtopology; empty while there is a problem. */
+  /** The configured subtopologies by id; empty while there is a problem. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;
   /** Why the application cannot start yet. */
   readonly problem: GroupStatus | undefined;

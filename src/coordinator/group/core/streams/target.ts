@@ -45,7 +45,7 @@ function validatedEpoch({ topology }: StreamsGroup, { problem }: ConfiguredTopol
   return problem === undefined ? (topology?.epoch ?? -1) : -1;
 }
 
-/** With Kafka's names, since they are part of a record. */
+/** The settings that affect the assignment. They have Kafka's names, since they are part of a record. */
 function assignmentSettings(core: GroupCore, groupId: string): AssignmentSettings {
   const { streams } = core.env.settings;
   const rackTags = streams.rackTags(groupId);

@@ -61,7 +61,7 @@ function* keysOf(tasks: TaskIds): Generator<string> {
   }
 }
 
-/** In a fixed order, so that an unchanged assignment is recognized. */
+/** Sorts the tasks, so that an unchanged assignment is recognized. */
 function sorted(tasks: ReadonlyMap<string, readonly number[]>): TaskIds {
   return new Map(
     [...tasks]
