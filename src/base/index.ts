@@ -1,3 +1,5 @@
+import './node-version.ts';
+
 export { formatAddress, plainAddress } from './address.ts';
 export { AssertionError, assert } from './assert.ts';
 export { backoffMs } from './backoff.ts';

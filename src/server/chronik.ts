@@ -1,4 +1,5 @@
 import { formatAddress, silentLogger } from '../base/index.ts';
+import { checkOptions, SERVER_OPTIONS } from './check-options.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
 import { securedOptions } from './secured-options.ts';
 import { type Server, startServer } from './server.ts';
@@ -7,7 +8,7 @@ import { type Server, startServer } from './server.ts';
  * A Kafka-compatible server inside this process, for tests and tools. Several can run at the same time.
  *
  *     const chronik = await Chronik.start({ topics: ['orders'] });
- *     new Kafka({ brokers: [chronik.bootstrapServers] });
+ *     new Kafka({ brokers: chronik.brokers });
  *     await chronik.stop();
  */
 export class Chronik {
@@ -36,6 +37,7 @@ export class Chronik {
    * are one line each.
    */
   static async start(options: ChronikOptions = {}): Promise<Chronik> {
+    checkOptions(options, SERVER_OPTIONS);
     const ending = Promise.withResolvers<Error | undefined>();
     const { logger = silentLogger, onFatal = rethrow, storage = 'memory', topics = [] } = options;
     const resolved = await securedOptions(serverOptions(options), (defaults) =>
@@ -63,6 +65,11 @@ export class Chronik {
   get bootstrapServers(): string {
     const { host, port } = this.#server.advertised;
     return formatAddress(host, port);
+  }
+
+  /** The bootstrap address in an array, as kafkajs takes it. */
+  get brokers(): string[] {
+    return [this.bootstrapServers];
   }
 
   /** Port on this machine where the server listens for Kafka clients. */

@@ -4,15 +4,19 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatAddress, silentLogger } from '../base/index.ts';
+import { checkOptions } from './check-options.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
 import { type Server, startServer } from './server.ts';
 
 const HOST = '127.0.0.1';
 const NODES_MAX = 9;
+const OPTIONS: readonly (keyof TestClusterOptions)[] = ['nodes', 'topics', 'settings', 'consolePort', 'logger'];
 
 export interface TestClusterOptions extends Pick<ChronikOptions, 'settings' | 'topics' | 'logger'> {
   /** Number of nodes, from 1 to 9; their ids start at 1. Default 3. */
   readonly nodes?: number;
+  /** Port on which node 1 serves the schema registry, the console, search and SQL; 0: a free port. Default: none. */
+  readonly consolePort?: number;
 }
 
 /**
@@ -20,8 +24,12 @@ export interface TestClusterOptions extends Pick<ChronikOptions, 'settings' | 't
  * behaves when a node stops.
  */
 export interface TestCluster extends AsyncDisposable {
-  /** Addresses of all nodes, for the bootstrap servers of a client. */
+  /** Addresses of all nodes, separated by commas. */
   readonly bootstrapServers: string;
+  /** The same addresses in an array, as kafkajs takes them. */
+  readonly brokers: string[];
+  /** URL of the schema registry and the console, while node 1 runs; undefined unless `consolePort` was given. */
+  readonly consoleUrl: string | undefined;
   /** Stops a node. It first transfers the leadership of its partitions, unless `controlled.shutdown.enable` is off. */
   stopNode(nodeId: number): Promise<void>;
   /** Starts a stopped node again, with the same address and its data. */
@@ -37,12 +45,19 @@ interface Node {
 }
 
 /** Starts a cluster for tests: `await using kafka = await startTestCluster({ topics: ['orders'] });` */
+export async function startTestCluster(
+  options: TestClusterOptions & { readonly consolePort: number },
+): Promise<TestCluster & { readonly consoleUrl: string }>;
+export async function startTestCluster(options?: TestClusterOptions): Promise<TestCluster>;
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  checkOptions(options, OPTIONS);
   const { nodes: count = 3, logger = silentLogger, settings = {}, topics = [] } = options;
   if (!Number.isInteger(count) || count < 1 || count > NODES_MAX) {
     throw new RangeError(`nodes is ${count}: it must be from 1 to ${NODES_MAX}`);
   }
-  const ports = await freePorts(count * 2);
+  const ports = await freePorts(count * 2 + 1);
+  // Chosen here, so that the URL stays the same after a restart.
+  const consolePort = options.consolePort === 0 ? ports.at(-1) : options.consolePort;
   const folder = await mkdtemp(join(tmpdir(), 'chronik-cluster-'));
   const nodes: readonly Node[] = Array.from({ length: count }, (_, at) => ({
     kafkaPort: ports[2 * at]!,
@@ -63,6 +78,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     const nodeOptions = {
       host: HOST,
       port: node.kafkaPort,
+      ...(nodeId === 1 && consolePort !== undefined && { consolePort }),
       storage: { folder: join(folder, String(nodeId)) },
       // The data is deleted at the end, so it need not survive a crash.
       settings: { 'wal.sync.enable': false, ...settings },
@@ -90,8 +106,12 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     await stop();
     throw error;
   }
+  const brokers = nodes.map(({ kafkaPort }) => formatAddress(HOST, kafkaPort));
+  const { webPort, isWebEncrypted } = nodes[0]!.server!;
   return {
-    bootstrapServers: nodes.map(({ kafkaPort }) => formatAddress(HOST, kafkaPort)).join(','),
+    bootstrapServers: brokers.join(','),
+    brokers,
+    consoleUrl: webPort === undefined ? undefined : `${isWebEncrypted ? 'https' : 'http'}://${HOST}:${webPort}`,
     startNode,
     stopNode,
     stop,

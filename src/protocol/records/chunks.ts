@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createGunzip, createGzip, createZstdCompress, createZstdDecompress } from 'node:zlib';
+import zlib, { createGunzip, createGzip } from 'node:zlib';
 import { compress, decompress } from './compression.ts';
 import { Compression } from './header.ts';
 import { lz4Chunks } from './lz4.ts';
@@ -49,7 +49,7 @@ async function* inflateChunks(codec: number, bytes: Buffer, bytesMax: number): A
   let total = 0;
   // Node stops after each frame of zstd.
   for (let at = 0; at < bytes.length; ) {
-    const stream = (codec === Compression.Gzip ? createGunzip : createZstdDecompress)({ chunkSize: CHUNK_BYTES });
+    const stream = (codec === Compression.Gzip ? createGunzip : zlib.createZstdDecompress)({ chunkSize: CHUNK_BYTES });
     stream.end(bytes.subarray(at));
     try {
       for await (const chunk of stream as AsyncIterable<Buffer>) {
@@ -76,7 +76,7 @@ export class ChunkCompressor {
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
   readonly #out: Buffer[] = [];
-  #stream: ReturnType<typeof createGzip> | ReturnType<typeof createZstdCompress> | undefined;
+  #stream: ReturnType<typeof createGzip> | ReturnType<typeof zlib.createZstdCompress> | undefined;
 
   constructor(codec: Compression) {
     this.#codec = codec;
@@ -121,7 +121,7 @@ export class ChunkCompressor {
 
   async #write(bytes: Buffer): Promise<void> {
     if (this.#stream === undefined) {
-      this.#stream = this.#codec === Compression.Gzip ? createGzip() : createZstdCompress();
+      this.#stream = this.#codec === Compression.Gzip ? createGzip() : zlib.createZstdCompress();
       this.#stream.on('data', (chunk: Buffer) => this.#out.push(chunk));
     }
     if (!this.#stream.write(bytes)) await once(this.#stream, 'drain');

@@ -1,4 +1,5 @@
-import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+// Not zstd by name: an old Node.js would fail before base/node-version.ts can give the reason.
+import zlib, { gunzipSync, gzipSync } from 'node:zlib';
 import { Compression } from './header.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';
 import { RecordsError } from './records-error.ts';
@@ -22,7 +23,7 @@ export function compress(codec: Compression, bytes: Buffer): Buffer {
     case Compression.Lz4:
       return compressLz4(bytes);
     case Compression.Zstd:
-      return zstdCompressSync(bytes);
+      return zlib.zstdCompressSync(bytes);
   }
 }
 
@@ -54,7 +55,7 @@ function decompressZstd(bytes: Buffer, bytesMax: number): Buffer {
   let left = bytesMax;
   for (let at = 0; at < bytes.length || frames.length === 0; ) {
     if (frames.length === ZSTD_FRAMES_MAX) throw new RecordsError('undecodable', 'zstd data in too many frames');
-    const frame = inflate('zstd', zstdDecompressSync, bytes.subarray(at), left);
+    const frame = inflate('zstd', zlib.zstdDecompressSync, bytes.subarray(at), left);
     if (frame.inputBytes === 0) throw new RecordsError('undecodable', `zstd data that stops at ${at}`);
     frames.push(frame.buffer);
     left -= frame.buffer.length;
