@@ -85,6 +85,20 @@ test('a change without an answer is not sent to another worker', async () => {
   assert.equal([...first.requests, ...second.requests].filter((request) => request.startsWith('POST')).length, 1);
 });
 
+test('workers before Kafka 3.0 get a restart for each task, because they ignore includeTasks', async () => {
+  using worker = await workerWithConnector();
+  worker.trace = 'failed';
+  await using web = await start(worker.url);
+  const restarts = async (version: string, query: string): Promise<string[]> => {
+    worker.version = version;
+    assert.equal(await outcome(web, `${CONNECTORS}/out/restart${query}`, 'POST'), '200 ');
+    return worker.requests.splice(0).flatMap((request) => /^POST \/connectors\/out\/(\S+)/.exec(request)?.[1] ?? []);
+  };
+  assert.deepEqual(await restarts('2.8.2', ''), ['restart', 'tasks/0/restart']);
+  assert.deepEqual(await restarts('6.2.1-ccs', '?onlyFailed=true'), ['tasks/0/restart']);
+  assert.deepEqual(await restarts('3.0.0', '?onlyFailed=true'), ['restart?includeTasks=true&onlyFailed=true']);
+});
+
 test('a request is repeated during a rebalance, until that takes too long', async () => {
   using worker = await workerWithConnector();
   await using web = await start(worker.url);

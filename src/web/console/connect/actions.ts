@@ -2,7 +2,7 @@ import { HttpError } from '../../api/index.ts';
 import { counted } from '../preview.ts';
 import type { ConnectCluster } from './cluster.ts';
 import { connectorPath, readStatus } from './connectors.ts';
-import type { ConnectorInfo, ConnectorStateInfo } from './rest-types.ts';
+import type { ConnectorInfo, ConnectorStateInfo, ServerInfo } from './rest-types.ts';
 import type { Plan } from './save.ts';
 
 export interface Restart {
@@ -41,20 +41,32 @@ export async function planRestart(cluster: ConnectCluster, name: string, { onlyF
     throw new HttpError(404, `the connector ${name} has no task ${task}`);
   const isChosen = ({ state }: { readonly state: string }): boolean => !onlyFailed || state === 'FAILED';
   const chosen = tasks.filter((each) => isChosen(each) && (task ?? each.id) === each.id);
+  const restartsConnector = task === undefined && isChosen(connector);
   const effects = [
-    ...(task === undefined && isChosen(connector) ? [`Restarts the connector ${name}`] : []),
+    ...(restartsConnector ? [`Restarts the connector ${name}`] : []),
     ...(chosen.length === 0
       ? []
       : [`Restarts ${task === undefined ? counted(chosen.length, 'task') : `task ${task}`}`]),
   ];
-  const path = task === undefined ? `restart?includeTasks=true&onlyFailed=${onlyFailed}` : `tasks/${task}/restart`;
+  const paths =
+    task === undefined && restartsTasks(await cluster.read<ServerInfo>('/'))
+      ? [`restart?includeTasks=true&onlyFailed=${onlyFailed}`]
+      : [...(restartsConnector ? ['restart'] : []), ...chosen.map(({ id }) => `tasks/${id}/restart`)];
   return {
     preview: { effects, warnings: chosen.length === 0 ? [] : ['Records since the last commit may be copied again.'] },
     summary: `restart${task === undefined ? '' : ` task ${task}`}${onlyFailed ? ' if failed' : ''}`,
     async apply() {
-      if (effects.length > 0) await cluster.change('POST', `${connectorPath(name)}/${path}`);
+      if (effects.length > 0) for (const path of paths) await cluster.change('POST', `${connectorPath(name)}/${path}`);
     },
   };
+}
+
+/**
+ * Workers before Kafka 3.0 (KIP-745) ignore `includeTasks` and `onlyFailed`. Confluent Platform reports its own
+ * version, such as 6.2.1-ccs; its 7.0 is Kafka 3.0.
+ */
+function restartsTasks({ version }: ServerInfo): boolean {
+  return Number.parseInt(version, 10) >= (/-(?:ccs|ce)\b/.test(version) ? 7 : 3);
 }
 
 export async function planDelete(cluster: ConnectCluster, name: string): Promise<Plan> {

@@ -26,6 +26,7 @@ export class FakeWorker {
   intercept: (request: IncomingMessage) => Reply | 'silent' | undefined = () => undefined;
   url = '';
   clusterId = 'other';
+  version = '4.3.0';
   #close = (): void => {};
 
   static async start(tls?: ServerOptions): Promise<FakeWorker> {
@@ -52,7 +53,7 @@ export class FakeWorker {
 
   #answer(method: string, url: string, body: string): Reply {
     const [kind, name, part] = url.split('?')[0]!.split('/').slice(1).map(decodeURIComponent);
-    if (kind === '') return [200, { version: '4.3.0', kafka_cluster_id: this.clusterId }];
+    if (kind === '') return [200, { version: this.version, kafka_cluster_id: this.clusterId }];
     if (kind === 'connector-plugins') {
       if (method === 'PUT') return [200, { configs: this.validated.map((value) => ({ definition: null, value })) }];
       const keys = PLUGINS[name!]?.map((key) => ({ name: key, type: 'PASSWORD' }));
