@@ -9,7 +9,7 @@ import { arePlain } from './query/plain-batches.ts';
 import { rawFilter } from './query/raw-words.ts';
 import { dateStyle } from './time/date-style.ts';
 
-/** A `query_string` as a filter for the records of one topic. Plain data, for worker threads. */
+/** A `chronik_query` as a filter for the records of one topic. Plain data, for worker threads. */
 export interface QueryFilter extends DocumentFormats {
   readonly topic: string;
   readonly query: string;
@@ -29,9 +29,8 @@ export function queryProgram(): URL {
 /** Matches the records that the console's Search finds with this query. Throws SearchError, whose status is 400. */
 export function queryMatcher(filter: QueryFilter, decoder: Decoder): QueryMatcher {
   const { topic, query, nowMs, keyFormat, valueFormat } = filter;
-  const typed = { query, default_operator: 'and', auto_generate_phrase_queries: true };
   const context = { nowMs, dates: dateStyle(nowMs), scoring: undefined, named: new Map() };
-  const clause = compileQuery({ query_string: typed }, context);
+  const clause = compileQuery({ chronik_query: { query } }, context);
   // With a named format, bytes that look like text may be decoded to something else.
   const mayMatch = keyFormat === undefined && valueFormat === undefined ? rawFilter(clause.prefilter) : undefined;
   const isMatch = (document: Document): boolean => clause.score(document) !== NO_MATCH;

@@ -182,16 +182,16 @@ test('records behind an open transaction are reported as missing, until it ends'
   await eventually(async () => (await notes()).length === 0, 'complete results');
 });
 
-test('a comparison in a search is refused with the right form, instead of finding nothing', async () => {
-  for (const [query, form] of [
-    ['total>5', 'total:>VALUE'],
-    ['a AND (value.total <= 5)', 'value.total:<=VALUE'],
-    ['status == "failed"', 'status:VALUE'],
-    ['status!=failed', 'NOT status:VALUE'],
-  ])
-    assert.ok((await admin.refusal('search', { query })).includes(`write ${form},`), query);
-  for (const query of ['total:>5', 'total:(>=1 AND <5)', 'timestamp:(>now-1h <now)', '"a = b"', 'url:a=b', 'a\\=b'])
-    await admin.call('search', { topics: 'orders', query });
+test('search and find_records take the queries of the console, and a text that looks like one gets a hint', async () => {
+  const [topic, partitions] = ['orders', [0]];
+  for (const query of ['offset > 0', 'offset:>0', 'offset != 0']) {
+    const { hits } = await admin.call('search', { topics: topic, query: `partition == 0 ${query}` });
+    const { records } = await admin.call('find_records', { topic, partitions, query });
+    const all = await admin.call('read_records', { topic, partitions: 0 });
+    assert.deepEqual([hits.total.value, records.length], [all.records.length - 1, all.records.length - 1], query);
+  }
+  const { incomplete } = await admin.call('find_records', { topic, text: 'status:failed' });
+  assert.match(incomplete[0], /pass it as "query"/);
 });
 
 test('wrong input and the limits of the routes are errors that say what to do', async () => {

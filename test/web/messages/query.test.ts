@@ -4,7 +4,7 @@ import { sendRecords } from '../../../src/client/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { queryCondition } from '../../../ui/src/pages/topic/messages/conditions.ts';
-import { searchClause, translate } from '../../../ui/src/query/syntax.ts';
+import { kindOf } from '../../../ui/src/query/syntax.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 const VALUES = [
@@ -17,7 +17,7 @@ const VALUES = [
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule, searchModule], { topics: ['orders', 'numbers'] });
+  web = await startWeb([messagesModule, searchModule], { topics: ['orders', 'numbers', 'codes'] });
   const records = VALUES.map((value, index) => ({ value: Buffer.from(value), timestamp: 1_700_000_000_000 + index }));
   await sendRecords(web.services.kafka, { topic: 'orders', partition: 0 }, records);
 });
@@ -31,6 +31,9 @@ it('finds the same records with a query in Find and in Search', async () => {
     ['status:failed', [0, 1]],
     ["status == 'failed'", [0]],
     ['total > 499.9', [1]],
+    ['total:>499.9', [1]],
+    ['total:(>=0 AND <500) total:[400 TO *]', [0]],
+    ['status.keyword:"failed"', [0]],
     ['total = -5', [2]],
     ['"id": 104242', [0, 2]],
     ['"id": 9007199254740992', []],
@@ -52,15 +55,30 @@ it('finds the same records with a query in Find and in Search', async () => {
     [queryCondition('NOT', '2'), [4]],
     [queryCondition('1st', '3'), [4]],
   ] as const) {
-    const { query } = translate(text);
-    const found = (await read({ query })).body.records.map(({ offset }: { offset: number }) => offset);
+    const found = (await read({ query: text })).body.records.map(({ offset }: { offset: number }) => offset);
     assert.deepEqual(found, expected, text);
     for (const isScored of [false, true]) {
-      const body = { query: searchClause(text, isScored), sort: [isScored ? '_score' : 'offset'] };
+      const body = { query: { chronik_query: { query: text } }, sort: [isScored ? '_score' : 'offset'] };
       const { hits } = (await web.request('/orders/_search', { method: 'POST', body })).body.hits;
       const searched = hits.map(({ _source }: { _source: { offset: number } }) => _source.offset);
       assert.deepEqual(searched.sort(), expected, `${text}, sorted by ${body.sort}`);
     }
+  }
+});
+
+it('runs a comparison as a query in Find, which does not take "007" for 7', async () => {
+  const records = ['7', '"7"', '"007"'].map((code) => ({ value: Buffer.from(`{"code":${code}}`) }));
+  await sendRecords(web.services.kafka, { topic: 'codes', partition: 0 }, records);
+  const text = 'value.code == 7';
+  assert.equal(kindOf(text), 'q');
+  assert.equal((await read({ query: text }, 'codes')).body.records.length, 2);
+  assert.equal((await read({ filter: text }, 'codes')).body.records.length, 3, 'JavaScript stays as it is');
+});
+
+it('refuses a chronik_query without a text, or with a very long one', async () => {
+  for (const clause of [{}, { query: 'a '.repeat(5_001) }, { query: 'a', fields: ['b'] }]) {
+    const body = { query: { chronik_query: clause } };
+    assert.equal((await web.request('/orders/_search', { method: 'POST', body })).status, 400);
   }
 });
 

@@ -1,118 +1,16 @@
-/**
- * The query syntax of Find and Search: `query_string` of the search API, and three forms that are translated to it: comparisons
- * (`total > 5`), lines of a formatted record (`"id": 7`) and single quotes.
- */
+// Tells text, queries and JavaScript apart. The server interprets the queries.
+import { DOUBLE, NAME, RANGE, STRING, translate, VARIABLE } from '../../../src/web/search/query/comparisons.ts';
+
+export { escapeName, NAME, RANGE, STRING, translate, VARIABLE } from '../../../src/web/search/query/comparisons.ts';
 
 /** How Find runs a text: as a part of keys, values and headers, as a query, or as JavaScript. */
 export type FindKind = 'search' | 'q' | 'filter';
 
-export interface Translation {
-  /** For the server. */
-  readonly query: string;
-  /** The fields that it names. */
-  readonly fields: readonly string[];
-  /** It has a `=` that JavaScript would take for an assignment. */
-  readonly hasSingleEquals: boolean;
-  /** It has a part that is a mistake in JavaScript. */
-  readonly isOnlyQuery: boolean;
-  /** It has a condition on a field that a sentence would not have: `a:b` and `a > 1`, but not `a: b` and `a=b`. */
-  readonly hasCondition: boolean;
-}
-
-const DOUBLE = String.raw`"(?:[^"\\]|\\.)*"`;
-const SINGLE = String.raw`'(?:[^'\\]|\\.)*'`;
-const START = String.raw`(?<=(?:^|[\s(&|])[+!-]?)(?!(?:AND|OR|NOT)\b)`;
-const IN_NAME = String.raw`(?:[\p{L}\p{N}_@$*-]|\\.)`;
-export const NAME = String.raw`[\p{L}_@$]${IN_NAME}*(?:\??\.${IN_NAME}+)*(?<![^\\]-)`;
-const END = String.raw`(?=[\s)]|&&|\|\||$)`;
-export const RANGE = String.raw`[[{]\s*\S+\s+TO\s+[^\]}]+[\]}]`;
-export const STRING = `${DOUBLE}|${SINGLE}`;
-export const VARIABLE = '(?:value|key|headers|offset|partition|timestamp|topic)';
-
-const TOKEN = new RegExp(
-  [
-    String.raw`(?<member>${DOUBLE})\s*:\s*(?<json>${DOUBLE}|-?\d[\d.eE+-]*|true|false|null)(?:\s*,|${END})`,
-    String.raw`${START}(?<name>${NAME})\s*(?<operator>[=!]==?|=|[<>]=?)\s*(?<operand>${STRING}|[^\s()"'=<>&|]+)${END}`,
-    String.raw`${START}(?<field>${NAME}):(?!//)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
-    String.raw`\s*(?<junction>&&|\|\|)\s*`,
-    DOUBLE,
-    RANGE,
-    String.raw`\\.`,
-  ].join('|'),
+/** A field and a literal. `length` is a property in JavaScript, but not in a query. */
+const COMPARISON = new RegExp(
+  String.raw`${NAME}(?<!\.length)\s*(?:[=!]==?|[<>]=?)\s*(?:""|-?\d+(?:\.\d+)?|true|false|null|undefined)`,
   'gu',
 );
-const OF_RECORD = new RegExp(`^${VARIABLE}(?:[.?]|$)`);
-/** These have no `.keyword`. */
-const PLACE = /^(?:_?(?:topic|partition|offset|timestamp)|_index|_id|@timestamp)$/;
-const SCRIPT_OPERAND = /^(?:["'.[-]|\d(?!\d{3}-\d\d)|(?:true|false|null|undefined|NaN|Infinity)$|[A-Z]\w*\.)/;
-
-export function translate(text: string): Translation {
-  const fields: string[] = [];
-  let [hasSingleEquals, isOnlyQuery, hasCondition] = [false, false, false];
-  const translated = (token: string, parts: Readonly<Record<string, string | undefined>>): string => {
-    const { member, json = '', name, operator = '', operand = '', field, quoted, space, junction } = parts;
-    if (junction !== undefined) return ` ${junction} `;
-    if (member !== undefined) {
-      [isOnlyQuery, hasCondition] = [true, true];
-      // A line of a record does not say how deep it is.
-      const own = escapeName(contentOf(member));
-      const [top, below] = [equality(`value.${own}`, json), equality(`value.*.${own}`, json)];
-      return `(${top} ${json === 'null' ? 'AND' : 'OR'} ${below})${token.endsWith(',') ? ' ' : ''}`;
-    }
-    if (field !== undefined) {
-      isOnlyQuery = true;
-      hasCondition ||= !space;
-      fields.push(field);
-      return quoted === undefined ? token : `${field}:${quote(contentOf(quoted))}`;
-    }
-    if (name === undefined) return token;
-    const path = name.replace(/(?<!\\)\?\./g, '.');
-    const isScriptOperand = SCRIPT_OPERAND.test(operand) || OF_RECORD.test(operand);
-    isOnlyQuery ||= operator === '=' || !isScriptOperand || !(OF_RECORD.test(name) || /^[A-Z]\w*\./.test(name));
-    // In lines of logs, level=error is a part of the text.
-    if (token === `${name}=${operand}` && !OF_RECORD.test(name))
-      return `(${equality(path, operand)} OR ${quote(token)})`;
-    fields.push(path);
-    hasCondition = true;
-    hasSingleEquals ||= operator === '=';
-    if (/^[<>]/.test(operator)) return `${path}:${operator}${isQuoted(operand) ? quote(contentOf(operand)) : operand}`;
-    return equality(path, operand, operator.startsWith('!'));
-  };
-  const query = text.replace(TOKEN, (token, ...rest) => translated(token, rest.at(-1))).trim();
-  return { query, fields, hasSingleEquals, isOnlyQuery, hasCondition };
-}
-
-/** The query of the search API for a text. */
-export function searchClause(text: string, isScored: boolean): object {
-  const { query } = translate(text);
-  // Each word may be in another field, and one with signs in it, such as order-42, is a phrase.
-  const clause = { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } };
-  // With scores, `.keyword` of a pattern for fields leaves out numbers and long texts. A filter has no scores.
-  return isScored && query !== text.trim() ? { bool: { filter: clause, should: clause } } : clause;
-}
-
-/** The name of a field as a query writes it. */
-export function escapeName(name: string): string {
-  return name.replace(/[^\p{L}\p{N}_.@$-]|[.-]$|\.(?=\.)/gu, '\\$&');
-}
-
-/** The whole value must be equal, as in JavaScript. `.keyword` also compares numbers and booleans. */
-function equality(field: string, operand: string, isNegated = false): string {
-  if (operand === 'null' || operand === 'undefined') return isNegated ? `_exists_:${field}` : `(NOT _exists_:${field})`;
-  const whole = PLACE.test(field) || field.endsWith('.keyword') ? field : `${field}.keyword`;
-  const clause = `${whole}:${quote(isQuoted(operand) ? contentOf(operand) : operand)}`;
-  return isNegated ? `(NOT ${clause})` : clause;
-}
-
-const isQuoted = (text: string): boolean => /^["']/.test(text);
-const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
-
-/** Of a string in JSON or JavaScript. */
-function contentOf(literal: string): string {
-  return literal.slice(1, -1).replace(/\\(?:u[\da-fA-F]{4}|.)/g, (sequence) => {
-    return /^\\(?:u....|[bfnrt])$/.test(sequence) ? (JSON.parse(`"${sequence}"`) as string) : sequence.slice(1);
-  });
-}
 
 export function withoutStrings(text: string): string {
   return text.replace(new RegExp(STRING, 'g'), '""');
@@ -130,6 +28,15 @@ export function isOnlyScript(text: string): boolean {
   return isScript(code) && /[a-z]\(|=>|[;%`]|\breturn\b|\s\?\s|[\w.]\[/.test(code);
 }
 
+/** Whether the code only joins comparisons, and has brackets wherever && and || meet: queries have no precedence. */
+function isAlsoQuery(code: string): boolean {
+  const list = '#(?:(?:&&#)*|(?:\\|\\|#)*)';
+  const group = new RegExp(`\\(${list}\\)`);
+  let rest = code.replace(COMPARISON, '#').replace(/\s/g, '');
+  while (group.test(rest)) rest = rest.replace(group, '#');
+  return new RegExp(`^${list}$`).test(rest);
+}
+
 /** A query that is more likely a piece of a message: `404 NOT FOUND` and `rm -rf` would find the opposite, `error: disk full` nothing. */
 export function isLikelyText(text: string): boolean {
   const { fields, hasCondition } = translate(text);
@@ -143,7 +50,9 @@ export function kindOf(text: string): FindKind {
   const { query, isOnlyQuery } = translate(text);
   const rest = query.replace(new RegExp(String.raw`\\.|${DOUBLE}|${RANGE}`, 'g'), 'x');
   const hasOperator = /(?:^|[\s(])(?:AND|OR|NOT)[\s(]/.test(rest);
-  if (isScript(withoutStrings(text)) && !isOnlyQuery && !hasOperator) return 'filter';
+  const code = withoutStrings(text);
+  // What can be both runs as a query, so that Find and Search give the same records.
+  if (isScript(code) && !isOnlyQuery && !hasOperator) return isAlsoQuery(code) ? 'q' : 'filter';
   // A piece of JSON, for example.
   if (/["{}[\]]|:$/.test(rest) || rest.split('(').length !== rest.split(')').length) return 'search';
   if (isLikelyText(text)) return 'search';

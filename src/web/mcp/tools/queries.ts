@@ -2,13 +2,10 @@ import { z } from 'zod';
 import { toJson } from '../../decoding/index.ts';
 import { path } from '../routes.ts';
 import { heldGaps, queriedTopics, searchedTopics } from './held.ts';
-import { name, tool } from './tool.ts';
+import { name, queryInput, tool } from './tool.ts';
 
 /** The limit of the search API for `from` plus `size`. */
 const WINDOW = 10_000;
-/** Escaped characters, phrases, and the brackets of a field, as in `amount:(>10 <20)`. */
-const NO_COMPARISONS = /\\.|"(?:[^"\\]|\\.)*"|:\([^()]*\)/g;
-const COMPARISON = /(?:^|[\s(])[+-]?(?!(?:AND|OR|NOT)\b)([\p{L}_@][\p{L}\p{N}_.-]*)\s*([<>]=?|!=|=)/u;
 
 interface SearchAnswer {
   readonly timed_out: boolean;
@@ -28,7 +25,7 @@ export const queryTools = [
     'search',
     'Search records of one or more topics by their words and fields, as with Elasticsearch. The newest hits come first.',
     {
-      query: name.describe('A query string: status:failed AND amount:>100, "card refused", refund*, timestamp:>now-1h'),
+      query: queryInput,
       topics: name.default('*').describe('Names with commas between them; * stands for any text'),
       size: z.int().min(0).default(10).describe('Hits to return'),
       from: z.int().min(0).default(0).describe('Hits to skip; from plus size is at most 10000'),
@@ -39,11 +36,10 @@ export const queryTools = [
         .describe('As in Elasticsearch: {"cities":{"terms":{"field":"city.keyword"}}}'),
     },
     async ({ query, topics, size, from, fields, aggregations }, routes) => {
-      refuseComparison(query);
       const held = await heldGaps(routes, await searchedTopics(routes, topics));
       // The comma keeps a topic with the name of another route, such as subjects, from reaching that route.
       const answer = await routes.post<SearchAnswer>(path`/${topics},/_search`, {
-        query: { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } },
+        query: { chronik_query: { query } },
         size,
         from,
         _source: fields,
@@ -80,15 +76,6 @@ export const queryTools = [
     },
   ),
 ];
-
-/** The console translates comparisons. The search API would look for their words, and find nothing. */
-function refuseComparison(query: string): void {
-  const plain = query.replaceAll(NO_COMPARISONS, '""');
-  const [, field, operator] = COMPARISON.exec(plain) ?? [];
-  if (field === undefined) return;
-  const form = operator === '!=' ? `NOT ${field}:` : `${field}:${operator!.startsWith('=') ? '' : operator}`;
-  throw new Error(`a query string has no ${field} ${operator} VALUE: write ${form}VALUE, or put quotes around a text`);
-}
 
 function howToContinue(end: number, size: number): string {
   if (end >= WINDOW) return 'narrow the query, for example by time';

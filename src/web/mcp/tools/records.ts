@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { FORMATS } from '../../decoding/index.ts';
+import { translate } from '../../search/index.ts';
 import { path } from '../routes.ts';
 import { heldGap } from './held.ts';
-import { name, tool } from './tool.ts';
+import { name, queryInput, tool } from './tool.ts';
 
 /** As for full-text search. Clients of MCP give up after a minute. */
 const FIND_MS_MAX = 25_000;
@@ -28,7 +29,10 @@ const format = z.enum(FORMATS).optional().describe('Recognized if absent');
 const formats = { keyFormat: format, valueFormat: format };
 const pageInput = {
   topic: name,
-  partitions: z.string().optional().describe('Such as 0,3,8-11; all if absent'),
+  partitions: z
+    .union([z.string(), z.int().min(0), z.array(z.int().min(0)).min(1)])
+    .optional()
+    .describe('Such as [0, 3], or "0,3,8-11"; all if absent'),
   order: z.enum(['newest', 'oldest']).default('newest').describe('Which records come first'),
   offset: z.int().min(0).optional().describe('With order=oldest: from this offset on. With newest: before it'),
   timestamp: z.string().optional().describe('The same for a time in ISO 8601'),
@@ -47,7 +51,7 @@ export const recordTools = [
     async (input, routes) => {
       const address = path`/_api/topics/${input.topic}/records`;
       const query = pageQuery(input);
-      const held = await heldGap(routes, input.topic, isIn(input.partitions));
+      const held = await heldGap(routes, input.topic, isIn(query.partitions));
       const page = await routes.get<Page>(address, query);
       const cursor = nextCursor(page, query.order);
       // A cursor does not tell whether records follow, and a page of large records ends before its limit.
@@ -62,22 +66,22 @@ export const recordTools = [
   ),
   tool(
     'find_records',
-    `Scan a topic for records that contain a text, or for which a condition is true. Stops after ${FIND_MS_MAX / 1_000} s. For counts and sums use sql.`,
+    `Scan a topic for records that contain a text, match a query, or for which a condition is true. Stops after ${FIND_MS_MAX / 1_000} s. For counts and sums use sql.`,
     {
       ...pageInput,
-      text: name
-        .optional()
-        .describe('A literal text in key, value or headers. For queries such as status:failed use search'),
+      text: name.optional().describe('A literal text in key, value or headers'),
+      query: queryInput.optional(),
       condition: name
         .optional()
         .describe(
           "JavaScript over value, key, headers, offset, partition and timestamp: value.total > 100 && key == 'a'",
         ),
     },
-    async ({ text, condition, ...input }, routes) => {
-      if ((text === undefined) === (condition === undefined)) throw new Error('give either text or condition');
-      const query = { ...pageQuery(input), search: text, filter: condition };
-      const held = await heldGap(routes, input.topic, isIn(input.partitions));
+    async ({ text, query: asked, condition, ...input }, routes) => {
+      if ([text, asked, condition].filter((each) => each !== undefined).length !== 1)
+        throw new Error('give either text or condition or query');
+      const query = { ...pageQuery(input), search: text, query: asked, filter: condition };
+      const held = await heldGap(routes, input.topic, isIn(query.partitions));
       const lines = await routes.lines<FindLine>(path`/_api/topics/${input.topic}/records/search`, query, FIND_MS_MAX);
       const last = lines.at(-1);
       if (last === undefined) throw new Error('other searches are running, and this one could not start: try again');
@@ -93,6 +97,10 @@ export const recordTools = [
         answer: { records, scannedRecords, totalRecords, next },
         gaps: [
           isFull && 'The limit is reached, and more records may match: pass "next" as cursor.',
+          records.length === 0 &&
+            text !== undefined &&
+            translate(text).hasCondition &&
+            'The text was searched literally. To match fields, pass it as "query" instead.',
           isLate &&
             `The time ran out after ${scannedRecords} of ${totalRecords} records. Narrow the scan with partitions, offset or timestamp.`,
           faults !== undefined &&
@@ -123,7 +131,8 @@ export const recordTools = [
   ),
 ];
 
-function pageQuery({ topic: _, ...query }: PageInput) {
+function pageQuery({ topic: _, partitions, ...input }: PageInput) {
+  const query = { ...input, partitions: partitions?.toString() };
   if (query.offset !== undefined && query.timestamp !== undefined) throw new Error('give either offset or timestamp');
   if (query.cursor === undefined) return query;
   const [, order, cursor] = /^(newest|oldest):(.+)$/.exec(query.cursor) ?? [];

@@ -26,6 +26,10 @@ export function tool<Shape extends z.ZodRawShape>(
 
 export const name = z.string().min(1);
 
+export const queryInput = name.describe(
+  'All parts must match. Examples: status:failed amount > 100, id == 7, "card refused", refund*, timestamp > now-1h',
+);
+
 export const listInput = {
   filter: z.string().optional().describe('Words that the name must contain'),
   offset: z.int().min(0).default(0).describe('Entries to skip'),

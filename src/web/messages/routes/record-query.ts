@@ -47,7 +47,7 @@ export const filterQuery = {
     type: 'string',
     maxLength: 4_000,
     description:
-      'only records that match this query_string of the search API, such as status:failed total:>100; all its parts must match',
+      'only records that match this query, as in the console: status:failed total > 100; all its parts must match',
   },
 } as const;
 

@@ -3,6 +3,7 @@ import { SearchError } from '../request/search-error.ts';
 import { wordsOf } from '../text/words.ts';
 import { boosted, type Clause, everything, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf, boolClause } from './combine.ts';
+import { translate } from './comparisons.ts';
 import type { QueryContext } from './context.ts';
 import { type Compile, type Compiler, tooLarge } from './query-options.ts';
 import { TEXT_QUERIES } from './text-queries.ts';
@@ -15,6 +16,8 @@ const CLAUSES_MAX = 1_024;
 /** Of the texts in one request, each counted once for every field in which it is looked for. */
 const WORDS_MAX = 65_536;
 const CHARACTERS_MAX = 4_000_000;
+/** Characters of a `chronik_query`; limits the time that its regular expressions take. */
+const TRANSLATED_MAX = 10_000;
 
 /** Compiles queries in the language of Elasticsearch. Throws SearchError for what is wrong or not supported. */
 export function compileQuery(query: unknown, context: QueryContext): Clause {
@@ -83,6 +86,22 @@ const QUERIES: Readonly<Record<string, Compile>> = {
   match_none: (value, compiler) => compiler.finish(new Options(value ?? {}, 'match_none'), () => NOTHING),
   ...TEXT_QUERIES,
   ...VALUE_QUERIES,
+  // The syntax of the console and of MCP. `query_string` itself stays as in Elasticsearch.
+  chronik_query: (value, compiler) => {
+    const options = new Options(value, 'chronik_query');
+    const text = options.string('query');
+    if (text === undefined) throw options.wrong('query', 'a text');
+    if (text.length > TRANSLATED_MAX) throw tooLarge(`a query may have ${TRANSLATED_MAX} characters`);
+    const { query } = translate(text);
+    // Each word may be in another field, and one with signs in it, such as order-42, is a phrase.
+    const clause = { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } };
+    // With scores, `.keyword` of a pattern for fields leaves out numbers and long texts. A filter has no scores.
+    const needsFilter = compiler.context.scoring !== undefined && query !== text.trim();
+    return compiler.finish(
+      options,
+      () => compiler.list(needsFilter ? { bool: { filter: clause, should: clause } } : clause)[0]!,
+    );
+  },
   bool: (value, compiler) => {
     const options = new Options(value, 'bool');
     const must = compiler.list(options.any('must'));

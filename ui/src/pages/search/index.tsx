@@ -3,7 +3,6 @@ import { Button, Empty, ErrorNotice, Field, Page, Select, Timestamp } from '../.
 import { formatCount, formatCounted } from '../../format.ts';
 import { place, setQuery } from '../../navigation.ts';
 import { QueryHints } from '../../query/query-hints.tsx';
-import { searchClause } from '../../query/syntax.ts';
 import { fieldsIn, knownFields } from './fields.ts';
 import { HitList } from './hit-list.tsx';
 import { MARK } from './marked-text.ts';
@@ -39,7 +38,7 @@ function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
   const [text = '', from, to] = ['q', 'from', 'to'].map((name) => query.get(name) ?? '');
   if (text === '' && from === '') return undefined;
   const time = { ...(from === '' ? {} : { gte: from }), ...(to === '' ? {} : { lt: to }) };
-  const must = text === '' ? { match_all: {} } : searchClause(text, query.get('order') === 'score');
+  const must = text === '' ? { match_all: {} } : { chronik_query: { query: text } };
   return {
     query: from === '' && to === '' ? must : { bool: { must, filter: { range: { timestamp: time } } } },
     sort: SORTS[query.get('order') ?? ''] ?? SORTS[''],

@@ -1,5 +1,5 @@
 import { place, setQuery } from '../../../navigation.ts';
-import { type FindKind, translate } from '../../../query/syntax.ts';
+import type { FindKind } from '../../../query/syntax.ts';
 import { narrowed } from './conditions.ts';
 
 /** What the Messages tab shows. All of it is in the address. */
@@ -51,7 +51,7 @@ export function changeView(changes: Partial<View>): void {
 export function viewQuery(view: View): Record<string, string> {
   const { start, partitions, isolation } = view;
   const found = findOf(view);
-  const asked = found.kind === 'q' ? { query: translate(found.text).query } : { [found.kind]: found.text };
+  const asked = found.kind === 'q' ? { query: found.text } : { [found.kind]: found.text };
   const query: Record<string, string> = { partitions, isolation };
   Object.assign(query, asked);
   const kind = startKind(start);

@@ -1,0 +1,105 @@
+/**
+ * Chronik's query syntax: `query_string` of the search API, and three forms that are translated to it: comparisons
+ * (`total > 5`), lines of a formatted record (`"id": 7`) and single quotes.
+ *
+ * The console bundles this file for its hints, so it must not import anything.
+ */
+
+export interface Translation {
+  /** The text as a `query_string`. */
+  readonly query: string;
+  /** The fields that the text names. */
+  readonly fields: readonly string[];
+  /** The text has a `=` that JavaScript would take for an assignment. */
+  readonly hasSingleEquals: boolean;
+  /** The text has a part that is a mistake in JavaScript. */
+  readonly isOnlyQuery: boolean;
+  /** The text has a condition that a sentence would not have: `a:b` and `a > 1`, but not `a: b` and `a=b`. */
+  readonly hasCondition: boolean;
+}
+
+export const DOUBLE = String.raw`"(?:[^"\\]|\\.)*"`;
+const SINGLE = String.raw`'(?:[^'\\]|\\.)*'`;
+const START = String.raw`(?<=(?:^|[\s(&|])[+!-]?)(?!(?:AND|OR|NOT)\b)`;
+const IN_NAME = String.raw`(?:[\p{L}\p{N}_@$*-]|\\.)`;
+export const NAME = String.raw`[\p{L}_@$]${IN_NAME}*(?:\??\.${IN_NAME}+)*(?<![^\\]-)`;
+const END = String.raw`(?=[\s)]|&&|\|\||$)`;
+export const RANGE = String.raw`[[{]\s*\S+\s+TO\s[^\]}]+[\]}]`;
+export const STRING = `${DOUBLE}|${SINGLE}`;
+export const VARIABLE = '(?:value|key|headers|offset|partition|timestamp|topic)';
+
+const TOKEN = new RegExp(
+  [
+    String.raw`(?<member>${DOUBLE})\s*:\s*(?<json>${DOUBLE}|-?\d[\d.eE+-]*|true|false|null)(?:\s*,|${END})`,
+    String.raw`${START}(?<name>${NAME})\s*(?<operator>[=!]==?|=|[<>]=?)\s*(?<operand>${STRING}|[^\s()"'=<>&|]+)${END}`,
+    String.raw`${START}(?<field>${NAME}):(?!//)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
+    String.raw`\s*(?<junction>&&|\|\|)\s*`,
+    DOUBLE,
+    RANGE,
+    String.raw`\\.`,
+  ].join('|'),
+  'gu',
+);
+const OF_RECORD = new RegExp(`^${VARIABLE}(?:[.?]|$)`);
+/** Fields that locate a record; they have no `.keyword`. */
+const LOCATION = /^(?:_?(?:topic|partition|offset|timestamp)|_index|_id|@timestamp)$/;
+const SCRIPT_OPERAND = /^(?:["'.[-]|\d(?!\d{3}-\d\d)|(?:true|false|null|undefined|NaN|Infinity)$|[A-Z]\w*\.)/;
+
+export function translate(text: string): Translation {
+  const fields: string[] = [];
+  let [hasSingleEquals, isOnlyQuery, hasCondition] = [false, false, false];
+  const translated = (token: string, parts: Readonly<Record<string, string | undefined>>): string => {
+    const { member, json = '', name, operator = '', operand = '', field, quoted, space, junction } = parts;
+    if (junction !== undefined) return ` ${junction} `;
+    if (member !== undefined) {
+      [isOnlyQuery, hasCondition] = [true, true];
+      // A line of a record does not say how deep it is.
+      const own = escapeName(unquote(member));
+      const [top, below] = [equality(`value.${own}`, json), equality(`value.*.${own}`, json)];
+      return `(${top} ${json === 'null' ? 'AND' : 'OR'} ${below})${token.endsWith(',') ? ' ' : ''}`;
+    }
+    if (field !== undefined) {
+      isOnlyQuery = true;
+      hasCondition ||= !space;
+      fields.push(field);
+      return quoted === undefined ? token : `${field}:${quote(unquote(quoted))}`;
+    }
+    if (name === undefined) return token;
+    const path = name.replace(/(?<!\\)\?\./g, '.');
+    const isScriptOperand = SCRIPT_OPERAND.test(operand) || OF_RECORD.test(operand);
+    isOnlyQuery ||= operator === '=' || !isScriptOperand || !(OF_RECORD.test(name) || /^[A-Z]\w*\./.test(name));
+    // In lines of logs, level=error is a part of the text.
+    if (token === `${name}=${operand}` && !OF_RECORD.test(name))
+      return `(${equality(path, operand)} OR ${quote(token)})`;
+    fields.push(path);
+    hasCondition = true;
+    hasSingleEquals ||= operator === '=';
+    if (/^[<>]/.test(operator)) return `${path}:${operator}${isQuoted(operand) ? quote(unquote(operand)) : operand}`;
+    return equality(path, operand, operator.startsWith('!'));
+  };
+  const query = text.replace(TOKEN, (token, ...rest) => translated(token, rest.at(-1))).trim();
+  return { query, fields, hasSingleEquals, isOnlyQuery, hasCondition };
+}
+
+/** The name of a field as a query writes it. */
+export function escapeName(name: string): string {
+  return name.replace(/[^\p{L}\p{N}_.@$-]|[.-]$|\.(?=\.)/gu, '\\$&');
+}
+
+/** The whole value must be equal, as in JavaScript. `.keyword` also compares numbers and booleans. */
+function equality(field: string, operand: string, isNegated = false): string {
+  if (operand === 'null' || operand === 'undefined') return isNegated ? `_exists_:${field}` : `(NOT _exists_:${field})`;
+  const whole = LOCATION.test(field) || field.endsWith('.keyword') ? field : `${field}.keyword`;
+  const clause = `${whole}:${quote(isQuoted(operand) ? unquote(operand) : operand)}`;
+  return isNegated ? `(NOT ${clause})` : clause;
+}
+
+const isQuoted = (text: string): boolean => /^["']/.test(text);
+const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+
+/** Unescapes a string literal of JSON or JavaScript. */
+function unquote(literal: string): string {
+  return literal.slice(1, -1).replace(/\\(?:u[\da-fA-F]{4}|.)/g, (sequence) => {
+    return /^\\(?:u....|[bfnrt])$/.test(sequence) ? (JSON.parse(`"${sequence}"`) as string) : sequence.slice(1);
+  });
+}
