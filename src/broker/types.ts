@@ -46,7 +46,9 @@ export interface BrokerServices {
   /** Collects it from all nodes. Undefined while the node starts. */
   readonly groupProgress?: (
     groupId: string,
-  ) => Promise<Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries'>> | undefined;
+  ) =>
+    | Promise<Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries' | 'joins'>>
+    | undefined;
   /** Loads the code of links at its first call. */
   readonly links?: (() => Promise<LinkRequests>) | undefined;
   /** For topics that validate schemas. */

@@ -16,7 +16,7 @@ export { type DeadLetter, deadLetterOf } from './dead-letters.ts';
 export { BrokerUnavailableError, ExplainedError, KafkaError, RefusedRecordsError } from './errors.ts';
 export { deleteGroup, noGroup } from './group-deletion.ts';
 export { describeGroups, type GroupDescription, shareGroup } from './group-descriptions.ts';
-export { lagsOfGroups, type PartitionLag, partitionLags } from './group-lag.ts';
+export { groupLags, type LogBounds, lagsOfGroups, type PartitionLag, partitionLags } from './group-lag.ts';
 export { allGroups, type ListedGroup } from './group-list.ts';
 export { type GroupMember, type GroupState, stateName, topicsOf } from './group-model.ts';
 export {

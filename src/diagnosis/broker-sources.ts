@@ -20,6 +20,7 @@ export async function brokerSources(
     timeMs: progress?.timeMs,
     commitTimes: async () => progress?.commitTimes ?? [],
     lagSamples: async () => progress?.lagSamples ?? [],
+    joins: async () => progress?.joins ?? [],
     deliveries: async () => progress?.deliveries ?? [],
   };
 }

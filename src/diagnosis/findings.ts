@@ -1,339 +1,260 @@
 import { counted, listed, roughly } from '../base/index.ts';
-import { type GroupMember, type GroupState, partitionKey, topicsOf } from '../client/index.ts';
+import { partitionKey, topicsOf } from '../client/index.ts';
 import { BOOKKEEPING, KEEP_BOOKKEEPING } from './bookkeeping.ts';
-import type { LagRates } from './lag-history.ts';
+import {
+  isStalled,
+  lastJoinMs,
+  neverCommitted,
+  recordsWait,
+  restarts,
+  stalledMembers,
+  stalledShareGroup,
+  tooSlow,
+} from './progress-findings.ts';
+import {
+  type Finding,
+  type GroupPartition,
+  isSilent,
+  mostBehind,
+  nameOf,
+  pointAt,
+  SILENT_MS,
+  type Situation,
+  sumOfLags,
+} from './situation.ts';
 
-/** What is known about a partition that a group reads. */
-export interface GroupPartition {
-  readonly topic: string;
-  readonly partition: number;
-  readonly committed: number | null;
-  readonly logStartOffset: number | null;
-  readonly endOffset: number | null;
-  readonly lag: number | null;
-  readonly member: string | null;
-  /** Where consumers of committed records wait for an open transaction; null if they don't. */
-  readonly stableOffset: number | null;
-  /** Of the last commit; null if the coordinator did not tell. */
-  readonly committedMs: number | null;
-  /** Since when, at least, the offset has been the same. */
-  readonly stillMs: number | null;
-}
-
-export interface Finding {
-  /** 'bad': records are not read. 'warn': they soon may not be. 'plain': worth knowing. */
-  readonly tone: 'bad' | 'warn' | 'plain';
-  readonly text: string;
-  readonly advice?: string;
-  /** Where to look. */
-  readonly partition?: { readonly topic: string; readonly partition: number };
-  readonly member?: string;
-  readonly topic?: string;
-}
-
-/** A consumer commits every 5 s unless told otherwise; one that has not for this long is busy, stuck or reads nothing. */
-export const SILENT_MS = 60_000;
 /** One partition with at least this part of the lag is the problem, not the whole group. */
 const UNEVEN_SHARE = 0.8;
 const UNEVEN_LAG_MIN = 1_000;
-/** A growing lag is named from this size on. On a quiet topic, the records of `SILENT_MS` are enough, down to the second number. */
-const [SLOW_LAG, SLOW_LAG_MIN] = [1_000, 100];
-/** A partition whose offset stands is named from this lag on, and from this part of the total. */
-const STANDING_LAG_MIN = 100;
-const STANDING_SHARE = 0.1;
+/** A transaction without a write for this long is reported at once; others after `SILENT_MS`. */
+const IDLE_TRANSACTION_MS = 10_000;
+/** Consumers that left longer ago are no news. */
+export const LEFT_MS_MAX = 3_600_000;
 
-interface Situation {
-  readonly nowMs: number;
-  readonly group: GroupState;
-  readonly partitions: readonly GroupPartition[];
-  readonly rates: LagRates;
-  /** Records of a share group that wait for the end of their retry delay. */
-  readonly delayedRecords?: number;
-  readonly isBookkeeping?: boolean;
-  /** Keys of partitions whose lag is known to have no committed record. */
-  readonly withoutRecords?: ReadonlySet<string>;
-  /** Keys of partitions whose next record is known to have only just arrived. */
-  readonly withFreshRecords?: ReadonlySet<string>;
-}
-
-/** What an operator should know about a group, the cause of a growing lag first. */
+/** What an operator should know about a group, the worst first. Lists show the first summary, pages show all. */
 export function findingsOf(situation: Situation): Finding[] {
   const { group, partitions } = situation;
-  if (situation.isBookkeeping === true) return [{ tone: 'plain', text: BOOKKEEPING, advice: KEEP_BOOKKEEPING }];
+  if (situation.isBookkeeping === true)
+    return [{ kind: 'bookkeeping', tone: 'plain', text: BOOKKEEPING, advice: KEEP_BOOKKEEPING }];
   const behind = partitions.filter(({ lag }) => (lag ?? 0) > 0);
-  const total = behind.reduce((sum, { lag }) => sum + lag!, 0);
-  const held = behind.filter((each) => isHeldBack(situation, each));
-  const readable = behind.filter((each) => !isHeldBack(situation, each) && hadRecords(situation, each));
-  const findings = [
+  return worstFirst([
     ...withoutLeader(partitions),
-    ...ofState(group, total, lastCommit(situation)),
-    ...(group.members.length === 0 ? [] : withoutConsumer(group, behind)),
-    ...heldBack(held),
-    ...silentMembers(situation, readable),
-    ...(group.type === 'share' ? silentGroup(situation, behind) : []),
+    ...ofConsumers(situation, behind),
     ...(group.type === 'share' ? [] : deleted(partitions)),
-    ...uneven(behind, total),
-    ...idleMembers(group, partitions),
-  ];
-  // More consumers do not help one that is stuck.
-  if (findings.every(({ tone }) => tone !== 'bad')) {
-    const stuck = standing(situation, readable, total);
-    findings.push(...(stuck.length > 0 ? stuck : tooSlow(situation, total)));
-  }
-  return worstFirst(findings).map(({ partition, ...finding }) => {
-    if (partition === undefined) return finding;
-    return { ...finding, partition: { topic: partition.topic, partition: partition.partition } };
-  });
+    ...idleMembers(situation),
+  ]);
 }
 
 export function worstFirst(findings: readonly Finding[]): Finding[] {
-  const order = { bad: 0, warn: 1, plain: 2 };
-  return findings.toSorted((a, b) => order[a.tone] - order[b.tone]);
+  const rank = ({ tone, isUrgent }: Finding): number => ({ bad: 0, warn: 2, plain: 4 })[tone] + (isUrgent ? 0 : 1);
+  return findings.toSorted((a, b) => rank(a) - rank(b));
 }
 
-function withoutLeader(partitions: readonly GroupPartition[]): Finding[] {
-  const silent = partitions.filter(({ endOffset }) => endOffset === null);
-  if (silent.length === 0) return [];
-  const text = `${listed(silent.map(nameOf))} cannot be read: no leader, or the topic is gone`;
-  return [{ tone: 'bad', text, advice: 'Look at the replicas of the topic.', partition: silent[0]! }];
-}
-
-/** `; the last commit was 4 min ago`, if that is known. */
-function lastCommit({ nowMs, partitions }: Situation): string {
-  const latestMs = Math.max(...partitions.flatMap(({ committedMs }) => committedMs ?? []));
-  return Number.isFinite(latestMs) ? `; the last commit was ${roughly(nowMs - latestMs)} ago` : '';
-}
-
-function ofState({ state, type, members }: GroupState, total: number, commit: string): Finding[] {
-  if (state === 'NOT_READY')
-    return [
-      {
-        tone: 'bad',
-        text: 'The application waits for its topics: a source topic is missing, or has another number of partitions',
-        advice: 'Create the source topics of its topology, with the same number of partitions where they are joined.',
-      },
-    ];
-  if (members.length === 0 && total > 0)
-    return [
-      {
-        tone: 'bad',
-        text: `No consumer is running, and ${counted(total, 'record')} ${wait(total)}${commit}`,
-        advice: 'Start the consumers, or delete the group if nobody needs it any more.',
-      },
-    ];
-  if (state.endsWith('REBALANCE'))
-    return [
-      {
-        tone: 'warn',
-        text: 'The group is rebalancing: its consumers do not read until all of them have joined again',
-        advice: 'If this takes long, a consumer works on records for longer than max.poll.interval.ms.',
-      },
-    ];
-  if ((state === 'ASSIGNING' || state === 'RECONCILING') && type !== 'share')
-    return [{ tone: 'plain', text: 'Partitions move between the members; the others are read meanwhile' }];
-  return [];
-}
-
-function withoutConsumer({ members, type }: GroupState, behind: readonly GroupPartition[]): Finding[] {
-  const owned = new Set(members.flatMap(({ assigned }) => (assigned ?? []).map(nameOf)));
+/** Why the consumers do not keep up. An earlier cause explains the symptoms that the later rules would report. */
+function ofConsumers(situation: Situation, behind: readonly GroupPartition[]): Finding[] {
+  const { state, type, members } = situation.group;
+  if (state === 'NOT_READY') return [MISSING_TOPICS];
+  const held = behind.filter((each) => isHeldBack(situation, each));
   const subscribed = new Set(members.flatMap(topicsOf));
-  const knowsTopics = subscribed.size > 0;
-  const orphans = behind.filter((each) => !owned.has(nameOf(each)));
-  const left = orphans.filter(({ topic }) => knowsTopics && !subscribed.has(topic));
-  const missed = orphans.filter((each) => !left.includes(each));
-  const findings: Finding[] = [];
-  if (missed.length > 0)
-    findings.push({
-      tone: 'bad',
-      text: `${listed(missed.map(nameOf))} ${missed.length === 1 ? 'has' : 'have'} no consumer`,
-      advice:
-        type === 'classic'
-          ? 'The members share out the partitions themselves: look at their assignor, and whether they all subscribe to the topic.'
-          : 'The next heartbeats of the members should change that.',
-      partition: missed[0]!,
-    });
-  const topics = [...new Set(left.map(({ topic }) => topic))];
-  if (topics.length > 0)
-    findings.push({
-      tone: 'plain',
-      text: `No member subscribes to ${listed(topics)} any more; the lag there does not shrink`,
-      advice: 'Delete the offsets of the topic if the group has no use for it.',
-      partition: left[0]!,
-    });
-  return findings;
+  const isWanted = ({ topic }: GroupPartition): boolean => subscribed.size === 0 || subscribed.has(topic);
+  const readable = behind.filter((each) => isWanted(each) && !isHeldBack(situation, each));
+  const stalled = readable.filter((each) => isStalled(situation, each));
+  const restarting = restarts(situation, stalled);
+  if (restarting !== undefined) return [restarting, ...heldBack(situation, held)];
+  if (members.length === 0) return withoutMembers(situation, behind);
+  if (state.endsWith('REBALANCE')) return [rebalancing(situation, stalled)];
+  const isMoving = state === 'ASSIGNING' || state === 'RECONCILING';
+  const causes = [
+    ...unassigned(situation, isMoving ? stalled : readable),
+    ...heldBack(situation, held),
+    ...(type === 'share' ? stalledShareGroup(situation, readable) : stalledMembers(situation, stalled)),
+  ];
+  // More consumers do not help one that is stuck.
+  if (causes.every(({ tone }) => tone === 'plain'))
+    causes.push(...tooSlow(situation, readable), ...neverCommitted(situation), ...uneven(situation, readable));
+  return [...causes, ...(isMoving ? [MOVING] : []), ...unsubscribed(behind.filter((each) => !isWanted(each)))];
 }
 
-/** Consumers of committed records stand before an open transaction. */
-function heldBack(waiting: readonly GroupPartition[]): Finding[] {
-  if (waiting.length === 0) return [];
-  const records = waiting.reduce((sum, { lag }) => sum + lag!, 0);
+const MISSING_TOPICS: Finding = {
+  kind: 'missing-topics',
+  tone: 'bad',
+  text: 'The application waits for its topics: a source topic is missing, or has another number of partitions',
+  summary: 'waits for its topics',
+  isUrgent: true,
+  advice: 'Create the source topics of its topology, with the same number of partitions where they are joined.',
+};
+
+const MOVING: Finding = {
+  kind: 'rebalancing',
+  tone: 'plain',
+  text: 'Partitions move between the members; the others are read meanwhile',
+};
+
+/** The overview reports partitions without a leader by itself, so this is not urgent for each of their groups. */
+function withoutLeader(partitions: readonly GroupPartition[]): Finding[] {
+  const offline = partitions.filter(({ endOffset }) => endOffset === null);
+  if (offline.length === 0) return [];
   return [
     {
+      kind: 'no-leader',
       tone: 'bad',
-      text: `An open transaction holds back ${listed(waiting.map(nameOf))}: ${counted(records, 'record')} ${wait(records)} behind it`,
-      advice: 'Look for its producer among the open transactions, and abort it if that producer is gone.',
-      partition: waiting[0]!,
+      text: `${listed(offline.map(nameOf))} cannot be read: no leader, or the topic is gone`,
+      summary: `${nameOf(offline[0]!)} cannot be read`,
+      advice: 'Look at the replicas of the topic.',
+      ...pointAt(offline[0]!),
     },
   ];
 }
 
-function isHeldBack({ nowMs, withoutRecords }: Situation, partition: GroupPartition): boolean {
+function withoutMembers(situation: Situation, behind: readonly GroupPartition[]): Finding[] {
+  const { nowMs, partitions, rates, membersSeenMs } = situation;
+  if (behind.length === 0) return [];
+  const commitMs = partitions.reduce((last, { committedMs }) => Math.max(last, committedMs ?? last), -Infinity);
+  // Whoever has joined has been a member at least until then, and probably until the last commit.
+  const joinMs = lastJoinMs(situation);
+  const seenMs = membersSeenMs ?? (Number.isFinite(joinMs) ? Math.max(joinMs, commitMs) : undefined);
+  const hasLeft = seenMs !== undefined && nowMs - seenMs < LEFT_MS_MAX;
+  if (!hasLeft && (rates.readPerSecond ?? 0) > 0) {
+    const text = 'The group has no members, but its offsets advance: its consumers assign partitions themselves';
+    return [{ kind: 'self-assigned', tone: 'plain', text }];
+  }
+  const lastCommit = Number.isFinite(commitMs) ? `; the last commit was ${roughly(nowMs - commitMs)} ago` : '';
+  return [
+    {
+      kind: 'stopped',
+      tone: 'bad',
+      text: `No consumer is running, and ${recordsWait(behind)}${lastCommit}`,
+      summary: hasLeft ? `consumers left ${roughly(nowMs - seenMs)} ago` : 'no consumer runs',
+      isUrgent: hasLeft,
+      advice: hasLeft
+        ? 'The consumers were stopped, have crashed, or hang and were removed after a timeout. Look at their logs.'
+        : 'Start the consumers, or delete the group if nobody needs it any more.',
+    },
+  ];
+}
+
+function rebalancing(situation: Situation, stalled: readonly GroupPartition[]): Finding {
+  // A consumer that has just started finds offsets that have stood for long.
+  const isLong = stalled.length > 0 && situation.nowMs - lastJoinMs(situation) >= SILENT_MS;
+  return {
+    kind: 'rebalancing',
+    tone: isLong ? 'bad' : 'warn',
+    text: 'The group is rebalancing: its consumers do not read until all of them have joined again',
+    summary: isLong ? 'does not stop rebalancing' : 'is rebalancing',
+    isUrgent: isLong,
+    advice: 'If this takes long, a consumer is blocked: the group waits for it for up to max.poll.interval.ms.',
+  };
+}
+
+function unassigned({ group: { members, type } }: Situation, behind: readonly GroupPartition[]): Finding[] {
+  // Assignments in an unknown format say nothing.
+  if (members.some(({ assigned }) => assigned === null)) return [];
+  const owned = new Set(members.flatMap(({ assigned }) => assigned!.map(partitionKey)));
+  const missed = behind.filter((each) => !owned.has(partitionKey(each)));
+  if (missed.length === 0) return [];
+  return [
+    {
+      kind: 'unassigned',
+      tone: 'bad',
+      text: `${listed(missed.map(nameOf))} ${missed.length === 1 ? 'has' : 'have'} no consumer`,
+      summary: `${nameOf(missed[0]!)} has no consumer`,
+      isUrgent: true,
+      advice:
+        type === 'classic'
+          ? 'The members assign the partitions themselves: check their assignor, and that all subscribe to the topic.'
+          : 'The next heartbeats of the members should change that.',
+      ...pointAt(missed[0]!),
+    },
+  ];
+}
+
+function unsubscribed(left: readonly GroupPartition[]): Finding[] {
+  if (left.length === 0) return [];
+  const topics = [...new Set(left.map(({ topic }) => topic))];
+  return [
+    {
+      kind: 'unsubscribed',
+      tone: 'plain',
+      text: `No member subscribes to ${listed(topics)} any more; the lag there does not shrink`,
+      advice: 'Delete the offsets of the topic if the group has no use for it.',
+      ...pointAt(left[0]!),
+    },
+  ];
+}
+
+function isHeldBack({ nowMs, waitingSince }: Situation, partition: GroupPartition): boolean {
   const { committed, stableOffset } = partition;
   if (stableOffset === null || committed === null) return false;
   // A consumer that continues past the start of the transaction reads uncommitted records.
   if (committed > stableOffset) return isSilent(partition, nowMs);
-  return committed === stableOffset || withoutRecords?.has(partitionKey(partition)) === true;
+  return committed === stableOffset || waitingSince?.get(partitionKey(partition)) === null;
 }
 
-function hadRecords({ withoutRecords, withFreshRecords }: Situation, partition: GroupPartition): boolean {
-  return ![withoutRecords, withFreshRecords].some((keys) => keys?.has(partitionKey(partition)));
-}
-
-/** Whether the offset has not been committed, or has not moved, for a while. */
-export function isSilent({ committedMs, stillMs }: GroupPartition, nowMs: number): boolean {
-  return nowMs - Math.min(committedMs ?? nowMs, stillMs ?? nowMs) >= SILENT_MS;
-}
-
-/** Members that have records to read and have not committed any for a while. */
-function silentMembers({ nowMs, group }: Situation, behind: readonly GroupPartition[]): Finding[] {
-  const waiting = behind.filter((each) => each.member !== null);
-  return [...Map.groupBy(waiting, ({ member }) => member!)].flatMap(([id, partitions]): Finding[] => {
-    const times = partitions.flatMap(({ committedMs, stillMs }) => committedMs ?? stillMs ?? []);
-    const latestMs = Math.max(...times);
-    const member = group.members.find((each) => each.member === id);
-    if (times.length === 0 || nowMs - latestMs < SILENT_MS) return [];
-    const records = partitions.reduce((sum, { lag }) => sum + lag!, 0);
-    return [
-      {
-        tone: 'bad',
-        text: `${memberName(member, id)} has not committed for ${roughly(nowMs - latestMs)}, while ${counted(records, 'record')} of ${listed(partitions.map(nameOf))} ${wait(records)}`,
-        advice: 'It may be stuck on the record at its committed offset. Skip that record if it is the cause.',
-        member: id,
-        partition: mostBehind(partitions)!,
-      },
-    ];
-  });
-}
-
-/** The members of a share group share all partitions: only the group as a whole can be silent. */
-function silentGroup({ nowMs, group, delayedRecords = 0 }: Situation, behind: readonly GroupPartition[]): Finding[] {
-  const latestMs = Math.max(...behind.map(({ stillMs }) => stillMs ?? nowMs));
-  if (group.members.length === 0 || behind.length === 0 || nowMs - latestMs < SILENT_MS) return [];
-  const records = behind.reduce((sum, { lag }) => sum + lag!, 0);
-  if (records <= delayedRecords) return [];
+/** Consumers wait for transactions all the time; only one that stays open is a finding. */
+function heldBack({ nowMs, transactionWrites }: Situation, held: readonly GroupPartition[]): Finding[] {
+  const waiting = held.filter(
+    (each) =>
+      nowMs - (each.stillMs ?? nowMs) >= SILENT_MS ||
+      nowMs - (transactionWrites?.get(partitionKey(each)) ?? nowMs) >= IDLE_TRANSACTION_MS,
+  );
+  if (waiting.length === 0) return [];
   return [
     {
+      kind: 'open-transaction',
       tone: 'bad',
-      text: `No record has been finished for ${roughly(nowMs - latestMs)}, while ${counted(records, 'record')} ${wait(records)}`,
-      advice: 'The consumers may be stuck, or may release every record. The console lists the deliveries.',
+      text: `An open transaction holds back ${listed(waiting.map(nameOf))}: ${recordsWait(waiting)} behind it`,
+      summary: `a transaction holds back ${nameOf(waiting[0]!)}`,
+      isUrgent: true,
+      advice: 'Look for its producer among the open transactions, and abort it if that producer is gone.',
+      ...pointAt(waiting[0]!),
     },
   ];
-}
-
-export function memberName(member: GroupMember | undefined, id: string): string {
-  if (member === undefined) return `Member ${id}`;
-  return `${member.client} on ${member.host.replace(/^\//, '')}`;
 }
 
 /** What retention removed before it was read, and offsets behind the end of a topic that was created again. */
 function deleted(partitions: readonly GroupPartition[]): Finding[] {
-  const lost = partitions.filter(
-    (each) => (each.committed ?? 0) < (each.logStartOffset ?? 0) && each.committed !== null,
-  );
-  const beyond = partitions.filter(({ committed, endOffset }) => endOffset !== null && (committed ?? 0) > endOffset);
+  const lost = partitions.filter(({ committed, logStartOffset }) => (committed ?? Infinity) < (logStartOffset ?? 0));
+  const beyond = partitions.filter(({ committed, endOffset }) => (committed ?? 0) > (endOffset ?? Infinity));
   const findings: Finding[] = [];
   if (lost.length > 0) {
     const records = lost.reduce((sum, { logStartOffset, committed }) => sum + logStartOffset! - committed!, 0);
     findings.push({
+      kind: 'deleted-records',
       tone: 'warn',
       text: `Retention has deleted ${counted(records, 'record')} of ${listed(lost.map(nameOf))} that the group had not read`,
+      summary: 'retention deleted unread records',
       advice: 'Its consumers continue where auto.offset.reset says.',
-      partition: lost[0]!,
+      ...pointAt(lost[0]!),
     });
   }
   if (beyond.length > 0)
     findings.push({
+      kind: 'beyond-end',
       tone: 'warn',
       text: `The committed offset of ${listed(beyond.map(nameOf))} lies beyond the end: the topic was deleted and created again`,
+      summary: 'offset beyond the end',
       advice: 'Set the offsets to the earliest record, or the group may miss what is there.',
-      partition: beyond[0]!,
+      ...pointAt(beyond[0]!),
     });
   return findings;
 }
 
-function uneven(behind: readonly GroupPartition[], total: number): Finding[] {
+function uneven({ rates: { readPerSecond } }: Situation, behind: readonly GroupPartition[]): Finding[] {
+  const total = sumOfLags(behind);
+  // A lag that is read within a minute is no problem, however it is spread.
+  const lagMin = Math.max(UNEVEN_LAG_MIN, ((readPerSecond ?? Infinity) * SILENT_MS) / 1_000);
+  if (behind.length < 2 || total < lagMin) return [];
   const worst = mostBehind(behind);
-  if (worst === undefined || behind.length < 2 || total < UNEVEN_LAG_MIN || worst.lag! < total * UNEVEN_SHARE)
-    return [];
-  return [
-    {
-      tone: 'warn',
-      text: `${nameOf(worst)} has ${Math.floor((100 * worst.lag!) / total)}% of the lag`,
-      advice: 'Many records may have the same key, or its records take longer.',
-      partition: worst,
-    },
-  ];
+  if (worst.lag! < total * UNEVEN_SHARE) return [];
+  const text = `${nameOf(worst)} has ${Math.floor((100 * worst.lag!) / total)}% of the lag`;
+  const advice = 'Many records may have the same key, or its records take longer.';
+  return [{ kind: 'uneven', tone: 'warn', text, summary: text, advice, ...pointAt(worst) }];
 }
 
-/** For a partition whose offset stands. A small rest may consist of transaction markers, which a consumer need not commit. */
-export function isNotableLag(lag: number, total: number): boolean {
-  return lag >= Math.max(STANDING_LAG_MIN, total * STANDING_SHARE);
-}
-
-/** Consumers that commit the same offset again and again do not look silent. */
-function standing({ nowMs, group }: Situation, behind: readonly GroupPartition[], total: number): Finding[] {
-  const worst = mostBehind(
-    behind.filter(({ member, stillMs }) => member !== null && nowMs - (stillMs ?? nowMs) >= SILENT_MS),
-  );
-  if (group.type === 'share' || worst === undefined || !isNotableLag(worst.lag!, total)) return [];
-  return [
-    {
-      tone: 'warn',
-      text: `The offset of ${nameOf(worst)} has not moved for ${roughly(nowMs - worst.stillMs!)}, while ${counted(worst.lag!, 'record')} wait`,
-      advice: 'Its consumer may be stuck on a record, or may have paused the partition.',
-      partition: worst,
-      member: worst.member!,
-    },
-  ];
-}
-
-function tooSlow({ group, partitions, rates }: Situation, total: number): Finding[] {
-  const { readPerSecond: read, writtenPerSecond: written, lagPerSecond } = rates;
-  if (read === null || written === null || lagPerSecond === null || group.members.length === 0) return [];
-  const lagMin = Math.max(SLOW_LAG_MIN, Math.min(SLOW_LAG, (written * SILENT_MS) / 1_000));
-  // A group that reads nothing has another problem.
-  if (total < lagMin || read === 0 || lagPerSecond <= 0 || written <= read * 1.05) return [];
-  const digits = read >= 20 ? 0 : read >= 2 ? 1 : 2;
-  const [arriving, leaving] = [written.toFixed(digits), read.toFixed(digits)];
-  if (arriving === leaving) return [];
-  const spare = partitions.length - group.members.length;
-  return [
-    {
-      tone: 'warn',
-      text: `Records arrive faster than they are read: ${arriving} against ${leaving} a second`,
-      advice:
-        spare > 0
-          ? `Up to ${counted(spare, 'more consumer')} would have partitions to read.`
-          : 'Every partition has a consumer of its own: make them faster, or add partitions.',
-    },
-  ];
-}
-
-function idleMembers({ members, type }: GroupState, partitions: readonly GroupPartition[]): Finding[] {
+function idleMembers({ group: { members, type }, partitions }: Situation): Finding[] {
   const idle = members.filter(({ assigned }) => assigned?.length === 0);
   if (idle.length === 0 || idle.length === members.length || type === 'share') return [];
-  const text = `${counted(idle.length, 'member')} ${idle.length === 1 ? 'has' : 'have'} nothing to read: there ${partitions.length === 1 ? 'is' : 'are'} ${counted(partitions.length, 'partition')} for ${members.length} members`;
-  return [{ tone: 'plain', text, member: idle[0]!.member }];
-}
-
-function wait(records: number): string {
-  return records === 1 ? 'waits' : 'wait';
-}
-
-function mostBehind(partitions: readonly GroupPartition[]): GroupPartition | undefined {
-  return partitions.toSorted((a, b) => b.lag! - a.lag!)[0];
-}
-
-function nameOf({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
-  return `${topic}-${partition}`;
+  const exist = `there ${partitions.length === 1 ? 'is' : 'are'} ${counted(partitions.length, 'partition')}`;
+  const text = `${counted(idle.length, 'member has', 'members have')} nothing to read: ${exist} for ${members.length} members`;
+  return [{ kind: 'idle-members', tone: 'plain', text, member: idle[0]!.member }];
 }

@@ -37,12 +37,15 @@ interface Bounds {
   readonly max: number;
 }
 
-interface Sample {
+/** A group at one moment. The growth of the sums of its committed offsets and of the end offsets gives the rates. */
+export interface LagSums {
   readonly ms: number;
   readonly lag: number;
-  /** Sums over the partitions with a committed offset; their growth tells the rates. */
   readonly committed: number;
   readonly end: number;
+}
+
+interface Sample extends LagSums {
   /** Lag by partition, at the places of `partitions`; -1 where it was not known. */
   readonly lags: Float64Array;
 }
@@ -53,6 +56,8 @@ interface History {
   lookedMs: number;
   /** Since when the group has not moved in each partition, as far as it was watched. */
   readonly still: Map<string, Bounds & { readonly committed: number | null; readonly sinceMs: number }>;
+  /** When each partition was last seen without lag. */
+  readonly caughtUp: Map<string, number>;
 }
 
 export interface LagRates {
@@ -63,15 +68,17 @@ export interface LagRates {
   readonly lagPerSecond: number | null;
 }
 
-const UNKNOWN: LagRates = { readPerSecond: null, writtenPerSecond: null, lagPerSecond: null };
+export const UNKNOWN_RATES: LagRates = { readPerSecond: null, writtenPerSecond: null, lagPerSecond: null };
 
 /** The last hour of the lag of groups that somebody has looked at. */
 export class LagHistory {
   readonly #groups = new Map<string, History>();
   readonly #numbersMax: number;
+  readonly #keptMs: number;
   #numbers = 0;
 
-  constructor(numbersMax = NUMBERS_MAX) {
+  constructor({ numbersMax = NUMBERS_MAX, keptMs = HOUR_MS } = {}) {
+    this.#keptMs = keptMs;
     this.#numbersMax = numbersMax;
   }
 
@@ -120,6 +127,8 @@ export class LagHistory {
         if (now !== undefined && overlap(positionOf(now), then))
           history.still.set(key, { ...then, committed: now.committed, sinceMs });
       }
+    const caughtUp = new Map(usable.filter(({ lag }) => lag === 0).map(({ topic, timeMs }) => [topic, timeMs]));
+    for (const [key, { topic }] of current) if (caughtUp.has(topic)) history.caughtUp.set(key, caughtUp.get(topic)!);
   }
 
   /** Notes a sample. `isLook`: a person is looking, so that the group stays longer. */
@@ -137,7 +146,7 @@ export class LagHistory {
     }
     history.samples.push(sample);
     this.#numbers += sample.lags.length;
-    const oldest = history.samples.findIndex((each) => each.ms > ms - HOUR_MS);
+    const oldest = history.samples.findIndex((each) => each.ms > ms - this.#keptMs);
     for (const old of history.samples.splice(0, oldest)) this.#numbers -= old.lags.length;
     while (this.#numbers > this.#numbersMax && this.#groups.size > 1) this.#forgetOldest(group);
   }
@@ -160,16 +169,13 @@ export class LagHistory {
     return this.#groups.get(group)?.still.get(partitionKey(partition))?.sinceMs;
   }
 
-  /** Without members, a single jump of the offsets is a move and no reading. Consumers that assign themselves are no members either. */
+  /** When the partition was last seen without lag; 0 if never. */
+  caughtUpAt(group: string, partition: PartitionLag): number {
+    return this.#groups.get(group)?.caughtUp.get(partitionKey(partition)) ?? 0;
+  }
+
   rates(group: string, hasMembers = true): LagRates {
-    const samples = this.#groups.get(group)?.samples ?? [];
-    const last = samples.at(-1);
-    const first = samples.find(({ ms }) => last !== undefined && last.ms - ms <= RATE_MS);
-    if (last === undefined || first === undefined || last.ms - first.ms < RATE_MS_MIN) return UNKNOWN;
-    const recent = samples.slice(samples.indexOf(first));
-    const jumps = recent.filter(({ committed }, at) => at > 0 && committed !== recent[at - 1]!.committed).length;
-    const rates = ratesBetween(first, last);
-    return hasMembers || jumps !== 1 ? rates : { ...rates, readPerSecond: 0, lagPerSecond: rates.writtenPerSecond };
+    return ratesOf(this.#groups.get(group)?.samples ?? [], hasMembers);
   }
 
   /** Times and values for a chart. `partitions` has the lag of those that are furthest behind now. */
@@ -195,7 +201,13 @@ export class LagHistory {
   }
 
   #historyOf(group: string, nowMs: number): History {
-    const history = this.#groups.get(group) ?? { places: new Map(), samples: [], lookedMs: nowMs, still: new Map() };
+    const history = this.#groups.get(group) ?? {
+      places: new Map(),
+      samples: [],
+      lookedMs: nowMs,
+      still: new Map(),
+      caughtUp: new Map(),
+    };
     this.#groups.set(group, history);
     return history;
   }
@@ -237,13 +249,14 @@ function overlap(a: Bounds, b: Bounds): boolean {
   return a.min <= b.max && b.min <= a.max;
 }
 
-function watchOffsets({ still }: History, ms: number, partitions: readonly WatchedPartition[]): void {
+function watchOffsets({ still, caughtUp }: History, ms: number, partitions: readonly WatchedPartition[]): void {
   for (const each of partitions) {
     const key = partitionKey(each);
     const known = still.get(key);
     const position = positionOf(each);
     const { committed } = each;
-    // Without records to read, an offset has no reason to move.
+    if (each.lag === 0) caughtUp.set(key, ms);
+    // Without lag, an offset has no reason to move.
     if (known === undefined || known.committed !== committed || each.lag === 0)
       still.set(key, { ...position, committed, sinceMs: ms });
     // Without an offset or a leader, the position changes although nothing was read.
@@ -252,7 +265,21 @@ function watchOffsets({ still }: History, ms: number, partitions: readonly Watch
   }
 }
 
-function ratesBetween(first: Sample, last: Sample): LagRates {
+/**
+ * The rates of the last minute. Without members, a single jump of the offsets is a reset, not reading; consumers that
+ * assign partitions themselves are no members either, but commit again and again.
+ */
+export function ratesOf(samples: readonly LagSums[], hasMembers: boolean): LagRates {
+  const last = samples.at(-1);
+  const recent = samples.filter(({ ms }) => last!.ms - ms <= RATE_MS);
+  const [first] = recent;
+  if (last === undefined || first === undefined || last.ms - first.ms < RATE_MS_MIN) return UNKNOWN_RATES;
+  const jumps = recent.filter(({ committed }, at) => at > 0 && committed !== recent[at - 1]!.committed).length;
+  const rates = ratesBetween(first, last);
+  return hasMembers || jumps !== 1 ? rates : { ...rates, readPerSecond: 0, lagPerSecond: rates.writtenPerSecond };
+}
+
+function ratesBetween(first: LagSums, last: LagSums): LagRates {
   const seconds = (last.ms - first.ms) / 1_000;
   const [read, written] = [last.committed - first.committed, last.end - first.end];
   return {

@@ -1,47 +1,43 @@
 import { Fetcher, type KafkaClient, partitionKey, type TopicPartition, visibleRecords } from '../client/index.ts';
-import { SILENT_MS } from './findings.ts';
+import { SILENT_MS } from './situation.ts';
 
 const FETCH_BYTES = 1024 * 1024;
 /** Limits the search for a record behind aborted transactions. */
 const FETCHES_MAX = 4;
-/** Of one member. With transactions, each of thousands of idle partitions can have a lag of 1. */
+/** Partitions read in one call. With transactions, each of thousands of idle partitions can have a lag of 1. */
 const PARTITIONS_MAX = 5;
 const RETRY_MS = 1_000;
 
-/** A partition with lag, and its committed offset. */
+/** A partition with lag, and the offset that the group reads next. */
 export interface Behind extends TopicPartition {
   readonly offset: number;
   readonly lag: number;
 }
 
-export interface NextRecords {
-  /** Keys of the partitions whose lag has no committed record: only transaction markers, and aborted or open transactions. */
-  readonly none: ReadonlySet<string>;
-  /** Keys of the partitions whose next record has only just arrived, or that have less lag than those looked at. */
-  readonly fresh: ReadonlySet<string>;
-  /** The first partition that is in neither. `sinceMs` is the time of its next record, or 0 if that cannot be read. */
-  readonly waiting: (Behind & { readonly sinceMs: number }) | undefined;
-}
-
 /**
- * Looks whether a consumer that has not committed for a while has had anything to read: many clients commit only after a record. Begins
- * with the largest lag, and ends at the first record that has waited.
+ * Checks whether a consumer that has not committed for a while has had anything to read: many clients commit only after
+ * a record. Returns, by partition key, since when the next record has waited: 0 if its time is unknown, and null if
+ * there are only transaction markers and aborted or open transactions.
+ *
+ * Reads the partitions with the most lag. The others are left out if a record has waited, and else count as new.
  */
 export async function nextRecords(
   client: KafkaClient,
   partitions: readonly Behind[],
   nowMs: number,
-): Promise<NextRecords> {
+): Promise<Map<string, number | null>> {
   const fetcher = new Fetcher(client, { retryTimeoutMs: RETRY_MS });
-  const [none, fresh] = [new Set<string>(), new Set<string>()];
-  for (const [index, each] of partitions.toSorted((a, b) => b.lag - a.lag).entries()) {
-    const timestampMs = index < PARTITIONS_MAX ? await timeOfNext(fetcher, each).catch(() => 0) : nowMs;
+  const found = new Map<string, number | null>();
+  const sorted = partitions.toSorted((a, b) => b.lag - a.lag);
+  for (const each of sorted.slice(0, PARTITIONS_MAX)) {
+    // For a user who may not read the topic, a lag of 1 is most likely a transaction marker.
+    const timestampMs = await timeOfNext(fetcher, each).catch(() => (each.lag > 1 ? 0 : nowMs));
     // A timestamp in the future does not tell when the record arrived.
-    const sinceMs = timestampMs !== null && timestampMs - nowMs >= SILENT_MS ? 0 : timestampMs;
-    if (sinceMs !== null && nowMs - sinceMs >= SILENT_MS) return { none, fresh, waiting: { ...each, sinceMs } };
-    (sinceMs === null ? none : fresh).add(partitionKey(each));
+    found.set(partitionKey(each), timestampMs !== null && timestampMs - nowMs >= SILENT_MS ? 0 : timestampMs);
   }
-  return { none, fresh, waiting: undefined };
+  if ([...found.values()].every((sinceMs) => sinceMs === null || nowMs - sinceMs < SILENT_MS))
+    for (const each of sorted.slice(PARTITIONS_MAX)) found.set(partitionKey(each), nowMs);
+  return found;
 }
 
 /** Null: there is no committed record. 0: it was not found, as after retention has deleted it. */

@@ -2,7 +2,7 @@ import { counted } from '../base/index.ts';
 import { describeSettings, type KafkaClient, KafkaError, ResourceType, type TopicPartition } from '../client/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { DeadLetterCounts, WaitingLetters } from './dead-letter-counts.ts';
-import type { Finding } from './findings.ts';
+import type { Finding } from './situation.ts';
 
 /** The records of a partition that a share group has delivered most often without success. */
 export interface Deliveries extends TopicPartition {
@@ -36,7 +36,9 @@ export async function examineShareGroup<Delivered extends Deliveries>(
   });
   if (settings === undefined) {
     const advice = `Showing them needs DescribeConfigs on the group ${group}.`;
-    return { findings: [{ tone: 'plain', text: 'Deliveries and dead letters are not shown', advice }] };
+    return {
+      findings: [{ kind: 'dead-letters', tone: 'plain', text: 'Deliveries and dead letters are not shown', advice }],
+    };
   }
   const value = (wanted: string): string => settings.find(({ name }) => name === wanted)?.value ?? '';
   const topics = new Set(partitions.map(({ topic }) => topic));
@@ -60,19 +62,25 @@ function retries(deliveries: readonly Deliveries[]): Finding[] {
   const count = delayedRecords(deliveries);
   if (count === 0) return [];
   const text = `${counted(count, 'record')} ${count === 1 ? 'waits' : 'wait'} for a retry`;
-  return [{ tone: 'plain', text, advice: 'Failed records are delayed by share.retry.backoff.ms, and count as lag.' }];
+  const advice = 'Failed records are delayed by share.retry.backoff.ms, and count as lag.';
+  return [{ kind: 'retries', tone: 'plain', text, advice }];
 }
 
 function waitingLetters(topic: string, waiting: WaitingLetters | string): Finding[] {
-  if (typeof waiting === 'string') return [{ tone: 'plain', text: 'Dead letters cannot be counted', advice: waiting }];
+  const kind = 'dead-letters';
+  if (typeof waiting === 'string')
+    return [{ kind, tone: 'plain', text: 'Dead letters cannot be counted', advice: waiting }];
   const { count, isComplete } = waiting;
   if (count === 0)
     return isComplete
       ? []
-      : [{ tone: 'plain', text: `${topic} is not yet searched completely for dead letters`, topic }];
+      : [{ kind, tone: 'plain', text: `${topic} is not yet searched completely for dead letters`, topic }];
   return [
     {
+      kind,
       tone: 'warn',
+      summary: `${isComplete ? '' : 'at least '}${counted(count, 'dead letter')}`,
+      isUrgent: true,
       text: `${isComplete ? '' : 'At least '}${counted(count, 'dead letter')} ${count === 1 ? 'waits' : 'wait'} in ${topic}`,
       advice: 'These records have failed, and do not count as lag. Fix the cause, and then send them back (redrive).',
       topic,
@@ -87,7 +95,9 @@ function failingRecords({ deliveries, deliveriesMax, deadLetterTopic }: ShareFac
     if (last.length === 0) continue;
     const records = last.reduce((sum, each) => sum + each.last - each.first + 1, 0);
     findings.push({
+      kind: 'failing-records',
       tone: 'warn',
+      summary: `records fail in ${topic}-${partition}`,
       text: `${counted(records, 'record')} of ${topic}-${partition} ${records === 1 ? 'fails' : 'fail'} again and again, from offset ${last[0]!.first} on`,
       advice: `After ${deliveriesMax} deliveries they ${deadLetterTopic === null ? 'are dropped: the group has no topic for dead letters' : `go to ${deadLetterTopic}`}.`,
       partition: { topic, partition },

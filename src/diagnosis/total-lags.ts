@@ -9,10 +9,11 @@ import {
   lagsOfGroups,
   shareProgress,
 } from '../client/index.ts';
+import { totalLagOf } from '../protocol/index.ts';
 
 const REQUESTS_MAX = 32;
 
-/** Null: the group reads no partitions. Undefined: it is not known. */
+/** Null: the group reads no partitions, or has not committed yet. Undefined: an offset could not be requested. */
 export type TotalLag = number | null | undefined;
 
 /** The lag of many groups, each as its description has it. The offsets of a partition are requested once for all. */
@@ -24,9 +25,8 @@ export async function totalLags(client: KafkaClient, groups: readonly ListedGrou
   const read = async ({ group, type, state }: ListedGroup): Promise<void> => {
     const mine = state === 'EMPTY' ? [] : members.get(group);
     if (type === 'share') {
-      // Partitions that the group has not fetched from have no lag yet.
-      const started = (await shareProgress(client, group)).filter(({ start }) => start !== null);
-      totals.set(group, sumOf(started));
+      const progress = await shareProgress(client, group);
+      totals.set(group, sumOf(progress.map(({ start, lag }) => ({ committed: start, lag }))));
     } else if (mine !== undefined)
       others.push({ group, members: mine, committed: await committedOffsets(client, group) });
   };
@@ -52,7 +52,7 @@ async function membersOf(
   return members;
 }
 
-function sumOf(partitions: readonly { readonly lag: number | null }[]): TotalLag {
-  if (partitions.length === 0) return null;
-  return partitions.some(({ lag }) => lag === null) ? undefined : partitions.reduce((sum, { lag }) => sum + lag!, 0);
+function sumOf(partitions: Parameters<typeof totalLagOf>[0]): TotalLag {
+  if (partitions.some(({ committed, lag }) => committed !== null && lag === null)) return undefined;
+  return partitions.length === 0 ? null : totalLagOf(partitions);
 }

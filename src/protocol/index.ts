@@ -10,6 +10,7 @@ export {
   writeRequestHeader,
   writeResponseHeader,
 } from './headers.ts';
+export { lagOf, totalLagOf } from './lag.ts';
 export { EMPTY_BYTES, Reader, type ReaderOptions } from './reader.ts';
 export * from './records/index.ts';
 export { EncodedItems, type RecordsInput, Writer, type WriterOptions } from './writer.ts';

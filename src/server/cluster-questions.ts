@@ -15,7 +15,7 @@ const CONNECTIONS_MAX = 5_000;
 
 export interface QuestionSources {
   readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
-  readonly groups: Pick<GroupCoordinator, 'commitTimes'>;
+  readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'joins'>;
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'list'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
@@ -26,6 +26,7 @@ export interface QuestionSources {
 function nodeAnswers({ broker, groups, lagSamples, searchable, tiering, clock }: QuestionSources) {
   return {
     commitTimes: (group: string) => groups.commitTimes(group),
+    groupJoins: (group: string) => groups.joins.of(group),
     lagSamples,
     shareDeliveries: (group: string) => broker.shareDeliveries(group),
     connections: (_: null) => {

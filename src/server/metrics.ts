@@ -15,7 +15,7 @@ import {
 } from '../replication/index.ts';
 import { type Transport, transportFamilies } from '../transport/index.ts';
 import { clientMetricsText } from './client-metrics.ts';
-import { groupText } from './group-metrics.ts';
+import { type EndOffsets, endOffsetsFor, groupText } from './group-metrics.ts';
 import { PartitionPage } from './partition-page.ts';
 
 /** The components whose metrics are shown. */
@@ -54,7 +54,7 @@ const PARTITIONS_MAX_IN_CLUSTER = 1_000;
 const PARTITIONS_MAX_ALONE = 10_000;
 
 /** Returns the text of /metrics for a query. Raft's metrics are included only in a cluster. */
-export function metricsText(sources: MetricSources): (query: MetricsQuery) => Iterable<string> {
+export function metricsText(sources: MetricSources): (query: MetricsQuery) => Promise<Iterable<string>> {
   const { node, transport, partitions, clock, broker, logs, groups, metadata } = sources;
   const { nodeId } = node.record;
   const families = [
@@ -81,15 +81,16 @@ export function metricsText(sources: MetricSources): (query: MetricsQuery) => It
     ],
     partitionsMax: transport === undefined ? PARTITIONS_MAX_ALONE : PARTITIONS_MAX_IN_CLUSTER,
   });
-  return function* text(query: MetricsQuery): Iterable<string> {
+  function* text(query: MetricsQuery, endOffsets: EndOffsets): Iterable<string> {
     const { names, topics } = query;
     yield* partitionPage.text(query);
-    yield* groupText(groups, partitions, query);
+    yield* groupText(groups, endOffsets, query);
     yield* clientMetricsText(sources.telemetry, query);
     // A scrape for certain topics gets only the metrics of partitions and groups; another scrape has the rest.
     if (topics.size > 0) return;
     for (const family of families) if (names.size === 0 || names.has(family.name)) yield* familyText(family);
-  };
+  }
+  return async (query) => text(query, await endOffsetsFor(groups, partitions, query));
 }
 
 function processFamilies({ metadata, clock }: MetricSources): MetricFamily[] {

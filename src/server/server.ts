@@ -128,7 +128,7 @@ export interface Server {
   /** Restores clusters and topics; undefined without an object store. */
   readonly recovery: ClusterRecovery | undefined;
   /** The text of /metrics, in pieces. */
-  metrics(query: MetricsQuery): Iterable<string>;
+  metrics(query: MetricsQuery): Promise<Iterable<string>>;
   /** Creates topics that do not exist. Throws StartError. */
   createTopics(topics: readonly (string | ChronikTopic)[]): Promise<void>;
   /** Completes requests in flight, syncs the log and frees all resources. Further calls wait for the first. */
@@ -378,7 +378,9 @@ async function assemble(
   });
   const { further } = dependencies;
   endpoint.ready(
-    further === undefined ? metrics : async (query) => joinedMetrics(metrics(query), await further.metrics(query)),
+    further === undefined
+      ? metrics
+      : async (query) => joinedMetrics(await metrics(query), await further.metrics(query)),
     (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
     metricsLogin(broker, config),
     watchReplicas(metadata, (id) => metadata.state.ownerOf(id) === nodeId),

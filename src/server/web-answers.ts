@@ -48,6 +48,7 @@ export function webAnswers({
     clusterStatus: async () => clusterFacts(await admin.status()),
     history: () => history()?.read() ?? [],
     commitTimes: async (group) => (await nodes.all('commitTimes', group)).flatMap(({ answer }) => answer),
+    groupJoins: async (group) => (await nodes.all('groupJoins', group)).flatMap(({ answer }) => answer),
     lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),

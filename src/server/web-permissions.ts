@@ -28,6 +28,7 @@ const PERMISSIONS: Permissions = {
   clientMetrics: describeCluster,
   copyStates: (topic) => [AclOperation.Describe, AclResource.Topic, topic],
   commitTimes: describeGroup,
+  groupJoins: describeGroup,
   lagSamples: describeGroup,
   shareDeliveries: describeGroup,
   // Only for the web process itself: its indexes, its schema registry, and topics that it has found as the user.

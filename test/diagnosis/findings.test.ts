@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GroupMember, GroupState } from '../../src/client/index.ts';
-import { findingsOf, type GroupPartition } from '../../src/diagnosis/findings.ts';
+import { findingsOf } from '../../src/diagnosis/findings.ts';
+import type { GroupPartition, Situation } from '../../src/diagnosis/situation.ts';
 
 const NOW_MS = 1_800_000_000_000;
 const NO_RATES = { readPerSecond: null, writtenPerSecond: null, lagPerSecond: null };
@@ -35,6 +36,21 @@ function textsOf(state: GroupState, partitions: readonly GroupPartition[], rates
   return findingsOf({ nowMs: NOW_MS, group: state, partitions, rates }).map(({ tone, text }) => `${tone}: ${text}`);
 }
 
+/** By default, member `a` owns all partitions. */
+function find(partitions: readonly GroupPartition[], more: Partial<Situation> = {}) {
+  const indexes = partitions.map((each) => each.partition);
+  return findingsOf({ nowMs: NOW_MS, group: group([member('a', indexes)]), partitions, rates: NO_RATES, ...more });
+}
+
+const kindsOf = (...parameters: Parameters<typeof find>): string[] => find(...parameters).map(({ kind }) => kind);
+const ratesOf = (readPerSecond: number, writtenPerSecond: number) => {
+  return { readPerSecond, writtenPerSecond, lagPerSecond: writtenPerSecond - readPerSecond };
+};
+const joined = (host: string, ...secondsAgo: number[]) =>
+  secondsAgo.map((seconds) => ({ host, timeMs: NOW_MS - seconds * 1_000 }));
+const OLD = { committedMs: NOW_MS - 240_000 };
+const EMPTY = group([], 'EMPTY');
+
 test('nothing is said about a group that reads everything', () => {
   assert.deepEqual(textsOf(group([member('a', [0, 1])]), [partition(0), partition(1, { lag: 0 })]), []);
 });
@@ -42,7 +58,7 @@ test('nothing is said about a group that reads everything', () => {
 test('a member that has records to read and does not commit is named', () => {
   const silent = partition(0, { committedMs: NOW_MS - 240_000, lag: 1_200 });
   assert.deepEqual(textsOf(group([member('a', [0])]), [silent]), [
-    'bad: a on 10.0.0.1 has not committed for 4 min, while 1,200 records of orders-0 wait',
+    'bad: a on 10.0.0.1 has not committed for 4 min, while 1,200 records wait in orders-0',
   ]);
   const finished = { ...silent, lag: 0 };
   assert.deepEqual(textsOf(group([member('a', [0])]), [finished]), [], 'without records there is nothing to commit');
@@ -77,13 +93,94 @@ test('a share group whose records all wait for their retry is not stuck', () => 
 
 test('an open transaction is to blame, and not the consumer that waits for it', () => {
   const held = partition(0, { stableOffset: 90, committedMs: NOW_MS - 600_000 });
-  assert.deepEqual(textsOf(group([member('a', [0])]), [held]), [
-    'bad: An open transaction holds back orders-0: 10 records wait behind it',
-  ]);
+  const wrote = (msAgo: number) => ({ transactionWrites: new Map([['orders:0', NOW_MS - msAgo]]) });
+  assert.equal(
+    find([held], wrote(15_000))[0]!.text,
+    'An open transaction holds back orders-0: 10 records wait behind it',
+  );
+  assert.deepEqual(kindsOf([{ ...held, stillMs: NOW_MS - 90_000 }], wrote(100)), ['open-transaction']);
+  assert.deepEqual(kindsOf([held], wrote(100)), [], 'the transaction has only just begun');
   const further = { ...held, committed: 50, lag: 50, committedMs: NOW_MS };
-  assert.deepEqual(textsOf(group([member('a', [0])]), [further]), [], 'it has not reached the transaction yet');
+  assert.deepEqual(kindsOf([further], wrote(15_000)), [], 'it has not reached the transaction yet');
   const beyond = { ...held, committed: 95, lag: 5, committedMs: NOW_MS };
-  assert.deepEqual(textsOf(group([member('a', [0])]), [beyond]), [], 'it reads uncommitted records');
+  assert.deepEqual(kindsOf([beyond], wrote(15_000)), [], 'it reads uncommitted records');
+});
+
+test('a partition without a commit raises no alarm, and a warning only if records have arrived for the consumer', () => {
+  const unknown = partition(0, { committed: null, committedMs: null, lag: null, stillMs: NOW_MS - 600_000 });
+  assert.deepEqual(find([unknown]), []);
+  const neverCommitted = new Set(['orders:0']);
+  const [finding] = find([unknown], { neverCommitted });
+  assert.deepEqual([finding!.kind, finding!.isUrgent], ['never-committed', undefined]);
+  assert.deepEqual(kindsOf([unknown, partition(1, { lag: 50 })], { neverCommitted, rates: ratesOf(1, 1) }), []);
+});
+
+test('a consumer is not stuck while it has only just started, or its records have only just arrived', () => {
+  const silent = [partition(0, OLD)];
+  assert.deepEqual(kindsOf(silent, { joins: joined('10.0.0.1', 5) }), []);
+  assert.deepEqual(kindsOf(silent, { joins: joined('10.0.0.2', 5) }), ['stuck']);
+  const waiting = (sinceMs: number | null) => ({ waitingSince: new Map([['orders:0', sinceMs]]) });
+  assert.deepEqual([...find(silent, waiting(NOW_MS - 3_000)), ...find(silent, waiting(null))], []);
+  assert.equal(find(silent, waiting(NOW_MS - 120_000))[0]!.summary, 'stuck in orders-0 for 2 min');
+});
+
+test('a paused partition is named, without claiming that its consumer commits nothing', () => {
+  const texts = (paused: Partial<GroupPartition>) =>
+    find([partition(0, { lag: 0 }), partition(2, paused)], { rates: ratesOf(5, 6) }).map(({ text }) => text);
+  assert.deepEqual(texts(OLD), ['a on 10.0.0.1 has not committed in orders-2 for 4 min; the lag there is 10 records']);
+  assert.deepEqual(texts({ stillMs: NOW_MS - 240_000 }), [
+    'a on 10.0.0.1 has not advanced in orders-2 for 4 min; the lag there is 10 records',
+  ]);
+});
+
+test('a consumer that works through one partition at a time is slow or catching up, not stuck', () => {
+  const partitions = [partition(0, { lag: 400 }), partition(1, { ...OLD, lag: 600 })];
+  assert.deepEqual(kindsOf(partitions, { rates: ratesOf(1, 2) }), ['slow', 'backlog']);
+  assert.deepEqual(kindsOf(partitions, { rates: ratesOf(1, 0) }), ['backlog']);
+});
+
+test('a crash loop has the same finding in each of its phases, and only it points at a record', () => {
+  const partitions = [partition(0, { lag: 0 }), partition(1, OLD)];
+  const joins = joined('10.0.0.1', 70, 40, 10);
+  for (const state of [EMPTY, group([member('a', [])], 'PREPARING_REBALANCE'), group([member('a', [0, 1])])])
+    assert.deepEqual(
+      find(partitions, { group: state, joins }).map(({ text, partition }) => [text, partition?.partition]),
+      [['Consumers have restarted 2 times without getting past offset 90 of orders-1', 1]],
+    );
+  assert.equal(find([partition(0, OLD), partition(1, OLD)], { joins })[0]!.partition, undefined);
+  assert.deepEqual(kindsOf(partitions, { group: EMPTY, joins: joined('10.0.0.1', 300, 280, 260) }), ['stopped']);
+  for (const state of [EMPTY, group([member('a', [0, 1])])])
+    for (const { advice } of find(partitions, { group: state })) assert.doesNotMatch(advice!, /skip/i);
+});
+
+test('members that come and go are reported, and a rolling restart is not', () => {
+  const joins = joined('10.0.0.1', 100, 70, 40, 10);
+  assert.deepEqual(kindsOf([partition(0)], { joins }), ['rejoining']);
+  const four = group([0, 1, 2, 3].map((index) => member(`m${index}`, [index])));
+  assert.deepEqual(kindsOf([partition(0)], { group: four, joins }), []);
+  assert.deepEqual(kindsOf([partition(0)], { joins: joins.map((each, at) => ({ ...each, host: `pod-${at}` })) }), []);
+});
+
+test('a rebalance leaves no partition without a consumer, and is urgent only if it lasts', () => {
+  const state = group([member('a', [])], 'PREPARING_REBALANCE');
+  const summaries = (secondsAgo: number) =>
+    find([partition(0, { ...OLD, member: null })], { group: state, joins: joined('h', secondsAgo) }).map(
+      ({ summary, isUrgent }) => [summary, isUrgent],
+    );
+  assert.deepEqual(summaries(2), [['is rebalancing', false]]);
+  assert.deepEqual(summaries(90), [['does not stop rebalancing', true]]);
+});
+
+test('a group without members is urgent if they left lately, and no problem if its offsets advance', () => {
+  const summary = (more: Partial<Situation>) => {
+    const [first] = find([partition(0, { ...OLD, member: null })], { group: EMPTY, ...more });
+    return [first!.summary, first!.isUrgent];
+  };
+  assert.deepEqual(summary({}), ['no consumer runs', false]);
+  assert.deepEqual(summary({ membersSeenMs: NOW_MS - 180_000 }), ['consumers left 3 min ago', true]);
+  assert.deepEqual(summary({ joins: joined('h', 9_000) }), ['consumers left 4 min ago', true]);
+  assert.deepEqual(kindsOf([partition(0)], { group: EMPTY, rates: ratesOf(5, 5) }), ['self-assigned']);
+  assert.deepEqual(find([partition(0, { lag: 0 })], { group: EMPTY, membersSeenMs: NOW_MS }), []);
 });
 
 test('partitions without a consumer, a leader or their records are named, the worst first', () => {
@@ -94,8 +191,8 @@ test('partitions without a consumer, a leader or their records are named, the wo
     partition(3, { committed: 200, lag: 0 }),
   ];
   assert.deepEqual(textsOf(group([member('a', [0, 2, 3])]), partitions), [
-    'bad: orders-2 cannot be read: no leader, or the topic is gone',
     'bad: orders-1 has no consumer',
+    'bad: orders-2 cannot be read: no leader, or the topic is gone',
     'warn: Retention has deleted 40 records of orders-0 that the group had not read',
     'warn: The committed offset of orders-3 lies beyond the end: the topic was deleted and created again',
   ]);
@@ -110,23 +207,19 @@ test('a member that has subscribed with a pattern is known by its partitions', (
 });
 
 test('a group that is too slow is told how many consumers could help', () => {
-  const rates = { readPerSecond: 200, writtenPerSecond: 500, lagPerSecond: 300 };
-  const behind = [partition(0, { lag: 3_000 }), partition(1, { lag: 3_000 })];
-  const slow = findingsOf({ nowMs: NOW_MS, group: group([member('a', [0, 1])]), partitions: behind, rates });
-  assert.equal(slow[0]!.text, 'Records arrive faster than they are read: 500 against 200 a second');
-  assert.equal(slow[0]!.advice, 'Up to 1 more consumer would have partitions to read.');
-  const uneven = [partition(0, { lag: 9_000 }), partition(1, { lag: 1_000 })];
-  assert.deepEqual(textsOf(group([member('a', [0, 1])]), uneven), ['warn: orders-0 has 90% of the lag']);
+  const [slow] = find([partition(0, { lag: 30_000 }), partition(1, { lag: 30_000 })], { rates: ratesOf(200, 500) });
+  assert.equal(slow!.text, 'The group is too slow: 500 records a second arrive, and it reads 200');
+  assert.equal(slow!.advice, 'Up to 1 more consumer would have partitions to read.');
 });
 
-test('on a quiet topic, a growing lag of more than a minute of records is named', () => {
-  const texts = (lag: number, written: number): string[] => {
-    const rates = { readPerSecond: written / 2, writtenPerSecond: written, lagPerSecond: written / 2 };
-    const partitions = [partition(0, { lag })];
-    return findingsOf({ nowMs: NOW_MS, group: group([member('a', [0])]), partitions, rates }).map(({ text }) => text);
-  };
-  assert.deepEqual(texts(212, 3), ['Records arrive faster than they are read: 3.00 against 1.50 a second']);
-  assert.deepEqual([...texts(150, 3), ...texts(212, 50), ...texts(20, 0.1)], []);
+test('a lag of less than a minute of records is neither too slow nor uneven: it grows between any two commits', () => {
+  const kinds = (lag: number, written: number) =>
+    kindsOf([partition(0, { lag })], { rates: ratesOf(written / 2, written) });
+  assert.deepEqual(kinds(212, 3), ['slow']);
+  assert.deepEqual([...kinds(150, 3), ...kinds(50_000, 10_000), ...kinds(20, 0.1)], []);
+  const uneven = [partition(0, { lag: 9_000 }), partition(1, { lag: 1_000 })];
+  assert.equal(find(uneven, { rates: ratesOf(10, 10) })[0]!.text, 'orders-0 has 90% of the lag');
+  assert.deepEqual(find(uneven, { rates: ratesOf(2_000, 2_000) }), []);
 });
 
 test('more consumers are not advised while one is stuck, or for rates that look the same', () => {
@@ -138,14 +231,10 @@ test('more consumers are not advised while one is stuck, or for rates that look 
       .map(({ text }) => text)
       .join('; ');
   };
-  assert.match(texts({}, 2, 2.4), /2\.4 against 2\.0 a second$/);
+  assert.match(texts({}, 2, 2.4), /2\.4 records a second arrive, and it reads 2\.0$/);
   assert.equal(texts({}, 0.05, 0.054), '');
   assert.match(texts({ committedMs: NOW_MS - 240_000 }, 2, 4), /^a on 10.0.0.1 has not committed [^;]*$/);
-  assert.equal(
-    texts({ stillMs: NOW_MS - 240_000 }, 2, 4),
-    'The offset of orders-0 has not moved for 4 min, while 3,000 records wait',
-  );
-  assert.match(texts({ stillMs: NOW_MS - 240_000, lag: 1 }, 2, 4), /arrive faster/, 'a marker is left');
+  assert.match(texts({ stillMs: NOW_MS - 240_000 }, 2, 4), /^a on 10.0.0.1 has not advanced in orders-0 [^;]*;[^;]*$/);
 });
 
 test('members without partitions are no problem, but worth knowing', () => {

@@ -87,7 +87,7 @@ test('a node records all kinds of groups while nobody uses the console', async (
   await leaveShareGroup(await joinShareGroup(wire, 'workers', 'orders'));
   const starts = [0, 1].map((partition) => ({ partition, after: 4 }));
   await writeShareOffsets(client, 'workers', 'orders', starts);
-  for (const [group, expected] of Object.entries({ billing: '7,3,10', new: '10,0,10', workers: '2,8,10' }))
+  for (const [group, expected] of Object.entries({ billing: '2,3,10', new: '0,0,10', workers: '2,8,10' }))
     await eventually(async () => {
       const last = (await server.answers.lagSamples(group)).at(-1);
       return [last?.lag, last?.committed, last?.end].join() === expected;

@@ -40,7 +40,7 @@ export function App() {
     const onKeyDown = (event: KeyboardEvent): void => {
       const isJump = event.key.toLowerCase() === 'k' && (event.ctrlKey || event.metaKey);
       const isTyping = (event.target as Element).matches('input, textarea, select, [contenteditable]');
-      const filter = document.querySelector<HTMLElement>('main input[type="search"]');
+      const filter = document.querySelector<HTMLElement>('main :is(input[type="search"], .query-field input)');
       if (isJump && !event.shiftKey && !event.altKey) setJumping(true);
       else if (event.key === '/' && !isTyping && filter !== null) filter.focus();
       else return;

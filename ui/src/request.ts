@@ -55,7 +55,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
     });
   } catch (error) {
     if (abort?.aborted) throw error;
-    throw new RequestError(0, 'The server does not answer. Is it running?');
+    throw new RequestError(0, 'The server does not respond. Is it running?');
   }
   if (response.ok) return response;
   if (response.status === 401) unauthorized.value++;
@@ -63,7 +63,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
   const reason = answer.message ?? answer.error?.reason ?? answer.error;
   throw new RequestError(
     response.status,
-    typeof reason === 'string' ? reason : `The server answered ${response.status}.`,
+    typeof reason === 'string' ? reason : `The server responded with status ${response.status}.`,
   );
 }
 

@@ -33,7 +33,7 @@ export const deadLetters: Check = {
       await view.show('/groups/mailers');
       const finding = page.getByText('12 dead letters wait in dlq.email-jobs');
       await finding.waitFor();
-      assert.equal(await page.getByText('Everything is read').count(), 0);
+      assert.equal(await page.getByText('No lag.', { exact: true }).count(), 0);
       if (stage.pictures !== undefined) await savePicture(view, stage.pictures, '/dead-letters', 1_280);
       await page.getByRole('button', { name: 'Send dead letters back' }).click();
       await page.getByRole('button', { name: 'Send back' }).click();

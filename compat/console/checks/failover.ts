@@ -9,7 +9,7 @@ export const failover: Check = {
     const victim = stage.cluster.nodes[2]!;
     await visit(stage, '/', async ({ page }) => {
       await victim.kill();
-      await page.getByText(`Node ${victim.id} does not answer`).first().waitFor();
+      await page.getByText(`Node ${victim.id} does not respond`).first().waitFor();
       victim.launch();
       await page.getByText('The cluster is healthy').waitFor({ timeout: RECOVERY_MS });
     });

@@ -18,7 +18,7 @@ export const lagHistory: Check = {
     );
     assert.ok(lag[0]! >= 1_920 && lag[0]! <= lag.at(-1)!, `the lag is ${lag.join()}`);
     await visit(stage, '/groups/reports', async ({ page }) => {
-      await page.getByText('Records to read').first().waitFor();
+      await page.getByRole('list', { name: 'Lag', exact: true }).waitFor();
       assert.equal(await page.getByText('measuring…').count(), 0);
     });
   },

@@ -11,7 +11,7 @@ export const units: Check = {
       await dialog.getByText('Add a unit').waitFor();
       await dialog.getByLabel('Retention').fill('12 h');
       await dialog.getByText('More settings').click();
-      await dialog.getByLabel('One a line').fill('segment.bytes=64 MiB');
+      await dialog.getByLabel('One setting per line').fill('segment.bytes=64 MiB');
       await dialog.getByText('retention.ms=43200000 --config segment.bytes=67108864').waitFor();
       await dialog.getByRole('button', { name: 'Create topic' }).click();
       await page.getByRole('heading', { name: 'with-units', level: 1 }).waitFor();

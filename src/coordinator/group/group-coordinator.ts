@@ -17,6 +17,7 @@ import { groupDefinition } from './group-definition.ts';
 import { InternalTopicCreator } from './internal-topic-creator.ts';
 import type { JoinGate } from './join-gate.ts';
 import { type CoordinatedGroups, coordinatedGroups, type GroupOffsets, restoreOffsets } from './offset-copies.ts';
+import { RecentJoins } from './recent-joins.ts';
 import { RegexEngine } from './regex-engine.ts';
 import { LiveGroupSettings } from './settings.ts';
 import { ShareStates } from './share-states.ts';
@@ -48,6 +49,7 @@ export class GroupCoordinator {
   readonly internalTopics: InternalTopicCreator;
   /** Compiles patterns of names, for the other coordinators as well. */
   readonly patterns = new RegexEngine();
+  readonly joins: RecentJoins;
   /** Set while the cluster has links. */
   joinGate: JoinGate | undefined;
   readonly #random: Random;
@@ -58,6 +60,7 @@ export class GroupCoordinator {
     this.settings = new LiveGroupSettings(config, metadata);
     this.topics = new MetadataTopics(metadata);
     this.internalTopics = new InternalTopicCreator(options);
+    this.joins = new RecentJoins(options.clock);
     this.#random = random;
     const effects = { topics: this.topics, newId: () => this.newId() };
     this.runtime = new CoordinatorRuntime(groupDefinition(config, this.settings, this.patterns, effects), options);

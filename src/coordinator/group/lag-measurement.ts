@@ -1,5 +1,5 @@
 import { runInSteps, type Uuid } from '../../base/index.ts';
-import { ErrorCode } from '../../protocol/index.ts';
+import { ErrorCode, lagOf } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import type { GroupCore } from './core/index.ts';
 import type { GroupRuntime } from './group-definition.ts';
@@ -15,6 +15,7 @@ const SHARE_PARTITION_COST = 10;
 /** Sums over the partitions of a topic. */
 export interface TopicLag {
   readonly topic: string;
+  /** Without the partitions whose lag is unknown. */
   readonly lag: number;
   /** Of the committed offsets, plus what a share group has finished beyond them; without one, the first offset counts. */
   readonly committed: number;
@@ -153,7 +154,7 @@ async function readShareStates({ client }: ShareStates, { group, positions }: Ch
 }
 
 function sumsOf(
-  { isShare, positions }: ChosenGroup,
+  { positions }: ChosenGroup,
   starts: ReadonlyMap<string, number>,
   ends: ReadonlyMap<string, number>,
 ): TopicLag[] | undefined {
@@ -167,8 +168,7 @@ function sumsOf(
     if (from === undefined || end === undefined) return undefined;
     const sum = sums.get(topic) ?? { topic, lag: 0, committed: 0, end: 0, behind: [] };
     sums.set(topic, sum);
-    // Where a share group will start is not known before its first fetch.
-    const lag = isShare && offset === undefined ? 0 : Math.max(0, end - from - finished);
+    const lag = lagOf(offset === undefined ? null : offset + finished, end) ?? 0;
     if (lag > 0) sum.behind.push({ partition, offset: from + finished });
     sum.lag += lag;
     sum.committed += from + finished;

@@ -92,6 +92,16 @@ export interface DescribeGroupProgressResponsePartitionDeliveriesInput {
   readonly worst: readonly DescribeGroupProgressResponseDeliveredRangeInput[];
 }
 
+export interface DescribeGroupProgressResponseMemberJoin {
+  readonly timeMs: number;
+  readonly host: string;
+}
+
+export interface DescribeGroupProgressResponseMemberJoinInput {
+  readonly timeMs: number | bigint;
+  readonly host: string;
+}
+
 /** Versions 0 to 0. */
 export interface DescribeGroupProgressResponse {
   readonly throttleTimeMs: number;
@@ -100,6 +110,7 @@ export interface DescribeGroupProgressResponse {
   readonly commitTimes: readonly DescribeGroupProgressResponseCommitTime[];
   readonly lagSamples: readonly DescribeGroupProgressResponseLagSample[];
   readonly deliveries: readonly DescribeGroupProgressResponsePartitionDeliveries[];
+  readonly joins: readonly DescribeGroupProgressResponseMemberJoin[];
 }
 
 export interface DescribeGroupProgressResponseInput {
@@ -109,6 +120,7 @@ export interface DescribeGroupProgressResponseInput {
   readonly commitTimes: readonly DescribeGroupProgressResponseCommitTimeInput[];
   readonly lagSamples: readonly DescribeGroupProgressResponseLagSampleInput[];
   readonly deliveries: readonly DescribeGroupProgressResponsePartitionDeliveriesInput[];
+  readonly joins?: readonly DescribeGroupProgressResponseMemberJoinInput[] | undefined;
 }
 
 function readDescribeGroupProgressResponseCommitTime(reader: Reader, _version: number): DescribeGroupProgressResponseCommitTime {
@@ -159,6 +171,13 @@ function readDescribeGroupProgressResponsePartitionDeliveries(reader: Reader, ve
   return { topic, partition, delayed, worst };
 }
 
+function readDescribeGroupProgressResponseMemberJoin(reader: Reader, _version: number): DescribeGroupProgressResponseMemberJoin {
+  const timeMs = reader.int64();
+  const host = reader.compactString();
+  reader.skipTags();
+  return { timeMs, host };
+}
+
 export function readDescribeGroupProgressResponse(reader: Reader, version: number): DescribeGroupProgressResponse {
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
@@ -172,8 +191,23 @@ export function readDescribeGroupProgressResponse(reader: Reader, version: numbe
   const deliveriesLength = reader.compactArrayLength(11);
   const deliveries: DescribeGroupProgressResponsePartitionDeliveries[] = [];
   for (let i = 0; i < deliveriesLength; i++) deliveries.push(readDescribeGroupProgressResponsePartitionDeliveries(reader, version));
-  reader.skipTags();
-  return { throttleTimeMs, errorCode, timeMs, commitTimes, lagSamples, deliveries };
+  let joins: DescribeGroupProgressResponseMemberJoin[] = [];
+  for (let tags = reader.tagCount(); tags > 0; tags--) {
+    const tag = reader.uvarint();
+    const end = reader.tagEnd();
+    switch (tag) {
+      case 0: {
+        const joinsLength = reader.compactArrayLength(10);
+        joins = [];
+        for (let i = 0; i < joinsLength; i++) joins.push(readDescribeGroupProgressResponseMemberJoin(reader, version));
+        break;
+      }
+      default:
+        reader.skipTo(end);
+    }
+    reader.expectTagEnd(end);
+  }
+  return { throttleTimeMs, errorCode, timeMs, commitTimes, lagSamples, deliveries, joins };
 }
 
 function writeDescribeGroupProgressResponseCommitTime(writer: Writer, value: DescribeGroupProgressResponseCommitTimeInput, _version: number): void {
@@ -219,6 +253,12 @@ function writeDescribeGroupProgressResponsePartitionDeliveries(writer: Writer, v
   writer.uvarint(0);
 }
 
+function writeDescribeGroupProgressResponseMemberJoin(writer: Writer, value: DescribeGroupProgressResponseMemberJoinInput, _version: number): void {
+  writer.int64(value.timeMs);
+  writer.compactString(value.host);
+  writer.uvarint(0);
+}
+
 export function writeDescribeGroupProgressResponse(writer: Writer, value: DescribeGroupProgressResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
   writer.int16(value.errorCode);
@@ -232,7 +272,15 @@ export function writeDescribeGroupProgressResponse(writer: Writer, value: Descri
   const deliveries = value.deliveries;
   writer.compactArrayLength(deliveries.length);
   for (const element of deliveries) writeDescribeGroupProgressResponsePartitionDeliveries(writer, element, version);
-  writer.uvarint(0);
+  const joinsSet = value.joins !== undefined && value.joins.length > 0;
+  writer.uvarint(joinsSet ? 1 : 0);
+  if (joinsSet) {
+    const mark = writer.beginTag(0);
+    const joins = value.joins ?? [];
+    writer.compactArrayLength(joins.length);
+    for (const element of joins) writeDescribeGroupProgressResponseMemberJoin(writer, element, version);
+    writer.endTag(mark);
+  }
 }
 
 export const describeGroupProgressApi: Api<DescribeGroupProgressRequest, DescribeGroupProgressRequestInput, DescribeGroupProgressResponse, DescribeGroupProgressResponseInput> = defineApi({

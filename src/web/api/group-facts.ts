@@ -6,6 +6,12 @@ export interface CommitTime {
   readonly committedMs: number;
 }
 
+/** A consumer has joined a group as a new member. */
+export interface GroupJoin {
+  readonly timeMs: number;
+  readonly host: string;
+}
+
 /** The lag of a group in a topic at one moment, with the sums of its committed offsets and of the end offsets. */
 export interface LagSample {
   readonly timeMs: number;

@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../client/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { CopyFacts } from './copy-facts.ts';
-import type { ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';
+import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
 import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
@@ -52,6 +52,8 @@ export interface NodeQuestions extends SessionQuestions {
   readonly history: { readonly parameter: null; readonly answer: readonly (NodeHistory | MissingHistory)[] };
   /** Times of a group's offset commits. Empty if its coordinator does not respond. */
   readonly commitTimes: { readonly parameter: string; readonly answer: readonly CommitTime[] };
+  /** The latest joins of new members, from all nodes that coordinated the group. */
+  readonly groupJoins: { readonly parameter: string; readonly answer: readonly GroupJoin[] };
   /** A group's lag in the last hour, from all nodes that coordinated it. Includes topics that the user may not see. */
   readonly lagSamples: { readonly parameter: string; readonly answer: readonly LagSample[] };
   /** In-flight records of a share group. Omits the partitions of nodes that do not respond. */

@@ -11,6 +11,8 @@ import { joinAsConsumer, joinShareGroup } from '../../web/console/support/groups
 import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 const { now } = Date;
+const OFFSET_COMMIT = 8;
+const LEAVE_GROUP = 13;
 
 /** Two partitions with 200 records each, of which a member of `billing` reads the first. */
 async function start(t: TestContext) {
@@ -34,7 +36,8 @@ async function start(t: TestContext) {
   await server.createTopics([{ name: 'orders', partitions: 2 }]);
   const records = Array(200).fill({ value: Buffer.from('x'), timestamp: now() });
   for (const partition of [0, 1]) await sendRecords(client, { topic: 'orders', partition }, records);
-  await commitOffsets(client, 'billing', 'orders', [{ partition: 0, after: 3 }]);
+  const offsets = [3, 0].map((after, partition) => ({ partition, after }));
+  await commitOffsets(client, 'billing', 'orders', offsets);
   await joinAsConsumer(wire, 'billing', 'orders', [0]);
   const surroundings = { environment: { CHRONIK_BOOTSTRAP_SERVERS: `127.0.0.1:${port}` } };
   const chronik = (words: string) => runInProcess(words.split(' '), surroundings);
@@ -52,7 +55,7 @@ test('group describe gives the reasons of the console, by the clock of the broke
   const listed = await jsonOf<{ group: string; lag: number }[]>(['group', 'list'], surroundings);
   assert.deepEqual(
     listed.map(({ group, lag }) => `${group} ${lag}`),
-    ['billing 397', 'new 400'],
+    ['billing 397', 'new null'],
   );
 
   t.mock.method(Date, 'now', () => now() + 3_600_000);
@@ -60,7 +63,7 @@ test('group describe gives the reasons of the console, by the clock of the broke
   time.aheadMs = 240_000;
   const { stdout } = await chronik('group describe billing');
   assert.match(stdout, /^PROBLEM: orders-1 has no consumer$/m);
-  assert.match(stdout, /^PROBLEM: test on 127.0.0.1 has not committed for 4 min, while 197 records of orders-0 wait$/m);
+  assert.match(stdout, /^PROBLEM: test on 127.0.0.1 has not committed for 4 min, while 197 records wait in orders-0$/m);
 });
 
 test('a single call finds a partition that stands while its consumer keeps committing', async (t) => {
@@ -72,11 +75,29 @@ test('a single call finds a partition that stands while its consumer keeps commi
     ]);
   await commit(100);
   await eventually(async () => (await server.answers.lagSamples('paused')).length > 0, 'the lag is recorded');
+  const member = await joinAsConsumer(wire, 'paused', 'orders', [0, 1]);
   time.aheadMs = 240_000;
-  await commit(190);
-  await joinAsConsumer(wire, 'paused', 'orders', [0, 1]);
+  const partitions = [3, 199].map((committedOffset, partitionIndex) => ({
+    partitionIndex,
+    committedOffset,
+    committedMetadata: null,
+  }));
+  const request = { groupId: 'paused', generationIdOrMemberEpoch: 1, memberId: member };
+  await wire.request(OFFSET_COMMIT, 2, { ...request, topics: [{ name: 'orders', partitions }] });
   const { stdout } = await chronik('group describe paused');
-  assert.match(stdout, /^WARNING: The offset of orders-0 has not moved for 4 min, while 197 records wait$/m);
+  assert.match(stdout, /^WARNING: test on 127.0.0.1 has not advanced in orders-0 for 4 min; the lag there is 197/m);
+});
+
+test('the coordinator counts joins, so that a single call finds a crash loop', async (t) => {
+  const { client, wire, time, chronik } = await start(t);
+  await commitOffsets(client, 'crashing', 'orders', [{ partition: 1, after: 7 }]);
+  for (const seconds of [30, 31, 60, 90]) {
+    time.aheadMs = seconds * 1_000;
+    const memberId = await joinAsConsumer(wire, 'crashing', 'orders', [0, 1]);
+    await wire.request(LEAVE_GROUP, 0, { groupId: 'crashing', memberId });
+  }
+  const { stdout } = await chronik('group describe crashing');
+  assert.match(stdout, /^PROBLEM: Consumers have restarted 2 times without getting past offset 7 of orders-1$/m);
 });
 
 test('groups and their offsets are shown even if lag or reasons cannot be found', async (t) => {

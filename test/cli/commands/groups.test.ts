@@ -47,7 +47,7 @@ test('group describe lists all partitions before the first commit, with their me
   const join = { protocolType: 'consumer', protocol: 'range', metadata: SUBSCRIPTION, assignment: ASSIGNMENT };
   const memberId = await joinClassic(wire, 'java', join);
   const group = await json<Group>('group', 'describe', 'java');
-  assert.deepEqual([group.state, group.type, group.totalLag], ['STABLE', 'classic', 9]);
+  assert.deepEqual([group.state, group.type, group.totalLag], ['STABLE', 'classic', null]);
   assert.deepEqual(
     group.members.map(({ member, partitions }) => [member, partitions]),
     [[memberId, 'orders-0 orders-2']],
@@ -55,19 +55,20 @@ test('group describe lists all partitions before the first commit, with their me
   assert.deepEqual(
     group.offsets.map(({ partition, committed, lag, member }) => [partition, committed, lag, member]),
     [
-      [0, null, 3, memberId],
-      [1, null, 3, null],
-      [2, null, 3, memberId],
+      [0, null, null, memberId],
+      [1, null, null, null],
+      [2, null, null, memberId],
     ],
   );
-  const { stdout } = await chronik('group', 'describe', 'java');
-  assert.match(stdout, /^total lag 9 in 3 partitions$/m);
+  const { stdout, stderr } = await chronik('group', 'describe', 'java');
+  assert.match(stderr, /the lag of 3 of the partitions is unknown: the group has not committed there/);
+  assert.match(stdout, /^total lag unknown in 3 partitions$/m);
 });
 
 test('group describe shows members and partitions of groups with the newer protocol', async () => {
   await joinModern(wire, 'modern', 'orders');
   const group = await json<Group>('group', 'describe', 'modern');
-  assert.deepEqual([group.type, group.totalLag, group.offsets.length], ['consumer', 9, 3]);
+  assert.deepEqual([group.type, group.totalLag, group.offsets.length], ['consumer', null, 3]);
   assert.equal(group.members[0]!.partitions, 'orders-0 orders-1 orders-2');
 });
 
@@ -84,13 +85,13 @@ test('group describe shows members of other protocol types without partitions', 
 test('group describe lists all partitions of an empty group, including those without a commit', async () => {
   await chronik('group', 'reset-offsets', 'empty', '--topic', 'orders', '--partitions', '1', '--to-latest');
   const group = await json<Group>('group', 'describe', 'empty');
-  assert.deepEqual([group.state, group.totalLag], ['EMPTY', 6]);
+  assert.deepEqual([group.state, group.totalLag], ['EMPTY', 0]);
   assert.deepEqual(
     group.offsets.map(({ committed, lag }) => [committed, lag]),
     [
-      [null, 3],
+      [null, null],
       [3, 0],
-      [null, 3],
+      [null, null],
     ],
   );
 });

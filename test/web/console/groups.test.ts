@@ -10,6 +10,7 @@ import {
   sendRecords,
 } from '../../../src/client/index.ts';
 import { groupsModule } from '../../../src/web/console/index.ts';
+import { snapshotsOf } from '../../../src/web/console/snapshot/index.ts';
 import { WireClient } from '../../broker/support/wire-client.ts';
 import { joinModern } from '../../cli/support/group-members.ts';
 import { produce } from '../../cli/support/records.ts';
@@ -96,7 +97,7 @@ test('the list has groups of all types with their members and lag, and is filter
     ['app', 'streams', 1, 0],
     ['billing', 'classic', 0, 6],
     ['classic', 'classic', 1, 6],
-    ['modern', 'consumer', 1, 9],
+    ['modern', 'consumer', 1, null],
   ]);
   assert.equal(total, 4);
   assert.equal(groups[1].problem, 'no consumer runs');
@@ -106,10 +107,10 @@ test('the list has groups of all types with their members and lag, and is filter
     (await get(`/_api/groups?${query}`)).groups.map(({ group }: { group: string }) => group);
   assert.deepEqual(
     await names('topic=orders'),
-    ['classic', 'modern', 'billing'],
+    ['classic', 'billing', 'modern'],
     'what is urgent, then the largest lag',
   );
-  assert.deepEqual(await names('topic=orders&limit=1&offset=1'), ['modern']);
+  assert.deepEqual(await names('topic=orders&limit=1&offset=1'), ['billing']);
   assert.deepEqual(await names('problems=true'), ['classic'], 'idle groups are no problem');
   assert.deepEqual(await names('state=EMPTY'), ['billing']);
   assert.deepEqual(await names('type=streams'), ['app']);
@@ -126,7 +127,7 @@ test('the page of a group says in words why records are not read', async () => {
   assert.equal(texts[0], 'orders-2 has no consumer');
   assert.match(
     texts[1],
-    /^test on 127.0.0.1 has not committed for 4 min, while 5 records of orders-0 and orders-1 wait$/,
+    /^test on 127.0.0.1 has not committed for 4 min, while 5 records wait in orders-0 and orders-1$/,
   );
 
   const empty = await get('/_api/groups/billing');
@@ -141,7 +142,7 @@ test('the lag of a group is kept, of the topics that the user sees in it', async
   assert.ok(times.length > 0);
   assert.equal(lag.at(-1), 6);
   assert.deepEqual(partitions[0].partition, 'orders-0');
-  assert.deepEqual((await get('/_api/groups/modern/lag')).lag, [4, 9], 'the nodes have recorded before the first look');
+  assert.deepEqual((await get('/_api/groups/modern/lag')).lag, [4, 0], 'the nodes have recorded before the first look');
   assert.deepEqual((await get('/_api/groups/absent/lag')).times, []);
 });
 
@@ -168,6 +169,9 @@ test('a preview shows the records at the new offsets and changes nothing', async
   const [first] = body.changes;
   assert.deepEqual([first.partition, first.before, first.after], [1, 1, 0]);
   assert.deepEqual(first.record, { offset: 0, timestampMs: 1_000, key: null, value: 'value' });
+  const skip = await post(path, { topic: 'orders', partitions: [1], to: 'shift', by: 1 });
+  const [{ firstSkipped, record }] = skip.body.changes;
+  assert.deepEqual([first.firstSkipped, firstSkipped.offset, record.offset], [null, 1, 2]);
   assert.deepEqual(await committed('billing'), before);
 });
 
@@ -266,6 +270,10 @@ test('dead letters of a share group go back to their topic, once', async () => {
     { timestamp: Date.now(), key: null, value: null, headers },
   ]);
   const end = async () => (await offsetsAt(kafka, [{ topic: 'jobs', partition: 0 }], LATEST)).get('jobs:0');
+  await leaveShareGroup(await joinShareGroup(wire, 'mailers', 'jobs'));
+  await snapshotsOf(web.services).renew();
+  const [listed] = (await get('/_api/groups?filter=mailers&problems=true')).groups;
+  assert.deepEqual([listed.problem, listed.problemTone], ['1 dead letter', 'warn']);
   const preview = await post(`${redrive}?dryRun=true`, {});
   assert.deepEqual(preview.body.effects, ['1 record goes back to jobs']);
   assert.match(preview.body.command, /^chronik share-group redrive mailers/);

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import type { PartitionLag } from '../../../src/client/index.ts';
 import { LagHistory } from '../../../src/diagnosis/index.ts';
 import { LagTrends } from '../../../src/web/console/groups/lag-trends.ts';
-import { problemOf } from '../../../src/web/console/groups/list-problems.ts';
 import type { GroupSummary } from '../../../src/web/console/groups/summaries.ts';
 import { partitionRanges, roughly } from '../../../src/web/console/words.ts';
 
@@ -71,7 +70,7 @@ test('the history keeps an hour, and samples ten seconds apart', () => {
 });
 
 test('memory is fixed: the group that nobody has looked at for longest is forgotten', () => {
-  const history = new LagHistory(40_000);
+  const history = new LagHistory({ numbersMax: 40_000 });
   const many = lags(0, 10, 600);
   for (let group = 0; group < 10; group++)
     for (let sample = 0; sample < 10; sample++) history.note(`g${group}`, group + sample * 10_000, many, true);
@@ -84,24 +83,24 @@ test('the list knows how the lag of each group has changed', () => {
   const trends = new LagTrends();
   const summary = (lag: number, committed = 0) => ({ group: 'g', lag, committed, members: 1 }) as GroupSummary;
   for (let ms = 1; ms < 400_000; ms += 2_000) trends.note(ms, [summary(ms / 100)]);
-  assert.equal(Math.round(trends.perSecond('g')!), 10);
+  assert.equal(Math.round(trends.perSecond(summary(0))!), 10);
   assert.ok(trends.lagsOf('g').length <= 31);
-  assert.equal(trends.isStill('g'), true);
-  trends.note(410_000, [summary(4_100, 1)]);
-  assert.equal(trends.isStill('g'), false, 'it has committed something');
   trends.note(500_000, []);
   assert.deepEqual(trends.lagsOf('g'), [], 'a group that is gone is forgotten');
 });
 
-test('consumers that have left lately are a problem, and a group that nobody uses is none', () => {
-  const trends = new LagTrends();
-  const group = (members: number) => ({ group: 'g', state: 'EMPTY', lag: 5, committed: 0, members }) as GroupSummary;
-  trends.note(1_000, [group(0)]);
-  assert.deepEqual(problemOf(group(0), trends, 1_000), { problem: 'no consumer runs', isUrgent: false });
-  trends.note(10_000, [group(2)]);
-  trends.note(250_000, [group(0)]);
-  assert.deepEqual(problemOf(group(0), trends, 250_000), { problem: 'consumers left 4 min ago', isUrgent: true });
-  assert.equal(problemOf({ ...group(0), lag: 0 }, trends, 250_000).problem, null, 'nothing waits for them');
+test('in the list and on the page, one jump of the offsets of a group without members is no reading', () => {
+  const [trends, history] = [new LagTrends(), new LagHistory()];
+  const note = (ms: number, committed: number) => {
+    const summary = { group: 'g', lag: 9_000 - committed, committed, members: 0 } as GroupSummary;
+    trends.note(ms, [summary]);
+    history.note('g', ms, lags(committed, 9_000), true);
+    return [trends.perSecond(summary), history.rates('g', false).lagPerSecond];
+  };
+  note(10_000, 0);
+  assert.deepEqual(note(20_000, 8_400), [0, 0]);
+  assert.deepEqual(note(30_000, 8_400), [0, 0]);
+  assert.deepEqual(note(40_000, 8_700), [-290, -290]);
 });
 
 test('partitions and times are told in few words', () => {

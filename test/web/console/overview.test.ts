@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { ClusterFacts, MemberFacts, NodeHistory } from '../../../src/web/api/index.ts';
+import { GroupList } from '../../../src/web/console/groups/list-groups.ts';
 import { overviewModule } from '../../../src/web/console/index.ts';
-import { problemsOf } from '../../../src/web/console/overview/problems.ts';
+import { groupProblems, problemsOf } from '../../../src/web/console/overview/problems.ts';
 import { startWeb } from '../host/support/web.ts';
 
 const member = (nodeId: number, change: Partial<MemberFacts> = {}): MemberFacts => ({
@@ -51,7 +52,7 @@ suite('the overview', () => {
       problemsOf(cluster, [disk], [busy]).map(({ tone, text, path }) => `${tone} ${text} /${path.join('/')}`),
       [
         'bad orders-3 has no leader /topics/orders',
-        'bad Node 3 does not answer /nodes',
+        'bad Node 3 does not respond /nodes',
         'warn The disk of node 2 is 90% full /topics',
         'warn 1 partition lacks a replica in sync /topics/orders',
         'warn Node 1 is at its limit /nodes',
@@ -74,6 +75,17 @@ suite('the overview', () => {
     );
   });
 
+  test('counts the groups that it does not name', () => {
+    const problems = groupProblems([{ group: 'a', problem: 'too slow' }], 4);
+    assert.deepEqual(
+      problems.map(({ text, count }) => [text, count]),
+      [
+        ['Group a: too slow', undefined],
+        ['3 more groups have a problem', 3],
+      ],
+    );
+  });
+
   test('has no problems to report if there are none', () => {
     assert.deepEqual(problemsOf(healthy, [], [{ nodeId: 2, missing: 'no answer' }]), []);
   });
@@ -82,5 +94,18 @@ suite('the overview', () => {
     await using web = await startWeb([overviewModule], {}, {}, { clusterStatus: () => healthy, history: () => [] });
     const { body } = await web.request('/_api/overview');
     assert.deepEqual([body.topics, body.bootstrap], [0, [web.chronik.bootstrapServers]]);
+    assert.deepEqual(body.unchecked, []);
+  });
+
+  test('names the checks that have failed', async (context) => {
+    await using web = await startWeb([overviewModule], {}, {}, { clusterStatus: () => healthy, history: () => [] });
+    context.mock.method(GroupList.prototype, 'page', () => Promise.reject(new Error('no response')));
+    const { kafka } = web.services;
+    const metadata = await kafka.metadata(null);
+    context.mock.method(kafka, 'metadata', async () => metadata);
+    context.mock.method(kafka, 'broker', () => Promise.reject(new Error('no response')));
+    const { body } = await web.request('/_api/overview');
+    assert.deepEqual(body.problems, []);
+    assert.match(body.unchecked.join(), /groups,the groups of node \d,the disk of node \d$/);
   });
 });

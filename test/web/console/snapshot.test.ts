@@ -43,10 +43,13 @@ test('many visitors share one snapshot, which has records, rates and lag', async
   const orders = first!.topics.get('orders')!;
   assert.deepEqual([orders.records, orders.partitions.length, orders.leaderless], [10, 2, 0]);
   assert.ok(orders.sizeBytes > 0);
-  assert.deepEqual(first!.readersOf('orders'), [
-    { group: 'reports', lag: 9 },
-    { group: 'billing', lag: 6 },
-  ]);
+  assert.deepEqual(
+    first!.readersOf('orders').map(({ group, lag }) => ({ group, lag })),
+    [
+      { group: 'reports', lag: 9 },
+      { group: 'billing', lag: 6 },
+    ],
+  );
   assert.equal(first!.rateOf('orders'), undefined, 'one snapshot says nothing of a rate');
 
   await send(50);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commitOffsets, Fetcher, sendRecords } from '../../../src/client/index.ts';
-import { LagHistory, nextRecords } from '../../../src/diagnosis/index.ts';
+import { nextRecords } from '../../../src/diagnosis/next-records.ts';
 import { groupsModule, topicsModule } from '../../../src/web/console/index.ts';
 import { groupProblems } from '../../../src/web/console/overview/problems.ts';
 import { WireClient } from '../../broker/support/wire-client.ts';
@@ -89,7 +89,7 @@ test('the list and the page agree about lag that has no record to read', async (
     for (const { text } of (await web.request(`/_api/groups/${topic}`)).body.findings) texts.push(text);
   assert.equal(texts.length, 2, texts.join('; '));
   assert.match(texts[0]!, /^An open transaction holds back held-0/);
-  assert.match(texts[1]!, /has not committed .* of stuck-0 wait$/);
+  assert.match(texts[1]!, /has not committed .* in stuck-0$/);
 });
 
 test('the list finds a consumer that commits the same offset in one of its partitions', async (context) => {
@@ -105,7 +105,7 @@ test('the list finds a consumer that commits the same offset in one of its parti
   const wire = cleanUp.adopt(await WireClient.connect(web.chronik.port), (each) => each.close());
   const records = Array(200).fill({ timestamp: Date.now(), value: Buffer.from('x') });
   for (const partition of [0, 1]) await sendRecords(kafka, { topic: 'orders', partition }, records);
-  const offsets = [150, 5].map((after, partition) => ({ partition, after }));
+  const offsets = [200, 5].map((after, partition) => ({ partition, after }));
   await commitOffsets(kafka, 'paused', 'orders', offsets);
   await joinAsConsumer(wire, 'paused', 'orders', [0, 1]);
   const { now } = Date;
@@ -114,7 +114,53 @@ test('the list finds a consumer that commits the same offset in one of its parti
     context.mock.method(Date, 'now', () => now() + laterMs);
     problems.push((await web.request('/_api/groups')).body.groups[0].problem?.replace(/min .*/, 'min'));
   }
-  assert.deepEqual(problems, [undefined, undefined, 'stuck in orders-1 for 1 min']);
+  assert.deepEqual(problems, [undefined, undefined, 'no progress in orders-1 for 1 min']);
+});
+
+test('a partition without a commit has an unknown lag in every view, and no alarm', async (context) => {
+  const groupJoins = () => [{ host: '127.0.0.1', timeMs: joinMs }];
+  const topics = ['logs', 'hung', { name: 'payments', partitions: 2 }];
+  const joinMs = Date.now();
+  await using web = await startWeb([groupsModule, topicsModule], { topics }, {}, { groupJoins });
+  const { kafka } = web.services;
+  using cleanUp = new DisposableStack();
+  const wire = cleanUp.adopt(await WireClient.connect(web.chronik.port), (each) => each.close());
+  const send = (topic: string, partition: number, timestamp = joinMs) =>
+    sendRecords(kafka, { topic, partition }, Array(100).fill({ timestamp, value: Buffer.from('x') }));
+  await Promise.all([send('logs', 0), send('payments', 0), send('payments', 1), send('hung', 0, joinMs + 20_000)]);
+  await commitOffsets(kafka, 'payments', 'payments', [{ partition: 0, after: 40 }]);
+  for (const name of ['logs', 'hung']) await joinAsConsumer(wire, name, name, [0]);
+  await joinAsConsumer(wire, 'payments', 'payments', [0, 1]);
+  const get = async (path: string) => (await web.request(`/_api/${path}`)).body;
+  for (const [name, lag] of Object.entries({ logs: null, payments: 60 })) {
+    const [page, topic] = [await get(`groups/${name}`), await get(`topics/${name}`)];
+    const [[row], [consumer]] = [
+      (await get(`groups?topic=${name}`)).groups,
+      (await get(`topics/${name}/consumers`)).groups,
+    ];
+    assert.deepEqual([page.totalLag, row.lag, topic.lagMax, consumer.lag], [lag, lag, lag, lag]);
+    assert.deepEqual([page.unknownLagCount, topic.lagGroup], [1, name]);
+  }
+  context.mock.method(Date, 'now', () => joinMs + 300_000);
+  const { groups } = await get('groups?sort=group&filter=g');
+  assert.deepEqual(
+    groups.map(({ group, problem, isUrgent }: Record<string, unknown>) => [group, problem, isUrgent]),
+    [
+      ['hung', 'no commit in hung-0', false],
+      ['logs', null, false],
+    ],
+  );
+});
+
+test('the list reports consumers that rejoin again and again, also while the group has no lag', async () => {
+  const groupJoins = () =>
+    [40, 30, 20, 10].map((seconds) => ({ host: '127.0.0.1', timeMs: Date.now() - seconds * 1_000 }));
+  await using web = await startWeb([groupsModule], { topics: ['quiet'] }, {}, { groupJoins });
+  using cleanUp = new DisposableStack();
+  const wire = cleanUp.adopt(await WireClient.connect(web.chronik.port), (each) => each.close());
+  await joinAsConsumer(wire, 'flapping', 'quiet', [0]);
+  const [{ lag, problemKind }] = (await web.request('/_api/groups')).body.groups;
+  assert.deepEqual([lag, problemKind], [0, 'rejoining']);
 });
 
 test('the search for waiting records is limited, and does not trust a timestamp in the future', async (context) => {
@@ -123,35 +169,8 @@ test('the search for waiting records is limited, and does not trust a timestamp 
   const nowMs = Date.now();
   const behind = Array.from({ length: 20 }, (_, partition) => ({ topic: 'wide', partition, offset: 0, lag: 1 }));
   const read = context.mock.method(Fetcher.prototype, 'read');
-  assert.equal((await nextRecords(kafka, behind, nowMs)).waiting, undefined);
+  assert.deepEqual(new Set((await nextRecords(kafka, behind, nowMs)).values()), new Set([null, nowMs]));
   assert.equal(read.mock.callCount(), 5);
   await sendRecords(kafka, behind[0]!, [{ timestamp: nowMs + 600_000, value: Buffer.from('x') }]);
-  assert.equal((await nextRecords(kafka, behind, nowMs)).waiting?.partition, 0);
-});
-
-test('one jump of the offsets of a group without members is no reading', () => {
-  const history = new LagHistory();
-  const note = (ms: number, committed: number) =>
-    history.note(
-      'g',
-      ms,
-      [
-        {
-          topic: 't',
-          partition: 0,
-          committed,
-          logStartOffset: 0,
-          endOffset: 9_000,
-          lag: 9_000 - committed,
-          member: null,
-        },
-      ],
-      true,
-    );
-  note(0, 0);
-  note(10_000, 8_400);
-  note(20_000, 8_400);
-  assert.deepEqual(history.rates('g', false), { readPerSecond: 0, writtenPerSecond: 0, lagPerSecond: 0 });
-  note(30_000, 8_700);
-  assert.equal(history.rates('g', false).readPerSecond, 290);
+  assert.equal((await nextRecords(kafka, behind, nowMs)).get('wide:0'), 0);
 });

@@ -67,7 +67,7 @@ function columnsOf(onShow: (client: Client) => void): readonly Column<Client>[] 
       title: 'Software',
       sort: 'software',
       isMinor: true,
-      cell: ({ software, version }) => (software === '' ? 'does not tell' : `${software} ${version}`),
+      cell: ({ software, version }) => (software === '' ? 'unknown' : `${software} ${version}`),
     },
     {
       title: 'Groups',

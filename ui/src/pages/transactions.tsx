@@ -92,9 +92,7 @@ export default function Transactions() {
           keyOf={({ transactionalId }) => transactionalId}
           defaultSort={idle ? 'transactionalId' : '-openMs'}
           {...table}
-          empty={
-            filter.value === '' ? 'No transaction is open: nobody waits for one.' : 'No transactional id is like that.'
-          }
+          empty={filter.value === '' ? 'No transaction is open.' : 'No transactional id matches.'}
         />
       )}
       {ending !== undefined && (

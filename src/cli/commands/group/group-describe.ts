@@ -6,6 +6,7 @@ import {
   partitionLags,
   partitionNames,
 } from '../../../client/index.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError } from '../../failure.ts';
@@ -27,7 +28,7 @@ export function describeGroup(name: string, options: GlobalOptions & WatchOption
       }
       const lags = await partitionLags(client, name, group.members);
       const offsets = lags.map(({ logStartOffset: _, ...each }) => each);
-      const totalLag = offsets.reduce((total, { lag }) => total + (lag ?? 0), 0);
+      const totalLag = totalLagOf(offsets);
       const findings = await finder.of(name, group, async () => lags);
       if (options.output === 'json') {
         const { state, type, protocol, protocolType } = group;
@@ -45,7 +46,7 @@ function printGroup(
   name: string,
   group: GroupState,
   offsets: readonly Omit<PartitionLag, 'logStartOffset'>[],
-  totalLag: number,
+  totalLag: number | null,
 ): void {
   const { state, type, protocol, protocolType, members } = group;
   const hasPartitions = ['consumer', 'streams', ''].includes(protocolType);
@@ -54,13 +55,16 @@ function printGroup(
   if (offsets.length > 0) {
     printLine();
     printRecords('table', offsets, ['topic', 'partition', 'committed', 'endOffset', 'lag', 'member']);
-    printLine(`total lag ${totalLag} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
+    printLine(`total lag ${totalLag ?? 'unknown'} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
   }
   if (members.length > 0) {
     printLine();
     printRecords('table', members.map(memberRecord), ['member', 'instance', 'client', 'host', 'partitions']);
   }
-  const unknown = offsets.filter(({ lag }) => lag === null).length;
+  const unknown = offsets.filter(({ endOffset }) => endOffset === null).length;
+  const uncommitted = offsets.filter(({ lag }) => lag === null).length - unknown;
+  if (uncommitted > 0)
+    note(`the lag of ${uncommitted} of the partitions is unknown: the group has not committed there`);
   if (unknown > 0) note(`the end of ${unknown} of the partitions is unknown: they have no leader now, or are gone`);
   if (!hasPartitions) note(`a group of protocol type "${protocolType}" shares out something other than partitions`);
   else if (members.length === 0) note('the group has no members');

@@ -40,7 +40,7 @@ export class GroupFindings {
     // Commit times are those of the broker's clock, from which this machine's may differ.
     const reading = { takenMs: sources.timeMs ?? Date.now(), description, partitions };
     if (sources.timeMs === undefined && description.members.length > 0 && partitions.some(({ lag }) => (lag ?? 0) > 0))
-      note('this broker tells no commit times and rates: finding stuck or slow consumers takes a minute of --watch');
+      note('this broker reports no commit times and rates: finding stuck or slow consumers takes a minute of --watch');
     const memory = { history: this.#history, deadLetters: this.#deadLetters };
     return (await diagnoseGroup(this.#client, group, reading, sources, memory)).findings;
   }

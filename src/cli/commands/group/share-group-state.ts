@@ -7,6 +7,7 @@ import {
   stateName,
 } from '../../../client/index.ts';
 import { sharePartitions } from '../../../diagnosis/index.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError } from '../../failure.ts';
@@ -32,7 +33,7 @@ export async function showShareGroup(
   const group = await shareGroupState(client, name);
   if (group === undefined) throw new CommandError(`share group ${name} does not exist`);
   const offsets = await shareProgress(client, name);
-  const totalLag = offsets.reduce((total, { lag }) => total + (lag ?? 0), 0);
+  const totalLag = totalLagOf(offsets.map(({ start, lag }) => ({ committed: start, lag })));
   const state = stateName(group.groupState);
   const members = group.members.map(({ memberId, clientId, clientHost, assignment }) => {
     const assigned = assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
@@ -50,7 +51,7 @@ export async function showShareGroup(
   if (offsets.length > 0) {
     printLine();
     printRecords('table', offsets, ['topic', 'partition', 'start', 'lag']);
-    printLine(`total lag ${totalLag} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
+    printLine(`total lag ${totalLag ?? 'unknown'} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
   }
   if (members.length === 0) note('the group has no members');
   else {

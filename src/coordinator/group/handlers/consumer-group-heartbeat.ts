@@ -48,6 +48,7 @@ export function consumerGroupHeartbeatHandler(
           : undefined;
       const held = holding && (await holding);
       if (held !== undefined) return respond(refused(held.errorCode, held.reason));
+      if (request.memberEpoch === JOIN_EPOCH) groups.joins.note(request.groupId, context.clientHost);
       if (request.subscribedTopicRegex) await groups.loadPatterns();
       const memberId = request.memberId === '' ? groups.newId() : request.memberId;
       const result = await ask(

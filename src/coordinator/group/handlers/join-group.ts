@@ -51,6 +51,7 @@ export function joinGroupHandler(groups: GroupCoordinator): ApiHandler<JoinGroup
       }));
       const held = holding && (await holding);
       if (held !== undefined) return respond(apiVersion, failedJoin(held.errorCode, memberId));
+      if (memberId === '') groups.joins.note(groupId, context.clientHost);
       const result = await ask(
         runtime,
         groupId,

@@ -42,6 +42,7 @@ export function shareGroupHeartbeatHandler(
           : undefined;
       const held = holding && (await holding);
       if (held !== undefined) return respond(refusedShare(held.errorCode, held.reason));
+      if (request.memberEpoch === JOIN_EPOCH) groups.joins.note(request.groupId, context.clientHost);
       const { groupId } = request;
       const send = async (memberEpoch: number): Promise<ShareHeartbeatResult> => {
         const result = await ask(

@@ -64,6 +64,7 @@ export function streamsGroupHeartbeatHandler(
           : undefined;
       const held = holding && (await holding);
       if (held !== undefined) return respond(groups, request, refusedStreams(held.errorCode, held.reason));
+      if (request.memberEpoch === JOIN_EPOCH) groups.joins.note(request.groupId, context.clientHost);
       const beat = (command: StreamsHeartbeatCommand): Promise<StreamsHeartbeatResult> =>
         ask(
           groups.runtime,

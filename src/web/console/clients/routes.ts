@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../api/index.ts';
-import { groupListOf } from '../groups/list-groups.ts';
 import { cutList, type ListQuery, listQuery } from '../list.ts';
+import { snapshotsOf } from '../snapshot/index.ts';
 import { type ClientsWithMetrics, clientsOf } from './list-clients.ts';
 
 const tags = ['clients'];
@@ -19,11 +19,12 @@ export function clientRoutes(app: FastifyInstance): void {
       },
     },
     async ({ query, services }) => {
-      const [connections, described, metrics] = await Promise.all([
+      const [connections, { groups }, metrics] = await Promise.all([
         services.node.ask('connections', null),
-        groupListOf(services).members(),
+        snapshotsOf(services).latest(),
         services.node.ask('clientMetrics', null).catch(() => null),
       ]);
+      const described = new Map([...groups].map(([id, { description }]) => [id, description]));
       const clients = clientsOf(connections, described, (metrics as ClientsWithMetrics | null) ?? NO_METRICS);
       const { items, ...page } = cutList(
         clients,

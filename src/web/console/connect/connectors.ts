@@ -1,8 +1,8 @@
 import { KafkaError } from '../../../client/index.ts';
 import { readGroup } from '../../../diagnosis/index.ts';
-import { ErrorCode } from '../../../protocol/index.ts';
+import { ErrorCode, totalLagOf } from '../../../protocol/index.ts';
 import { HttpError, statusOf, type WebServices } from '../../api/index.ts';
-import { groupListOf } from '../groups/list-groups.ts';
+import { summaryOf } from '../groups/summaries.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { type ConnectCluster, segment } from './cluster.ts';
 import type { ConnectorInfo, ConnectorStateInfo, InstanceState, ServerInfo } from './rest-types.ts';
@@ -96,10 +96,9 @@ async function groupLags(
   services: WebServices,
 ): Promise<((group: string, topics: string[]) => number | null) | string> {
   try {
-    const { groups } = await groupListOf(services).page({ offset: 0, limit: Infinity, problems: false });
-    const lags = new Map(groups.map(({ group, lag }) => [group, lag]));
-    const visible = (await snapshotsOf(services).latest()).topics;
-    return (group, topics) => (topics.every((topic) => visible.has(topic)) ? (lags.get(group) ?? null) : null);
+    const { groups, topics: visible } = await snapshotsOf(services).latest();
+    return (group, topics) =>
+      groups.has(group) && topics.every((topic) => visible.has(topic)) ? summaryOf(groups.get(group)!).lag : null;
   } catch (error) {
     return `The lag is unknown: ${(error as Error).message}`;
   }
@@ -125,8 +124,7 @@ async function sinkLag(services: WebServices, name: string, info: ConnectorInfo,
     const { topics } = await services.kafka.metadata(topicsOf(info));
     const refused = topics.find(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     if (refused !== undefined) return unknown(`The lag needs Describe on the topic ${refused.name}.`);
-    const sum = (some: typeof partitions): number | null =>
-      some.length === 0 || some.some(({ lag }) => lag === null) ? null : some.reduce((all, { lag }) => all + lag!, 0);
+    const sum = (some: typeof partitions): number | null => (some.length === 0 ? null : totalLagOf(some));
     // The client id that a worker gives the consumer of a task.
     const memberOf = (id: number) =>
       description.members.find(({ client }) => client === `connector-consumer-${name}-${id}`);

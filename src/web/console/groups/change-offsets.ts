@@ -1,4 +1,10 @@
-import { commitOffsets, type GroupMember, type PlannedOffset, writeShareOffsets } from '../../../client/index.ts';
+import {
+  commitOffsets,
+  type GroupMember,
+  type KafkaClient,
+  type PlannedOffset,
+  writeShareOffsets,
+} from '../../../client/index.ts';
 import { memberName, readGroup } from '../../../diagnosis/index.ts';
 import { HttpError, type NodeFacts, type WebServices } from '../../api/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
@@ -25,6 +31,7 @@ export async function previewChange(
       index < RECORDS_MAX && each.after < each.endOffset ? recordAt(kafka, decoder, each, each.after) : null,
     ),
   );
+  const skipped = await Promise.all(moved.slice(0, RECORDS_MAX).map((each) => firstSkipped(kafka, decoder, each)));
   const { type, members } = reading.description;
   return {
     effects: effectsOf(moved),
@@ -32,8 +39,17 @@ export async function previewChange(
     ...(members.length === 0 ? {} : { refusal: howToStop(group, type, members) }),
     command: commandsOf(node.facts, group, type, change, moved),
     changeCount: moved.length,
-    changes: moved.slice(0, SHOWN_MAX).map((each, index) => ({ ...each, record: records[index] ?? null })),
+    changes: moved
+      .slice(0, SHOWN_MAX)
+      .map((each, index) => ({ ...each, record: records[index] ?? null, firstSkipped: skipped[index] ?? null })),
   };
+}
+
+/** The first record that the group will never read; null if the change skips none. */
+async function firstSkipped(kafka: KafkaClient, decoder: Decoder, change: PlannedOffset) {
+  if (change.before === null || change.before >= change.after) return null;
+  const record = await recordAt(kafka, decoder, change, change.before);
+  return record !== null && record.offset < change.after ? record : null;
 }
 
 /** Sets the offsets. The coordinator refuses it while the group has members, whatever a preview has said before. */

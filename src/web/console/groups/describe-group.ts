@@ -1,14 +1,14 @@
 import {
-  DeadLetterCounts,
   diagnoseGroup,
   type GroupReading,
-  type GroupSources,
   type LagHistory,
   type LagRates,
   noteLag,
   readGroup,
 } from '../../../diagnosis/index.ts';
-import { type ShareDeliveries, statusOf, type WebServices } from '../../api/index.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
+import { statusOf, type WebServices } from '../../api/index.ts';
+import { deadLettersOf, sourcesOf } from './sources.ts';
 import { topologyOf } from './streams-topology.ts';
 import type { UnreadAge } from './unread-age.ts';
 
@@ -16,27 +16,25 @@ import type { UnreadAge } from './unread-age.ts';
 const PARTITIONS_MAX = 1_000;
 const MEMBERS_MAX = 1_000;
 
-const createCounts = ({ kafka }: WebServices): DeadLetterCounts => new DeadLetterCounts(kafka);
-
 /** Everything that the page of a group shows. */
 export async function describeGroup(
   services: WebServices,
   { history, ages }: { readonly history: LagHistory; readonly ages: UnreadAge },
   group: string,
 ) {
-  const { kafka, node } = services;
+  const { kafka } = services;
   const reading = await readGroup(kafka, group);
   const { takenMs, coordinator, description } = reading;
   const [{ partitions, rates, findings, share }, topology] = await Promise.all([
-    diagnoseGroup(kafka, group, reading, sourcesOf(node, group), {
+    diagnoseGroup(kafka, group, reading, sourcesOf(services, group), {
       history,
-      deadLetters: services.own.get(createCounts),
+      deadLetters: deadLettersOf(services),
     }),
     description.streams === undefined ? undefined : topologyOf(kafka, description.streams),
   ]);
   const oldestMs = await ages.oldest(partitions);
   const { state, type, protocol, protocolType, members } = description;
-  const totalLag = partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0);
+  const totalLag = totalLagOf(partitions);
   const lagOf = Map.groupBy(partitions, ({ member }) => member);
   return {
     group,
@@ -47,10 +45,13 @@ export async function describeGroup(
     coordinator,
     takenMs,
     totalLag,
+    /** Partitions that `totalLag` leaves out, because they have no commit or no leader. */
+    unknownLagCount: partitions.filter(({ lag }) => lag === null).length,
     ...rates,
     /** When the oldest record was written that is not read; of the partitions that are furthest behind. */
     oldestMs,
-    catchUpMs: catchUpMs(totalLag, rates),
+    // The known lag of a slow group can shrink, while it grows in partitions without a commit.
+    catchUpMs: findings.some(({ kind }) => kind === 'slow') ? -1 : catchUpMs(totalLag, rates),
     findings,
     memberCount: members.length,
     members: members.slice(0, MEMBERS_MAX).map(({ assigned, ...member }) => {
@@ -60,7 +61,7 @@ export async function describeGroup(
         ...member,
         host: member.host.replace(/^\//, ''),
         assigned: assigned === null ? null : groupedByTopic(assigned),
-        lag: type === 'share' ? null : mine.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
+        lag: type === 'share' ? null : totalLagOf(mine),
         committedMs: times.length === 0 ? null : Math.max(...times),
         ...tasksOf(reading, member.member),
       };
@@ -76,31 +77,22 @@ export async function describeGroup(
 }
 
 /** The chart of a group, also at the first look. Empty for a group that does not exist, or that the user may not see. */
-export async function lagChart({ kafka, node }: WebServices, history: LagHistory, group: string, linesMax: number) {
+export async function lagChart(services: WebServices, history: LagHistory, group: string, linesMax: number) {
   if (history.hasGap(group, Date.now())) {
-    const reading = await readGroup(kafka, group).catch((error: unknown) => {
+    const reading = await readGroup(services.kafka, group).catch((error: unknown) => {
       if (statusOf(error) !== 403 && statusOf(error) !== 404) throw error;
       return undefined;
     });
     if (reading === undefined) history.forget(group);
-    else await noteLag(history, group, reading, sourcesOf(node, group));
+    else await noteLag(history, group, reading, sourcesOf(services, group));
   }
   return history.chart(group, linesMax);
 }
 
-/** Where a node does not answer, what was watched here has to do. */
-function sourcesOf(node: WebServices['node'], group: string): GroupSources<ShareDeliveries> {
-  return {
-    commitTimes: () => node.ask('commitTimes', group).catch(() => []),
-    lagSamples: () => node.ask('lagSamples', group).catch(() => []),
-    deliveries: () => node.ask('shareDeliveries', group).catch(() => []),
-  };
-}
-
 /** Null: unknown. -1: not at the present rates. */
-function catchUpMs(lag: number, { lagPerSecond }: LagRates): number | null {
+function catchUpMs(lag: number | null, { lagPerSecond }: LagRates): number | null {
   if (lag === 0) return 0;
-  if (lagPerSecond === null) return null;
+  if (lag === null || lagPerSecond === null) return null;
   return lagPerSecond < 0 ? Math.round((lag * 1_000) / -lagPerSecond) : -1;
 }
 

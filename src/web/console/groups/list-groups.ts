@@ -3,10 +3,8 @@ import { cutList, type ListQuery, type SortColumns } from '../list.ts';
 import type { ClusterSnapshot, ClusterSnapshots } from '../snapshot/index.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { LagTrends } from './lag-trends.ts';
-import { type ListProblem, problemOf } from './list-problems.ts';
-import { Memberships } from './memberships.ts';
-import { Stalls } from './stalls.ts';
-import { type GroupSummary, summariesOf } from './summaries.ts';
+import { type ListProblem, ListProblems } from './list-problems.ts';
+import { type GroupSummary, summaryOf } from './summaries.ts';
 
 export interface GroupsQuery extends ListQuery {
   readonly state?: string;
@@ -24,15 +22,13 @@ const TOPICS_MAX = 3;
 /** The list of groups: filtered, sorted and cut here, from figures that everyone who looks at it shares. */
 export class GroupList {
   readonly #snapshots: ClusterSnapshots;
-  readonly #memberships: Memberships;
-  readonly #stalls: Stalls;
+  readonly #problems: ListProblems;
   readonly #trends = new LagTrends();
   readonly #summaries = new WeakMap<ClusterSnapshot, Promise<readonly ListedGroup[]>>();
 
   constructor(services: WebServices) {
     this.#snapshots = snapshotsOf(services);
-    this.#memberships = new Memberships(services.kafka);
-    this.#stalls = new Stalls(services);
+    this.#problems = new ListProblems(services, (group) => this.#trends.membersSeenMs(group));
   }
 
   async page(query: GroupsQuery) {
@@ -58,19 +54,19 @@ export class GroupList {
       takenMs: snapshot.takenMs,
       states: [...new Set(all.map(({ state }) => state))].sort(),
       problems: all.filter(({ isUrgent }) => isUrgent).length,
-      groups: items.map(({ topics, committed: _, orphan: __, ...group }) => ({
-        ...group,
-        topics: topics.slice(0, TOPICS_MAX),
-        topicCount: topics.length,
-        lagPerSecond: this.#trends.perSecond(group.group),
-        lags: this.#trends.lagsOf(group.group),
-      })),
+      /** Active groups that were not examined; they may have a problem too. */
+      unchecked: all.filter(({ isChecked }) => !isChecked).length,
+      groups: items.map((each) => {
+        const { topics, committed: _, isChecked: __, ...group } = each;
+        return {
+          ...group,
+          topics: topics.slice(0, TOPICS_MAX),
+          topicCount: topics.length,
+          lagPerSecond: this.#trends.perSecond(each),
+          lags: this.#trends.lagsOf(group.group),
+        };
+      }),
     };
-  }
-
-  /** Which groups the clients belong to. */
-  async members() {
-    return this.#memberships.of(await this.#snapshots.latest());
   }
 
   readonly #columns: SortColumns<ListedGroup> = {
@@ -80,24 +76,21 @@ export class GroupList {
     members: ({ members }) => members,
     topics: ({ topics }) => topics.length,
     lag: ({ lag }) => lag,
-    trend: ({ group }) => this.#trends.perSecond(group),
+    trend: (group) => this.#trends.perSecond(group),
     coordinator: ({ coordinator }) => coordinator,
-    // The others follow by their lag.
-    problem: ({ isUrgent, lag }) => (isUrgent ? Number.MAX_SAFE_INTEGER / 2 : 0) + (lag ?? 0),
+    // Urgent problems, urgent warnings, then the others; each by their lag.
+    problem: ({ isUrgent, problemTone, lag }) =>
+      (isUrgent ? Number.MAX_SAFE_INTEGER / (problemTone === 'bad' ? 2 : 4) : 0) + (lag ?? 0),
   };
 
   #summariesOf(snapshot: ClusterSnapshot): Promise<readonly ListedGroup[]> {
     let summaries = this.#summaries.get(snapshot);
     if (summaries === undefined) {
-      summaries = this.#memberships.of(snapshot).then(async (described) => {
-        const stalls = await this.#stalls.of(snapshot, described);
-        const all = summariesOf(snapshot, described);
-        this.#trends.note(snapshot.takenMs, all);
-        return all.map((each) => ({
-          ...each,
-          ...problemOf(each, this.#trends, snapshot.takenMs, stalls.get(each.group)),
-        }));
-      });
+      const all = [...snapshot.groups.values()].map(summaryOf);
+      this.#trends.note(snapshot.takenMs, all);
+      summaries = this.#problems
+        .of(snapshot)
+        .then((problems) => all.map((each, at) => ({ ...each, ...problems[at]! })));
       this.#summaries.set(snapshot, summaries);
     }
     return summaries;

@@ -1,33 +1,102 @@
-import { isBookkeeping } from '../../../diagnosis/index.ts';
-import { roughly } from '../words.ts';
-import type { LagTrends } from './lag-trends.ts';
-import type { Stall } from './stalls.ts';
-import type { GroupSummary } from './summaries.ts';
+import { Limiter } from '../../../base/index.ts';
+import { diagnoseGroup, type Finding, findingsAtAGlance, LagHistory } from '../../../diagnosis/index.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
+import type { WebServices } from '../../api/index.ts';
+import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
+import { deadLettersOf, sourcesOf } from './sources.ts';
 
-/** What is wrong with a group, in a few words for whoever looks over the list. */
+/** Groups that are examined as on their page: active ones first, then those with the most lag. */
+const GROUPS_MAX = 200;
+const AT_ONCE = 16;
+/** The findings of a group are reused for this long, unless its state changes. */
+const KEPT_MS = 10_000;
+/** The rules need only the last minute of samples. */
+const HISTORY_MS = 120_000;
+
+/** The first finding of a group, in a few words for whoever looks over the list. */
 export interface ListProblem {
   readonly problem: string | null;
-  /** Something was reading and does not any more. Groups that nobody uses are common, and no news. */
+  readonly problemKind: Finding['kind'] | null;
+  readonly problemTone: Finding['tone'] | null;
+  /** See {@link Finding}. */
   readonly isUrgent: boolean;
+  /** False for an active group with lag that was judged by state and offsets alone: beyond the limit, or after an error. */
+  readonly isChecked: boolean;
 }
 
-const NONE: ListProblem = { problem: null, isUrgent: false };
+interface Examined {
+  readonly ms: number;
+  readonly state: string;
+  /** Undefined after an error. */
+  readonly findings: Promise<readonly Finding[] | undefined>;
+}
 
-/** `stall` says where the group has stopped, if it has. */
-export function problemOf(group: GroupSummary, trends: LagTrends, nowMs: number, stall?: Stall): ListProblem {
-  const { state, members, orphan } = group;
-  const urgent = (problem: string): ListProblem => ({ problem, isUrgent: true });
-  if (state === 'NOT_READY') return urgent('waits for its topics');
-  if ((group.lag ?? 0) === 0 || isBookkeeping(group.group, members)) return NONE;
-  if (members === 0) {
-    const seenMs = trends.membersSeenMs(group.group);
-    if (seenMs !== undefined) return urgent(`consumers left ${roughly(nowMs - seenMs)} ago`);
-    return { problem: 'no consumer runs', isUrgent: false };
+/** Applies the rules of `diagnosis/` to all groups of a snapshot. */
+export class ListProblems {
+  readonly #services: WebServices;
+  readonly #membersSeenMs: (group: string) => number | undefined;
+  readonly #history = new LagHistory({ keptMs: HISTORY_MS });
+  readonly #limiter = new Limiter(AT_ONCE);
+  #examined = new Map<string, Examined>();
+
+  constructor(services: WebServices, membersSeenMs: (group: string) => number | undefined) {
+    this.#services = services;
+    this.#membersSeenMs = membersSeenMs;
   }
-  const isStill = trends.isStill(group.group);
-  if (state.endsWith('REBALANCE'))
-    return isStill ? urgent('does not stop rebalancing') : { problem: 'is rebalancing', isUrgent: false };
-  if (state === 'STABLE' && orphan !== null) return urgent(`${orphan} has no consumer`);
-  if (stall !== undefined) return stall === null ? NONE : urgent(stall);
-  return isStill ? urgent('reads nothing') : NONE;
+
+  /** In the order of the snapshot's groups. */
+  of({ groups, takenMs }: ClusterSnapshot): Promise<ListProblem[]> {
+    const suspects = [...groups.values()]
+      .map((group) => ({
+        group,
+        isActive: this.#isActive(group),
+        mayLag: group.partitions.some(({ lag }) => lag !== 0),
+        lag: totalLagOf(group.partitions) ?? 0,
+      }))
+      // Without lag, consumers can still restart again and again, and a share group can have dead letters.
+      .filter(({ group, isActive, mayLag }) => isActive || mayLag || group.description.type === 'share')
+      .sort((a, b) => Number(b.isActive) - Number(a.isActive) || b.lag - a.lag);
+    const examined = new Map(
+      suspects.slice(0, GROUPS_MAX).map(({ group }) => [group.id, this.#examine(group, takenMs)]),
+    );
+    for (const id of this.#examined.keys()) if (!examined.has(id)) this.#history.forget(id);
+    this.#examined = examined;
+    const needsCheck = new Set(suspects.filter(({ isActive, mayLag }) => isActive && mayLag).map(({ group }) => group));
+    return Promise.all(
+      [...groups.values()].map(async (group) => {
+        const found = await examined.get(group.id)?.findings;
+        const findings = found ?? findingsAtAGlance(group.id, this.#reading(group, takenMs));
+        const first =
+          findings.find(({ isUrgent }) => isUrgent) ?? findings.find(({ summary }) => summary !== undefined);
+        return {
+          problem: first?.summary ?? null,
+          problemKind: first?.kind ?? null,
+          problemTone: first?.tone ?? null,
+          isUrgent: first?.isUrgent === true,
+          isChecked: found !== undefined || !needsCheck.has(group),
+        };
+      }),
+    );
+  }
+
+  #isActive({ id, description }: GroupSnapshot): boolean {
+    return description.members.length > 0 || this.#membersSeenMs(id) !== undefined;
+  }
+
+  #examine(group: GroupSnapshot, ms: number): Examined {
+    const { id, description, partitions } = group;
+    const state = `${description.state} ${description.members.length} ${totalLagOf(partitions) === 0}`;
+    const known = this.#examined.get(id);
+    if (known?.state === state && ms - known.ms <= KEPT_MS) return known;
+    const services = this.#services;
+    const memory = { history: this.#history, deadLetters: deadLettersOf(services) };
+    const diagnosis = this.#limiter.run(() =>
+      diagnoseGroup(services.kafka, id, this.#reading(group, ms), sourcesOf(services, id), memory),
+    );
+    return { ms, state, findings: diagnosis.then(({ findings }) => findings).catch(() => undefined) };
+  }
+
+  #reading({ id, description, partitions }: GroupSnapshot, takenMs: number) {
+    return { takenMs, description, partitions, membersSeenMs: this.#membersSeenMs(id) };
+  }
 }

@@ -1,5 +1,6 @@
-import { type GroupDescription, topicsOf } from '../../../client/index.ts';
-import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
+import { topicsOf } from '../../../client/index.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
+import type { GroupSnapshot } from '../snapshot/index.ts';
 
 /** A group in the list. */
 export interface GroupSummary {
@@ -10,64 +11,29 @@ export interface GroupSummary {
   readonly coordinator: number;
   readonly members: number;
   readonly topics: readonly string[];
-  /** Null where nothing is read from partitions, as by a group of Connect workers. */
+  /** Null if it is unknown, or if the group reads no partitions, as one of Connect workers. */
   readonly lag: number | null;
+  /** Partitions that `lag` leaves out, because they have no commit or no leader. */
+  readonly unknownLagCount: number;
   /** Sum of the committed offsets: grows while the group reads. */
   readonly committed: number;
-  /** A partition with records to read that no member has. */
-  readonly orphan: string | null;
 }
 
-/** Figures of all groups, from what was asked for all of them at once. */
-export function summariesOf(
-  snapshot: ClusterSnapshot,
-  described: ReadonlyMap<string, GroupDescription>,
-): GroupSummary[] {
-  return [...snapshot.groups.values()].map((group) => summaryOf(group, snapshot, described.get(group.id)));
-}
-
-function summaryOf(
-  group: GroupSnapshot,
-  snapshot: ClusterSnapshot,
-  description: GroupDescription | undefined,
-): GroupSummary {
-  const members = description?.members ?? [];
-  const subscribed = new Set(members.flatMap(topicsOf));
-  const topics = new Set([...group.committed.keys(), ...subscribed]);
-  const owned = new Set(
-    members.flatMap(({ assigned }) => (assigned ?? []).map(({ topic, partition }) => `${topic}:${partition}`)),
-  );
-  let lag: number | null = null;
-  let read = 0;
-  let orphan: string | undefined;
-  for (const topic of topics) {
-    const known = new Map(group.committed.get(topic)?.map((each) => [each.partition, each]));
-    const partitions = snapshot.topics.get(topic)?.partitions ?? [];
-    for (const { partition, startOffset, endOffset } of partitions) {
-      const committed = known.get(partition);
-      // Before the first commit, everything that the partition has. Where a share group will start, nobody can tell.
-      const unread = group.type === 'share' ? 0 : distance(startOffset, endOffset);
-      const behind = committed === undefined ? unread : committed.lag;
-      lag = (lag ?? 0) + (behind ?? 0);
-      read += committed?.offset ?? 0;
-      if ((behind ?? 0) > 0 && subscribed.has(topic) && !owned.has(`${topic}:${partition}`))
-        orphan ??= `${topic}-${partition}`;
-    }
-  }
+export function summaryOf({ id, coordinator, description, partitions }: GroupSnapshot): GroupSummary {
+  const { type, state, protocolType, members } = description;
+  const topics = new Set([...partitions.map(({ topic }) => topic), ...members.flatMap(topicsOf)]);
+  let committed = 0;
+  for (const each of partitions) committed += each.committed ?? 0;
   return {
-    group: group.id,
-    type: group.type,
-    state: group.state,
-    protocolType: group.protocolType,
-    coordinator: group.coordinator,
+    group: id,
+    type,
+    state,
+    protocolType,
+    coordinator,
     members: members.length,
     topics: [...topics].sort(),
-    lag,
-    committed: read,
-    orphan: orphan ?? null,
+    lag: partitions.length === 0 ? null : totalLagOf(partitions),
+    unknownLagCount: partitions.filter(({ lag }) => lag === null).length,
+    committed,
   };
-}
-
-function distance(start: number | null, end: number | null): number | null {
-  return start === null || end === null ? null : Math.max(0, end - start);
 }

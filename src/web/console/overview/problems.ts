@@ -9,6 +9,8 @@ export interface Problem {
   readonly tone: 'bad' | 'warn';
   readonly text: string;
   readonly advice: string;
+  /** Number of problems that this one summarizes; 1 if absent. */
+  readonly count?: number;
   /** The view that shows more about it: path and query of its address. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | boolean>>;
@@ -40,24 +42,21 @@ export function problemsOf(
   return problems.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
 }
 
-/** Of groups that have stopped reading; `total` counts also those that are not given. */
+/** One problem for each of `groups`, and one for the rest of `total`. */
 export function groupProblems(
   groups: readonly { readonly group: string; readonly problem: string | null }[],
   total: number,
 ): Problem[] {
-  const [first] = groups;
-  if (first === undefined) return [];
-  const advice = 'The page of a group names the cause.';
-  if (total === 1)
-    return [{ tone: 'warn', text: `Group ${first.group}: ${first.problem}`, advice, path: ['groups', first.group] }];
+  const advice = "The group's page has the details.";
+  const named = groups.map(({ group, problem }): Problem => {
+    return { tone: 'warn', text: `Group ${group}: ${problem}`, advice, path: ['groups', group] };
+  });
+  if (total === groups.length) return named;
+  const rest = total - groups.length;
+  const text = `${counted(rest, 'more group')} ${rest === 1 ? 'has' : 'have'} a problem`;
   return [
-    {
-      tone: 'warn',
-      text: `${counted(total, 'group')} do not read all their records`,
-      advice,
-      path: ['groups'],
-      query: { problems: true },
-    },
+    ...named,
+    { tone: 'warn', text, advice: 'The list names them.', count: rest, path: ['groups'], query: { problems: true } },
   ];
 }
 
@@ -138,7 +137,7 @@ function memberProblems({ members }: ClusterFacts): Problem[] {
       return [
         {
           tone: 'bad',
-          text: `Node ${nodeId} does not answer`,
+          text: `Node ${nodeId} does not respond`,
           advice: `Is the process on ${host} running, and can the other nodes reach it?`,
           path,
         },

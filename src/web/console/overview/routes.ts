@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { counted } from '../../../base/index.ts';
 import { describeLinks } from '../../../client/index.ts';
 import { groupListOf } from '../groups/list-groups.ts';
 import { visibleTo } from '../nodes/impaired.ts';
@@ -8,6 +9,8 @@ import { groupProblems, linkProblems, problemsOf } from './problems.ts';
 
 const tags = ['node'];
 const DETAILS_MS_MAX = 2_000;
+/** Groups that are named as problems of their own; one more problem counts the rest. */
+const GROUPS_MAX = 5;
 
 /** The problems of the cluster are shown also while coordinators or leaders do not answer. */
 function ifQuick<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
@@ -30,7 +33,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         services.node.ask('clusterStatus', null),
         services.node.ask('history', null),
         snapshotsOf(services).latest(),
-        ifQuick(groupListOf(services).page({ problems: true, offset: 0, limit: 1 })),
+        ifQuick(groupListOf(services).page({ problems: true, offset: 0, limit: GROUPS_MAX })),
         ifQuick(describeLinks(services.kafka, null)),
       ]);
       return {
@@ -41,7 +44,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         nodes: cluster.members.length,
         nodesUp: cluster.members.filter(({ state }) => state === 'up').length,
         reassignments: cluster.reassignments.length,
-        ...figuresOf(snapshot),
+        ...topicTotals(snapshot),
         /** Where clients connect. */
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
@@ -57,13 +60,21 @@ export function overviewRoutes(app: FastifyInstance): void {
           ...linkProblems(links ?? []),
           ...groupProblems(stopped?.groups ?? [], stopped?.total ?? 0),
         ],
+        /** The checks that failed or took too long. The cluster is healthy only without these and without problems. */
+        unchecked: [
+          ...(links === undefined ? ['links'] : []),
+          ...(stopped === undefined ? ['groups'] : []),
+          ...(stopped?.unchecked ? [counted(stopped.unchecked, 'group')] : []),
+          ...snapshot.silent.groups.map((nodeId) => `the groups of node ${nodeId}`),
+          ...snapshot.silent.disks.map((nodeId) => `the disk of node ${nodeId}`),
+        ],
       };
     },
   );
 }
 
-/** Of the topics of users. */
-function figuresOf(snapshot: ClusterSnapshot) {
+/** Excludes internal topics. */
+function topicTotals(snapshot: ClusterSnapshot) {
   const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
   const sum = (value: (topic: (typeof topics)[number]) => number): number =>
     topics.reduce((total, topic) => total + value(topic), 0);

@@ -1,82 +1,102 @@
-import { type KafkaClient, stateName } from '../../../client/index.ts';
+import {
+  describeGroups,
+  type GroupDescription,
+  groupLags,
+  type KafkaClient,
+  type KafkaConnection,
+  type LogBounds,
+  partitionKey,
+  stateName,
+} from '../../../client/index.ts';
 import { describeShareGroupOffsetsApi } from '../../../protocol/generated/describe-share-group-offsets.ts';
 import { listGroupsApi } from '../../../protocol/generated/list-groups.ts';
 import type { MetadataResponse } from '../../../protocol/generated/metadata.ts';
 import { offsetFetchApi } from '../../../protocol/generated/offset-fetch.ts';
-import { type ByPartition, eachBroker } from './offsets.ts';
-import type { CommittedPartition, GroupSnapshot } from './types.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { eachBroker } from './offsets.ts';
+import type { GroupSnapshot } from './types.ts';
 
 /** The last version of OffsetFetch that names topics instead of their ids; the first one with several groups is 8. */
 const OFFSET_FETCH_VERSION = 9;
+/** States of groups that have no members. */
+const EMPTY: ReadonlySet<string> = new Set(['EMPTY', 'DEAD']);
 
-interface CommittedTopic {
-  readonly topic: string;
-  readonly partitions: readonly { readonly partition: number; readonly offset: number }[];
-}
-
-/** All groups with their offsets: each broker lists those that it coordinates, and tells their offsets in one answer. */
-export async function groupsWithOffsets(
+/**
+ * All groups with members and lag: each broker lists those that it coordinates, and describes them with one request for
+ * each type. `silent` has the ids of the brokers whose groups are missing or incomplete.
+ */
+export async function groupSnapshots(
   client: KafkaClient,
   { brokers }: MetadataResponse,
-  ends: ByPartition,
-): Promise<Map<string, GroupSnapshot>> {
-  const found = new Map<string, GroupSnapshot>();
-  await eachBroker(brokers, async (broker) => {
+  logs: LogBounds,
+): Promise<{ readonly groups: Map<string, GroupSnapshot>; readonly silent: readonly number[] }> {
+  const groups = new Map<string, GroupSnapshot>();
+  const incomplete: number[] = [];
+  const failed = await eachBroker(brokers, async (broker) => {
     const connection = await client.broker(broker);
-    const { groups } = await connection.ask(listGroupsApi, {});
-    const committed = new Map<string, readonly CommittedTopic[]>();
-    const isShare = (type: string): boolean => type.toLowerCase() === 'share';
-    const shares = groups.filter(({ groupType }) => isShare(groupType));
-    const others = groups.filter(({ groupType }) => !isShare(groupType));
-    if (others.length > 0) {
-      const request = { groups: others.map(({ groupId }) => ({ groupId, topics: null })) };
-      const answer = await connection.ask(offsetFetchApi, request, OFFSET_FETCH_VERSION);
-      for (const { groupId, topics } of answer.groups)
-        committed.set(
-          groupId,
-          topics.map(({ name, partitions }) => ({
-            topic: name,
-            partitions: partitions.map((each) => ({ partition: each.partitionIndex, offset: each.committedOffset })),
-          })),
-        );
-    }
-    if (shares.length > 0) {
-      const request = { groups: shares.map(({ groupId }) => ({ groupId, topics: null })) };
-      const answer = await connection.ask(describeShareGroupOffsetsApi, request);
-      for (const { groupId, topics } of answer.groups)
-        committed.set(
-          groupId,
-          topics.map(({ topicName, partitions }) => ({
-            topic: topicName,
-            partitions: partitions.map((each) => ({ partition: each.partitionIndex, offset: each.startOffset })),
-          })),
-        );
-    }
-    for (const { groupId, groupType, groupState, protocolType } of groups)
-      found.set(groupId, {
-        id: groupId,
-        type: groupType.toLowerCase() || 'classic',
-        state: stateName(groupState),
-        protocolType,
+    const response = await connection.ask(listGroupsApi, {});
+    if (response.errorCode !== ErrorCode.NONE) incomplete.push(broker.nodeId);
+    const listed = response.groups.map(({ groupId: group, groupType, groupState, protocolType }) => {
+      return { group, type: groupType.toLowerCase() || 'classic', state: stateName(groupState), protocolType };
+    });
+    const idsOf = (isShare: boolean): string[] =>
+      listed.filter(({ type }) => (type === 'share') === isShare).map(({ group }) => group);
+    const active = listed.filter(({ state }) => !EMPTY.has(state));
+    const [committed, shares, described] = await Promise.all([
+      committedOf(connection, idsOf(false)),
+      shareProgressOf(connection, idsOf(true)),
+      describeGroups(client, connection, active),
+    ]);
+    for (const { group: id, ...state } of listed) {
+      const description: GroupDescription = described.get(id) ?? { ...state, protocol: null, members: [] };
+      const progress = shares.get(id);
+      const partitions = groupLags(
+        { committed: progress ?? committed.get(id) ?? [], members: description.members },
+        logs,
+      );
+      // A share group finishes records out of order, so its coordinator computes the lag. Its members share partitions.
+      const lags = new Map(progress?.map((each) => [partitionKey(each), each.lag]));
+      const ofShare = () =>
+        partitions.map((each) => ({ ...each, lag: lags.get(partitionKey(each)) ?? null, member: null }));
+      groups.set(id, {
+        id,
         coordinator: broker.nodeId,
-        committed: withLag(committed.get(groupId) ?? [], ends),
+        description,
+        partitions: progress === undefined ? partitions : ofShare(),
       });
+    }
   });
-  return found;
+  return { groups, silent: [...incomplete, ...failed] };
 }
 
-function withLag(topics: readonly CommittedTopic[], ends: ByPartition): Map<string, readonly CommittedPartition[]> {
-  const result = new Map<string, readonly CommittedPartition[]>();
-  for (const { topic, partitions } of topics) {
-    const topicEnds = ends.get(topic);
-    const known = partitions
-      .filter(({ offset }) => offset >= 0)
-      .map(({ partition, offset }) => {
-        const end = topicEnds?.[partition];
-        return { partition, offset, lag: end === undefined ? null : Math.max(0, end - offset) };
-      })
-      .sort((a, b) => a.partition - b.partition);
-    if (known.length > 0) result.set(topic, known);
-  }
-  return result;
+async function committedOf(connection: KafkaConnection, ids: readonly string[]) {
+  const request = { groups: ids.map((groupId) => ({ groupId, topics: null })) };
+  const groups = ids.length === 0 ? [] : (await connection.ask(offsetFetchApi, request, OFFSET_FETCH_VERSION)).groups;
+  return new Map(
+    groups.map(({ groupId, topics }) => [
+      groupId,
+      topics.flatMap(({ name: topic, partitions }) =>
+        partitions
+          .filter(({ committedOffset }) => committedOffset >= 0)
+          .map((each) => ({ topic, partition: each.partitionIndex, committed: each.committedOffset })),
+      ),
+    ]),
+  );
+}
+
+async function shareProgressOf(connection: KafkaConnection, ids: readonly string[]) {
+  const request = { groups: ids.map((groupId) => ({ groupId, topics: null })) };
+  const groups = ids.length === 0 ? [] : (await connection.ask(describeShareGroupOffsetsApi, request)).groups;
+  return new Map(
+    groups.map(({ groupId, topics }) => [
+      groupId,
+      topics.flatMap(({ topicName: topic, partitions }) =>
+        partitions
+          .filter(({ startOffset }) => startOffset >= 0)
+          .map(({ partitionIndex: partition, startOffset: committed, lag }) => {
+            return { topic, partition, committed, lag: lag < 0 ? null : lag };
+          }),
+      ),
+    ]),
+  );
 }

@@ -2,7 +2,6 @@ export { type ClusterSnapshots, snapshotsOf } from './snapshots.ts';
 export type {
   BrokerSnapshot,
   ClusterSnapshot,
-  CommittedPartition,
   GroupSnapshot,
   PartitionSnapshot,
   Reader,

@@ -61,6 +61,8 @@ export interface Disks {
   /** What the object store has of each partition, as its leader knows. */
   readonly remote: ReadonlyMap<string, readonly (RemotePart | undefined)[]>;
   readonly byNode: ReadonlyMap<number, Disk>;
+  /** Ids of the brokers that did not respond. */
+  readonly silent: readonly number[];
 }
 
 export interface RemotePart {
@@ -86,7 +88,7 @@ export async function diskUse(client: KafkaClient, { brokers, topics }: Metadata
       return [name, ids];
     }),
   );
-  await eachBroker(brokers, async (broker) => {
+  const silent = await eachBroker(brokers, async (broker) => {
     const connection = await client.broker(broker);
     // A refusal would be a line in the audit log at each refresh of a page.
     const rights = await connection.ask(describeClusterApi, { includeClusterAuthorizedOperations: true });
@@ -112,13 +114,14 @@ export async function diskUse(client: KafkaClient, { brokers, topics }: Metadata
     const freeBytes = Math.max(-1, ...results.map((folder) => folder.usableBytes));
     byNode.set(broker.nodeId, { totalBytes, freeBytes, logBytes });
   });
-  return { sizes, remote, byNode };
+  return { sizes, remote, byNode, silent };
 }
 
-/** Asks all brokers at once. One that does not answer leaves its part out. */
+/** Asks all brokers at once. Resolves with the ids of those that have failed, and whose part is therefore missing. */
 export async function eachBroker(
   brokers: readonly MetadataResponseBroker[],
   ask: (broker: MetadataResponseBroker) => Promise<void>,
-): Promise<void> {
-  await Promise.allSettled(brokers.map(ask));
+): Promise<number[]> {
+  const results = await Promise.allSettled(brokers.map(ask));
+  return brokers.filter((_, at) => results[at]!.status === 'rejected').map(({ nodeId }) => nodeId);
 }

@@ -1,6 +1,7 @@
 import type { KafkaClient } from '../../../client/index.ts';
 import type { MetadataResponse, MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
-import { groupsWithOffsets } from './groups.ts';
+import { totalLagOf } from '../../../protocol/index.ts';
+import { groupSnapshots } from './groups.ts';
 import { type ByPartition, type Disks, diskUse, startsAndEnds } from './offsets.ts';
 import type {
   BrokerSnapshot,
@@ -14,7 +15,7 @@ import type {
 /** A rate over a longer time says little of now. */
 const RATE_MS_MAX = 120_000;
 
-/** Asks the cluster about everything at once: one request for the metadata, and six to each broker. */
+/** Asks the cluster about everything at once: one request for the metadata, and about eight to each broker. */
 export async function takeSnapshot(
   client: KafkaClient,
   before: ClusterSnapshot | undefined,
@@ -24,13 +25,17 @@ export async function takeSnapshot(
   const metadata = await client.metadata(null);
   const [{ starts, ends }, disks] = await Promise.all([startsAndEnds(client, metadata), diskUse(client, metadata)]);
   const takenMs = Date.now();
-  const groups = await groupsWithOffsets(client, metadata, ends);
   const topics = new Map<string, TopicSnapshot>();
   for (const topic of metadata.topics) {
     // For brokers, the topic of the schema registry is one like any other.
     const isInternal = topic.isInternal || topic.name === schemasTopic;
     if (topic.name !== null) topics.set(topic.name, topicSnapshot({ ...topic, isInternal }, starts, ends, disks));
   }
+  const { groups, silent } = await groupSnapshots(client, metadata, {
+    indexes: (topic) => topics.get(topic)?.partitions.map(({ partition }) => partition) ?? [],
+    start: ({ topic, partition }) => starts.get(topic)?.[partition] ?? null,
+    end: ({ topic, partition }) => ends.get(topic)?.[partition] ?? null,
+  });
   return {
     takenMs,
     costMs: performance.now() - startMs,
@@ -39,6 +44,7 @@ export async function takeSnapshot(
     brokers: brokerSnapshots(metadata, disks),
     topics,
     groups,
+    silent: { groups: silent, disks: disks.silent },
     rateOf: rates(topics, takenMs, before),
     readersOf: readers(groups),
   };
@@ -144,13 +150,12 @@ function readers(groups: ReadonlyMap<string, GroupSnapshot>): (topic: string) =>
     if (byTopic === undefined) {
       byTopic = new Map();
       for (const group of groups.values())
-        for (const [name, partitions] of group.committed) {
-          const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
-          const list = byTopic.get(name);
-          if (list === undefined) byTopic.set(name, [{ group: group.id, lag }]);
-          else list.push({ group: group.id, lag });
+        for (const [name, partitions] of Map.groupBy(group.partitions, (each) => each.topic)) {
+          const list = byTopic.get(name) ?? [];
+          byTopic.set(name, list);
+          list.push({ group: group.id, lag: totalLagOf(partitions), partitions });
         }
-      for (const list of byTopic.values()) list.sort((a, b) => b.lag - a.lag);
+      for (const list of byTopic.values()) list.sort((a, b) => (b.lag ?? -1) - (a.lag ?? -1));
     }
     return byTopic.get(topic) ?? [];
   };

@@ -1,3 +1,5 @@
+import type { GroupDescription, PartitionLag } from '../../../client/index.ts';
+
 /** A replica set and its log, as the leader knows them. */
 export interface PartitionSnapshot {
   readonly partition: number;
@@ -34,21 +36,10 @@ export interface TopicSnapshot {
 
 export interface GroupSnapshot {
   readonly id: string;
-  /** classic, consumer, share or streams. */
-  readonly type: string;
-  /** In capitals, as in EMPTY and PREPARING_REBALANCE. */
-  readonly state: string;
-  readonly protocolType: string;
   readonly coordinator: number;
-  /** What it has committed; of a share group, up to where everything is finished. By topic. */
-  readonly committed: ReadonlyMap<string, readonly CommittedPartition[]>;
-}
-
-export interface CommittedPartition {
-  readonly partition: number;
-  readonly offset: number;
-  /** Records behind the committed offset; null while the end is not known. */
-  readonly lag: number | null;
+  readonly description: GroupDescription;
+  /** All partitions of the topics that the group has offsets for or subscribes to. */
+  readonly partitions: readonly PartitionLag[];
 }
 
 export interface BrokerSnapshot {
@@ -73,13 +64,17 @@ export interface ClusterSnapshot {
   readonly brokers: readonly BrokerSnapshot[];
   readonly topics: ReadonlyMap<string, TopicSnapshot>;
   readonly groups: ReadonlyMap<string, GroupSnapshot>;
+  /** Ids of the brokers that did not report their groups, or their disks. */
+  readonly silent: { readonly groups: readonly number[]; readonly disks: readonly number[] };
   /** Records per second of a topic, or one partition, since the snapshot before; undefined if there is none. */
   rateOf(topic: string, partition?: number): number | undefined;
-  /** The groups that have committed offsets of a topic, the furthest behind first. */
+  /** The groups that have offsets for a topic or subscribe to it, the furthest behind first. */
   readersOf(topic: string): readonly Reader[];
 }
 
 export interface Reader {
   readonly group: string;
-  readonly lag: number;
+  /** Null if it is unknown. */
+  readonly lag: number | null;
+  readonly partitions: readonly PartitionLag[];
 }

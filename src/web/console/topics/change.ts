@@ -44,7 +44,7 @@ export async function deleteTopic(services: WebServices, found: FoundTopic, isDr
 
 function readersSentence(snapshot: ClusterSnapshot, topic: string): string {
   const readers = snapshot.readersOf(topic).map(({ group }) => group);
-  if (readers.length === 0) return 'No group has committed offsets for it.';
+  if (readers.length === 0) return 'No group reads it.';
   return `${counted(readers.length, 'group')} ${readers.length === 1 ? 'reads' : 'read'} it: ${listed(readers)}.`;
 }
 
@@ -109,12 +109,13 @@ export async function deleteRecords(
   const records = effective.reduce((sum, each) => sum + each.records, 0);
   if (records === 0) return { effects: [] };
   if (!isDryRun) await deleteRecordsBefore(kafka, effective);
-  const unread = snapshot.readersOf(topic.name).filter(({ group }) => {
-    const committed = snapshot.groups.get(group)!.committed.get(topic.name)!;
-    return committed.some((each) =>
-      effective.some((one) => one.partition === each.partition && each.offset < one.after),
+  const unread = snapshot
+    .readersOf(topic.name)
+    .filter((reader) =>
+      reader.partitions.some(({ partition, committed }) =>
+        effective.some((one) => one.partition === partition && committed !== null && committed < one.after),
+      ),
     );
-  });
   const { beforeOffset, beforeTimeMs } = body;
   return {
     effects: [

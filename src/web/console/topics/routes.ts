@@ -134,7 +134,7 @@ export function topicRoutes(app: FastifyInstance): void {
     { schema: schemaOf('Groups that read a topic, with their lag') },
     async ({ params, services }) => {
       const { topic, snapshot } = await find(services, params.topic);
-      return consumersOf(services.kafka, topic.name, snapshot);
+      return consumersOf(topic.name, snapshot);
     },
   );
 

@@ -98,9 +98,10 @@ export function openPartitions(
 }
 
 function readersAt(snapshot: ClusterSnapshot, { topic, partition }: TopicPartition, offset: number): string[] {
-  return snapshot.readersOf(topic).flatMap(({ group }) => {
-    const committed = snapshot.groups.get(group)?.committed.get(topic);
-    const place = committed?.find((each) => each.partition === partition);
-    return place !== undefined && place.offset >= offset ? [group] : [];
-  });
+  return snapshot
+    .readersOf(topic)
+    .filter(({ partitions }) =>
+      partitions.some((each) => each.partition === partition && (each.committed ?? -1) >= offset),
+    )
+    .map(({ group }) => group);
 }

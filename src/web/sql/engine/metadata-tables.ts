@@ -11,6 +11,7 @@ import {
   ResourceType,
   type TopicPartition,
 } from '../../../client/index.ts';
+import { lagOf } from '../../../protocol/index.ts';
 import { METADATA_TABLES } from '../metadata-names.ts';
 import { queryError } from '../sql-error.ts';
 import type { DuckThread } from './duck-thread.ts';
@@ -121,8 +122,7 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
       const ends = await offsetsAt(kafka, distinct(committed), LATEST);
       return committed.map(({ group_id, topic, partition, committed }) => {
         const end = numberOf(ends.get(partitionKey({ topic, partition })));
-        const lag = end === null ? null : Math.max(0, end - committed);
-        return { group_id, topic, partition, committed_offset: committed, end_offset: end, lag };
+        return { group_id, topic, partition, committed_offset: committed, end_offset: end, lag: lagOf(committed, end) };
       });
     },
   },

@@ -8,9 +8,9 @@ const SIGNS = { bad: 'Problem', warn: 'Warning', plain: 'Note' };
 
 /** What an operator should know, the worst first, each with the next step. */
 export function Findings({ group, onMove }: { group: GroupDetails; onMove: (move: Move) => void }) {
-  const { findings, totalLag } = group;
+  const { findings, totalLag, unknownLagCount } = group;
   if (findings.length === 0) {
-    return <p class="all-well">{totalLag === 0 ? 'Everything is read.' : 'Nothing looks wrong.'}</p>;
+    return <p class="all-well">{totalLag === 0 && unknownLagCount === 0 ? 'No lag.' : 'Nothing looks wrong.'}</p>;
   }
   return (
     <ul class="findings" aria-label="What is wrong">
@@ -29,7 +29,7 @@ export function Findings({ group, onMove }: { group: GroupDetails; onMove: (move
 }
 
 function NextSteps({
-  finding: { partition, member, text, topic: linked },
+  finding: { kind, partition, topic: linked },
   group,
   onMove,
 }: {
@@ -46,21 +46,21 @@ function NextSteps({
   if (partition === undefined) return null;
   const { topic, partition: index } = partition;
   const row = group.partitions.find((each) => each.topic === topic && each.partition === index);
-  const isTransaction = text.includes('transaction');
   const next = row?.committed ?? null;
   return (
     <p class="next">
-      {isTransaction && may('Describe any transactional id') && (
+      {kind === 'open-transaction' && may('Describe any transactional id') && (
         <a href={href(['transactions'])}>Show open transactions</a>
       )}
-      {next !== null && next < (row?.endOffset ?? 0) && member !== undefined && (
+      {next !== null && next < (row?.endOffset ?? 0) && ['crash-loop', 'stuck', 'paused'].includes(kind) && (
         <a href={href(['topics', topic], { partition: index, offset: next })}>
           Show the next record of {topic}-{index}
         </a>
       )}
-      {member !== undefined && next !== null && mayChange('Read group') && (
+      {/* A consumer that is merely silent may be slow or paused: skipping would lose a record for nothing. */}
+      {kind === 'crash-loop' && mayChange('Read group') && (
         <button type="button" class="quiet" onClick={() => onMove({ to: 'shift', by: 1, topic, partition: index })}>
-          Skip it
+          Skip it, if the log names it
         </button>
       )}
     </p>

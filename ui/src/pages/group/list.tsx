@@ -1,20 +1,10 @@
-import {
-  Badge,
-  Button,
-  Checkbox,
-  type Column,
-  ErrorNotice,
-  Name,
-  Page,
-  SearchBox,
-  Table,
-} from '../../components/index.ts';
+import { Button, Checkbox, type Column, ErrorNotice, Name, Page, SearchBox, Table } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
 import { href, place, setQuery } from '../../navigation.ts';
 import { Trend } from './trend.tsx';
 import type { GroupRow, GroupsAnswer } from './types.ts';
-import { StateBadge, stateText } from './words.tsx';
+import { lagText, ProblemBadge, StateBadge, stateText } from './words.tsx';
 
 const EVERY_MS = 5_000;
 const TYPES = [
@@ -36,7 +26,7 @@ const columns: readonly Column<GroupRow>[] = [
     title: 'Lag',
     sort: 'lag',
     isNumber: true,
-    cell: ({ lag }) => formatCount(lag),
+    cell: ({ lag, unknownLagCount, topicCount }) => (topicCount === 0 ? '–' : lagText(lag, unknownLagCount)),
   },
   {
     title: 'Trend',
@@ -48,9 +38,8 @@ const columns: readonly Column<GroupRow>[] = [
   {
     title: 'Problem',
     sort: 'problem',
-    hint: 'Groups that have stopped reading come first, then those with the largest lag.',
-    cell: ({ problem, isUrgent }) =>
-      problem !== null && (isUrgent ? <Badge tone="bad">{problem}</Badge> : <span class="hint">{problem}</span>),
+    hint: 'Groups with an urgent problem come first, then those with the largest lag.',
+    cell: (row) => <ProblemBadge group={row} />,
   },
   { title: 'State', sort: 'state', isMinor: true, cell: ({ state }) => <StateBadge state={state} /> },
   { title: 'Members', sort: 'members', isNumber: true, isMinor: true, cell: ({ members }) => formatCount(members) },
@@ -58,7 +47,7 @@ const columns: readonly Column<GroupRow>[] = [
   {
     title: 'Type',
     sort: 'type',
-    isMinor: true,
+    isExtra: true,
     cell: ({ type, protocolType }) =>
       ['consumer', 'share', 'streams', ''].includes(protocolType) ? type : `${type}, ${protocolType}`,
   },
@@ -66,7 +55,7 @@ const columns: readonly Column<GroupRow>[] = [
     title: 'Node',
     sort: 'coordinator',
     isNumber: true,
-    isMinor: true,
+    isExtra: true,
     cell: ({ coordinator }) => coordinator,
   },
 ];

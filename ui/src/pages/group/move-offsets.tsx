@@ -18,25 +18,34 @@ export interface Move {
   readonly by?: number;
 }
 
+interface RecordPreview {
+  readonly offset: number;
+  readonly key: string | null;
+  readonly value: string | null;
+}
+
 interface OffsetsPreview extends ChangePreview {
   readonly changeCount: number;
   readonly changes: readonly (Place & {
     readonly before: number | null;
     readonly after: number;
-    readonly record: { readonly offset: number; readonly key: string | null; readonly value: string | null } | null;
+    readonly record: RecordPreview | null;
+    readonly firstSkipped: RecordPreview | null;
   })[];
 }
 
 const TARGETS: readonly (readonly [Target, string])[] = [
   ['earliest', 'The first record'],
-  ['latest', 'The end: skip everything'],
+  ['latest', 'The end'],
   ['offset', 'An offset'],
   ['time', 'A time'],
-  ['shift', 'Forward or back by a number'],
-  ['group', 'Where another group is'],
+  ['shift', 'A relative offset'],
+  ['group', "Another group's offsets"],
 ];
 
-const columns: readonly Column<OffsetsPreview['changes'][number]>[] = [
+type Change = OffsetsPreview['changes'][number];
+
+const columns: readonly Column<Change>[] = [
   {
     title: 'Partition',
     cell: ({ topic, partition }) => (
@@ -47,24 +56,27 @@ const columns: readonly Column<OffsetsPreview['changes'][number]>[] = [
   },
   { title: 'Now', isNumber: true, cell: ({ before }) => (before === null ? 'none' : formatCount(before)) },
   { title: 'Then', isNumber: true, cell: ({ after }) => formatCount(after) },
-  {
-    title: 'Record there',
-    cell: ({ topic, partition, record }) =>
-      record === null ? (
-        '–'
-      ) : (
-        <a
-          class="clip record-preview"
-          href={href(['topics', topic], { partition, offset: record.offset })}
-          target="_blank"
-          rel="noopener"
-        >
-          {record.key !== null && `${record.key}: `}
-          {record.value ?? 'null'}
-        </a>
-      ),
-  },
 ];
+const skippedColumn: Column<Change> = {
+  title: 'First skipped record',
+  cell: (row) => recordLink(row, row.firstSkipped),
+};
+const nextColumn: Column<Change> = { title: 'Next record', cell: (row) => recordLink(row, row.record) };
+
+function recordLink({ topic, partition }: Place, record: RecordPreview | null) {
+  if (record === null) return '–';
+  return (
+    <a
+      class="clip record-preview"
+      href={href(['topics', topic], { partition, offset: record.offset })}
+      target="_blank"
+      rel="noopener"
+    >
+      {record.key !== null && `${record.key}: `}
+      {record.value ?? 'null'}
+    </a>
+  );
+}
 
 interface MoveProps {
   readonly group: GroupDetails;
@@ -143,7 +155,7 @@ export function MoveOffsets({ group, start, onClose, onDone }: MoveProps) {
             onInput={setTime}
           />
         )}
-        {to === 'shift' && <Field label="Records, back with a minus" value={by} onInput={setBy} />}
+        {to === 'shift' && <Field label="Shift by (negative: back)" value={by} onInput={setBy} />}
         {to === 'group' && (
           <Select
             label="Group"
@@ -163,7 +175,11 @@ function Changes({ preview: { changes, changeCount } }: { preview: OffsetsPrevie
     <>
       <Table
         label="New offsets"
-        columns={columns}
+        columns={[
+          ...columns,
+          ...(changes.some((each) => each.firstSkipped !== null) ? [skippedColumn] : []),
+          nextColumn,
+        ]}
         rows={changes}
         keyOf={({ topic, partition }) => `${topic}:${partition}`}
       />

@@ -6,7 +6,7 @@ import { href } from '../../navigation.ts';
 import { DeleteOffsets } from './changes.tsx';
 import type { Move } from './move-offsets.tsx';
 import type { GroupDetails, PartitionRow } from './types.ts';
-import { agoText } from './words.tsx';
+import { agoText, lagText } from './words.tsx';
 
 interface PartitionsProps {
   readonly group: GroupDetails;
@@ -33,7 +33,7 @@ export function Partitions({ group, onMove, onChanged }: PartitionsProps) {
       sort: 'lag',
       value: ({ lag }) => lag,
       isNumber: true,
-      cell: ({ lag }) => formatCount(lag),
+      cell: ({ lag }) => lagText(lag),
     },
     {
       title: isShare ? 'Finished up to' : 'Committed',
@@ -104,6 +104,9 @@ export function Partitions({ group, onMove, onChanged }: PartitionsProps) {
         keyOf={({ topic, partition }) => `${topic}:${partition}`}
         empty="The group has neither committed an offset nor subscribed to a topic."
       />
+      {partitions.some(({ committed, lag }) => committed === null && lag === null) && (
+        <p class="hint">Until the group commits in a partition, its lag there is unknown and not part of the total.</p>
+      )}
       {partitionCount > partitions.length && (
         <p class="hint">
           The {formatCount(partitions.length)} of {formatCount(partitionCount)} partitions that are furthest behind.

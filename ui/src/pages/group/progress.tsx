@@ -3,7 +3,7 @@ import { Stats } from '../../components/index.ts';
 import { formatCount, formatDuration, formatRate } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import type { GroupDetails } from './types.ts';
-import { agoText, trendText } from './words.tsx';
+import { agoText, lagText, trendText } from './words.tsx';
 
 const EVERY_MS = 10_000;
 
@@ -22,10 +22,10 @@ export function LagStats({ group }: { group: GroupDetails }) {
   return (
     <Stats
       items={[
-        ['Records to read', formatCount(totalLag)],
-        ['Oldest of them', totalLag === 0 ? '–' : agoText(oldestMs, takenMs)],
-        ['Trend', trendText(lagPerSecond) || 'measuring…'],
-        ['Caught up in', catchUpText(catchUpMs)],
+        ['Lag', lagText(totalLag, group.unknownLagCount)],
+        ['Oldest unread record', totalLag === 0 ? '–' : agoText(oldestMs, takenMs)],
+        ['Trend', totalLag === null ? '–' : trendText(lagPerSecond) || 'measuring…'],
+        ['Caught up in', totalLag === null ? '–' : catchUpText(catchUpMs)],
         ['Read/s', formatRate(readPerSecond)],
         ['Written/s', formatRate(writtenPerSecond)],
         ...(letters
@@ -47,11 +47,15 @@ export function LagCharts({ group }: { group: string }) {
   const { data } = useLoad<LagAnswer>(`_api/groups/${encodeURIComponent(group)}/lag`, { everyMs: EVERY_MS });
   const { times = [], lag = [], read = [], written = [], partitions = [] } = data ?? {};
   const lines = partitions.length > 1 ? partitions : [];
+  if (![...lag, ...read, ...written].some(Boolean))
+    return data === undefined ? null : (
+      <p class="hint no-charts">No lag or traffic has been recorded in the last hour.</p>
+    );
   return (
     <>
       <div class="charts lag-charts">
         <Chart
-          label="Records to read"
+          label="Lag"
           times={times}
           series={[{ name: 'all', values: lag }, ...lines.map((each) => ({ name: each.partition, values: each.lag }))]}
           format={(value) => formatCount(Math.round(value))}

@@ -1,5 +1,6 @@
 import { Badge } from '../../components/index.ts';
-import { formatDuration, formatRate } from '../../format.ts';
+import { formatCount, formatDuration, formatRate } from '../../format.ts';
+import type { GroupRow } from './types.ts';
 
 const GOOD: ReadonlySet<string> = new Set(['STABLE']);
 const PASSING = /REBALANCE|ASSIGNING|RECONCILING/;
@@ -9,9 +10,24 @@ export function stateText(state: string): string {
   return state.toLowerCase().replaceAll('_', ' ');
 }
 
+/** The problem of a group in a list. Only an urgent one has a colour. */
+export function ProblemBadge({ group: { problem, problemTone, isUrgent } }: { group: GroupRow }) {
+  if (problem === null) return null;
+  return (
+    <span class="group-problem">
+      {isUrgent ? <Badge tone={problemTone!}>{problem}</Badge> : <span class="hint">{problem}</span>}
+    </span>
+  );
+}
+
 export function StateBadge({ state }: { state: string }) {
   const tone = GOOD.has(state) ? 'good' : PASSING.test(state) ? 'warn' : state === 'NOT_READY' ? 'bad' : 'plain';
   return <Badge tone={tone}>{stateText(state)}</Badge>;
+}
+
+/** Without a commit or a leader, the lag is unknown; a sum without such partitions is a lower bound. */
+export function lagText(lag: number | null, unknownCount = 0): string {
+  return lag === null ? 'unknown' : `${unknownCount > 0 ? '≥ ' : ''}${formatCount(lag)}`;
 }
 
 /** By how much the lag changes: `+120/s`. */

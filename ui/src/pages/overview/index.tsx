@@ -1,6 +1,6 @@
 import { may } from '../../access.ts';
-import { Badge, ErrorNotice, Page, PageLink, Section, Stats } from '../../components/index.ts';
-import { formatBytes, formatCount } from '../../format.ts';
+import { Badge, ErrorNotice, Notice, Page, PageLink, Section, Stats } from '../../components/index.ts';
+import { formatBytes, formatCount, formatCounted } from '../../format.ts';
 import { lazy } from '../../lazy.tsx';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
@@ -22,6 +22,7 @@ export interface Overview {
   readonly groups: number;
   readonly bootstrap: readonly string[];
   readonly problems: readonly Problem[];
+  readonly unchecked: readonly string[];
 }
 
 const EVERY_MS = 5_000;
@@ -32,11 +33,14 @@ const History = lazy(() => import('./history.tsx'));
 export default function OverviewPage() {
   const { data, error, reload } = useLoad<Overview>('_api/overview', { everyMs: EVERY_MS });
   return (
-    <Page title="Overview" actions={data && <State problems={data.problems} />}>
+    <Page title="Overview" actions={data && <State overview={data} />}>
       {error !== undefined && <ErrorNotice error={error} onRetry={reload} />}
       {data !== undefined && (
         <>
           <Problems problems={data.problems} />
+          {data.unchecked.length > 0 && (
+            <Notice tone="warn">Not checked, and may have problems: {data.unchecked.join(', ')}.</Notice>
+          )}
           <Stats
             items={[
               [
@@ -77,10 +81,10 @@ export default function OverviewPage() {
   );
 }
 
-function State({ problems }: { problems: readonly Problem[] }) {
+function State({ overview: { problems, unchecked } }: { overview: Overview }) {
+  if (problems.length === 0 && unchecked.length > 0) return <Badge tone="warn">Checks are incomplete</Badge>;
   if (problems.length === 0) return <Badge tone="good">The cluster is healthy</Badge>;
   const isBad = problems.some(({ tone }) => tone === 'bad');
-  return (
-    <Badge tone={isBad ? 'bad' : 'warn'}>{problems.length === 1 ? '1 problem' : `${problems.length} problems`}</Badge>
-  );
+  const total = problems.reduce((sum, { count = 1 }) => sum + count, 0);
+  return <Badge tone={isBad ? 'bad' : 'warn'}>{formatCounted(total, 'problem')}</Badge>;
 }

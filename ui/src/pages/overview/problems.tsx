@@ -5,6 +5,7 @@ export interface Problem {
   readonly tone: 'bad' | 'warn';
   readonly text: string;
   readonly advice: string;
+  readonly count?: number;
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | boolean>>;
 }

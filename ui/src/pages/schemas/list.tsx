@@ -126,7 +126,7 @@ export function SubjectList() {
           empty={
             isFiltered
               ? 'No subject matches.'
-              : 'There are no schemas yet. Serializers register them here if schema.registry.url is the address of this page.'
+              : 'There are no schemas yet. Serializers register them here if schema.registry.url is the URL of this page.'
           }
         />
       )}

@@ -22,7 +22,7 @@ export function SaveDialog({ query, onClose }: { query: string; onClose: () => v
           hint={
             isKnown
               ? 'It replaces the saved query of this name.'
-              : 'It is kept in this browser. To share it, copy the address of this page.'
+              : 'It is kept in this browser. To share it, copy the URL of this page.'
           }
         />
         <div class="row">

@@ -3,10 +3,12 @@ import { Badge, type Column, Empty, ErrorNotice, Section, Table } from '../../co
 import { formatCount, formatCounted } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
+import { lagText } from '../group/words.tsx';
 
 interface ReadPartition {
   readonly partition: number;
-  readonly offset: number;
+  /** Null before the first commit. */
+  readonly offset: number | null;
   readonly lag: number | null;
   /** Client id of the member that reads it. */
   readonly member: string | null;
@@ -16,8 +18,8 @@ interface Consumer {
   readonly group: string;
   readonly type: string;
   readonly state: string;
-  readonly lag: number;
-  readonly members: number | null;
+  readonly lag: number | null;
+  readonly members: number;
   readonly partitions: readonly ReadPartition[];
 }
 
@@ -31,13 +33,16 @@ const columnsFor = (topic: string): readonly Column<ReadPartition>[] => [
   {
     title: 'Committed',
     isNumber: true,
-    cell: ({ partition, offset }) => (
-      <a href={href(['topics', topic], { partition, offset })} title="The record that is read next">
-        {formatCount(offset)}
-      </a>
-    ),
+    cell: ({ partition, offset }) =>
+      offset === null ? (
+        'none yet'
+      ) : (
+        <a href={href(['topics', topic], { partition, offset })} title="The record that is read next">
+          {formatCount(offset)}
+        </a>
+      ),
   },
-  { title: 'Lag', isNumber: true, sort: 'lag', value: (row) => row.lag, cell: (row) => formatCount(row.lag) },
+  { title: 'Lag', isNumber: true, sort: 'lag', value: (row) => row.lag, cell: (row) => lagText(row.lag) },
   { title: 'Read by', isWide: true, cell: (row) => row.member ?? 'nobody' },
 ];
 
@@ -58,7 +63,7 @@ const groupColumns: readonly Column<Consumer>[] = [
   { title: 'State', cell: (row) => <State state={row.state} /> },
   { title: 'Type', isMinor: true, cell: (row) => row.type },
   { title: 'Members', isNumber: true, isMinor: true, cell: (row) => formatCount(row.members) },
-  { title: 'Lag', isNumber: true, sort: 'lag', value: (row) => row.lag, cell: (row) => formatCount(row.lag) },
+  { title: 'Lag', isNumber: true, sort: 'lag', value: (row) => row.lag, cell: (row) => lagText(row.lag) },
 ];
 
 function State({ state }: { state: string }) {
@@ -74,7 +79,7 @@ export function Consumers({ topic }: { topic: string }) {
   if (data.groups.length === 0) {
     return (
       <Empty>
-        <p>No group has committed an offset for this topic.</p>
+        <p>No group reads this topic.</p>
         <p>
           Read it with a group:{' '}
           <code>
@@ -97,8 +102,7 @@ export function Consumers({ topic }: { topic: string }) {
               <Badge>{group.type}</Badge>
               <State state={group.state} />
               <span>
-                {group.members !== null && `${formatCounted(group.members, 'member')}, `}
-                lag {formatCount(group.lag)}
+                {formatCounted(group.members, 'member')}, lag {lagText(group.lag)}
               </span>
             </>
           }

@@ -139,7 +139,7 @@ function Replicas({ replicas }: { replicas: readonly Replica[] }) {
 }
 
 function describe({ nodeId, role, isInSync, behind, sizeBytes }: Replica): string {
-  if (role === 'away') return `Node ${nodeId} does not answer.`;
+  if (role === 'away') return `Node ${nodeId} does not respond.`;
   const place = role === 'leader' ? 'leads' : behind ? `follows, ${formatCounted(behind, 'record')} behind` : 'follows';
   return `Node ${nodeId} ${place}, ${isInSync ? 'in sync' : 'not in sync'}, ${formatBytes(sizeBytes)}.`;
 }

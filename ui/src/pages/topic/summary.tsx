@@ -3,6 +3,7 @@ import { Age, Badge, Notice, Sparkline, Stats } from '../../components/index.ts'
 import { formatBytes, formatCount, formatRate } from '../../format.ts';
 import { type Loaded, useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
+import { lagText } from '../group/words.tsx';
 import { retentionText } from '../topics/retention.ts';
 import type { TopicRow } from '../topics/types.ts';
 
@@ -28,8 +29,9 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
           ['Last record', <Age key="last" ms={data?.lastWriteMs} />],
           ['Size', formatBytes(data?.sizeBytes)],
           ...(data?.remoteSizeBytes == null ? [] : [['In store', formatBytes(data.remoteSizeBytes)] as const]),
-          ['Partitions', data === undefined ? '–' : `${data.partitions} × ${data.replicas}`],
-          ['Kept', data === undefined ? '–' : retentionText(data)],
+          ['Partitions', formatCount(data?.partitions)],
+          ['Replicas', formatCount(data?.replicas)],
+          ['Retention', data === undefined ? '–' : retentionText(data)],
           ['Largest lag', data === undefined ? '–' : <LargestLag topic={data} />],
         ]}
       />
@@ -49,7 +51,7 @@ function LargestLag({ topic: { lagGroup, lagMax } }: { topic: TopicRow }) {
   if (lagGroup === null) return <>{may('Describe any group') ? 'no groups' : '–'}</>;
   return (
     <a href={href(['groups', lagGroup])} title={`group ${lagGroup}`}>
-      {formatCount(lagMax)}
+      {lagText(lagMax)}
     </a>
   );
 }

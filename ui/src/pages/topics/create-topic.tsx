@@ -70,7 +70,7 @@ export function CreateTopic({ onClose, like }: { onClose: () => void; like?: Top
       <details open={more !== ''}>
         <summary>More settings</summary>
         <Field
-          label="One a line, as name=value"
+          label="One setting per line, as name=value"
           value={more}
           onInput={setMore}
           rows={3}

@@ -17,6 +17,7 @@ import {
 import { formatBytes, formatCount, formatCounted, formatRate } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
 import { href, place, setQuery } from '../../navigation.ts';
+import { lagText } from '../group/words.tsx';
 import { CreateTopic } from './create-topic.tsx';
 import { retentionText } from './retention.ts';
 import type { TopicRow } from './types.ts';
@@ -55,9 +56,9 @@ const columns: readonly Column<TopicRow>[] = [
     sort: 'partitions',
     isNumber: true,
     isMinor: true,
-    hint: 'Partitions × replicas of each.',
-    cell: ({ partitions, replicas }) => `${formatCount(partitions)} × ${replicas}`,
+    cell: ({ partitions }) => formatCount(partitions),
   },
+  { title: 'Replicas', isNumber: true, isMinor: true, cell: ({ replicas }) => replicas },
   {
     title: 'Last record',
     sort: 'lastWriteMs',
@@ -65,7 +66,7 @@ const columns: readonly Column<TopicRow>[] = [
     hint: 'When the newest record was written.',
     cell: ({ lastWriteMs }) => <Age ms={lastWriteMs} />,
   },
-  { title: 'Kept', isMinor: true, cell: retentionText },
+  { title: 'Retention', isMinor: true, cell: retentionText },
   { title: 'Groups', sort: 'groups', isNumber: true, isExtra: true, cell: (topic) => topic.groups || '' },
   {
     title: 'Largest lag',
@@ -97,7 +98,7 @@ function Lag({ topic }: { topic: TopicRow }) {
   if (topic.lagGroup === null) return null;
   return (
     <a href={href(['groups', topic.lagGroup])} title={`group ${topic.lagGroup}`}>
-      {formatCount(topic.lagMax)}
+      {lagText(topic.lagMax)}
     </a>
   );
 }

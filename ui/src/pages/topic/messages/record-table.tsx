@@ -84,6 +84,9 @@ export function RecordTable(props: RecordTableProps) {
   const start = Math.min(first, end);
   const rows = records.slice(start, end);
   const fields = useFieldColumns(columns, rows);
+  // Like the columns of fields, that of keys only grows.
+  const keyLength = useRef(FIELD_WIDTH_MIN);
+  keyLength.current = Math.max(keyLength.current, ...rows.map(({ key }) => key?.length ?? 0));
   const isHeld = ({ partition, offset }: RecordRow): boolean =>
     held.some((each) => each.partition === partition && offset >= each.offset && offset < each.offset + each.records);
   return (
@@ -95,7 +98,10 @@ export function RecordTable(props: RecordTableProps) {
     >
       <table
         aria-rowcount={count + 1}
-        style={{ '--fields': `calc(${fields.map(({ width }) => width).join(' + ') || '0px'})` }}
+        style={{
+          '--fields': `calc(${fields.map(({ width }) => width).join(' + ') || '0px'})`,
+          '--key': widthOf(keyLength.current),
+        }}
       >
         <thead>
           <tr>
@@ -170,8 +176,12 @@ function useFieldColumns(names: readonly string[], rows: readonly RecordRow[]) {
     lengths.set(name, length);
     const kinds = new Set(cells.flat().map(({ kind }) => kind));
     const isNumber = kinds.has('number') && !kinds.has('string');
-    return { name, width: `calc(${Math.min(length, FIELD_WIDTH_MAX) * 0.56}rem + 1.1rem)`, isNumber };
+    return { name, width: widthOf(length), isNumber };
   });
+}
+
+function widthOf(characters: number): string {
+  return `calc(${Math.min(characters, FIELD_WIDTH_MAX) * 0.56}rem + 1.1rem)`;
 }
 
 /** In place of rows that are not visible. */

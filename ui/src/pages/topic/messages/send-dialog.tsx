@@ -55,7 +55,7 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
             rows={3}
             isCode
             placeholder="source: web"
-            hint="One a line: name: value"
+            hint="One header per line, as name: value"
           />
           <Field
             label="Partition"
