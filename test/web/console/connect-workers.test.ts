@@ -114,7 +114,7 @@ test('answers that are not those of a worker are errors', async () => {
   using worker = await FakeWorker.start();
   await using web = await start(worker.url);
   for (const [status, expected] of [
-    [200, /does not answer in JSON/],
+    [200, /does not respond in JSON/],
     [302, /status 302/],
     [404, /may be starting/],
   ] as const) {
@@ -131,7 +131,7 @@ test('a missing or wrong login is explained, and does not ask the browser for on
   const as = (login: string): string => worker.url.replace('//', `//${login}@`);
   await using web = await start(`${as('bob:a%2Cb%2Fc')},none=${worker.url},wrong=${as('bob:no')}`);
   assert.equal(await outcome(web), '200 ');
-  assert.match(await outcome(web, '/_api/connect/none/connectors'), /^502 .*requires a login/);
+  assert.match(await outcome(web, '/_api/connect/none/connectors'), /^502 .*requires authentication/);
   assert.match(await outcome(web, '/_api/connect/wrong/connectors'), /^502 .*refuses the user and password/);
 });
 

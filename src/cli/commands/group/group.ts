@@ -81,7 +81,7 @@ export function listGroups(options: GlobalOptions & WatchOptions, types: readonl
       const unknown = groups.filter(({ group }) => lags.get(group) === undefined).length;
       if (unknown > 0) note(`the lag of ${unknown} of the groups is unknown: chronik group describe NAME tells why`);
       if (silent.length > 0)
-        throw new CommandError(`no answer from ${silent.join(', ')}: the groups that they coordinate are missing`);
+        throw new CommandError(`no response from ${silent.join(', ')}: the groups that they coordinate are missing`);
     }),
   );
 }

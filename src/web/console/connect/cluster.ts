@@ -86,8 +86,8 @@ export class ConnectCluster {
           const answer = await exchange(worker, request, this.#config);
           if (answer.status === 401) throw new NoAnswer(loginAdvice(worker), false);
           if (answer.status >= 300 && messageOf(answer.text) === undefined) {
-            const advice = 'it may be starting, or connect.workers has a wrong address';
-            throw new NoAnswer(`answers with status ${answer.status}: ${advice}`, answer.status >= 500);
+            const advice = 'it may be starting, or connect.workers has a wrong URL';
+            throw new NoAnswer(`responds with status ${answer.status}: ${advice}`, answer.status >= 500);
           }
           return answer;
         } catch (error) {
@@ -108,19 +108,19 @@ export class ConnectCluster {
 
   #refusal(status: number, message: string): WorkerError {
     if ([400, 404, 409].includes(status)) return new WorkerError(status, message);
-    return new WorkerError(502, `the Connect cluster ${this.name} answers with status ${status}: ${message}`);
+    return new WorkerError(502, `the Connect cluster ${this.name} responds with status ${status}: ${message}`);
   }
 
   #parse(text: string): unknown {
     const value = parseObject(text);
     if (value !== undefined) return value;
-    throw new HttpError(502, `the Connect cluster ${this.name} does not answer in JSON: check connect.workers`);
+    throw new HttpError(502, `the Connect cluster ${this.name} does not respond in JSON: check connect.workers`);
   }
 }
 
 function loginAdvice({ login }: ConnectWorker): string {
   return login === undefined
-    ? 'requires a login: add user:password@ to its address in connect.workers'
+    ? 'requires authentication: add user:password@ to its URL in connect.workers'
     : 'refuses the user and password in connect.workers';
 }
 

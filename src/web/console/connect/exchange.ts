@@ -64,7 +64,7 @@ export async function exchange(
     response.on('end', () => resolve({ status: response.statusCode!, text: Buffer.concat(chunks).toString() }));
   });
   const late = (): void =>
-    reject(new NoAnswer(`does not answer within ${timeoutMs / 1_000} s (connect.request.timeout.ms)`, wasSent, true));
+    reject(new NoAnswer(`does not respond within ${timeoutMs / 1_000} s (connect.request.timeout.ms)`, wasSent, true));
   const unreachable = (): void =>
     reject(new NoAnswer(`accepts no connection within ${CONNECT_MS_MAX / 1_000} s`, false));
   const timers = [setTimeout(unreachable, CONNECT_MS_MAX), setTimeout(late, timeoutMs)];

@@ -57,7 +57,7 @@ export function connectRoutes(app: FastifyInstance): void {
 
   const read = (url: string, summary: string, answer: (request: FastifyRequest<Route>) => Promise<object>): void =>
     void app.get<Route>(url, { schema: { tags, summary } }, answer);
-  read('/_api/connect', 'The Connect clusters with the addresses of their workers', async ({ services }) => ({
+  read('/_api/connect', 'The Connect clusters with the URLs of their workers', async ({ services }) => ({
     clusters: [...clustersOf(services.host).values()].map(({ name, addresses }) => ({ name, workers: addresses })),
   }));
   read(`${CLUSTER}/connectors`, 'Connectors with state, lag and error', (request) =>

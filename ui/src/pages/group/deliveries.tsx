@@ -21,7 +21,7 @@ const columns: readonly Column<Run>[] = [
     title: 'Consumer',
     isMinor: true,
     cell: ({ member, retryInMs }) => (
-      <code class="clip">{member ?? (retryInMs === null ? 'waits for one' : 'retry delay')}</code>
+      <code class="clip">{member ?? (retryInMs === null ? 'no consumer' : 'retry delay')}</code>
     ),
   },
   {
