@@ -21,6 +21,16 @@ test('a member is in sync while it reaches an end that the log had recently', ()
   assert.equal(tracker.isInSync(2, 2_500, 1_000), true);
 });
 
+test('a member that returns soon is in sync again only when it has caught up', () => {
+  const tracker = new IsrTracker([1, 2], 10, 0);
+  tracker.check([{ id: 2, match: 10, isAlive: false }], 20, 2_000);
+  assert.equal(tracker.isInSync(2, 2_000, 1_000), false);
+  tracker.check([{ id: 2, match: 10, isAlive: true }], 20, 3_000);
+  assert.equal(tracker.isInSync(2, 3_000, 30_000), false);
+  tracker.check([{ id: 2, match: 20, isAlive: true }], 25, 3_250);
+  assert.equal(tracker.isInSync(2, 3_250, 30_000), true);
+});
+
 test('a member that is removed and added again counts as new', () => {
   const tracker = new IsrTracker([], 10, 0);
   const member = { id: 2, match: 10, isAlive: true };

@@ -13,6 +13,8 @@ export interface MemberProgress {
   keepingUpSinceMs: number;
   /** The replica has caught up at least once since this node became leader. */
   hasKeptUp: boolean;
+  /** It was found out of sync, and has not kept up since. */
+  isOut: boolean;
 }
 
 /** The current state of a member, as the leader knows it. */
@@ -40,7 +42,7 @@ export class IsrTracker {
   constructor(ids: readonly NodeId[], lastIndex: Index, nowMs: number) {
     this.#checkedMs = nowMs;
     this.#checkedIndex = lastIndex;
-    this.#members = ids.map((id) => ({ id, caughtUpMs: nowMs, keepingUpSinceMs: -1, hasKeptUp: false }));
+    this.#members = ids.map((id) => ({ id, caughtUpMs: nowMs, keepingUpSinceMs: -1, hasKeptUp: false, isOut: false }));
   }
 
   /** Checks all members. `members` is complete: a member that is missing and returns later counts as new. */
@@ -56,6 +58,7 @@ export class IsrTracker {
       if (match >= lastIndex) member.caughtUpMs = nowMs;
       else if (keepsUp) member.caughtUpMs = Math.max(member.caughtUpMs, this.#checkedMs);
       member.hasKeptUp ||= keepsUp;
+      member.isOut &&= !keepsUp;
       if (!keepsUp) member.keepingUpSinceMs = -1;
       else if (member.keepingUpSinceMs === -1) member.keepingUpSinceMs = nowMs;
     }
@@ -84,8 +87,11 @@ export class IsrTracker {
     this.#isIdle = false;
   }
 
+  /** As in Kafka, a member that was out of sync must catch up first, also if the limit is larger now that its node is back. */
   isInSync(id: NodeId, nowMs: number, lagMsMax: number): boolean {
-    return nowMs - this.#member(id, nowMs).caughtUpMs <= lagMsMax;
+    const member = this.#member(id, nowMs);
+    member.isOut ||= nowMs - member.caughtUpMs > lagMsMax;
+    return !member.isOut;
   }
 
   /** For how long it has kept up at every check, in milliseconds; 0 if it does not. */
@@ -103,7 +109,7 @@ export class IsrTracker {
     this.#applyIdleTime(nowMs);
     let member = this.#members.find((each) => each.id === id);
     if (member === undefined) {
-      member = { id, caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false };
+      member = { id, caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false, isOut: false };
       this.#members = withItem(this.#members, member);
     }
     return member;
