@@ -36,6 +36,7 @@ export {
 } from './group-state.ts';
 export { type ClientEffects, isRetriable, KafkaClient } from './kafka-client.ts';
 export { linkTotals } from './link-totals.ts';
+export { transactionalTopics } from './link-transactions.ts';
 export {
   alterLink,
   createLink,

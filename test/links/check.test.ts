@@ -9,7 +9,7 @@ import {
   type FetchResponse,
 } from '../../src/protocol/index.ts';
 import { withFolder } from '../server/process.ts';
-import { linkedPair } from './linked-pair.ts';
+import { changeResponses, linkedPair } from './linked-pair.ts';
 
 /** Makes the answers of a server those of an old, large cluster of another make. */
 function changed(api: string, response: unknown): void {
@@ -58,3 +58,30 @@ test('check reports old message formats, unknown settings, and disks that are to
     assert.match(findings[2]!.message, /^vendor\.feature=on is not copied/);
     assert.equal(neededBytes, 3e15);
   }));
+
+test('check warns of tiered sizes, topics without ACLs, and groups that also read other topics', async (t) => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  await using pair = await linkedPair({ settings }, { settings });
+  const { source, here } = pair;
+  for (const topic of ['shop.open', 'shop.orders', 'other']) await source.topic(topic, 1);
+  for (const topic of ['shop.orders', 'other']) await source.commit('billing', topic, 1);
+  await source.done('acl add --principal User:ann --operation Read --topic shop.or --prefixed');
+  changeResponses(t, source, (api, _, response) => {
+    if (api !== 'DescribeConfigs') return;
+    const { configs } = (response as DescribeConfigsResponse).results.find(
+      (each) => each.resourceName === 'shop.orders',
+    )!;
+    Object.assign(configs.find(({ name }) => name === 'remote.storage.enable')!, { value: 'true' });
+  });
+  const { stdout } = await here.done(`link check --from ${source.bootstrap} --topics shop.* --no-schemas`);
+  assert.match(stdout, /Disk space for all replicas: unknown/);
+  assert.match(
+    stdout,
+    /warning +disk +shop\.orders +the source does not tell the size of the records in its object store/,
+  );
+  assert.match(stdout, /warning +acl +shop\.open +no ACL covers them/);
+  assert.match(stdout, /warning +group +billing +it also has offsets in other, which the link leaves out/);
+});

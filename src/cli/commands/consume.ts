@@ -7,6 +7,7 @@ import { withKafka } from '../connection/with-kafka.ts';
 import { UsageError } from '../failure.ts';
 import { note } from '../output/output.ts';
 import { Printer } from '../output/printer.ts';
+import { terminal } from '../output/terminal.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { GroupMember } from '../records/group-member.ts';
 import { consumedTopic, type Position, type RecordSource, readPartitions } from '../records/partition-reader.ts';
@@ -117,13 +118,28 @@ async function showing(
   render: (record: ConsumedRecord) => Buffer,
 ): Promise<Show> {
   const matches = filter(options.filter);
-  const show = (record: ConsumedRecord): Buffer | undefined => (matches(record) ? render(record) : undefined);
-  if ((options.decode ?? options.keyFormat ?? options.valueFormat ?? options.schemaRegistry) === undefined) return show;
+  const isDecoded =
+    (options.decode ?? options.keyFormat ?? options.valueFormat ?? options.schemaRegistry) !== undefined;
+  let mayHint = !isDecoded && terminal().stdout.isTTY === true && format !== 'binary' && options.encoding === 'binary';
+  const show = (record: ConsumedRecord): Buffer | undefined => {
+    if (!matches(record)) return undefined;
+    if (mayHint && hasSchemaId(record.value)) {
+      mayHint = false;
+      note('These values seem to be encoded with a schema: --decode shows them as JSON.');
+    }
+    return render(record);
+  };
+  if (!isDecoded) return show;
   if (format === 'binary')
     throw new UsageError('--format binary has records as they are stored: it does not go with --decode');
   const { RecordDecoder } = await import('../records/record-coding.ts');
   const decoder = new RecordDecoder(options, format === 'json', note);
   return async (record) => show(await decoder.decode(record));
+}
+
+/** Confluent's framing: a zero byte, and an id, which is far below 2^24 in practice. */
+function hasSchemaId(value: Buffer | null): boolean {
+  return value !== null && value.length > 5 && value.readUInt16BE(0) === 0 && value.readUInt32BE(1) > 0;
 }
 
 /** Resolves with the number of records printed. */
@@ -185,6 +201,14 @@ async function* withoutGroup(
   const ranges = await partitionRanges(client, topic, options.partitions);
   const starts = await offsetsOf('--from', options.from, client, ranges);
   const stops = options.to === undefined ? undefined : await offsetsOf('--to', options.to, client, ranges);
+  const hidden = ranges.filter(({ end, highWatermark }, at) => end < highWatermark && (stops?.[at] ?? end) === end);
+  if (hidden.length > 0 && options.follow !== true) {
+    const { partition, end, highWatermark } = hidden[0]!;
+    const more = hidden.length === 1 ? '' : ` (and ${hidden.length - 1} more)`;
+    note(
+      `Not all records are shown: an open transaction hides offsets ${end} to ${highWatermark - 1} of ${topic}-${partition}${more}. --follow waits for its end.`,
+    );
+  }
   if (options.tail !== undefined) yield await lastRecords(source, ranges, options.tail);
   if (options.tail !== undefined && options.follow !== true) return;
   const positions = ranges.map(
@@ -203,11 +227,13 @@ async function partitionRanges(
   client: KafkaClient,
   topic: string,
   chosen: readonly number[] | undefined,
-): Promise<PartitionRange[]> {
+): Promise<(PartitionRange & { readonly highWatermark: number })[]> {
   const { topicId, partitions: all } = await consumedTopic(client, topic);
   const partitions = chosen ?? [...all.keys()];
   const missing = partitions.find((partition) => partition >= all.length);
   if (missing !== undefined) throw noPartition(topic, all.length, missing);
+  // Read first, so that only a transaction can make it higher than the end.
+  const highWatermarks = await findOffsets(client, topic, partitions, LATEST, true);
   const [firsts, ends] = await Promise.all([
     findOffsets(client, topic, partitions, EARLIEST, false),
     findOffsets(client, topic, partitions, LATEST, false),
@@ -218,6 +244,7 @@ async function partitionRanges(
     partition,
     first: firsts.get(partition)!.offset,
     end: ends.get(partition)!.offset,
+    highWatermark: highWatermarks.get(partition)!.offset,
   }));
 }
 

@@ -12,6 +12,7 @@ export interface PartitionRange {
   readonly topicId: string;
   readonly partition: number;
   readonly first: number;
+  /** The last stable offset. */
   readonly end: number;
 }
 

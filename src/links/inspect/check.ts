@@ -1,4 +1,4 @@
-import { AclOperation, OPERATIONS_NOT_ASKED } from '../../api/index.ts';
+import { AclOperation, AclResource, OPERATIONS_NOT_ASKED } from '../../api/index.ts';
 import { Limiter } from '../../base/index.ts';
 import {
   EARLIEST,
@@ -13,6 +13,7 @@ import {
 } from '../../client/index.ts';
 import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
 import { batchHeader } from '../../protocol/index.ts';
+import { type AclRule, PatternType } from '../../security/index.ts';
 import { reasonOf } from '../reason.ts';
 import { chooseAcls } from '../source/acl-choice.ts';
 import { type Finding, type Scope, topicTest } from '../source/scope.ts';
@@ -79,6 +80,10 @@ export function checkLink(options: CheckOptions): Promise<Check> {
 class LinkCheck {
   readonly #options: CheckOptions;
   readonly #findings: CheckFinding[] = [];
+  /** The topics with records in an object store of the source. */
+  readonly #tiered = new Set<string>();
+  /** Those of them whose size there the source does not tell, as Kafka does not. */
+  readonly #unmeasured = new Set<string>();
 
   constructor(options: CheckOptions) {
     this.#options = options;
@@ -109,14 +114,21 @@ class LinkCheck {
     const isKnown = topics.every(({ sizeBytes }) => sizeBytes !== null);
     const neededBytes = isKnown ? topics.reduce((sum, each) => sum + each.sizeBytes!, 0) * replicationFactor : null;
     const freeBytes = await this.#part('warning', 'disk', 'free space', () => freeBytesOf(here));
-    if (neededBytes === null)
+    if (this.#unmeasured.size > 0)
+      this.#note(
+        'warning',
+        'disk',
+        listed([...this.#unmeasured]),
+        'the source does not tell the size of the records in its object store, which all go to the disks here: look it up there, or tier the copies',
+      );
+    if (topics.some(({ topic, sizeBytes }) => sizeBytes === null && !this.#unmeasured.has(topic)))
       this.#note(
         'warning',
         'disk',
         'size',
         'the source does not tell the size of all partitions, which needs Describe on its cluster',
       );
-    else if (freeBytes !== null && neededBytes > freeBytes)
+    if (neededBytes !== null && freeBytes !== null && neededBytes > freeBytes)
       this.#note(
         'error',
         'disk',
@@ -186,6 +198,8 @@ class LinkCheck {
     for (const [topic, settings] of found) {
       if (settings instanceof KafkaError) this.#add('error', [unreadableSettings(topic, settings)]);
       else {
+        if (settings.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true'))
+          this.#tiered.add(topic);
         const { configs, findings } = copiedSettings(topic, settings, new Map());
         this.#add('warning', [...findings, ...schemasLeftOut(topic, configs, this.#options.scope)]);
       }
@@ -215,7 +229,9 @@ class LinkCheck {
       const checkPartition = async (each: (typeof partitions)[number]): Promise<void> => {
         const [key, subject] = [partitionKey(each), `${each.topic}-${each.partition}`];
         const size = sizes.get(key);
-        const bytes = size === undefined ? null : Math.max(size.sizeBytes, size.remoteSizeBytes ?? 0);
+        const isUnmeasured = size?.remoteSizeBytes === null && this.#tiered.has(each.topic);
+        if (isUnmeasured) this.#unmeasured.add(each.topic);
+        const bytes = size === undefined || isUnmeasured ? null : Math.max(size.sizeBytes, size.remoteSizeBytes ?? 0);
         checked.sizeBytes = bytes === null || checked.sizeBytes === null ? null : checked.sizeBytes + bytes;
         await this.#part('error', 'topic', subject, async () => {
           const [start, end, stableEnd] = [starts, ends, stable].map((offsets) => {
@@ -294,15 +310,31 @@ class LinkCheck {
 
   async #acls(topics: readonly SourceTopic[], others: ReadonlySet<string>): Promise<number> {
     const { source, here, scope } = this.#options;
-    const theirs = scope.acls ? ((await aclsOf(source)) ?? []) : [];
-    if (theirs.length === 0) return 0;
-    const ours = await aclsOf(here);
+    if (!scope.acls) return 0;
+    const theirs = (await aclsOf(source)) ?? [];
+    const ours = await aclsOf(here).catch((error: unknown) => {
+      if (theirs.length > 0) throw error;
+      return [];
+    });
     const copies = topics.map(({ name }) => name).filter((name) => !others.has(name));
+    const open = copies.filter((name) => ![...theirs, ...(ours ?? [])].some((acl) => isAboutTopic(acl, name)));
+    if (ours !== undefined && open.length > 0)
+      this.#note(
+        'warning',
+        'acl',
+        listed(open),
+        'no ACL covers them: if the source lets everyone use such topics and their groups (allow.everyone.if.no.acl.found, as on Amazon MSK), add ACLs here',
+      );
     const { copied, findings } = chooseAcls(theirs, ours ?? [], scope, { copies, others: [...others] });
     if (ours !== undefined) this.#add('warning', findings);
     else if (copied.length + findings.length > 0) this.#add('warning', [aclsWithoutAuthorizer(theirs.length)]);
     return copied.length;
   }
+}
+
+function isAboutTopic({ resourceType, resourceName, patternType }: AclRule, topic: string): boolean {
+  if (resourceType !== AclResource.Topic) return false;
+  return patternType === PatternType.Prefixed ? topic.startsWith(resourceName) : [topic, '*'].includes(resourceName);
 }
 
 /** Of all nodes together; null if one does not know, as when it keeps its data in memory. */

@@ -12,6 +12,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { Finding, Scope } from './scope.ts';
 
 const RESOURCES_PER_REQUEST = 200;
+const UNLIMITED = '9223372036854775807';
 
 /** These decide which records a topic takes and keeps, so a default of the source's brokers must not be lost. */
 const ESSENTIAL: ReadonlySet<string> = new Set([
@@ -42,9 +43,24 @@ export async function settingsOf(
       .map((resourceName) => ({ resourceType, resourceName, configurationKeys: null }));
     const { results } = await client.ask(describeConfigsApi, { resources });
     for (const { resourceName, errorCode, errorMessage, configs } of results)
-      found.set(resourceName, errorCode === ErrorCode.NONE ? configs : new KafkaError(errorCode, errorMessage));
+      found.set(
+        resourceName,
+        errorCode === ErrorCode.NONE ? withTimestampLimits(configs) : new KafkaError(errorCode, errorMessage),
+      );
   }
   return found;
+}
+
+/** Before Kafka 3.6, one setting limits timestamps in both directions. Up to 3.9, it stands in for an unlimited new one. */
+export function withTimestampLimits(settings: readonly Setting[]): readonly Setting[] {
+  const old = settings.find(({ name }) => name === 'message.timestamp.difference.max.ms');
+  if (old === undefined) return settings;
+  const names = ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms'];
+  const limits = names.map((name) => {
+    const own = settings.find((each) => each.name === name);
+    return own === undefined || (own.value === UNLIMITED && old.value !== UNLIMITED) ? { ...old, name } : own;
+  });
+  return [...settings.filter((each) => each !== old && !names.includes(each.name)), ...limits];
 }
 
 /** The settings that the copy of a topic gets, and those that it does not. `defaults` are those of the copy's cluster. */

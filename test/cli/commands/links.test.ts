@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deleteTopics, describeLinks, EARLIEST, findOffsets } from '../../../src/client/index.ts';
+import { deleteTopics, describeLinks, EARLIEST, findOffsets, sendRecords } from '../../../src/client/index.ts';
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { linkedPair, type Side } from '../../links/linked-pair.ts';
@@ -178,6 +178,55 @@ test('a failover shows what is missing', async () => {
   await pair.sourceServer.stop();
   assert.match((await here.done('link failover move --yes')).stdout, /MISSING\norders +0 +5 +8 +3\n/);
   await here.send('orders', 1);
+});
+
+test('a failover warns of a transaction that is visible in one topic and missing in another', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  for (const topic of ['credits', 'debits', 'plain']) await source.topic(topic, 1);
+  const slow = await TransactionalClient.start(pair.sourceServer.port, 'slow', 2);
+  const transfer = await TransactionalClient.start(pair.sourceServer.port, 'transfer', 2);
+  await slow.produce('debits', 0, 'open');
+  for (const topic of ['credits', 'debits']) await transfer.produce(topic, 0, 'transfer');
+  await transfer.end(true);
+  for (const producer of [slow, transfer]) producer.close();
+  await pair.create();
+  await here.caughtUp('move', 3);
+  const { splitTransactions, transactionalTopics } = JSON.parse(
+    (await here.done('link failover move --yes --json')).stdout,
+  );
+  assert.ok(splitTransactions.some(({ topic }: { topic: string }) => topic === 'debits'));
+  assert.deepEqual(transactionalTopics, ['credits']);
+});
+
+test('verify shows the offsets of groups on both sides, and fails if one is missing or has diverged', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  for (const group of ['billing', 'moved']) await source.commit(group, 'orders', 2);
+  await pair.create();
+  assert.match((await here.done('link verify move')).stdout, /billing +orders +0 +equal +2 +2\nmoved /);
+  await here.commit('moved', 'orders', 8);
+  const [{ groups }] = JSON.parse((await here.done('link verify move --json')).stdout);
+  assert.deepEqual(groups[1], { group: 'moved', source: 2, here: 8, result: 'ahead' });
+  await source.commit('moved', 'orders', 3);
+  await here.reports(/^diverged moved/);
+  await here.done('link pause move');
+  await paused(here, 'orders');
+  await source.commit('new', 'orders', 1);
+  const { code, stdout, stderr } = await here.run('link verify move --wait 0');
+  assert.match(stdout + stderr, /moved .* diverged +3 +8\nnew .* missing +1 +-\n.*2 groups could skip/s);
+  assert.equal(code, 1);
+});
+
+test('consume hints at --decode once, and only on a terminal', async () => {
+  await using pair = await linkedPair();
+  const { source } = pair;
+  await source.topic('orders');
+  const framed = { key: null, value: Buffer.from([0, 0, 0, 0, 7, 2]), timestamp: Date.now() };
+  await sendRecords(source.client, { topic: 'orders', partition: 0 }, [framed, framed]);
+  assert.equal((await source.run('consume orders', { columns: 80 })).stderr.match(/--decode/g)?.length, 1);
+  assert.doesNotMatch((await source.done('consume orders')).stderr, /--decode/);
 });
 
 test('a failover does not call a copy complete whose source was created again', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
+import { findOffsets, LATEST, sendRecords } from '../../../src/client/index.ts';
 import { produceApi } from '../../../src/protocol/generated/produce.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
 import { record, startRegistry } from './support.ts';
@@ -160,4 +161,19 @@ test('equal texts of two types get different ids and GUIDs', async () => {
   assert.notEqual(avro.id, json.id);
   assert.equal((await registry.get(`/schemas/guids/${avro.guid}`)).schemaType, undefined);
   assert.equal((await registry.get(`/schemas/guids/${json.guid}`)).schemaType, 'JSON');
+});
+
+test("of two records that collided in Redpanda's topic, only the one at its expected offset counts", async () => {
+  await using registry = await startRegistry();
+  await registry.send('PUT', '/mode', { mode: 'READWRITE' });
+  const { offset } = (await findOffsets(registry.web.services.kafka, '_schemas', [0], LATEST, true)).get(0)!;
+  const records = ['"int"', '"long"'].map((schema, node) => {
+    const [key, value] = version('users', 1, schema);
+    return {
+      key: Buffer.from(JSON.stringify({ ...key, seq: offset, node })),
+      value: Buffer.from(JSON.stringify(value)),
+    };
+  });
+  await sendRecords(registry.web.services.kafka, { topic: '_schemas', partition: 0 }, records);
+  assert.equal((await registry.get('/schemas/ids/1')).schema, '"int"');
 });

@@ -1,12 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { alterLink, createLink, deleteLink, type LinkSettings } from '../../../client/index.ts';
+import {
+  alterLink,
+  createLink,
+  deleteLink,
+  type KafkaClient,
+  LATEST,
+  type LinkSettings,
+  offsetsAt,
+  partitionKey,
+} from '../../../client/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, report } from '../../output/output.ts';
 import { terminal } from '../../output/terminal.ts';
 import { confirm, type SourceOptions, settingsOf } from './link-options.ts';
-import { describeLink, linkJson, printProblems } from './link-status.ts';
+import { describeLink, linkJson, printProblems, type Topic } from './link-status.ts';
 
 /** How long `create` waits for the first topics, so that it can say what is not copied. */
 const FIRST_SYNC_MS = 30_000;
@@ -61,13 +70,30 @@ export function remove(
     const copies = topics.filter(({ state }) => state !== 'promoted');
     const unfinished = problems.filter(({ kind }) => ['group', 'held', 'diverged', 'late-writes'].includes(kind));
     for (const { subject, message } of unfinished) note(`${subject}: ${message}`);
-    if (options.deleteCopies === true && copies.length > 0)
+    const endOffsets = await writtenHere(client, topics);
+    const isRefused = copies.length > 0 && options.deleteCopies !== true;
+    if (endOffsets.length > 0 && !isRefused) {
+      const places = endOffsets.map(({ topic, partition, endOffset }) => `${topic}-${partition} from ${endOffset}`);
+      note(`"chronik link return" needs the link to send the records that were written here: ${places.join(', ')}`);
+    }
+    if (copies.length > 0 && !isRefused)
       await confirm(`Delete the link and ${counted(copies.length, 'topic')} with all records?`, options);
-    // No records are lost here, so a script is only warned.
-    else if (unfinished.length > 0 && copies.length === 0 && terminal().ask !== undefined)
+    // Every finished move has new records here, so for these a script only gets the offsets.
+    else if (!isRefused && (unfinished.length > 0 || (endOffsets.length > 0 && terminal().ask !== undefined)))
       await confirm('Delete the link all the same?', options);
     const deletedTopics = await deleteLink(client, name, options.deleteCopies === true);
     const also = deletedTopics.length === 0 ? '' : ` and ${counted(deletedTopics.length, 'topic')}`;
-    report(options.output, { name, deletedTopics }, `deleted the link ${name}${also}`);
+    report(options.output, { name, deletedTopics, endOffsets }, `deleted the link ${name}${also}`);
   });
+}
+
+/** Where the copies ended, for the promoted partitions that have got records since, or may have. */
+async function writtenHere(client: KafkaClient, topics: readonly Topic[]) {
+  const promoted = topics
+    .filter(({ state }) => state === 'promoted')
+    .flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition, endOffset }) => ({ topic, partition, endOffset })),
+    );
+  const ends = await offsetsAt(client, promoted, LATEST);
+  return promoted.filter((each) => ends.get(partitionKey(each)) !== each.endOffset);
 }

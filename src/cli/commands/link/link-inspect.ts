@@ -1,59 +1,36 @@
 import { basename } from 'node:path';
-import { namePattern } from '../../../base/index.ts';
 import {
-  type ConnectionSecurity,
   createLink,
   createTopics,
-  KafkaClient,
+  type KafkaClient,
   KafkaError,
   type LinkSettings,
+  partitionKey,
 } from '../../../client/index.ts';
-import type { Check } from '../../../links/index.ts';
+import type { Check, GroupComparison } from '../../../links/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { bootstrapServersOf, securityOf } from '../../connection/command-config.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
-import { CommandError, explain, InterruptedError, UsageError } from '../../failure.ts';
+import { CommandError, InterruptedError } from '../../failure.ts';
 import { note, printHeading, printJson, printLine, printTable } from '../../output/output.ts';
 import { StepProgress } from '../../output/progress.ts';
 import { terminal } from '../../output/terminal.ts';
 import { bytesOrNull } from '../topic/topic-describe.ts';
 import { counted } from './link-changes.ts';
-import { type SourceOptions, settingsOf, sourceAddresses } from './link-options.ts';
+import { type SourceOptions, settingsOf } from './link-options.ts';
+import {
+  chosenTopics,
+  divergedGroups,
+  type FileOption,
+  isChosen,
+  settingsOfLink,
+  withSourceClient,
+  withSourceOf,
+} from './link-source.ts';
 import { describeLink } from './link-status.ts';
 
 /** For requests that only validate. */
 const TRIAL_NAME = 'chronik-link-check';
-
-interface FileOption {
-  readonly fromConfig?: string;
-}
-
-/** Runs `work` with a client of the source, once that has answered. */
-async function withSourceClient<Result>(
-  from: string,
-  { fromConfig }: FileOption,
-  credentials: string,
-  work: (source: KafkaClient, security: ConnectionSecurity) => Promise<Result>,
-): Promise<Result> {
-  if (credentials !== '' && fromConfig === undefined)
-    throw new UsageError(
-      'this command reads the source itself, and the credentials are on the nodes: add --from-config FILE',
-    );
-  const security = await securityOf(fromConfig, undefined);
-  const source = new KafkaClient(sourceAddresses(from), undefined, security);
-  try {
-    await source.metadata([]).catch((error: unknown) => {
-      const reason = explain(error, from, security)
-        .replaceAll('--bootstrap', '--from')
-        .replaceAll('--command-config', '--from-config');
-      throw new CommandError(`cannot read the source: ${reason}`);
-    });
-    return await work(source, security);
-  } finally {
-    source.close();
-  }
-}
 
 /** A bar on a terminal; elsewhere a line for each tenth. */
 async function withSteps<Result>(
@@ -155,68 +132,84 @@ export async function verify(
   name: string,
   options: GlobalOptions & FileOption & { readonly topics?: readonly string[]; readonly wait: number },
 ): Promise<void> {
-  const { scopeOf, sourceTopics, verifyTopics } = await import('../../../links/index.ts');
+  const { compareGroups, scopeOf, sourceTopics, verifyTopics } = await import('../../../links/index.ts');
   const { interrupted: signal } = terminal();
-  const results = await withKafka(options, async (copy) => {
+  const { results, groups } = await withKafka(options, async (copy) => {
     const link = await describeLink(copy, name);
-    const unknown = options.topics?.find((pattern) => !link.topics.some((topic) => namePattern(pattern)(topic.name)));
-    if (unknown !== undefined || link.topics.length === 0)
-      throw new CommandError(`the link ${name} has no topic${unknown === undefined ? 's' : ` ${unknown}`}`);
-    const isChosen = (topic: string): boolean => options.topics?.some((pattern) => namePattern(pattern)(topic)) ?? true;
-    const topics = link.topics
-      .filter((topic) => isChosen(topic.name))
-      .map(({ name, sourceTopicId, promotedMs, partitions }) => {
-        return {
-          name,
-          sourceTopicId,
-          endOffsets: promotedMs < 0 ? undefined : partitions.map(({ endOffset }) => endOffset),
-        };
-      });
-    // The login of the file goes to the addresses that it was written for, whatever somebody has stored in the link.
-    const ofFile = options.fromConfig === undefined ? undefined : bootstrapServersOf(options.fromConfig);
-    return withSourceClient(
-      ofFile?.replace(/\w+:\/\//g, '') ?? link.bootstrapServers.join(','),
-      options,
-      link.credentials,
-      async (source) => {
-        const { clusterId } = await source.metadata([]);
-        if ((clusterId ?? '') !== link.sourceClusterId)
-          throw new CommandError(
-            `from here, the address of the source leads to the cluster ${clusterId}, not to ${link.sourceClusterId}`,
-          );
-        const scope = scopeOf({
-          ...link,
-          options: Object.fromEntries(link.options.map((each) => [each.name, each.value])),
-        });
-        const linked = new Set(link.topics.map((topic) => topic.name));
-        const selected = await sourceTopics(source, scope);
-        const uncopied = [
-          ...selected.topics.map((topic) => topic.name),
-          ...selected.findings.flatMap(({ kind, subject }) => (kind === 'topic' ? [subject] : [])),
-        ].filter((each) => isChosen(each) && !linked.has(each));
-        const waitMs = options.wait * 1_000;
-        return withSteps('compared', (onProgress) =>
-          verifyTopics({ clients: { source, copy }, topics, uncopied, waitMs, signal, onProgress }),
-        );
-      },
-    );
+    const topics = chosenTopics(link, options.topics);
+    return withSourceOf(link, options, async (source) => {
+      const scope = scopeOf(settingsOfLink(link));
+      const linked = new Set(link.topics.map((topic) => topic.name));
+      const selected = await sourceTopics(source, scope);
+      const uncopied = [
+        ...selected.topics.map((topic) => topic.name),
+        ...selected.findings.flatMap(({ kind, subject }) => (kind === 'topic' ? [subject] : [])),
+      ].filter((each) => isChosen(options.topics, each) && !linked.has(each));
+      const common = { clients: { source, copy }, waitMs: options.wait * 1_000, signal };
+      const results = await withSteps('compared', (onProgress) =>
+        verifyTopics({ ...common, topics, uncopied, onProgress }),
+      );
+      // After a failover, offsets are no longer copied.
+      const followed = new Set(topics.filter(({ isFailover }) => !isFailover).map((topic) => topic.name));
+      const partitions = results.filter(({ topic, from }) => from !== null && followed.has(topic));
+      const diverged = async (): Promise<ReadonlySet<string>> => divergedGroups(await describeLink(copy, name));
+      const groups = await compareGroups({ ...common, patterns: scope.groups, partitions, diverged }).catch(
+        (error: Error) => {
+          signal?.throwIfAborted();
+          return error;
+        },
+      );
+      return { results, groups };
+    });
   }).catch((error: unknown) => {
     throw signal?.aborted === true ? new InterruptedError('interrupted; the comparison is not complete') : error;
   });
-  if (options.output === 'json') printJson(results);
-  else {
+  const offsets = groups instanceof Error ? [] : groups.offsets;
+  if (options.output === 'json') {
+    const byPartition = Map.groupBy(offsets, partitionKey);
+    const groupsOf = (key: string) =>
+      (byPartition.get(key) ?? []).map(({ group, source, here, result }) => ({ group, source, here, result }));
+    printJson(results.map((each) => ({ ...each, groups: groupsOf(partitionKey(each)) })));
+  } else {
     const rows = results.map(({ topic, partition, result, from, to, records, message }) => {
       return [topic, partition < 0 ? null : partition, result, from, to, records, message];
     });
     printTable(['TOPIC', 'PARTITION', 'RESULT', 'FROM', 'TO', 'RECORDS', 'MESSAGE'], rows, (row, column) =>
       column === 2 && results[row]!.result !== 'equal' ? 'red' : undefined,
     );
+    printGroups(offsets);
   }
   const count = (result: string): number => results.filter((each) => each.result === result).length;
   if (count('equal') < results.length)
     throw new CommandError(
       `${count('different')} different, ${count('incomplete')} not compared completely, ${count('equal')} equal`,
     );
+  if (groups instanceof Error) throw new CommandError(`the groups were not compared: ${groups.message}`);
+  const skipping = new Set(offsets.filter(canSkip).map(({ group }) => group));
+  if (skipping.size > 0)
+    throw new CommandError(
+      `the records are equal, but ${counted(skipping.size, 'group')} could skip some: see "chronik link status ${name}"`,
+    );
+  if (groups.hidden.length > 0)
+    note(
+      `${counted(groups.hidden.length, 'group')} not compared, such as ${groups.hidden[0]}: that needs Describe on them`,
+    );
   const records = results.reduce((sum, each) => sum + each.records, 0);
   note(`${counted(records, 'record')} in ${counted(results.length, 'partition')}: the copies are equal to the source`);
+}
+
+type Offsets = GroupComparison['offsets'];
+
+function canSkip({ result }: Offsets[number]): boolean {
+  return result === 'missing' || result === 'diverged';
+}
+
+function printGroups(offsets: Offsets): void {
+  if (offsets.length === 0) return;
+  printHeading('Groups');
+  printTable(
+    ['GROUP', 'TOPIC', 'PARTITION', 'RESULT', 'SOURCE', 'HERE'],
+    offsets.map(({ group, topic, partition, result, source, here }) => [group, topic, partition, result, source, here]),
+    (row, column) => (column === 3 && canSkip(offsets[row]!) ? 'red' : undefined),
+  );
 }

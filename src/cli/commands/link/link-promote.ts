@@ -6,6 +6,7 @@ import {
   type KafkaClient,
   KafkaError,
   linkTotals,
+  transactionalTopics,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
@@ -118,6 +119,8 @@ class Promotion {
   /** The topics that took writes, or had failed over, before this command. */
   readonly #earlier: ReadonlySet<string>;
   #link!: DescribedLink;
+  /** The topics that have failed over with records of transactions. */
+  #transactional: readonly string[] = [];
 
   constructor(client: KafkaClient, before: DescribedLink, chosen: readonly string[] | undefined) {
     this.#client = client;
@@ -172,6 +175,9 @@ class Promotion {
   async lookAgain(): Promise<void> {
     await sleep(LOOK_MS);
     this.#link = await describeLink(this.#client, this.#name).catch(() => this.#link);
+    const failedOver = this.#topics.filter(({ isFailover }) => isFailover).map(({ name }) => name);
+    // Without an answer, as for a login without Read, any of them may have transactions.
+    this.#transactional = await transactionalTopics(this.#client, failedOver).catch(() => failedOver);
   }
 
   /** Why a promotion that has ended may lack records. If it opened nothing, as after an interruption, all topics count. */
@@ -212,8 +218,13 @@ class Promotion {
     const stopped = partitions.flatMap(({ topic, partition, reason, stopOffset }) =>
       reason === null ? [] : [{ topic, partition, reason, stopOffset }],
     );
-    const splitTransactions = partitions.flatMap(({ topic, partition, splitOffsets }) =>
-      splitOffsets.map((firstOffset) => ({ topic, partition, firstOffset })),
+    // The rest of a transaction that is missing in one partition can be visible in any other.
+    const transactional = missing.length + stopped.length === 0 ? [] : this.#transactional;
+    const splitTransactions = partitions.flatMap(
+      ({ topic, partition, splitOffsets, lagRecords, isFailover, endOffset }) => {
+        const isCut = splitOffsets.length === 0 && isFailover && lagRecords !== 0 && transactional.length > 0;
+        return (isCut ? [endOffset] : splitOffsets).map((firstOffset) => ({ topic, partition, firstOffset }));
+      },
     );
     const already = earlierTopics.length === 0 ? '' : `, besides ${earlierTopics.length} opened earlier`;
     const state =
@@ -230,6 +241,7 @@ class Promotion {
         stopped,
         lagMs,
         splitTransactions,
+        transactionalTopics: transactional,
         problems,
       });
       return;
@@ -264,6 +276,8 @@ class Promotion {
       printHeading('Committed transactions that may lack records');
       printTable(['TOPIC', 'PARTITION', 'FIRST OFFSET'], splitTransactions.map(cells));
     }
+    if (transactional.length > 0)
+      note(`Other parts of these transactions can be visible in ${transactional.join(', ')}.`);
     printProblems(problems);
     note(
       `Keep the link until all consumers have moved: "chronik link status ${name}" warns if someone still writes to the source.`,

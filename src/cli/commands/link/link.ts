@@ -5,6 +5,7 @@ import { create, remove, setRunning, update } from './link-changes.ts';
 import { check, verify } from './link-inspect.ts';
 import { names, withSource, withSourceFile } from './link-options.ts';
 import { failOver, PRODUCERS_PAUSE, promote } from './link-promote.ts';
+import { returnToSource } from './link-return.ts';
 import { list, showStatus } from './link-status.ts';
 
 const HELP = `
@@ -41,7 +42,17 @@ Examples:
 
 Reads all committed records on both sides, up to the end that the source has at the start, checks the checksum of each batch, and compares
 offsets, timestamps, keys, values and headers. A record that compaction has removed on one side is no difference if a later one has its key.
-It waits (--wait) for transactions that are open at the start. Exits with 0 only if every partition was compared completely and is equal.`;
+It waits (--wait) for transactions that are open at the start. Then it compares the offsets of the groups. Exits with 0 only if every
+partition was compared completely and is equal, and no group could skip records.`;
+
+const RETURN_HELP = `
+Examples:
+  chronik link return move
+  chronik link return move --topics 'shop.*' --from-config ./east.properties --yes
+
+Stop the producers and consumers here, run this command, and start them at the source. It sends the committed records that promoted topics
+have got here to the same partitions of the source, reads them there again, and sets each group there to the record that it would read next.
+It can be repeated, and then sends only what the source lacks. The login at the source also needs Write on the topics and Read on the groups.`;
 
 const PROMOTE_HELP = `
 Examples:
@@ -51,7 +62,8 @@ Examples:
 Stop the producers at the source, run this command, and start them with the address of this cluster. ${PRODUCERS_PAUSE}
 Consumers can move before or after it, by a rolling restart. Exits with 0 only when the topics that it promotes take writes, and none of their
 records is known to be missing. Topics that were opened earlier are labelled, and count only if no other is left to open.
-The promotion goes on if the command is interrupted; --cancel ends it, as do a timeout and a stopped partition.`;
+The promotion goes on if the command is interrupted; --cancel ends it, as do a timeout, a stopped partition and a group that
+would skip records.`;
 
 const FAILOVER_HELP = `
 Examples:
@@ -105,7 +117,9 @@ export function addLinkCommands(program: Command): void {
     '--accept-gaps',
     'from now on, these topics go on after records or tombstones that the source deleted before they were copied',
   );
-  withSourceFile(someTopics(named('verify', 'compare the records of the copies with those of the source', verify)))
+  withSourceFile(
+    someTopics(named('verify', 'compare the records and group offsets of the copies with the source', verify)),
+  )
     .option('--wait <seconds>', 'how long copies may take to catch up', wholeNumber(0), 60)
     .addHelpText('after', VERIFY_HELP);
   someTopics(named('promote', 'wait until the source is quiet and copied, then let the topics take writes', promote))
@@ -117,6 +131,12 @@ export function addLinkCommands(program: Command): void {
     .option('-y, --yes', 'do not ask first')
     .addOption(timeout())
     .addHelpText('after', FAILOVER_HELP);
+  withSourceFile(
+    someTopics(named('return', 'go back: send new records and group offsets to the source', returnToSource)),
+  )
+    .option('--wait <seconds>', 'how long open transactions may take to end', wholeNumber(0), 60)
+    .option('-y, --yes', 'do not ask first')
+    .addHelpText('after', RETURN_HELP);
   named('delete', 'delete a link; promoted topics stay', remove)
     .option('--delete-copies', 'also delete the topics that are not promoted')
     .option('-y, --yes', 'do not ask first');

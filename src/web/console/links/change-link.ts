@@ -139,12 +139,18 @@ const remove: Planner = (link, { deleteCopies }, hidden) => {
     .problems(link.problems)
     .filter(({ kind }) => ['group', 'held', 'diverged', 'late-writes'].includes(kind));
   const warnings = [
-    ...(promoted > 0 ? ['Group offsets are no longer copied, and writes to the source are no longer noticed.'] : []),
+    ...(promoted > 0
+      ? [
+          'Group offsets are no longer copied, and writes to the source are no longer noticed.',
+          '"chronik link return" can no longer send the new records back.',
+        ]
+      : []),
     ...(unfinished.length > 0
       ? [`The link still has warnings about ${listed(unfinished.map(({ subject }) => subject))}.`]
       : []),
   ];
-  if (copies.length === 0) return { effects, warnings };
+  if (copies.length === 0)
+    return { effects, warnings, ...(unfinished.length > 0 && { confirm: link.name, flags: ['--yes'] }) };
   if (deleteCopies !== true) {
     const refusal = `The link still copies ${counted(copies.length, 'topic')}: promote or fail over first, or delete the copies with the link.`;
     return { effects, refusal };

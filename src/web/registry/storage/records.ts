@@ -89,6 +89,7 @@ export interface Origin {
   /** A registry of Chronik wrote it. */
   readonly isOwn: boolean;
   readonly timestamp: number;
+  readonly offset: number;
 }
 
 export interface KeyAndValue {
@@ -117,11 +118,13 @@ function keyOf(change: Change): object {
 /** Returns undefined for what others have written and this registry does not know. It stays in the topic. */
 export function decodeChange(key: Buffer | null, value: Buffer | null, origin: Origin): Change | undefined {
   try {
-    const { keytype, subject, version, context } = JSON.parse(String(key));
+    const { keytype, subject, version, context, seq } = JSON.parse(String(key));
     // What a request could not register would overflow the stack later.
     checkJsonLimits(String(value));
     const content = value === null || value.length === 0 ? null : JSON.parse(String(value));
     if (content !== null && typeof content !== 'object') return undefined;
+    // Redpanda writes the expected offset into the key. Of two records that collide, the one elsewhere is void.
+    if (content !== null && typeof seq === 'number' && seq !== origin.offset) return undefined;
     const isShared = origin.isOwn && content !== null && !('subject' in content);
     switch (keytype) {
       case 'SCHEMA':

@@ -231,7 +231,8 @@ export class SchemaLog {
       for (const at of iterateBatches(bytes)) {
         const records = [...batchRecords(bytes, at, this.#nextOffset)].flat();
         const isOwn = batchHeader.producerId(bytes, at) === PRODUCER_ID;
-        for (const { key, value, timestamp } of records) this.#reader.apply(key, value, { isOwn, timestamp });
+        for (const { key, value, timestamp, offset } of records)
+          this.#reader.apply(key, value, { isOwn, timestamp, offset });
         this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
         if (isOwn) this.#count(bytes, at, records);
       }

@@ -1,0 +1,114 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type KafkaClient, sendRecords, type TopicPartition } from '../../client/index.ts';
+import { batchHeader, type KafkaRecord } from '../../protocol/index.ts';
+import { BatchCursor, recordsOf } from '../inspect/batch-cursor.ts';
+import type { Side } from '../inspect/compare.ts';
+
+/** Well below the usual max.message.bytes, since the batches are not compressed. */
+const BATCH_BYTES = 256 * 1024;
+/** An upper bound for the lengths, the offset and the timestamp of a record, or for the lengths of a header. */
+const FIELD_BYTES = 32;
+
+export interface ReturnedPartition extends TopicPartition {
+  readonly clients: Readonly<Record<Side, KafkaClient>>;
+  readonly topicIds: Readonly<Record<Side, string>>;
+  /** Where the copy ended. Both sides have the same records below it. */
+  readonly from: number;
+  /** The end here. */
+  readonly to: number;
+  /** False if the source gives each record the time of its arrival. */
+  readonly keepsTimestamps: boolean;
+  /** Records that fail this test do not count on either side. */
+  readonly counts: (record: KafkaRecord) => boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Where the source has the records that were written here. */
+export interface Matching {
+  readonly found: number;
+  /** The offset here of the first record that the source lacks. */
+  readonly lacking: number | undefined;
+  /** The records that only the source has. */
+  readonly others: number;
+  /** The offset at the source for one of the offsets here that were asked for. */
+  offsetAtSource(offset: number): number;
+  /** The first record at or after an offset of the source that only the source has. */
+  otherFrom(offset: number): number | undefined;
+}
+
+/**
+ * Looks for the records of this cluster at the source, in their order. So the way back stores nothing, and can be
+ * repeated at any point. `asked`: offsets here that are to be translated.
+ */
+export async function match(task: ReturnedPartition, sourceEnd: number, asked: readonly number[]): Promise<Matching> {
+  const ours = recordsBetween(task, 'copy', task.from, task.to);
+  const pending = asked.filter((offset) => offset > task.from).sort((a, b) => b - a);
+  const translated = new Map<number, number>();
+  const otherRanges: [from: number, to: number][] = [];
+  let [found, others, foundTo] = [0, 0, task.from];
+  let wanted = await ours.next();
+  for await (const record of recordsBetween(task, 'source', task.from, sourceEnd)) {
+    const { offset } = record;
+    if (!wanted.done && isSame(record, wanted.value, task.keepsTimestamps)) {
+      while (pending.length > 0 && pending.at(-1)! <= wanted.value.offset) translated.set(pending.pop()!, offset);
+      [found, foundTo, wanted] = [found + 1, offset + 1, await ours.next()];
+      continue;
+    }
+    others++;
+    const last = otherRanges.at(-1);
+    if (last !== undefined && last[1] >= foundTo) last[1] = offset + 1;
+    else otherRanges.push([offset, offset + 1]);
+  }
+  return {
+    found,
+    lacking: wanted.done ? undefined : wanted.value.offset,
+    others,
+    offsetAtSource: (offset) => (offset <= task.from ? offset : (translated.get(offset) ?? foundTo)),
+    otherFrom(offset) {
+      const range = otherRanges.find(([, to]) => to > offset);
+      return range && Math.max(offset, range[0]);
+    },
+  };
+}
+
+/** Sends the committed records from an offset on to the same partition of the source. Returns their number. */
+export async function send(task: ReturnedPartition, from: number): Promise<number> {
+  let [batch, batchBytes, sent] = [[] as KafkaRecord[], 0, 0];
+  const flush = async (): Promise<void> => {
+    const inputs = batch.map(({ key, value, headers, timestamp }) => ({ key, value, headers, timestamp }));
+    sent += (await sendRecords(task.clients.source, task, inputs)).length;
+    [batch, batchBytes] = [[], 0];
+  };
+  for await (const record of recordsBetween(task, 'copy', from, task.to)) {
+    const bytes = [record, ...record.headers].reduce(
+      (sum, { key, value }) => sum + FIELD_BYTES + Buffer.byteLength(key ?? '') + (value?.length ?? 0),
+      0,
+    );
+    if (batchBytes + bytes > BATCH_BYTES) await flush();
+    batch.push(record);
+    batchBytes += bytes;
+  }
+  await flush();
+  return sent;
+}
+
+async function* recordsBetween(
+  { clients, topic, topicIds, partition, counts, signal }: ReturnedPartition,
+  side: Side,
+  from: number,
+  to: number,
+): AsyncGenerator<KafkaRecord, undefined> {
+  const cursor = new BatchCursor(clients[side], { topic, topicId: topicIds[side], partition, offset: from });
+  for (let offset = from; offset < to; ) {
+    signal?.throwIfAborted();
+    const batch = await cursor.batch(offset, to);
+    if (batch === undefined) return;
+    yield* recordsOf(batch, offset, to).filter(counts);
+    offset = batchHeader.lastOffset(batch, 0) + 1;
+  }
+}
+
+function isSame(a: KafkaRecord, b: KafkaRecord, hasTimestamps: boolean): boolean {
+  if (hasTimestamps && a.timestamp !== b.timestamp) return false;
+  return isDeepStrictEqual([a.key, a.value, a.headers], [b.key, b.value, b.headers]);
+}

@@ -1,0 +1,255 @@
+import { Limiter } from '../../base/index.ts';
+import {
+  type CommittedOffset,
+  commitOffsets,
+  EARLIEST,
+  existingTopics,
+  findOffsets,
+  type KafkaClient,
+  KafkaError,
+  LATEST,
+  partitionKey,
+  ResourceType,
+  type TopicPartition,
+  writeShareOffsets,
+} from '../../client/index.ts';
+import type { KafkaRecord } from '../../protocol/index.ts';
+import type { Side } from '../inspect/compare.ts';
+import type { VerifiedTopic } from '../inspect/verify.ts';
+import { reasonOf } from '../reason.ts';
+import type { Scope } from '../source/scope.ts';
+import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
+import { settingsOf } from '../source/source-settings.ts';
+import { isOtherTopic } from '../source/source-topics.ts';
+import { type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
+
+const AT_ONCE = 4;
+const POLL_MS = 200;
+const PLACES = { source: 'at the source', copy: 'here' } as const;
+
+export interface WayBackOptions {
+  readonly clients: Readonly<Record<Side, KafkaClient>>;
+  readonly topics: readonly VerifiedTopic[];
+  readonly scope: Scope;
+  /** The groups whose offsets here do not continue those of the source. */
+  readonly diverged: ReadonlySet<string>;
+  /** How long open transactions may take to end. */
+  readonly waitMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+export interface ReturnedRecords extends TopicPartition {
+  /** The range of offsets that were written here. */
+  readonly from: number;
+  readonly to: number;
+  /** Those of them that were found at the source in the end. */
+  readonly records: number;
+  /** By this call. */
+  readonly sent: number;
+  readonly result: 'returned' | 'failed';
+  readonly message: string | null;
+}
+
+export interface ReturnedOffset extends TopicPartition {
+  readonly group: string;
+  readonly here: number;
+  /** At the source, before and after. */
+  readonly before: number | null;
+  readonly after: number | null;
+  readonly result: 'set' | 'unchanged' | 'failed';
+  readonly message: string | null;
+}
+
+export interface WayBack {
+  readonly partitions: readonly ReturnedRecords[];
+  /** Empty if a partition has failed. */
+  readonly groups: readonly ReturnedOffset[];
+}
+
+interface GroupHere extends GroupName {
+  readonly offsets: readonly CommittedOffset[];
+}
+
+/**
+ * Sends the records that promoted topics have got here to the source, reads them there, and moves the progress of the
+ * groups there. Rejects before it has changed anything if that cannot work.
+ */
+export async function goBack(options: WayBackOptions): Promise<WayBack> {
+  const { clients, scope } = options;
+  const limiter = new Limiter(AT_ONCE);
+  const each = <Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> =>
+    Promise.all(items.map((item) => limiter.run(() => work(item))));
+  const deadlineMs = clients.copy.clock.monotonicMs() + options.waitMs;
+  const groups = await groupsHere(options);
+  const tasks = (await each(options.topics, (topic) => planTopic(options, topic, deadlineMs))).flat();
+  const matchAt = async (task: ReturnedPartition): Promise<Matching> => {
+    const offsets = groups.flatMap((group) => group.offsets.filter((at) => partitionKey(at) === partitionKey(task)));
+    const asked = offsets.map(({ committed }) => committed);
+    return match(task, await stableEnd(options, 'source', task, deadlineMs), asked);
+  };
+  const planned = await each(tasks, async (task) => ({ task, before: await matchAt(task) }));
+  const schemas = planned.filter(({ task }) => task.topic === scope.schemasTopic);
+  if (schemas.some(({ before }) => before.lacking !== undefined && before.others > 0))
+    throw new Error(
+      `both registries have new schemas, so an id can name different ones: register those of this cluster at the source, encode their records again, and leave out ${scope.schemasTopic} with --topics`,
+    );
+  const matchings = new Map<string, Matching>();
+  const returnOne = async ({ task, before }: (typeof planned)[number]): Promise<ReturnedRecords> => {
+    const { topic, partition, from, to } = task;
+    const row = { topic, partition, from, to, records: before.found, sent: 0 };
+    try {
+      if (before.lacking !== undefined) row.sent = await send(task, before.lacking);
+      const after = before.lacking === undefined ? before : await matchAt(task);
+      row.records = after.found;
+      if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
+      matchings.set(partitionKey(task), after);
+      const start = await offsetAt(clients.copy, task, EARLIEST);
+      const remarks = [
+        start > from && `offsets ${from} to ${start - 1} were deleted here before`,
+        after.others > 0 &&
+          `the source also has ${after.others} other new ${after.others === 1 ? 'record' : 'records'}`,
+      ];
+      return { ...row, result: 'returned', message: remarks.filter(Boolean).join('; ') || null };
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      return { ...row, result: 'failed', message: reasonOf(error) };
+    }
+  };
+  // A source that validates schemas needs them first.
+  const rows = await each(schemas, returnOne);
+  if (rows.every(({ result }) => result === 'returned'))
+    rows.push(
+      ...(await each(
+        planned.filter((one) => !schemas.includes(one)),
+        returnOne,
+      )),
+    );
+  const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
+    if ((await offsetAt(clients.copy, row, LATEST)) === row.to) return row;
+    return { ...row, result: 'failed', message: 'it has got more records meanwhile: stop its producers' };
+  });
+  if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
+  return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, matchings))).flat() };
+}
+
+async function groupsHere({ clients, topics, scope }: WayBackOptions): Promise<GroupHere[]> {
+  const names = new Set(topics.map(({ name }) => name));
+  const { groups, silent } = await selectedGroups(clients.copy, scope.groups);
+  if (silent.length > 0) throw new Error(`${silent[0]} does not list its groups`);
+  const found: GroupHere[] = [];
+  for (const name of groups) {
+    const offsets = (await offsetsOf(clients.copy, name, name.isActive !== true)).filter(({ topic }) =>
+      names.has(topic),
+    );
+    if (offsets.length === 0) continue;
+    if (name.isActive === true) throw new Error(`the group ${name.group} has members here: stop them first`);
+    found.push({ ...name, offsets });
+  }
+  return found;
+}
+
+/** The partitions that were promoted, or were added since and have records. */
+async function planTopic(
+  options: WayBackOptions,
+  { name: topic, sourceTopicId, endOffsets }: VerifiedTopic,
+  deadlineMs: number,
+): Promise<ReturnedPartition[]> {
+  const { clients, scope, signal } = options;
+  const [[theirs], [ours]] = [
+    await existingTopics(clients.source, [topic]),
+    await existingTopics(clients.copy, [topic]),
+  ];
+  if (isOtherTopic(sourceTopicId, theirs!.topicId)) throw new Error(`the source has created ${topic} again`);
+  if (endOffsets === undefined) return [];
+  const settings = (await settingsOf(clients.source, ResourceType.Topic, [topic])).get(topic)!;
+  if (settings instanceof KafkaError) throw settings;
+  const common = {
+    clients,
+    topic,
+    topicIds: { source: theirs!.topicId, copy: ours!.topicId },
+    keepsTimestamps: !settings.some(({ name, value }) => name === 'message.timestamp.type' && value !== 'CreateTime'),
+    // Registries write these for their own order, also when no schema changes.
+    counts: ({ key }: KafkaRecord) => topic !== scope.schemasTopic || key?.includes('"keytype":"NOOP"') !== true,
+    signal,
+  };
+  const tasks: ReturnedPartition[] = [];
+  for (const partition of ours!.partitions.keys()) {
+    const [from, to] = [endOffsets[partition] ?? 0, await stableEnd(options, 'copy', { topic, partition }, deadlineMs)];
+    if (partition >= theirs!.partitions.length) {
+      if (to === 0) continue;
+      throw new Error(`${topic} has ${ours!.partitions.length} partitions here: add those that the source lacks`);
+    }
+    if ((await offsetAt(clients.source, { topic, partition }, LATEST)) < from)
+      throw new Error(`the source has lost records of ${topic}-${partition}: it ends before offset ${from}`);
+    tasks.push({ ...common, partition, from, to });
+  }
+  return tasks;
+}
+
+/** The high watermark, once no transaction hides records below it. */
+async function stableEnd(
+  { clients, signal }: WayBackOptions,
+  side: Side,
+  at: TopicPartition,
+  deadlineMs: number,
+): Promise<number> {
+  const client = clients[side];
+  const end = await offsetAt(client, at, LATEST);
+  for (;;) {
+    const { offset } = (await findOffsets(client, at.topic, [at.partition], LATEST, false)).get(at.partition)!;
+    if (offset >= end) return end;
+    if (client.clock.monotonicMs() >= deadlineMs)
+      throw new Error(
+        `a transaction is open ${PLACES[side]} from offset ${offset} of ${at.topic}-${at.partition} on: wait for its timeout, or end it (see "chronik transaction")`,
+      );
+    await new Promise<void>((resolve) => client.clock.setTimer(POLL_MS, resolve));
+    signal?.throwIfAborted();
+  }
+}
+
+async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartition, timestamp: number): Promise<number> {
+  return (await findOffsets(client, topic, [partition], timestamp, true)).get(partition)!.offset;
+}
+
+/** Offsets at the source only advance, and never beyond a record that only the source has. */
+async function returnGroup(
+  { clients: { source }, diverged }: WayBackOptions,
+  name: GroupHere,
+  matchings: ReadonlyMap<string, Matching>,
+): Promise<ReturnedOffset[]> {
+  const { group, isShare } = name;
+  const read = async (): Promise<ReadonlyMap<string, number>> =>
+    new Map((await offsetsOf(source, name, false)).map((each) => [partitionKey(each), each.committed]));
+  let before: ReadonlyMap<string, number> = new Map();
+  const rowOf = ({ topic, partition, committed: here }: CommittedOffset) => {
+    const known = before.get(partitionKey({ topic, partition })) ?? null;
+    return { group, topic, partition, here, before: known, after: known };
+  };
+  try {
+    before = await read();
+    const targets = name.offsets.map((each) => {
+      const matching = matchings.get(partitionKey(each));
+      const same = matching?.offsetAtSource(each.committed) ?? each.committed;
+      const known = before.get(partitionKey(each));
+      const after = Math.min(same, matching?.otherFrom(known ?? 0) ?? same);
+      // The metadata describes the position here.
+      const metadata = after === each.committed ? (each.metadata ?? '') : '';
+      return { ...each, after, metadata, isHeldBack: after < same, advances: after > (known ?? -1) };
+    });
+    const advancing = targets.filter(({ advances }) => advances);
+    if (advancing.length > 0 && diverged.has(group))
+      throw new Error('its offsets here do not continue those of the source: delete the group here, or reset it there');
+    if (advancing.length > 0 && (await hasMembers(source, name))) throw new Error('it has members at the source');
+    for (const [topic, rows] of Map.groupBy(advancing, (each) => each.topic))
+      await (isShare ? writeShareOffsets : commitOffsets)(source, group, topic, rows);
+    const stored = advancing.length === 0 ? before : await read();
+    return targets.map((each) => {
+      const row = { ...rowOf(each), after: stored.get(partitionKey(each)) ?? null };
+      if ((row.after ?? -1) < each.after) return { ...row, result: 'failed', message: 'the source has not stored it' };
+      const message = each.isHeldBack ? 'it repeats records, to read those that only the source has' : null;
+      return { ...row, result: each.advances ? 'set' : 'unchanged', message };
+    });
+  } catch (error) {
+    return name.offsets.map((each) => ({ ...rowOf(each), result: 'failed', message: reasonOf(error) }));
+  }
+}

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { sendRecords } from '../../src/client/index.ts';
+import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
+import { TransactionalClient } from '../server/transactional-client.ts';
+import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
+
+const values = async (side: Side): Promise<string> => (await side.done('consume orders -D ,')).stdout;
+
+async function write({ client }: Side, texts: string, topic = 'orders'): Promise<void> {
+  const records = [...texts].map((text) => ({ key: null, value: Buffer.from(text), timestamp: Date.now() }));
+  await sendRecords(client, { topic, partition: 0 }, records);
+}
+
+/** Both sides have the records a and b, and the group has read the first. */
+async function promoted(...topics: string[]) {
+  const pair = await linkedPair();
+  for (const topic of ['orders', ...topics]) await pair.source.topic(topic);
+  await write(pair.source, 'ab');
+  await pair.source.commit('billing', 'orders', 1);
+  await pair.create();
+  await pair.here.done('link promote move --quiet-seconds 0');
+  return pair;
+}
+
+test('the way back waits for open transactions, sends each committed record once, and translates offsets', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  const producer = await TransactionalClient.start(pair.hereServer.port, 'tx', 2);
+  await producer.produce('orders', 0, 'aborted');
+  await write(here, 'de');
+  await here.commit('billing', 'orders', 5);
+  assert.match((await here.done('consume orders')).stderr, /open transaction hides offsets 3 to 5 of orders-0/);
+  assert.equal((await here.run('link return move')).code, 2);
+  const refused = await here.run('link return move --yes --wait 0');
+  assert.deepEqual([refused.code, await values(source)], [1, 'a,b,']);
+  assert.match(refused.stderr, /a transaction is open here from offset 3 of orders-0 on/);
+  await producer.end(false);
+  producer.close();
+  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +7 +3 +3 .*set +5 +1 +4 /s);
+  await write(here, 'f');
+  await here.commit('billing', 'orders', 8);
+  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +8 +4 +1 /);
+  assert.deepEqual([await values(source), await source.offset('billing')], ['a,b,c,d,e,f,', 6]);
+});
+
+test('a group that goes back does not skip the late writes at the source', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(source, 'x');
+  await write(here, 'c');
+  await here.commit('billing', 'orders', 3);
+  assert.match((await here.done('link return move --yes')).stdout, /1 other new record.*it repeats records/s);
+  assert.deepEqual([await values(source), await source.offset('billing')], ['a,b,x,c,', 2]);
+});
+
+test('before the promotion only the offsets of groups go back', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 1);
+  await pair.create();
+  await here.reaches('billing', 1);
+  await here.commit('billing', 'orders', 7);
+  await here.done('link return move --yes');
+  assert.equal(await source.offset('billing'), 7);
+});
+
+test('the way back fails, and leaves the groups alone, if the source does not return what it has taken', async (t) => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  await here.commit('billing', 'orders', 3);
+  changeResponses(t, source, (api, _, response) => {
+    if (api === 'ListOffsets')
+      Object.assign((response as ListOffsetsResponse).topics[0]!.partitions[0]!, { offset: 2 });
+  });
+  const { code, stdout } = await here.run('link return move --yes');
+  assert.match(stdout, /failed .* the source lacks the record of offset 2/);
+  assert.deepEqual([code, await source.offset('billing')], [1, 1]);
+});
+
+test('nothing goes back if both registries have new schemas', async () => {
+  await using pair = await promoted('_schemas');
+  const { source, here } = pair;
+  await write(here, 'c');
+  await write(here, '1', '_schemas');
+  await write(source, '2', '_schemas');
+  assert.match((await here.run('link return move --yes')).stderr, /both registries have new schemas/);
+  assert.equal(await values(source), 'a,b,');
+});
+
+test('delete asks before it discards the way back; a script is stopped only by an unfinished move', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  const declined = await here.run('link delete move', { answer: 'n' });
+  assert.match(declined.stderr, /written here: orders-0 from 2\n.*nothing was changed/s);
+  await write(source, 'x');
+  await here.reports(/^late-writes/);
+  assert.equal((await here.run('link delete move')).code, 2);
+  const { endOffsets } = JSON.parse((await here.done('link delete move --yes --json')).stdout);
+  assert.deepEqual(endOffsets, [{ topic: 'orders', partition: 0, endOffset: 2 }]);
+});
