@@ -71,7 +71,9 @@ export type Invariant =
   | 'no copied transaction stays open'
   | 'nothing is copied after a promotion'
   | 'a promotion loses nothing'
-  | 'a link stops only at a loss';
+  | 'a link stops only at a loss'
+  | 'no group skips a record after a promotion'
+  | 'a group is reported only after a trial';
 
 /** The simulated system violated an invariant, or did not recover after healing. */
 export class InvariantViolation extends Error {

@@ -4,6 +4,7 @@ import { makeTieredPlan } from '../cluster/tiered-swarm.ts';
 import { SeededRandom } from '../random.ts';
 
 const STREAM = 41;
+const GROUP_STREAM = 43;
 /** The second cluster has the plan of another seed. */
 const TARGET_SEEDS = 1_000_000_007;
 /** Above the ids of the source's nodes and clients. */
@@ -17,6 +18,24 @@ export interface LinkStep {
   readonly topic?: string;
 }
 
+const GROUP_ACTIONS = [
+  'read',
+  'read',
+  'restart',
+  'move',
+  'add-topic',
+  'add-partition',
+  'copy-again',
+  'trial',
+  'trial-as-member',
+] as const;
+
+/** What happens to the group that moves. A step that fails is not repeated. */
+export interface GroupStep {
+  readonly atMs: number;
+  readonly action: (typeof GROUP_ACTIONS)[number];
+}
+
 /** A run of the layer `cluster` or `tiered`, whose cluster is the source of a link to a second one. */
 export interface LinkPlan extends Omit<ClusterPlan, 'layer'> {
   readonly layer: 'links';
@@ -25,6 +44,7 @@ export interface LinkPlan extends Omit<ClusterPlan, 'layer'> {
   readonly bytesPerSecond: number;
   /** A link that these have not ended is promoted when the clients of the source are done. */
   readonly steps: readonly LinkStep[];
+  readonly groupSteps: readonly GroupStep[];
 }
 
 export function makeLinkPlan(seed: number): LinkPlan {
@@ -54,6 +74,7 @@ export function makeLinkPlan(seed: number): LinkPlan {
     acceptsGaps: random.permille(400),
     bytesPerSecond: random.pick([0, 0, 0, 30_000, 200_000]),
     steps: stepsOf(random, chaosMs),
+    groupSteps: groupStepsOf(new SeededRandom(seed, GROUP_STREAM), chaosMs),
   };
 }
 
@@ -71,4 +92,9 @@ function stepsOf(random: SeededRandom, chaosMs: number): LinkStep[] {
   if (random.permille(600))
     steps.push({ atMs: at(), action: random.pick(['failover', 'failover', 'promote'] as const) });
   return steps.sort((a, b) => a.atMs - b.atMs);
+}
+
+function groupStepsOf(random: SeededRandom, chaosMs: number): GroupStep[] {
+  const actions = GROUP_ACTIONS.filter((action) => random.permille(action.startsWith('trial') ? 350 : 700));
+  return actions.map((action) => ({ atMs: random.between(0, chaosMs), action })).sort((a, b) => a.atMs - b.atMs);
 }

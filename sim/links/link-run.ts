@@ -10,6 +10,7 @@ import type { HostEnvironment } from '../host.ts';
 import { Trace } from '../trace.ts';
 import { check } from '../violation.ts';
 import type { LinkPlan } from './link-plan.ts';
+import { MovingGroup } from './moving-group.ts';
 import { Operator, OWN } from './operator.ts';
 import { machinesOf, nodeIdsOf, TargetCluster } from './target-cluster.ts';
 import { checkPrefix, newestValues, type SeenPartition, Witness } from './witness.ts';
@@ -44,6 +45,7 @@ class LinkRun implements Companion {
   private environment!: HostEnvironment;
   private target!: TargetCluster;
   private operator!: Operator;
+  private group!: MovingGroup;
   private ofSource!: Witness;
   private ofCopies!: Witness;
 
@@ -63,10 +65,14 @@ class LinkRun implements Companion {
       this.operator = new Operator(plan, environment, this.connector(plan.target.nodes));
       this.ofSource = new Witness(this.connector(plan.nodes));
       this.ofCopies = new Witness(this.connector(plan.target.nodes));
+      const connect = { source: this.connector(plan.nodes), target: this.connector(plan.target.nodes) };
+      this.group = new MovingGroup(plan, environment.clock, this.operator, connect);
+      await this.group.prepare();
       await this.operator.create();
       isCreated = true;
       this.target.startFaults(environment);
-      await Promise.all([this.operator.takeSteps(), this.operator.watch(), this.ofSource.run(), this.ofCopies.run()]);
+      const { operator, group, ofSource, ofCopies } = this;
+      await Promise.all([operator.takeSteps(), operator.watch(), group.run(), ofSource.run(), ofCopies.run()]);
     });
     await stage.until(() => isCreated, plan.settleMs, 'the link is created');
   }
@@ -76,13 +82,14 @@ class LinkRun implements Companion {
   }
 
   async finish(): Promise<void> {
-    const { plan, stage, operator, ofSource, ofCopies } = this;
+    const { plan, stage, operator, group, ofSource, ofCopies } = this;
     const until = (isTrue: () => boolean, what: () => string): Promise<void> =>
       stage.until(isTrue, plan.settleMs, what);
     await this.target.settle();
+    group.rest();
     await until(
-      () => operator.stepsDone === plan.steps.length,
-      () => 'the operator is answered',
+      () => operator.stepsDone === plan.steps.length && group.isResting,
+      () => 'the operator and the moving group are answered',
     );
     const isOpen = ({ state }: { readonly state: string }): boolean => state === 'copying' || state === 'paused';
     let isAsked = false;
@@ -97,6 +104,11 @@ class LinkRun implements Companion {
     await until(
       () => isAsked && operator.status?.state === 'promoted' && operator.written.size === count(),
       () => `the link is promoted and its topics take records: ${JSON.stringify(operator.status)}`,
+    );
+    group.end();
+    await until(
+      () => group.isDone,
+      () => `the group has moved and read everything: ${JSON.stringify(operator.status?.problems)}`,
     );
     operator.stop();
     const afresh = new Witness(this.connector(plan.target.nodes));

@@ -10,14 +10,15 @@ import {
 } from '../../src/client/index.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
-import { LATEST, ROUNDS } from '../client/topic-names.ts';
+import { EVENTS, INVOICES, LATEST, ORDERS, ROUNDS } from '../client/topic-names.ts';
 import { hostOf } from '../cluster/sim-network.ts';
 import type { HostEnvironment } from '../host.ts';
 import { check } from '../violation.ts';
 import type { LinkPlan, LinkStep } from './link-plan.ts';
+import { LEDGERS } from './member.ts';
 import { nodeIdsOf } from './target-cluster.ts';
 
-const LINK = 'move';
+export const LINK = 'move';
 const LOOK_MS = 200;
 const QUIET_MS = 300;
 /** The key and value of the records that are written to promoted topics. */
@@ -43,8 +44,9 @@ export class Operator {
   async create(): Promise<void> {
     const { nodes, acceptsGaps, bytesPerSecond } = this.plan;
     const bootstrapServers = nodeIdsOf(nodes).map((id) => `${hostOf(id)}:${KAFKA_PORT}`);
+    const topicPatterns = [EVENTS, ROUNDS, LATEST, ORDERS, INVOICES, LEDGERS[0]];
     await this.insist(
-      (client) => createLink(client, LINK, { bootstrapServers, topicPatterns: ['*'], acceptsGaps, bytesPerSecond }),
+      (client) => createLink(client, LINK, { bootstrapServers, topicPatterns, acceptsGaps, bytesPerSecond }),
       ErrorCode.DUPLICATE_RESOURCE,
     );
   }
