@@ -7,7 +7,7 @@ const SEEDS_MAX = 80;
 const ALONE = { nodes: 1, spares: 0, loops: 1, replicationFactor: 1, minInsyncReplicas: 1 };
 
 /** One node on each side, without faults. A low rate makes fetches end within transactions. */
-function calmPlan(seed: number, action: LinkPlan['steps'][number]['action']): LinkPlan {
+function calmPlan(seed: number, { action, groupActions = [] }: (typeof linkMutants)[number]): LinkPlan {
   const { tiering: _, nodes, target, load, ...plan } = makeLinkPlan(seed);
   const transactions = { ...load.transactions!, producers: 2, chain: 0, partitions: 3, thinkMs: 20, sharedId: false };
   return {
@@ -20,15 +20,17 @@ function calmPlan(seed: number, action: LinkPlan['steps'][number]['action']): Li
     settleMs: 10_000,
     bytesPerSecond: action === 'failover' ? 20_000 : 0,
     steps: [{ atMs: 1_200, action }],
+    groupSteps: groupActions.map((each, at) => ({ atMs: 500 + 800 * at, action: each })),
   };
 }
 
 describe('deliberate bugs of links', () => {
-  for (const { name, invariant, action, sabotage } of linkMutants) {
+  for (const mutant of linkMutants) {
+    const { name, invariant, sabotage } = mutant;
     test(`the simulator finds the deliberate bug "${name}"`, async (t) => {
       t.after(sabotage());
       for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-        const { failure } = await runLinks(calmPlan(seed, action));
+        const { failure } = await runLinks(calmPlan(seed, mutant));
         if (failure?.invariant === invariant) return t.diagnostic(`seed ${seed}`);
         if (failure !== undefined) t.diagnostic(`seed ${seed}: ${failure.message.slice(0, 200)}`);
       }

@@ -2,6 +2,8 @@ import type { LinkPlan } from '../../../sim/links/index.ts';
 import { TransactionTracker } from '../../../src/copies/index.ts';
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
 import { PartitionCopy } from '../../../src/links/copier/partition-copy.ts';
+import { Departure } from '../../../src/links/sync/departure.ts';
+import { GroupGate } from '../../../src/links/sync/group-gate.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../../src/protocol/index.ts';
 import { patch } from './cluster-mutant.ts';
@@ -13,6 +15,7 @@ interface LinkMutant {
   readonly invariant: string;
   /** The operator's only step, which comes in the middle of the load. */
   readonly action: LinkPlan['steps'][number]['action'];
+  readonly groupActions?: readonly LinkPlan['groupSteps'][number]['action'][];
   /** Breaks the code until the returned function is called. */
   readonly sabotage: () => () => void;
 }
@@ -72,6 +75,23 @@ export const linkMutants: readonly LinkMutant[] = [
         ]);
       };
     }),
+  },
+  {
+    name: 'let a group continue at the offset of a trial',
+    invariant: 'no group skips a record after a promotion',
+    action: 'resume',
+    groupActions: ['trial', 'move'],
+    sabotage: method(Departure.prototype, 'isDiverged', () => () => false),
+  },
+  {
+    name: 'tell a running group that it has no offset in an added topic',
+    invariant: 'no group skips a record after a promotion',
+    action: 'resume',
+    groupActions: ['move', 'add-topic'],
+    sabotage: all(
+      method(GroupGate.prototype, 'holdRead', () => () => undefined),
+      method(Departure.prototype, 'isDiverged', () => () => false),
+    ),
   },
   {
     name: 'abort every open transaction at a failover',
