@@ -3,6 +3,7 @@
  * write, read and compare both sides.
  */
 import { runScenarios } from './cluster/run-scenarios.ts';
+import { guide } from './links/guide.ts';
 import { moves } from './links/move.ts';
 import { secured } from './links/secured.ts';
 import { standby } from './links/standby.ts';
@@ -12,4 +13,8 @@ import { uncleanElection } from './links/unclean-election.ts';
 /** On a busy machine, each start of Apache Kafka can take a minute. */
 const LIMIT_MS = 600_000;
 
-await runScenarios('links', { ...moves, secured, streams, 'unclean-election': uncleanElection, standby }, LIMIT_MS);
+await runScenarios(
+  'links',
+  { ...moves, secured, streams, guide, 'unclean-election': uncleanElection, standby },
+  LIMIT_MS,
+);

@@ -1,19 +1,20 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Scenario } from '../cluster/scenario.ts';
+import type { Scenario, Stage } from '../cluster/scenario.ts';
 import { contains, equal, expect } from '../lib/expect.ts';
 import { Secured } from '../lib/secured.ts';
 import { move } from './move.ts';
 import { Pair, type Side } from './pair.ts';
 
-const MODULES = 'org.apache.kafka.common.security';
+export const MODULES = 'org.apache.kafka.common.security';
 const CREDENTIALS = 'old-kafka';
 
-type Right = readonly [type: string, name: string, ...operations: string[]];
+export type Right = readonly [type: string, name: string, ...operations: string[]];
 
-/** What docs/commands.md asks for. Names that end with a dot are prefixes. */
-const LINK_RIGHTS: readonly Right[] = [
+/** What docs/links.md asks for. Names that end with a dot are prefixes. */
+export const LINK_RIGHTS: readonly Right[] = [
   ['TOPIC', 'shop.', 'READ', 'DESCRIBE_CONFIGS'],
+  ['TOPIC', '_schemas', 'READ', 'DESCRIBE_CONFIGS'],
   ['GROUP', '*', 'DESCRIBE', 'DESCRIBE_CONFIGS'],
   ['CLUSTER', 'kafka-cluster', 'DESCRIBE', 'DESCRIBE_CONFIGS'],
 ];
@@ -22,13 +23,15 @@ const APPLICATION_RIGHTS: readonly Right[] = [
   ['GROUP', 'shop.', 'READ'],
   ['TRANSACTIONAL_ID', 'shop.', 'WRITE'],
 ];
-/** The rights on the topics are for `verify`. */
+/** The rights on topics and groups are for `verify` and `return`. */
 const OPERATOR_RIGHTS: readonly Right[] = [
   ['CLUSTER', 'kafka-cluster', 'ALTER'],
+  ['GROUP', '*', 'DESCRIBE'],
+  ['TOPIC', '_schemas', 'READ', 'DESCRIBE_CONFIGS'],
   ['TOPIC', 'shop.', 'READ', 'DESCRIBE_CONFIGS'],
 ];
 
-function passwordOf(user: string): string {
+export function passwordOf(user: string): string {
   return `password-of-${user}`;
 }
 
@@ -57,7 +60,7 @@ function kafkaSettings(folder: string): Record<string, string> {
 }
 
 /** Returns the file of the user's login. `folder`: with the authority of this side. */
-async function addUser(pair: Pair, side: Side, folder: string, user: string, rights: readonly Right[]) {
+export async function addUser(pair: Pair, side: Side, folder: string, user: string, rights: readonly Right[]) {
   await pair.clients.ask('user', side.admin, user, passwordOf(user));
   for (const right of rights) await pair.clients.ask('allow', side.admin, user, ...right);
   const settings = [
@@ -77,39 +80,46 @@ function filesWith(text: string, folder: string): string[] {
     .filter((file) => readFileSync(file).includes(text));
 }
 
+/** Starts both clusters with logins, and gives the commands theirs. `there` and `here` are the folders with the certificates. */
+export async function startSecured(stage: Stage, sourceNodes: 1 | 3, targetNodes: 1 | 3, rights: readonly Right[]) {
+  const folder = (name: string): string => join(stage.directory, name);
+  const [there, here, credentials] = [folder('secure-source'), folder('secure-target'), folder('credentials')];
+  const [kafka, chronik] = [await Secured.create(there, []), await Secured.create(here, [])];
+  mkdirSync(credentials);
+  const pair = await Pair.start(stage, {
+    release: 4,
+    source: { nodes: sourceNodes, settings: kafkaSettings(there), describe: kafka.describe.bind(kafka) },
+    target: {
+      nodes: targetNodes,
+      settings: { ...chronik.settings, 'link.credentials.dir': credentials },
+      describe: chronik.describe.bind(chronik),
+    },
+  });
+  const { source, target } = pair;
+  source.admin = source.login('admin', adminLogin(there));
+  target.admin = target.login('admin', adminLogin(here));
+  const link = join(credentials, `${CREDENTIALS}.properties`);
+  copyFileSync(await addUser(pair, source, there, 'link', LINK_RIGHTS), link);
+  source.application = await addUser(pair, source, there, 'shop', rights);
+  // The application gets its rights here only from the link.
+  target.application = await addUser(pair, target, here, 'shop', []);
+  pair.options = {
+    all: ['--command-config', await addUser(pair, target, here, 'operator', OPERATOR_RIGHTS)],
+    check: ['--from-config', link],
+    create: ['--credentials', CREDENTIALS],
+    verify: ['--from-config', link],
+  };
+  return { pair, there, here };
+}
+
 export const secured: Scenario = {
   shows: 'a move with TLS, SCRAM and ACLs on both sides: the documented rights suffice, and ACLs are copied',
   chronikOnly: true,
   isExtra: true,
   async run(stage) {
-    const folder = (name: string): string => join(stage.directory, name);
-    const [there, here, credentials] = [folder('secure-source'), folder('secure-target'), folder('credentials')];
-    const [kafka, chronik] = [await Secured.create(there, []), await Secured.create(here, [])];
-    mkdirSync(credentials);
-    const pair = await Pair.start(stage, {
-      release: 4,
-      source: { nodes: 1, settings: kafkaSettings(there), describe: kafka.describe.bind(kafka) },
-      target: {
-        nodes: 3,
-        settings: { ...chronik.settings, 'link.credentials.dir': credentials },
-        describe: chronik.describe.bind(chronik),
-      },
-    });
-    const { source, target, clients } = pair;
-    source.admin = source.login('admin', adminLogin(there));
-    target.admin = target.login('admin', adminLogin(here));
-    const link = join(credentials, `${CREDENTIALS}.properties`);
-    copyFileSync(await addUser(pair, source, there, 'link', LINK_RIGHTS), link);
-    source.application = await addUser(pair, source, there, 'shop', APPLICATION_RIGHTS);
-    // The application gets its rights here only from the link.
-    target.application = await addUser(pair, target, here, 'shop', []);
+    const { pair, here } = await startSecured(stage, 1, 3, APPLICATION_RIGHTS);
+    const { target, clients } = pair;
     const stranger = await addUser(pair, target, here, 'stranger', []);
-    pair.options = {
-      all: ['--command-config', await addUser(pair, target, here, 'operator', OPERATOR_RIGHTS)],
-      check: ['--from-config', link],
-      create: ['--credentials', CREDENTIALS],
-      verify: ['--from-config', link],
-    };
 
     await move(stage, pair);
 

@@ -1,23 +1,30 @@
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { java } from '../checks.ts';
 import type { Scenario, Stage } from '../cluster/scenario.ts';
 import { ServerProcess } from '../lib/server-process.ts';
 import { LINK, Pair, type Side } from './pair.ts';
 
-const APPLICATION = 'words';
-const [LINES, COUNTS] = ['words-lines', 'words-counts'];
-const CHANGELOG = 'words-counts-changelog';
+export const APPLICATION = 'shop.words';
+export const [LINES, COUNTS] = [`${APPLICATION}-lines`, `${APPLICATION}-counts`];
+const CHANGELOG = `${APPLICATION}-counts-changelog`;
 const PURGE = 'repartition.purge.interval.ms=500';
 /** Words that are counted between two steps. */
-const PROGRESS = 500;
+export const PROGRESS = 500;
 
-/** The application has no local state on either side, so at the target it restores the counts from the copied changelog. */
-function startApplication(stage: Stage, { cluster }: Side): ServerProcess {
-  const application = stage.adopt(new ServerProcess(join(stage.directory, `streams-${cluster.kind}.log`)));
-  const state = join(stage.directory, `state-${cluster.kind}`);
+/** Each start has no local state, so it restores the counts from the changelog. */
+export function startApplication(
+  stage: Stage,
+  { cluster }: Side,
+  javaOptions: readonly string[] = [],
+  settings: readonly string[] = [],
+): ServerProcess {
+  const state = mkdtempSync(join(stage.directory, `streams-${cluster.kind}-`));
+  const application = stage.adopt(new ServerProcess(`${state}.log`));
+  const parameters = [APPLICATION, LINES, COUNTS, state, PURGE, ...settings];
   application.spawn({
     program: 'java',
-    parameters: [...java.slice(1), 'ExactlyOnceStreams', APPLICATION, LINES, COUNTS, state, PURGE],
+    parameters: [...javaOptions, ...java.slice(1), 'ExactlyOnceStreams', ...parameters],
     environment: { COMPAT_BOOTSTRAP: cluster.bootstrap },
   });
   return application;
