@@ -103,8 +103,8 @@ export const guide: Scenario = {
 };
 
 /** A member that is killed stays until its session ends. */
-function awaitEmptyGroup({ target }: Pair): Promise<void> {
-  return until(SESSION_PATIENCE_MS, 'the group is empty', async () =>
+async function awaitEmptyGroup({ target }: Pair): Promise<void> {
+  await until(SESSION_PATIENCE_MS, 'the group is empty', async () =>
     /empty/i.test(await chronik(target, ['group', 'list'])),
   );
 }

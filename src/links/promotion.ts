@@ -83,12 +83,15 @@ export class Promoter {
             reports.length !== topic.image!.partitions.length
           )
             return [];
-          const partitions = reports.map(({ endOffset, sourceEndOffset, splitOffsets, reason, stopOffset }) => ({
-            endOffset,
-            sourceEndOffset,
-            splitOffsets,
-            ...(reason !== null && { reason, stopOffset }),
-          }));
+          const partitions = reports.map(
+            ({ endOffset, sourceEndOffset, splitOffsets, lastEpoch, reason, stopOffset }) => ({
+              endOffset,
+              sourceEndOffset,
+              splitOffsets,
+              lastEpoch,
+              ...(reason !== null && { reason, stopOffset }),
+            }),
+          );
           return [{ ...topic, promotion: { promotedMs, partitions } }];
         }),
       }));

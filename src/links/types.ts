@@ -6,6 +6,7 @@ import type { LiveConfig } from '../config/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
 import type { Controller, MetadataView, TopicImage } from '../metadata/index.ts';
 import type { ReplicaManager } from '../replication/index.ts';
+import type { SourceEpoch } from './copier/source-epochs.ts';
 
 /** The parts of a node that links use. */
 export interface LinkServices {
@@ -64,6 +65,8 @@ export interface PartitionEnd {
   readonly endOffset: number;
   readonly sourceEndOffset: number;
   readonly splitOffsets: readonly number[];
+  /** The leader epoch at the source of the last copied batch; missing if that is not known. */
+  readonly lastEpoch?: SourceEpoch | undefined;
   /** Of a partition that was stopped at its failover; see {@link PartitionReport}. */
   readonly reason?: StopReason | null;
   readonly stopOffset?: number;

@@ -3,7 +3,12 @@ import { test } from 'node:test';
 import { EARLIEST, findOffsets, LOAD_WAIT_MS, MAX_TIMESTAMP } from '../../src/client/index.ts';
 import type { FetchRequest, FetchResponsePartitionData } from '../../src/protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../src/protocol/generated/list-offsets.ts';
-import type { FetchResponse, ListOffsetsResponse, MetadataResponse } from '../../src/protocol/index.ts';
+import type {
+  FetchResponse,
+  ListOffsetsResponse,
+  MetadataResponse,
+  OffsetForLeaderEpochResponse,
+} from '../../src/protocol/index.ts';
 import { changeResponses, linkedPair } from './linked-pair.ts';
 
 function changeFetched(api: string, response: unknown, fields: Partial<FetchResponsePartitionData>): void {
@@ -71,4 +76,17 @@ test('a promotion gets the log start of a source whose fetches do not tell it', 
   await source.done('topic delete-records orders --before-offset 5 --yes');
   await here.done('link promote move --quiet-seconds 0 --timeout 20');
   assert.equal((await findOffsets(here.client, 'orders', [0], EARLIEST, false)).get(0)!.offset, 5);
+});
+
+test('late writes count from the offset at which the source has lost records since the promotion', async (t) => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  changeResponses(t, source, (api, _, response) => {
+    if (api === 'OffsetForLeaderEpoch')
+      Object.assign((response as OffsetForLeaderEpochResponse).topics[0]!.partitions[0]!, { endOffset: 4 });
+  });
+  await here.reports(/^late-writes orders: the source has 6 more offsets since the promotion, such as 4 /);
 });

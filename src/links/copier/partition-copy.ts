@@ -253,6 +253,7 @@ export class PartitionCopy {
       endOffset,
       sourceEndOffset,
       splitOffsets: fence?.splitOffsets ?? [],
+      lastEpoch: fence && this.lastEpoch,
       lagRecords: sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - copiedTo),
       lagMs: isComplete ? 0 : Math.max(0, Math.round(clock.wallMs() - this.#lag.completeMs)),
       reason: stop?.reason ?? null,

@@ -11,7 +11,6 @@ import {
 import { ErrorCode } from '../../protocol/index.ts';
 import { type GroupName, hasMembers, offsetsOf } from '../source/source-group.ts';
 import { linkStatus } from '../status.ts';
-import type { Departure } from './departure.ts';
 import type { PresentTopics, Sides } from './sides.ts';
 
 /** An offset of the source, as it can be committed here. */
@@ -135,7 +134,7 @@ export function placeOffsets(
  */
 export async function withinLog(
   { source }: Sides,
-  departure: Departure,
+  departure: { isCopiedAgain(offset: PlacedOffset): boolean },
   offsets: readonly PlacedOffset[],
 ): Promise<readonly PlacedOffset[]> {
   const old = offsets.filter((each) => departure.isCopiedAgain(each) && !each.isPromoted);
