@@ -18,7 +18,9 @@ export const search: Check = {
       };
       assert.match(await find('curtain'), /curtain/);
       assert.match(await find("value.status == 'returned'"), /returned/);
-      assert.match(page.url(), /filter=/, 'the address holds the filter');
+      assert.match(page.url(), /[?&]q=/, 'a comparison runs as a query, as in Search');
+      assert.match(await find("value.status.startsWith('ret')"), /returned/);
+      assert.match(page.url(), /filter=/, 'the URL holds the filter');
 
       await page.locator('#record-filter').fill(SLOW);
       await page.getByRole('button', { name: 'Find', exact: true }).click();
@@ -38,6 +40,11 @@ export const search: Check = {
       await recordsOf(page).waitFor();
       // Only there while the scan runs.
       await page.getByRole('button', { name: 'Stop', exact: true }).click();
+
+      await view.show('/search');
+      await page.getByRole('heading', { name: 'Search', exact: true }).click();
+      await page.keyboard.press('/');
+      assert.equal(await page.locator('[aria-label="Search text"]:focus').count(), 1, '/ goes to the search field');
     });
   },
 };

@@ -23,7 +23,7 @@ export function addGroupCommands(program: Command): void {
     .addHelpText(
       'after',
       `
-LAG is how many records lie behind the committed offset; before the first commit, all that the partition has.
+LAG is the end offset minus the committed offset, as in kafka-consumer-groups. It is unknown before the first commit.
 
 Examples:
   chronik group describe billing --watch
