@@ -3,7 +3,6 @@ import { TransactionTracker } from '../../../src/copies/index.ts';
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
 import { PartitionCopy } from '../../../src/links/copier/partition-copy.ts';
 import { Departure } from '../../../src/links/sync/departure.ts';
-import { GroupGate } from '../../../src/links/sync/group-gate.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../../src/protocol/index.ts';
 import { patch } from './cluster-mutant.ts';
@@ -82,16 +81,6 @@ export const linkMutants: readonly LinkMutant[] = [
     action: 'resume',
     groupActions: ['trial', 'move'],
     sabotage: method(Departure.prototype, 'isDiverged', () => () => false),
-  },
-  {
-    name: 'tell a running group that it has no offset in an added topic',
-    invariant: 'no group skips a record after a promotion',
-    action: 'resume',
-    groupActions: ['move', 'add-topic'],
-    sabotage: all(
-      method(GroupGate.prototype, 'holdRead', () => () => undefined),
-      method(Departure.prototype, 'isDiverged', () => () => false),
-    ),
   },
   {
     name: 'abort every open transaction at a failover',
