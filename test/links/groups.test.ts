@@ -203,6 +203,7 @@ test('members wait for a topic or partition that has no copy yet, also those wit
   await source.commit('billing', 'orders', 7);
   await isHeld(PROTOCOLS.consumer, here, /orders-0, which has no copy yet/);
   assert.equal((await PROTOCOLS.classic(here.client, 'billing', '')).errorCode, HELD);
+  assert.equal(await startOf(here, 'orders'), 'held');
   await sync(1e9);
   await (await joined(PROTOCOLS.consumer, here, 'billing')).leave();
   assert.equal(await here.offset('billing'), 7);

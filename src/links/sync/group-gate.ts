@@ -98,13 +98,19 @@ export class GroupGate {
     const name = { group: read.group, isShare: false };
     const names = [...new Set(read.partitions.map(({ topic }) => topic))];
     const topics = this.#topicsOf({ ...name, topics: names }).filter(({ promotion }) => promotion === undefined);
-    if (topics.length === 0) return undefined;
+    // The client may have heard of a new copy before this node.
+    const { metadata, controller } = sides.services;
+    const isNew =
+      sides.link.ending !== 'ended' &&
+      read.partitions.some(({ topic, partition }) => partition >= (metadata.topic(topic)?.partitions.length ?? 0));
+    if (topics.length === 0 && !isNew) return undefined;
     const keys = new Set(read.partitions.map(partitionKey));
     return this.#hold(JSON.stringify([read.group, read.hasMembers, ...keys]), {
       ...name,
       // Tools that show the lag of groups ask in the same way, and are needed most while the source is down.
-      isIndependent: () => !read.hasMembers || this.#haveMoved(name, topics),
+      isIndependent: () => !read.hasMembers || (!isNew && this.#haveMoved(name, topics)),
       takeOver: async () => {
+        if (isNew) await controller.catchUp();
         const departure = new Departure(sides, name);
         const asked = (await offsetsOf(sides.source, name, false)).filter((each) => keys.has(partitionKey(each)));
         return this.#copyOffsets(name, asked, departure, [], false);
@@ -195,9 +201,6 @@ export class GroupGate {
       return 'it still has members at the source';
     }
     const committed = await offsetsOf(sides.source, join, true);
-    const uncopied = await this.#withoutCopy(committed);
-    if (uncopied !== undefined)
-      return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
     return this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting.hadMembers);
   }
 
@@ -210,6 +213,9 @@ export class GroupGate {
     hadMembers: boolean,
   ): Promise<string | undefined> {
     const sides = this.#sides;
+    const uncopied = await this.#withoutCopy(committed);
+    if (uncopied !== undefined)
+      return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
     const topics = await sides.topicsAtSource(committed.map(({ topic }) => topic));
     const offsets = linkedOffsets(committed, topics);
     if (offsets.length === 0) return undefined;
