@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sendRecords } from '../../src/client/index.ts';
+import { BrokerConnection, sendRecords } from '../../src/client/index.ts';
 import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
 import { TransactionalClient } from '../server/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
@@ -102,4 +102,24 @@ test('delete asks before it discards the way back; a script is stopped only by a
   assert.equal((await here.run('link delete move')).code, 2);
   const { endOffsets } = JSON.parse((await here.done('link delete move --yes --json')).stdout);
   assert.deepEqual(endOffsets, [{ topic: 'orders', partition: 0, endOffset: 2 }]);
+});
+
+test('records that arrive during the way back fail it; an aborted transaction does not', async (t) => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  const producer = await TransactionalClient.start(pair.hereServer.port, 'tx', 2);
+  let meanwhile: (() => Promise<unknown>) | undefined;
+  const { ask } = BrokerConnection.prototype;
+  const delayed = async function (this: BrokerConnection, ...[api, request, version]: Parameters<typeof ask>) {
+    if (api.name === 'Produce' && this.address === source.bootstrap) await meanwhile?.();
+    return ask.call(this, api, request, version);
+  };
+  t.mock.method(BrokerConnection.prototype, 'ask', delayed as typeof ask);
+  await write(here, 'c');
+  meanwhile = () => producer.produce('orders', 0, 'aborted').then(() => producer.end(false));
+  await here.done('link return move --yes');
+  producer.close();
+  await write(here, 'd');
+  meanwhile = () => write(here, 'e');
+  assert.match((await here.run('link return move --yes')).stdout, /failed .* more records meanwhile/);
 });

@@ -92,6 +92,11 @@ export async function send(task: ReturnedPartition, from: number): Promise<numbe
   return sent;
 }
 
+/** Whether committed records follow the range of the task, up to `end`. The marker of a transaction that timed out is none. */
+export async function hasLaterRecords(task: ReturnedPartition, end: number): Promise<boolean> {
+  return (await recordsBetween(task, 'copy', task.to, end).next()).done !== true;
+}
+
 async function* recordsBetween(
   { clients, topic, topicIds, partition, counts, signal }: ReturnedPartition,
   side: Side,

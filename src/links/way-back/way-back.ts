@@ -21,7 +21,7 @@ import type { Scope } from '../source/scope.ts';
 import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
 import { settingsOf } from '../source/source-settings.ts';
 import { isOtherTopic } from '../source/source-topics.ts';
-import { type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
+import { hasLaterRecords, type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
 
 const AT_ONCE = 4;
 const POLL_MS = 200;
@@ -72,7 +72,7 @@ interface GroupHere extends GroupName {
 
 /**
  * Sends the records that promoted topics have got here to the source, reads them there, and moves the progress of the
- * groups there. Rejects before it has changed anything if that cannot work.
+ * groups there. What is known to prevent that makes it reject before it has changed anything.
  */
 export async function goBack(options: WayBackOptions): Promise<WayBack> {
   const { clients, scope } = options;
@@ -125,7 +125,9 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       )),
     );
   const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
-    if ((await offsetAt(clients.copy, row, LATEST)) === row.to) return row;
+    const task = tasks.find(({ topic, partition }) => topic === row.topic && partition === row.partition)!;
+    const isWritten = await hasLaterRecords(task, await stableEnd(options, 'copy', task, deadlineMs));
+    if (!isWritten) return row;
     return { ...row, result: 'failed', message: 'it has got more records meanwhile: stop its producers' };
   });
   if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
