@@ -2,7 +2,6 @@
  * Benchmark of a consumer whose records are only in the object store: one partition, read through the server, next to a
  * plain program that reads the same objects in parallel. The server keeps nothing on disk, and less in memory than it reads.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +14,9 @@ import { type ObjectStore, openObjectStore } from '../src/object-store/index.ts'
 import { produceApi } from '../src/protocol/generated/produce.ts';
 import { buildBatch } from '../src/protocol/index.ts';
 import { freePort } from '../test/free-port.ts';
+import { startServerProcess } from '../test/server/process.ts';
 import { FetchStream } from './fetch-stream.ts';
+import { median } from './metrics.ts';
 import { cpuSeconds } from './usage.ts';
 
 const usage = `node bench/cold-reads.ts [options]
@@ -51,28 +52,6 @@ if (values.help) {
 // Neither this program nor the server looks for keys elsewhere.
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
-
-async function start(folder: string, port: number, settings: Readonly<Record<string, string>>): Promise<ChildProcess> {
-  const program = new URL('../bin/chronik-server', import.meta.url).pathname;
-  const ports = ['--kafka-port', String(port), '--search-port', '-1', '--metrics-port', '-1'];
-  const set = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
-  const options = [...ports, '--bind-addr', '127.0.0.1', '--data-dir', folder, ...set, 'standalone'];
-  const server = spawn(program, options, { stdio: ['ignore', 'ignore', 'pipe'] });
-  let said = '';
-  for await (const text of server.stderr!) {
-    said += text;
-    if (said.includes('"msg":"started"')) break;
-  }
-  if (server.exitCode !== null) throw new Error(`the server did not start:\n${said}`);
-  server.stderr!.resume();
-  return server;
-}
-
-async function stop(server: ChildProcess): Promise<void> {
-  const ended = new Promise((resolve) => server.once('exit', resolve));
-  server.kill('SIGTERM');
-  await ended;
-}
 
 const noise = Buffer.from(Array.from({ length: RECORD_BYTES }, (_, at) => 32 + ((at * 7919) % 90)));
 const records = Array.from({ length: BATCH_BYTES / RECORD_BYTES }, () => ({ value: noise, timestamp: Date.now() }));
@@ -150,10 +129,6 @@ async function readPlainly(store: ObjectStore): Promise<number> {
   return bytes;
 }
 
-function median(numbers: readonly number[]): number {
-  return numbers.toSorted((a, b) => a - b)[numbers.length >> 1]!;
-}
-
 const folder = mkdtempSync(join(tmpdir(), 'chronik-bench-cold-'));
 const s3 = values.store === 's3' ? await startS3({ directory: join(folder, 's3') }) : undefined;
 const url = s3 === undefined ? `file://${join(folder, 'store')}` : s3.settings['object.store.url']!;
@@ -166,14 +141,17 @@ const settings = {
   ...s3?.settings,
 };
 const port = await freePort();
-const server = await start(join(folder, 'data'), port, settings);
+const ports = ['--kafka-port', String(port), '--search-port', '-1', '--metrics-port', '-1'];
+const set = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
+const options = [...ports, '--bind-addr', '127.0.0.1', '--data-dir', join(folder, 'data'), ...set, 'standalone'];
+const server = await startServerProcess({ after: (end) => process.once('exit', end) }, options);
 const kafka = new KafkaClient([{ host: '127.0.0.1', port }], 'bench');
 const store = await openObjectStore(
   s3 === undefined ? { url } : { url, endpoint: s3.endpoint, region: 'us-east-1', keys: s3.keys },
 );
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => {
-    server.kill('SIGKILL');
+    server.child.kill('SIGKILL');
     void Promise.resolve(s3?.kill()).then(() => process.exit(1));
   });
 }
@@ -193,7 +171,7 @@ try {
   for (let round = 0; round <= rounds; round++) {
     const plain = await measure(ownCpuSeconds, () => readPlainly(store));
     const cold = await measure(
-      () => cpuSeconds(server.pid!),
+      () => cpuSeconds(server.child.pid!),
       () => consume(localStart),
     );
     if (round === 0) continue;
@@ -213,7 +191,7 @@ try {
 } finally {
   kafka.close();
   await store.close();
-  await stop(server);
+  await server.end('SIGTERM');
   await s3?.stop();
   rmSync(folder, { recursive: true, maxRetries: 5 });
 }

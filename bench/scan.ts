@@ -2,7 +2,6 @@
  * Benchmark of a search through a whole topic: a server, its web process and HTTP, next to a plain program that reads the same files with
  * `Buffer.indexOf`. Then the latency of a producer, with and without searches at the same time.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { fstatSync, globSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +10,8 @@ import { createTopics, KafkaClient } from '../src/client/index.ts';
 import { produceApi } from '../src/protocol/generated/produce.ts';
 import { buildBatch } from '../src/protocol/index.ts';
 import { freePort } from '../test/free-port.ts';
+import { startServerProcess } from '../test/server/process.ts';
+import { median } from './metrics.ts';
 
 const usage = `node bench/scan.ts [options]
 
@@ -126,23 +127,11 @@ async function latencyWithSearches(kafka: KafkaClient, url: string): Promise<num
   return found;
 }
 
-function median(numbers: readonly number[]): number {
-  return numbers.toSorted((a, b) => a - b)[numbers.length >> 1]!;
-}
-
-async function start(folder: string, port: number, webPort: number): Promise<ChildProcess> {
-  const program = new URL('../bin/chronik-server', import.meta.url).pathname;
-  const ports = ['--kafka-port', String(port), '--search-port', String(webPort), '--metrics-port', '-1'];
-  const options = [...ports, '--bind-addr', '127.0.0.1', '--data-dir', folder, 'standalone'];
-  const server = spawn(program, options, { stdio: ['ignore', 'ignore', 'pipe'] });
-  for await (const text of server.stderr!) if (String(text).includes('"msg":"started"')) break;
-  server.stderr!.resume();
-  return server;
-}
-
 const folder = mkdtempSync(join(tmpdir(), 'chronik-bench-scan-'));
 const [port, webPort] = [await freePort(), await freePort()];
-const server = await start(folder, port, webPort);
+const ports = ['--kafka-port', String(port), '--search-port', String(webPort), '--metrics-port', '-1'];
+const options = [...ports, '--bind-addr', '127.0.0.1', '--data-dir', folder, 'standalone'];
+const server = await startServerProcess({ after: (end) => process.once('exit', end) }, options);
 const kafka = new KafkaClient([{ host: '127.0.0.1', port }], 'bench');
 try {
   const url = `http://127.0.0.1:${webPort}`;
@@ -175,6 +164,6 @@ try {
   }
 } finally {
   kafka.close();
-  server.kill('SIGKILL');
+  await server.end('SIGKILL');
   rmSync(folder, { recursive: true, maxRetries: 5 });
 }

@@ -6,6 +6,7 @@ import { Broker } from '../compat/lib/broker.ts';
 import { temporaryDirectory } from '../compat/lib/temporary.ts';
 import { createTopics, KafkaClient, sendBatch } from '../src/client/index.ts';
 import { buildBatch, Compression } from '../src/protocol/index.ts';
+import { median } from './metrics.ts';
 
 const ROUND_MS = 1_000 * Number(process.argv[2] ?? 1);
 const WARM_UP_ROUNDS = 2;
@@ -56,8 +57,6 @@ async function round(topic: string, batch: Buffer): Promise<number> {
   await Promise.all(Array.from({ length: IN_FLIGHT }, send));
   return (1_000 * batches) / (performance.now() - startMs);
 }
-
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
 try {
   let id = 0;

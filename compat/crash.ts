@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { Broker, type BrokerKind } from './lib/broker.ts';
+import { pause } from './lib/expect.ts';
 import { cacheRoot } from './lib/paths.ts';
 import { SeededRandom } from './lib/random.ts';
 import { temporaryDirectory } from './lib/temporary.ts';
@@ -69,10 +70,6 @@ async function main(): Promise<void> {
   const seconds = (performance.now() - began) / 1000;
   const slowest = Math.max(...startTimes).toFixed(0);
   console.log(`${answer}; slowest start ${slowest} ms; ${seconds.toFixed(0)} s`);
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
 async function cleanUp(remove: boolean): Promise<void> {

@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { Broker, type BrokerKind } from './lib/broker.ts';
+import { pause } from './lib/expect.ts';
 import { cacheRoot, repositoryRoot } from './lib/paths.ts';
 import { SeededRandom } from './lib/random.ts';
 import { temporaryDirectory } from './lib/temporary.ts';
@@ -60,10 +61,6 @@ function header(apiKey: number, version: number): Buffer {
   bytes.writeInt16BE(5, 8);
   bytes.write('enemy', 10);
   return bytes;
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
 /** Creates requests of every kind. Some are valid; most have a few changed bytes or are cut. */

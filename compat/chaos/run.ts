@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { BrokerKind } from '../lib/broker.ts';
 import { Cluster, type ClusterNode } from '../lib/cluster.ts';
 import type { Description } from '../lib/describe.ts';
+import { pause } from '../lib/expect.ts';
 import { Load, type LoadOptions, type Verdict, verify, violations } from '../lib/load.ts';
 import { SeededRandom } from '../lib/random.ts';
 import { Secured } from '../lib/secured.ts';
@@ -335,8 +336,4 @@ export class ChaosRun {
 
 function lastLine(node: ClusterNode): string {
   return node.logTail(4).trim().split('\n').at(-1) ?? '';
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

@@ -56,15 +56,15 @@ export interface ServerProcess {
   end(signal: NodeJS.Signals): Promise<number | null>;
 }
 
-/** Starts `bin/chronik-server`; resolves when it logs that it has started. The process ends with the test. */
+/** Starts `bin/chronik-server`; resolves when it logs that it has started. The process ends with its owner. */
 export async function startServerProcess(
-  t: TestContext,
+  owner: { after(end: () => void): void },
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Promise<ServerProcess> {
   const env = { ...process.env, ...environment };
   const child = spawn(join(BIN, 'chronik-server'), args, { stdio: ['ignore', 'ignore', 'pipe'], cwd: tmpdir(), env });
-  t.after(() => child.kill('SIGKILL'));
+  owner.after(() => child.kill('SIGKILL'));
   const closed = once(child, 'close') as Promise<[number | null]>;
   let log = '';
   const started = new Promise<void>((resolve, reject) => {

@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PeerAddress, Transport } from '../../src/transport/index.ts';
+import { freePort } from '../free-port.ts';
 import { startNode, untilPeer } from './nodes.ts';
 
 const HOST = '127.0.0.1';
 const FOLDER = { directoryId: 'folder-of-2' };
-
-/** Returns a port that nothing listens on. */
-async function freePort(): Promise<number> {
-  const { transport, port } = await startNode(9);
-  await transport.stop();
-  return port;
-}
 
 /**
  * Starts node 2, which knows the address of node 1. `says`: the port that it reports, if that differs from the one it
