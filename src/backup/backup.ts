@@ -10,6 +10,7 @@ import {
   partitionKey,
   RawPartition,
   ResourceType,
+  SOURCE_TOPIC,
   type TopicPartition,
 } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
@@ -26,7 +27,7 @@ import {
 } from './notes.ts';
 import { type CopiedPartition, copyPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
-import { portable, SOURCE_TOPIC } from './saved-settings.ts';
+import { portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';

@@ -7,12 +7,12 @@ import {
   KafkaError,
   ResourceType,
   type Setting,
+  SOURCE_TOPIC,
   topicRefusal,
 } from '../client/index.ts';
 import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
-import { SOURCE_TOPIC } from './saved-settings.ts';
 
 /** Retention is disabled during a restore, since deleting old records would prevent resuming it. */
 const WHILE_RESTORING = { 'retention.ms': '-1', 'retention.bytes': '-1' };

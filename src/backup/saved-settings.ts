@@ -1,8 +1,5 @@
 type Settings = Readonly<Record<string, string>>;
 
-/** ConfigSource of a setting made on the topic itself. */
-export const SOURCE_TOPIC = 1;
-
 export function isCompacted(settings: Settings): boolean {
   return settings['cleanup.policy']?.includes('compact') === true;
 }

@@ -40,4 +40,4 @@ export { lowerThreadPriority } from './thread-priority.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';
 export { version } from './version.ts';
-export { counted, listed, period, roughly } from './words.ts';
+export { bytesText, counted, listed, period, roughly } from './words.ts';

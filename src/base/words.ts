@@ -4,6 +4,7 @@ const PERIODS = [
   [60_000, 'min'],
   [1_000, 's'],
 ] as const;
+const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
 
 let format: Intl.NumberFormat | undefined;
 
@@ -34,6 +35,14 @@ export function period(ms: number): string {
     if (whole > 0) parts.push(`${grouped(whole)} ${unit}`);
   }
   return parts.length === 0 ? `${ms} ms` : parts.slice(0, 2).join(' ');
+}
+
+/** Formats a size for display, in powers of 1000; 999,600 is "1.0 MB". */
+export function bytesText(bytes: number): string {
+  let value = bytes;
+  let unit = 0;
+  for (; value >= 999.5 && unit < UNITS.length - 1; unit++) value /= 1_000;
+  return `${unit > 0 && value < 9.95 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
 }
 
 /** "a, b, c and 4 more". */

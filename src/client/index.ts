@@ -98,6 +98,7 @@ export {
   type Resource,
   ResourceType,
   type Setting,
+  SOURCE_TOPIC,
   settingSources,
 } from './resource-settings.ts';
 export {

@@ -31,6 +31,9 @@ export const settingSources: Readonly<Record<number, string>> = {
   8: 'group',
 };
 
+/** ConfigSource of a setting made on the topic itself. */
+export const SOURCE_TOPIC = 1;
+
 const OPERATION_SET = 0;
 const OPERATION_DELETE = 1;
 

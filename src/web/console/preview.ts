@@ -1,6 +1,6 @@
 import type { NodeFacts } from '../api/index.ts';
 
-export { counted, listed, period } from '../../base/index.ts';
+export { bytesText as sized, counted, listed, period } from '../../base/index.ts';
 
 /** What a change would do. The answer of its route to `?dryRun=true`, and to the change itself. */
 export interface Preview {
@@ -26,7 +26,6 @@ export const dryRunQuery = {
 } as const;
 
 const KAFKA_PORT = 9092;
-const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
 
 /** `chronik WORDS…` as it is typed in a shell, for this cluster. */
 export function chronikCommand({ advertisedHost, kafka }: NodeFacts, ...words: readonly (string | number)[]): string {
@@ -36,11 +35,4 @@ export function chronikCommand({ advertisedHost, kafka }: NodeFacts, ...words: r
 
 function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
-
-/** In powers of 1000, as in the commands; 999,600 is 1.0 MB. */
-export function sized(bytes: number): string {
-  const power = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, bytes + bytes / 2_000)) / 3));
-  const value = bytes / 1_000 ** power;
-  return `${value < 9.95 && power > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[power]}`;
 }

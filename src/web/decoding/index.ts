@@ -1,5 +1,5 @@
 export type { SchemaSource, StoredSchema } from '../api/index.ts';
-export { bytesOf, EncodeError } from './byte-writer.ts';
+export { bytesOf, EncodeError, isObject } from './byte-writer.ts';
 export { Decimal } from './decimal.ts';
 export { Decoder } from './decoder.ts';
 export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';

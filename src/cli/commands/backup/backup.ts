@@ -7,11 +7,10 @@ import {
   type VerifiedPartition,
   verifyBackup,
 } from '../../../backup/index.ts';
-import { systemClock, systemRandom } from '../../../base/index.ts';
+import { bytesText, systemClock, systemRandom } from '../../../base/index.ts';
 import { wholeNumber } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
-import { bytesText } from '../topic/topic-describe.ts';
 import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
 import { withProgress } from './transfer-line.ts';
 

@@ -1,10 +1,9 @@
 import { type Command, Option } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
-import { systemClock } from '../../../base/index.ts';
+import { bytesText, systemClock } from '../../../base/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
-import { bytesText } from '../topic/topic-describe.ts';
 import { missingNote, source } from './backup.ts';
 import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
 import { transactionNotes } from './transaction-notes.ts';

@@ -1,6 +1,6 @@
 import type { Transfer } from '../../../backup/index.ts';
+import { bytesText } from '../../../base/index.ts';
 import { terminal } from '../../output/terminal.ts';
-import { bytesText } from '../topic/topic-describe.ts';
 
 const REDRAW_MS = 500;
 

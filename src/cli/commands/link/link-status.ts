@@ -1,10 +1,10 @@
+import { bytesText } from '../../../base/index.ts';
 import { type DescribedLink, describeLinks, type KafkaClient, linkTotals } from '../../../client/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { note, printHeading, printJson, printLine, printRecords, printTable } from '../../output/output.ts';
 import { type WatchOptions, watch } from '../../output/watch.ts';
 import { durationText } from '../backup/transfer-line.ts';
-import { bytesText } from '../topic/topic-describe.ts';
 
 export type Topic = DescribedLink['topics'][number];
 type Problem = DescribedLink['problems'][number];

@@ -1,3 +1,4 @@
+import { bytesText } from '../../../base/index.ts';
 import {
   describeSettings,
   EARLIEST,
@@ -12,6 +13,7 @@ import {
   partitionSizes,
   ResourceType,
   type Setting,
+  SOURCE_TOPIC,
   type TopicPartition,
 } from '../../../client/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
@@ -20,9 +22,6 @@ import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { note, printJson, printLine, printTable } from '../../output/output.ts';
 import { type WatchOptions, watch } from '../../output/watch.ts';
-
-/** ConfigSource of a setting made on the topic itself. */
-const SOURCE_TOPIC = 1;
 
 /** `chronik topic describe NAME…` */
 export function describeTopics(names: readonly string[], options: GlobalOptions & WatchOptions): Promise<void> {
@@ -158,14 +157,4 @@ function printTopic(topic: Described, gapBefore: boolean): void {
 
 export function bytesOrNull(bytes: number | null): string | null {
   return bytes === null ? null : bytesText(bytes);
-}
-
-const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
-
-/** Formats a size for display, in powers of 1000. */
-export function bytesText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  for (; value >= 999.5 && unit < UNITS.length - 1; unit++) value /= 1_000;
-  return `${unit > 0 && value < 9.95 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
 }

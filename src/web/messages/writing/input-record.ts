@@ -4,6 +4,7 @@ import {
   bytesOf,
   Decimal,
   EncodeError,
+  isObject,
   parseDate,
   type RecordSides,
   SIDE_FIELDS,
@@ -108,8 +109,4 @@ function timestampOf(value: unknown, fail: (message: string) => HttpError): numb
   const ms = typeof value === 'string' && parseDate(value.slice(0, 10)) !== undefined ? Date.parse(value) : value;
   if (Number.isSafeInteger(ms)) return ms as number;
   throw fail('timestamp must be in milliseconds since 1970, or a date such as 2026-01-31T12:00:00Z');
-}
-
-function isObject(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Decimal);
 }

@@ -1,7 +1,6 @@
 import {
   DuckDBArrayValue,
   DuckDBBlobValue,
-  DuckDBDateValue,
   DuckDBDecimalValue,
   DuckDBListValue,
   DuckDBMapValue,
@@ -89,7 +88,6 @@ export function textOf(value: DuckDBValue, type: DuckDBType): string | null {
     value instanceof DuckDBUnionValue
   )
     return jsonOf(value, type);
-  if (value instanceof DuckDBDateValue) return value.toString();
   return value.toString();
 }
 

@@ -5,7 +5,7 @@ import type { StreamsGroup } from '../streams/group.ts';
 import type { ConsumerGroup } from './group.ts';
 import { type ConsumerMember, JOIN_EPOCH, owns } from './member.ts';
 
-/** From this version on, OffsetCommit and OffsetFetch contain member epochs. */
+/** From this version on, OffsetCommit and OffsetFetch contain member epochs, and consumers know KIP-848's errors. */
 export const MEMBER_EPOCH_VERSION = 9;
 
 /**

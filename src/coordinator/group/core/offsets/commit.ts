@@ -3,7 +3,7 @@ import type { Offset } from '../../../../log/index.ts';
 import type { GroupRecord } from '../../records/model.ts';
 import { extendSession } from '../classic/rebalance.ts';
 import { commitError as classicCommitError } from '../classic/validate.ts';
-import { commitError, isCommitStale } from '../consumer/validate.ts';
+import { commitError, isCommitStale, MEMBER_EPOCH_VERSION } from '../consumer/validate.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import { isStreamsCommitStale } from '../streams/validate.ts';
@@ -36,9 +36,6 @@ export interface CommitCommand {
 
 /** Error codes in the order of `topics` and of their partitions. */
 export type CommitResult = readonly (readonly number[])[];
-
-/** From this version on, consumers know the error codes of KIP-848. */
-const MEMBER_EPOCH_VERSION = 9;
 
 /**
  * Commits offsets and calls `reply` when they are durable. Each partition whose metadata is too long gets an error of
