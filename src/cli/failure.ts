@@ -22,11 +22,6 @@ export const EXIT_INTERRUPTED = 130;
 const LIBRARY_NETWORK = 'PLT_KFK_NETWORK';
 const LIBRARY_ERROR = /^PLT_KFK_/;
 
-/** Whether a partition has no leader yet, which passes: another replica is being elected. */
-export function isElecting(error: unknown): boolean {
-  return leaves(error).some((cause) => isLibraryAnswer(cause) && cause.apiId === 'LEADER_NOT_AVAILABLE');
-}
-
 /** What went wrong, in a line: the broker's own words where it gave some, else the error's name, else the system's. */
 export function explain(error: unknown, bootstrap: string, security: ConnectionSecurity = {}): string {
   const all = leaves(error);

@@ -1,13 +1,15 @@
 import type { Readable } from 'node:stream';
-import { ConfigResourceTypes, Producer } from '@platformatic/kafka';
+import { Producer } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
 import { noPartition } from '../../client/index.ts';
 import { acksOption, type Compression, compressionOption, nameValue, wholeNumber } from '../arguments.ts';
 import { registryOption } from '../connection/registry.ts';
-import { clientOptions, whenLed, withAdmin } from '../connection/session.ts';
+import { clientOptions } from '../connection/session.ts';
+import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import { note, printJson } from '../output/output.ts';
 import { Progress } from '../output/progress.ts';
+import { findDestination } from '../records/destination.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { checkedRecords, openInput, type ProduceInput } from '../records/produce-input.ts';
 import type { CodingOptions, RecordEncoder } from '../records/record-coding.ts';
@@ -154,7 +156,7 @@ async function produceAll(
 ): Promise<number> {
   let found: Promise<Destination> | undefined;
   const check = async (records: readonly InputRecord[]): Promise<void> => {
-    found ??= findTopic(topic, options);
+    found ??= withKafka(options, (client) => findDestination(client, topic, options.acks));
     checkRecords(records, await found, options);
   };
   const progress = new Progress('sent');
@@ -192,32 +194,6 @@ function createProducer(options: ProduceOptions): RecordProducer {
     retryDelay: RETRY_MS,
     compression: options.compression,
     idempotent: options.idempotent ?? false,
-  });
-}
-
-/** What must be known of the topic before the first record is sent. A topic that does not exist is created, if the broker does that. */
-async function findTopic(topic: string, options: ProduceOptions): Promise<Destination> {
-  return withAdmin(options, async (admin) => {
-    const metadata = await whenLed(() => admin.metadata({ topics: [topic], autocreateTopics: true }));
-    const described = await admin
-      .describeConfigs({
-        resources: [
-          { resourceType: ConfigResourceTypes.TOPIC, resourceName: topic, configurationKeys: ['max.message.bytes'] },
-        ],
-        includeSynonyms: false,
-        includeDocumentation: false,
-      })
-      // A user with Write may lack DescribeConfigs. The broker checks the size then.
-      .catch(() => []);
-    const batchBytesMax = described[0]?.configs.find(({ name }) => name === 'max.message.bytes')?.value;
-    const partitions = metadata.topics.get(topic)?.partitionsCount;
-    if (partitions === undefined) throw new CommandError(`topic ${topic} is internal: records cannot be sent to it`);
-    return {
-      topic,
-      partitions,
-      acks: options.acks,
-      batchBytesMax: batchBytesMax == null ? undefined : Number(batchBytesMax),
-    };
   });
 }
 

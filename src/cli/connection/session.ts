@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Admin, type BaseOptions } from '@platformatic/kafka';
+import type { BaseOptions } from '@platformatic/kafka';
 import {
   type BrokerAddress,
   BrokerConnection,
@@ -8,7 +7,6 @@ import {
   exchangeLogin,
   formerLogin,
 } from '../../client/index.ts';
-import { isElecting } from '../failure.ts';
 import type { OutputFormat } from '../output/output.ts';
 import { bootstrapBrokers } from './addresses.ts';
 
@@ -25,9 +23,6 @@ export interface GlobalOptions {
 const CLIENT_ID = 'chronik-cli';
 const CONNECT_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 30_000;
-/** How long a command waits for the election of a leader. The client library waits for less than a second. */
-const ELECTION_MS = 15_000;
-const ELECTION_RETRY_MS = 250;
 
 /** Options for the clients of one command. */
 export function clientOptions(options: GlobalOptions): BaseOptions {
@@ -80,30 +75,4 @@ function libraryLogin(login: ClientLogin, security: ConnectionSecurity): NonNull
         .then(() => done(null, last), done);
     },
   };
-}
-
-/** Runs `work` with an admin client and closes it in any case. */
-export async function withAdmin<Result>(
-  options: GlobalOptions,
-  work: (admin: Admin) => Promise<Result>,
-): Promise<Result> {
-  const admin = new Admin(clientOptions(options));
-  try {
-    return await work(admin);
-  } finally {
-    await admin.close();
-  }
-}
-
-/** Repeats a request for metadata while a partition is without a leader. */
-export async function whenLed<Result>(ask: () => Promise<Result>): Promise<Result> {
-  const startMs = performance.now();
-  for (;;) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (!isElecting(error) || performance.now() - startMs > ELECTION_MS) throw error;
-      await sleep(ELECTION_RETRY_MS);
-    }
-  }
 }

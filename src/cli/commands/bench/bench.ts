@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { type Admin, GenericError } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
+import { createTopics, deleteTopics, type KafkaClient, KafkaError } from '../../../client/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
 import { acksOption, compressionOption, wholeNumber } from '../../arguments.ts';
-import { withAdmin } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, explain, InterruptedError } from '../../failure.ts';
 import { printJson, printTable } from '../../output/output.ts';
@@ -57,18 +57,18 @@ export function addBenchCommand(program: Command): void {
 }
 
 async function bench(options: BenchOptions): Promise<void> {
-  await interruptible((signal) =>
-    withAdmin(options, async (admin) => {
-      const work = async (topic: string): Promise<void> => {
-        try {
-          report(options, await withKafka(options, (client) => measure(client, topic, options, signal)));
-        } catch (error) {
-          throw signal.aborted ? signal.reason : error;
-        }
-      };
-      await (options.topic === undefined ? withOwnTopic(admin, options, work) : work(options.topic));
-    }),
-  );
+  await interruptible(async (signal) => {
+    // Measuring has its own connections, so that its unfinished requests cannot delay the topic's deletion.
+    const work = async (topic: string): Promise<void> => {
+      try {
+        report(options, await withKafka(options, (client) => measure(client, topic, options, signal)));
+      } catch (error) {
+        throw signal.aborted ? signal.reason : error;
+      }
+    };
+    if (options.topic === undefined) await withKafka(options, (client) => withOwnTopic(client, options, work));
+    else await work(options.topic);
+  });
 }
 
 /** The first termination signal aborts `work`, which cleans up; a second one ends the process at once. */
@@ -85,35 +85,30 @@ async function interruptible(work: (signal: AbortSignal) => Promise<void>): Prom
 
 /** Makes a topic for `work` and deletes it, however that ends. */
 async function withOwnTopic(
-  admin: Admin,
+  client: KafkaClient,
   options: BenchOptions,
   work: (topic: string) => Promise<void>,
 ): Promise<void> {
   // Fail early if no broker responds, when there is nothing to clean up.
-  await admin.metadata({ topics: [] });
+  await client.metadata([]);
   const topic = `chronik-bench-${randomBytes(4).toString('hex')}`;
   const left = `topic ${topic} could not be deleted: do it with chronik topic delete ${topic}`;
   try {
-    await admin.createTopics({ topics: [topic], partitions: options.partitions, replicas: options.replicationFactor });
+    const { partitions, replicationFactor } = options;
+    const created = (await createTopics(client, [{ name: topic, partitions, replicationFactor, settings: [] }]))[0]!;
+    if (created.errorCode !== ErrorCode.NONE) throw new KafkaError(created.errorCode, created.errorMessage);
     await work(topic);
   } catch (error) {
-    if (await deleted(admin, topic)) throw error;
+    if (await deleted(client, topic)) throw error;
     throw new CommandError(`${explain(error, options.bootstrap)}; ${left}`);
   }
-  if (!(await deleted(admin, topic))) throw new CommandError(left);
+  if (!(await deleted(client, topic))) throw new CommandError(left);
 }
 
 /** Deletes the topic; false when it may still be there. */
-async function deleted(admin: Admin, topic: string): Promise<boolean> {
-  try {
-    await admin.deleteTopics({ topics: [topic] });
-    return true;
-  } catch (error) {
-    return (
-      GenericError.isGenericError(error as Error) &&
-      (error as GenericError).findBy('apiId', 'UNKNOWN_TOPIC_OR_PARTITION') !== null
-    );
-  }
+async function deleted(client: KafkaClient, topic: string): Promise<boolean> {
+  const code = (await deleteTopics(client, [topic]).catch(() => undefined))?.[0]?.errorCode;
+  return code === ErrorCode.NONE || code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 function report(options: BenchOptions, { written, read }: Measured): void {
