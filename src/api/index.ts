@@ -1,4 +1,5 @@
 export { AclOperation, AclResource, CLUSTER_RESOURCE, OPERATIONS_NOT_ASKED, operationBits } from './acl.ts';
+export type { CopyError, CopyState } from './copy-state.ts';
 export type { Access, AnyApiHandler, ApiHandler, SupportedApi } from './handler.ts';
 export type { Login, LoginAnswer } from './login.ts';
 export { NodeRequestError, type NodeRequests } from './node-requests.ts';

@@ -1,3 +1,4 @@
+import type { CopyState } from '../api/index.ts';
 import type { Clock, Logger, MetricFamily, Random } from '../base/index.ts';
 import type { ServerConfig } from '../config/index.ts';
 import type { AttachedSources } from '../disaster-recovery/index.ts';
@@ -5,7 +6,6 @@ import type { LogManagerOptions } from '../log/index.ts';
 import { type Metadata, OBJECT_STORE_LEVEL } from '../metadata/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../replication/index.ts';
-import type { CopyState } from '../tiering/index.ts';
 import { openConfiguredStore, openOtherStore } from './object-store.ts';
 import { openRemoteReads } from './remote-reads.ts';
 

@@ -1,29 +1,14 @@
+import type { CopyState } from '../../api/index.ts';
 import type { Clock } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import type { Replica } from '../../replication/index.ts';
 import { overdueSegments } from './metric-families.ts';
 import type { RemoteCopier } from './remote-copier.ts';
-import { type CopyError, mayCopy } from './types.ts';
+import { mayCopy } from './types.ts';
 
 /** Batches that one call reads for their timestamps. Further partitions get theirs in the next calls. */
 const READS_MAX = 200;
-
-/** A partition's upload progress, as its leader knows it. */
-export interface CopyState {
-  readonly partition: number;
-  /** 'stopped': uploads are disabled. 'attached': the records belong to another cluster. */
-  readonly mode: 'copying' | 'stopped' | 'attached';
-  /** The store has the records before this offset; null before the first upload. */
-  readonly copiedOffset: number | null;
-  /** Offsets that only the nodes have. */
-  readonly pendingRecords: number;
-  /** Size of the closed segments that should have been uploaded. */
-  readonly lagBytes: number;
-  /** Timestamp of the first record that the store lacks; null if there is none, or if it is not known yet. */
-  readonly firstPendingMs: number | null;
-  readonly error: CopyError | null;
-}
 
 /** Reports the upload progress of partitions. Computes it only on request. */
 export class CopyStates {

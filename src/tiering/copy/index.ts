@@ -1,5 +1,5 @@
 export type { CopyMetrics } from './copy-metrics.ts';
-export { type CopyState, CopyStates } from './copy-states.ts';
+export { CopyStates } from './copy-states.ts';
 export { copyFamilies, copyPartitionMetrics } from './metric-families.ts';
 export { RemoteCopier, type RemoteCopierOptions } from './remote-copier.ts';
 export type { CopiedPartition, CopySettings } from './types.ts';

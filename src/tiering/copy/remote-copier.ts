@@ -1,3 +1,4 @@
+import type { CopyError } from '../../api/index.ts';
 import { runInSteps, type Timer } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
@@ -9,7 +10,7 @@ import { ObjectRemovals } from './object-removals.ts';
 import { SegmentUploader } from './segment-uploader.ts';
 import { StoreCheck } from './store-check.ts';
 import { StoreHealth } from './store-health.ts';
-import type { CopiedPartition, CopyError, CopyServices } from './types.ts';
+import type { CopiedPartition, CopyServices } from './types.ts';
 
 const CLOSE_MS_MAX = 2_000;
 /** Checks per `remote.copy.interval.ms`; records wait at most a quarter longer than that, plus the upload itself. */

@@ -1,3 +1,4 @@
+import type { CopyError } from '../../api/index.ts';
 import { backoffMs } from '../../base/index.ts';
 import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { RemoteHead, TimestampMs } from '../../log/index.ts';
@@ -18,14 +19,7 @@ import { extendLedger } from './copy-ledger.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { UnneededObject } from './object-removals.ts';
 import { epochsOf } from './remote-epochs.ts';
-import {
-  type CopiedPartition,
-  type CopyError,
-  type CopyServices,
-  isCopiedWhole,
-  mayCopy,
-  type RemoteContents,
-} from './types.ts';
+import { type CopiedPartition, type CopyServices, isCopiedWhole, mayCopy, type RemoteContents } from './types.ts';
 import { Uploads } from './uploads.ts';
 
 /** When a new leader looks for orphans: late writes of its predecessor have ended by then. */

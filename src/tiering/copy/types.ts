@@ -54,14 +54,6 @@ export interface CopySettings {
   readonly orphanSearchMs: number;
 }
 
-/** The last upload failure since this node started. */
-export interface CopyError {
-  readonly message: string;
-  readonly timeMs: number;
-  /** No attempt has succeeded since. */
-  readonly isCurrent: boolean;
-}
-
 /** Whether the store gets more of a topic; else it only loses what expires. */
 export function mayCopy({ remoteEnabled, remoteCopyDisabled }: TopicSettings): boolean {
   return remoteEnabled && !remoteCopyDisabled;

@@ -4,7 +4,6 @@ export type {
   MemberFacts,
   ReassignmentFacts,
 } from './cluster-facts.ts';
-export type { CopyFacts } from './copy-facts.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
 export { HttpError, statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';

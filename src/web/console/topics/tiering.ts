@@ -1,10 +1,10 @@
-import type { CopyFacts } from '../../api/index.ts';
+import type { CopyState } from '../../../api/index.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
 const HIDDEN = 'Seeing the reason needs Describe on the cluster.';
 
 /** How far a topic is copied to the object store. The totals are null unless all leaders have answered. */
-export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: readonly CopyFacts[]) {
+export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: readonly CopyState[]) {
   // Errors name the store's address. Only users with Describe on the cluster get sizes.
   const seesCluster = topic.partitions.some(({ sizeBytes }) => sizeBytes !== null);
   const known = new Map(facts.map((each) => [each.partition, each]));
