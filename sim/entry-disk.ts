@@ -75,6 +75,10 @@ export class EntryDisk implements ReplicaDisk {
   }
 }
 
+function hasOnlyResponses({ entries, hardState, snapshot }: AppendWork): boolean {
+  return entries.length === 0 && hardState === undefined && snapshot === undefined;
+}
+
 class EntryStorage implements ReplicaStorage {
   readonly forCore: Storage;
   readonly handedOut: EntryLog;
@@ -163,7 +167,9 @@ class EntryStorage implements ReplicaStorage {
     if (!this.listener.reached('before-write')) return;
     this.isWriting = true;
     const { disk } = this;
-    const count = Math.min(disk.unsynced.length, this.plan.writesPerSyncMax);
+    let count = Math.min(disk.unsynced.length, this.plan.writesPerSyncMax);
+    // As in the real log, a work that has only responses needs no write of its own.
+    while (count < disk.unsynced.length && hasOnlyResponses(disk.unsynced[count]!)) count++;
     this.later(this.plan.writeUs, () => {
       if (disk.condition.isFull) {
         this.listener.failed();
