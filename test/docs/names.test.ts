@@ -23,6 +23,7 @@ const FOREIGN = new Set([
   'group.protocol',
   'isolation.level',
   'message.timeout.ms',
+  'realm_access.roles',
   'sasl.password',
   'socket.nagle.disable',
   'socket.timeout.ms',
