@@ -194,6 +194,13 @@ export const STAGES: readonly Stage[] = [
     commands: ['node node_modules/typescript-native/bin/tsc -p compat/tsconfig.json', 'node compat/console.ts'],
   },
   {
+    name: 'diagnosis',
+    when: [...src('diagnosis'), 'compat/diagnosis'],
+    seconds: 200,
+    needs: CLIENTS,
+    commands: ['node compat/diagnosis.ts'],
+  },
+  {
     name: 'dashboards',
     when: ['deploy/grafana/', 'docs/metrics.md', 'compat/dashboards.ts'],
     seconds: 60,
