@@ -54,7 +54,10 @@ const PARTITIONS_MAX_IN_CLUSTER = 1_000;
 const PARTITIONS_MAX_ALONE = 10_000;
 
 /** Returns the text of /metrics for a query. Raft's metrics are included only in a cluster. */
-export function metricsText(sources: MetricSources): (query: MetricsQuery) => Promise<Iterable<string>> {
+export function metricsText(sources: MetricSources): {
+  local(query: MetricsQuery): Iterable<string>;
+  scrape(query: MetricsQuery): Promise<Iterable<string>>;
+} {
   const { node, transport, partitions, clock, broker, logs, groups, metadata } = sources;
   const { nodeId } = node.record;
   const families = [
@@ -90,7 +93,10 @@ export function metricsText(sources: MetricSources): (query: MetricsQuery) => Pr
     if (topics.size > 0) return;
     for (const family of families) if (names.size === 0 || names.has(family.name)) yield* familyText(family);
   }
-  return async (query) => text(query, await endOffsetsFor(groups, partitions, query));
+  return {
+    local: (query) => text(query, (topic, partition) => partitions.get(topic, partition)?.status.highWatermark ?? null),
+    scrape: async (query) => text(query, await endOffsetsFor(groups, partitions, query)),
+  };
 }
 
 function processFamilies({ metadata, clock }: MetricSources): MetricFamily[] {

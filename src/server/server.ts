@@ -127,8 +127,10 @@ export interface Server {
   readonly partitions: PartitionDirectory;
   /** Restores clusters and topics; undefined without an object store. */
   readonly recovery: ClusterRecovery | undefined;
-  /** The text of /metrics, in pieces. */
-  metrics(query: MetricsQuery): Promise<Iterable<string>>;
+  /** The text of /metrics, in pieces, without the lag in partitions that have no replica on this node. */
+  metrics(query: MetricsQuery): Iterable<string>;
+  /** The whole text of /metrics; asks the leaders of those partitions first. */
+  scrape(query: MetricsQuery): Promise<Iterable<string>>;
   /** Creates topics that do not exist. Throws StartError. */
   createTopics(topics: readonly (string | ChronikTopic)[]): Promise<void>;
   /** Completes requests in flight, syncs the log and frees all resources. Further calls wait for the first. */
@@ -358,7 +360,7 @@ async function assemble(
   disposers.defer(() => leaveCluster(cluster, replicas, config));
   disposers.defer(() => recovery?.finishCopies());
 
-  const metrics = metricsText({
+  const { local: metrics, scrape } = metricsText({
     node: link.node,
     broker: broker.metrics,
     telemetry: broker.telemetry,
@@ -378,9 +380,7 @@ async function assemble(
   });
   const { further } = dependencies;
   endpoint.ready(
-    further === undefined
-      ? metrics
-      : async (query) => joinedMetrics(await metrics(query), await further.metrics(query)),
+    further === undefined ? scrape : async (query) => joinedMetrics(await scrape(query), await further.metrics(query)),
     (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
     metricsLogin(broker, config),
     watchReplicas(metadata, (id) => metadata.state.ownerOf(id) === nodeId),
@@ -432,6 +432,7 @@ async function assemble(
     partitions: replicas,
     recovery,
     metrics,
+    scrape,
     createTopics: (topics) => createTopics(controller, topics),
     stop() {
       endpoint.stopping();

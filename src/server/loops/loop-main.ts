@@ -55,7 +55,7 @@ export function runLoop(): void {
 
   const sendMetrics = async (loop: number, id: number, query: MetricsQuery): Promise<void> => {
     let pieces = 0;
-    for (const piece of (await server?.metrics(query)) ?? []) {
+    for (const piece of (await server?.scrape(query)) ?? []) {
       if (piece !== '') tell({ kind: 'metrics', id, text: labelledMetrics(piece, loop) });
       if (++pieces % PIECES_PER_TURN === 0) await new Promise(setImmediate);
     }
