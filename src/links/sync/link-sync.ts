@@ -47,6 +47,7 @@ class Sync implements LinkSync {
     ['source', [NOT_SYNCED]],
     ['late writes', []],
   ]);
+  #groupFindings: readonly Finding[] = [];
   #rounds = 0;
   #isClosed = false;
 
@@ -127,7 +128,9 @@ class Sync implements LinkSync {
     await this.#part('groups', async () => {
       const round = await this.#groups.run();
       groups = round.groups;
-      return round.findings;
+      // A round that a pause has overtaken leaves out the paused topics, and must not clear what was found in them.
+      if (!sides.link.isPaused || hasPromoted) this.#groupFindings = round.findings;
+      return this.#groupFindings;
     });
     if (isFull && !link.isPaused) await this.#access(groups);
     if (isFull) await this.#part('users', () => missingUsers(sides.source, sides.here));
