@@ -5,8 +5,8 @@ const layers = [
   ['broker', 'http', 'admin', 'disaster-recovery', 'links'],
   ['coordinator', 'backup'],
   ['cluster', 'tiering', 'diagnosis'],
-  ['metadata', 'client', 'copies'],
-  ['replication'],
+  ['metadata', 'client', 'copies', 'decoding'],
+  ['replication', 'schemas'],
   ['log', 'transport'],
   ['security', 'object-store'],
   ['config'],
@@ -22,13 +22,22 @@ const webLayers = [
   ['console', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
   ['registry', 'scan'],
-  ['decoding'],
-  ['schemas'],
   ['api'],
 ];
 
 /** The web process is a client of the node: it may use these modules, and none of the node's internals. */
-const sharedWithWeb = ['diagnosis', 'client', 'admin', 'api', 'security', 'config', 'protocol', 'base'];
+const sharedWithWeb = [
+  'diagnosis',
+  'client',
+  'decoding',
+  'schemas',
+  'admin',
+  'api',
+  'security',
+  'config',
+  'protocol',
+  'base',
+];
 
 const layerRules = (folder, layers) =>
   layers.flatMap((modules, level) =>
@@ -55,14 +64,8 @@ module.exports = {
     {
       name: 'only-the-server-imports-the-web-api',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(web|server|cli)/' },
+      from: { path: '^src/', pathNot: '^src/(web|server)/' },
       to: { path: '^src/web/' },
-    },
-    {
-      name: 'commands-import-only-decoding-of-the-web-process',
-      severity: 'error',
-      from: { path: '^src/cli/' },
-      to: { path: '^src/web/', pathNot: '^src/web/decoding/index\\.ts$' },
     },
     {
       name: 'web-modules-are-imported-through-their-index',
@@ -84,12 +87,7 @@ module.exports = {
       to: {
         path: '^src/([^/]+)/',
         // Each generated file is imported directly, so that a server loads the messages it uses and no others.
-        pathNot: [
-          '^src/$1/',
-          '^src/[^/]+/index\\.ts$',
-          '^src/web/(api|decoding)/index\\.ts$',
-          '^src/protocol/generated/',
-        ],
+        pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', '^src/web/api/index\\.ts$', '^src/protocol/generated/'],
       },
     },
     {

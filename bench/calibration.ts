@@ -5,10 +5,10 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { pause } from '../compat/lib/expect.ts';
-import { workMs } from '../compat/lib/machine.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
 import { nodeDisk } from '../src/log/index.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { workMs } from '../test/support/system/machine.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import type { Figures } from './metrics.ts';
 
 const run = promisify(execFile);

@@ -2,12 +2,13 @@
  * Measures what the index of a searchable topic costs producers, of that topic and of others: `node bench/indexing.ts [rounds]`.
  * Needs `compat/setup.sh debian native`.
  */
-import { Broker } from '../compat/lib/broker.ts';
-import { pause, until } from '../compat/lib/expect.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+
 import { ZERO_UUID } from '../src/base/index.ts';
 import { KafkaClient } from '../src/client/index.ts';
 import { deleteTopicsApi } from '../src/protocol/generated/delete-topics.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { pause, until } from '../test/support/system/expect.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { median } from './metrics.ts';
 import { rdload } from './rdload.ts';
 

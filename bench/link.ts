@@ -1,6 +1,6 @@
 /** Compares a link with MirrorMaker 2, each after it has warmed up as in bench/main.ts. The source of both is Apache Kafka. */
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../compat/lib/broker.ts';
+import type { BrokerKind } from '../test/support/system/broker.ts';
 import { comeToRest, withCompilerShare } from './comparison/costs.ts';
 import { Driver } from './comparison/driver.ts';
 import { type Context, clear, fixedRate } from './comparison/loads.ts';

@@ -1,9 +1,9 @@
 /** Compares a node with two event loops to one with a single one: CPU time for the same work, and requests a second. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { Broker } from '../compat/lib/broker.ts';
-import { pause } from '../compat/lib/expect.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { CpuLimits } from './cpu-limits.ts';
 import { median } from './metrics.ts';
 import { rdload } from './rdload.ts';

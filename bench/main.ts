@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../compat/lib/broker.ts';
-import { cacheRoot, repositoryRoot } from '../compat/lib/paths.ts';
+import type { BrokerKind } from '../test/support/system/broker.ts';
+import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
 import { withFigures } from './comparison/page.ts';
 import { KINDS, textReport } from './comparison/report.ts';
 import { type Results, readResults, saveResult } from './comparison/results.ts';

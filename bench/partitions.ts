@@ -1,9 +1,9 @@
 /** Measures what thousands of partitions cost a node: their creation, idle load, a restart after kill -9, and a failover. */
 import { parseArgs } from 'node:util';
-import { Broker } from '../compat/lib/broker.ts';
-import { Cluster } from '../compat/lib/cluster.ts';
-import { pause } from '../compat/lib/expect.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { Cluster } from '../test/support/system/cluster.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { Topics } from './partitions/topics.ts';
 import { cpuSeconds, residentMegabytes } from './usage.ts';
 

@@ -2,9 +2,10 @@
  * Measures how closely quotas hold clients of librdkafka to their limits, and whether a client without a quota notices them.
  * `node bench/quotas.ts [seconds]` fails if a rate is more than 10 % from its limit. Needs `compat/setup.sh debian native`.
  */
-import { Broker } from '../compat/lib/broker.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+
 import { changeQuotas, KafkaClient } from '../src/client/index.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { rdload } from './rdload.ts';
 
 /** A client may use the first second's bytes at once, so that a short run shows a higher rate. */

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cacheRoot } from '../compat/lib/paths.ts';
+import { cacheRoot } from '../test/support/system/paths.ts';
 
 const run = promisify(execFile);
 

@@ -9,8 +9,8 @@ import { parseArgs } from 'node:util';
 import { createTopics, KafkaClient } from '../src/client/index.ts';
 import { produceApi } from '../src/protocol/generated/produce.ts';
 import { buildBatch } from '../src/protocol/index.ts';
-import { freePort } from '../test/free-port.ts';
-import { startServerProcess } from '../test/server/process.ts';
+import { freePort } from '../test/support/free-port.ts';
+import { startServerProcess } from '../test/support/process.ts';
 import { median } from './metrics.ts';
 
 const usage = `node bench/scan.ts [options]

@@ -2,10 +2,11 @@
  * Measures what schema validation costs: `node bench/schemas.ts [seconds of a round]`. The same batches go to a topic without
  * validation, one that checks ids and one that checks payloads, in turns. They are encoded once, so the broker is the limit.
  */
-import { Broker } from '../compat/lib/broker.ts';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+
 import { createTopics, KafkaClient, sendBatch } from '../src/client/index.ts';
 import { buildBatch, Compression } from '../src/protocol/index.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { median } from './metrics.ts';
 
 const ROUND_MS = 1_000 * Number(process.argv[2] ?? 1);

@@ -1,6 +1,6 @@
 /** Measures the cost of a server at 1, 10 and 100 times a usual size, for every way in which an installation grows. */
 import { parseArgs } from 'node:util';
-import { temporaryDirectory } from '../compat/lib/temporary.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { type Dimension, dimensions } from './sizes/dimensions.ts';
 import { MeasuredServer } from './sizes/measured-server.ts';
 

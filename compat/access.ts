@@ -2,7 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { OpenIdProvider } from '../test/security/support/openid-provider.ts';
+import { OpenIdProvider } from '../test/support/sign-on/openid-provider.ts';
+import { repositoryRoot } from '../test/support/system/paths.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { createCertificates } from './access/certificates.ts';
 import { differences } from './access/differences.ts';
 import { generalSetups } from './access/general-setups.ts';
@@ -14,8 +16,6 @@ import { passwordSetups, SCRAM_USERS } from './access/password-setups.ts';
 import type { SetupGroup } from './access/setup.ts';
 import { algorithmSetups, storeSetups } from './access/store-setups.ts';
 import { tokenSetups } from './access/token-setups.ts';
-import { repositoryRoot } from './lib/paths.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const usage = `node compat/access.ts [options] compares whom Chronik and Apache Kafka let in, and as which principal
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
-import { kafkaJars, repositoryRoot } from './lib/paths.ts';
+import { kafkaJars, repositoryRoot } from '../test/support/system/paths.ts';
 
 const usage = `node compat/acls.ts --record VERSION asks Apache Kafka's authorizer what clients may do
 

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { differences } from './answers/differences.ts';
 import { operators } from './answers/operators.ts';
 import { type Answers, ScriptRun } from './answers/script.ts';
 import { shareGroups } from './answers/share-groups.ts';
 import { transactionalOffsets } from './answers/transactional-offsets.ts';
 import { transactions } from './answers/transactions.ts';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const usage = `node compat/answers.ts [options] compares Chronik's answers with those of Apache Kafka
 

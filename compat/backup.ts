@@ -2,12 +2,12 @@
 // offsets, transactions, offsets of a group. Fails if a consumer sees a difference.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runInProcess } from '../test/cli/support/run-command.ts';
-import { eventually } from '../test/patience.ts';
-import { readCommitted, TransactionalClient } from '../test/server/transactional-client.ts';
-import { Broker } from './lib/broker.ts';
-import { startS3 } from './lib/s3-server.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { eventually } from '../test/support/patience.ts';
+import { runInProcess } from '../test/support/run-command.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { startS3 } from '../test/support/system/s3-server.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { readCommitted, TransactionalClient } from '../test/support/transactional-client.ts';
 
 const LINES = 5_000;
 const SEED = 7;

@@ -10,10 +10,10 @@ import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
+import type { BrokerKind } from '../test/support/system/broker.ts';
 import { faults } from './chaos/faults.ts';
 import { ChaosRun } from './chaos/run.ts';
 import { inside, missingPrograms, runInside } from './chaos/surroundings.ts';
-import type { BrokerKind } from './lib/broker.ts';
 
 const usage = `npm run chaos -- [options] disturbs a cluster and finds out what it lost
 

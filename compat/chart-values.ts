@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
 import type { Resource } from './chart/api-server.ts';
-import { cacheRoot, repositoryRoot } from './lib/paths.ts';
 
 const MANAGED = { certManager: { secret: 'tls', adminSecret: 'admin' } };
 

@@ -9,11 +9,11 @@ import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { createAuthority, issueCertificate } from '../src/security/setup/certificates.ts';
+import { kafkaJars, repositoryRoot } from '../test/support/system/paths.ts';
 import { ApiServer, NAMESPACE, type Resource } from './chart/api-server.ts';
 import { connectPods, HOST_ADDRESS, Pod, podAddress } from './chart/pod.ts';
 import type { Container } from './image/container.ts';
 import { withImage } from './image/with-image.ts';
-import { kafkaJars, repositoryRoot } from './lib/paths.ts';
 
 const CHART = join(repositoryRoot, 'deploy/helm/chronik');
 const NODES = [0, 1, 2];

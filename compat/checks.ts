@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { cacheRoot, kafkaJars, repositoryRoot } from './lib/paths.ts';
+import { cacheRoot, kafkaJars, repositoryRoot } from '../test/support/system/paths.ts';
 
 /** Describes each check. Clients that have a check of the same name do the same work in it. */
 export const catalogue: Readonly<Record<string, string>> = {

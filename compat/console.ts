@@ -1,6 +1,8 @@
 // node compat/console.ts: a real browser uses every page of the console on a live cluster of three nodes.
 import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { Cluster } from '../test/support/system/cluster.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { startBrowser } from './console/browser.ts';
 import type { Check } from './console/check.ts';
 import { access } from './console/checks/access.ts';
@@ -26,8 +28,6 @@ import { tail } from './console/checks/tail.ts';
 import { tiering } from './console/checks/tiering.ts';
 import { units } from './console/checks/units.ts';
 import { createExampleData } from './console/example-data.ts';
-import { Cluster } from './lib/cluster.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 /** The console listens so far above the Kafka port. */
 const CONSOLE_DISTANCE = 2_000;

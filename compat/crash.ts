@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { pause } from './lib/expect.ts';
-import { cacheRoot } from './lib/paths.ts';
-import { SeededRandom } from './lib/random.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { cacheRoot } from '../test/support/system/paths.ts';
+import { SeededRandom } from '../test/support/system/random.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 
 const { values } = parseArgs({
   options: {

@@ -5,12 +5,12 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaClient, sendRecords } from '../src/client/index.ts';
+import { Cluster } from '../test/support/system/cluster.ts';
+import { repositoryRoot } from '../test/support/system/paths.ts';
+import { freePort } from '../test/support/system/ports.ts';
+import { startS3 } from '../test/support/system/s3-server.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { createExampleData } from './console/example-data.ts';
-import { Cluster } from './lib/cluster.ts';
-import { repositoryRoot } from './lib/paths.ts';
-import { freePort } from './lib/ports.ts';
-import { startS3 } from './lib/s3-server.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 import { topicWith } from './tiered/topics.ts';
 
 const SCRAPE_SECONDS = 2;

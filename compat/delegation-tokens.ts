@@ -4,11 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { changePasswords, KafkaClient } from '../src/client/index.ts';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { freePort } from '../test/support/system/ports.ts';
+import { settingsOf } from '../test/support/system/settings.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java } from './checks.ts';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { freePort } from './lib/ports.ts';
-import { settingsOf } from './lib/settings.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const { values } = parseArgs({ options: { start: { type: 'string', default: 'chronik' } } });
 const kind = values.start as BrokerKind;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { commitOffsets, createTopics, KafkaClient, sendRecords } from '../src/client/index.ts';
 import type { Finding } from '../src/diagnosis/index.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java, python } from './checks.ts';
 import { PARTITIONS, POISON, STATES, type State } from './diagnosis/states.ts';
 import { Views } from './diagnosis/views.ts';
-import { Broker } from './lib/broker.ts';
-import { pause } from './lib/expect.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const CLIENTS = ['kafkajs', 'librdkafka', 'java-classic', 'java-consumer'];
 /** Groups that the command describes too; each call starts a process. */

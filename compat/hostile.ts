@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { pause } from './lib/expect.ts';
-import { cacheRoot, repositoryRoot } from './lib/paths.ts';
-import { SeededRandom } from './lib/random.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { pause } from '../test/support/system/expect.ts';
+import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
+import { SeededRandom } from '../test/support/system/random.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 
 const { values } = parseArgs({
   options: {

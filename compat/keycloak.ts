@@ -3,11 +3,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { freePort } from '../test/free-port.ts';
-import { Site } from '../test/server/sign-on/support/site.ts';
-import { Visitor } from '../test/server/sign-on/support/visitor.ts';
-import { equal, expect, until } from './lib/expect.ts';
-import { cacheRoot } from './lib/paths.ts';
+import { freePort } from '../test/support/free-port.ts';
+import { Site } from '../test/support/sign-on/site.ts';
+import { Visitor } from '../test/support/sign-on/visitor.ts';
+import { equal, expect, until } from '../test/support/system/expect.ts';
+import { cacheRoot } from '../test/support/system/paths.ts';
 
 const CLIENT = { clientId: 'chronik-console_1.example', secret: 'se-cr_et. +:%ü' };
 const PASSWORD = 'password';

@@ -6,12 +6,12 @@ import { parseArgs } from 'node:util';
 import { changePasswords, KafkaClient } from '../src/client/index.ts';
 import { createTopicsApi } from '../src/protocol/generated/create-topics.ts';
 import { secureNode } from '../src/security/index.ts';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
+import { freePort } from '../test/support/system/ports.ts';
+import { settingsOf } from '../test/support/system/settings.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java, python } from './checks.ts';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { cacheRoot, repositoryRoot } from './lib/paths.ts';
-import { freePort } from './lib/ports.ts';
-import { settingsOf } from './lib/settings.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const usage = `node compat/logins.ts [options] lets real clients encrypt and log in, with every protocol and mechanism
 

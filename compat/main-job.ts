@@ -10,10 +10,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java, python } from './checks.ts';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { cacheRoot, repositoryRoot } from './lib/paths.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const { values } = parseArgs({
   options: { start: { type: 'string', default: 'chronik' }, file: { type: 'string' } },

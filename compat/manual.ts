@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { repositoryRoot } from './lib/paths.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { repositoryRoot } from '../test/support/system/paths.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { type Example, examplesOf } from './manual/examples.ts';
 import { runPage } from './manual/run-page.ts';
 

@@ -3,10 +3,10 @@
  * killed. Every replica must have all records, once and in order.
  */
 import { parseArgs } from 'node:util';
+import type { BrokerKind } from '../test/support/system/broker.ts';
+import { equal, expect, until } from '../test/support/system/expect.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { allInSync, ms, Stage } from './cluster/scenario.ts';
-import type { BrokerKind } from './lib/broker.ts';
-import { equal, expect, until } from './lib/expect.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 
 const { values } = parseArgs({
   options: {

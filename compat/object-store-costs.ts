@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics, KafkaClient, partitionSizes, RawPartition } from '../src/client/index.ts';
 import { batchHeader, buildBatch, iterateBatches } from '../src/protocol/index.ts';
-import { WireClient } from '../test/broker/support/wire-client.ts';
-import { produceBatch } from '../test/cli/support/records.ts';
-import { Broker } from './lib/broker.ts';
-import { startS3 } from './lib/s3-server.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
+import { produceBatch } from '../test/support/records.ts';
+import { Broker } from '../test/support/system/broker.ts';
+import { startS3 } from '../test/support/system/s3-server.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { WireClient } from '../test/support/wire-client.ts';
 
 /** How much is written and read; the counts are scaled to a gigabyte. */
 const WANTED_BYTES = Number(process.argv[2] ?? 1_000) * 1_000_000;

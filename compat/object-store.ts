@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { ObjectStoreMetrics, openObjectStore } from '../src/object-store/index.ts';
 import { rejects, storeContract } from '../test/object-store/contract.ts';
-import type { S3Proxy } from './lib/s3-proxy.ts';
-import { type S3Server, startS3 } from './lib/s3-server.ts';
+import type { S3Proxy } from '../test/support/system/s3-proxy.ts';
+import { type S3Server, startS3 } from '../test/support/system/s3-server.ts';
 
 // Nothing here may look for keys at the metadata address of a machine.
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { allClients, type Client, catalogue } from './checks.ts';
-import { Broker, type BrokerKind } from './lib/broker.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
 import { compatibilityPage } from './report.ts';
 import type { Result } from './result.ts';
 

@@ -4,13 +4,13 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import type { BrokerKind } from '../test/support/system/broker.ts';
+import type { Cluster } from '../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../test/support/system/expect.ts';
+import { collectableEnvironment, collectGarbage } from '../test/support/system/garbage.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { kafkaTool } from '../test/support/system/tools.ts';
 import { Stage } from './cluster/scenario.ts';
-import type { BrokerKind } from './lib/broker.ts';
-import type { Cluster } from './lib/cluster.ts';
-import { equal, expect, pause, until } from './lib/expect.ts';
-import { collectableEnvironment, collectGarbage } from './lib/garbage.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
-import { kafkaTool } from './lib/tools.ts';
 
 const usage = `npm run soak -- [options] keeps a cluster under an even load and watches its memory and file handles
 

@@ -6,12 +6,12 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { Cluster, ClusterNode } from '../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../test/support/system/expect.ts';
+import { type S3Server, startS3 } from '../test/support/system/s3-server.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { chronikCluster } from '../test/support/system/tools.ts';
 import { allInSync, Stage } from './cluster/scenario.ts';
-import type { Cluster, ClusterNode } from './lib/cluster.ts';
-import { equal, expect, pause, until } from './lib/expect.ts';
-import { type S3Server, startS3 } from './lib/s3-server.ts';
-import { temporaryDirectory } from './lib/temporary.ts';
-import { chronikCluster } from './lib/tools.ts';
 import { committedOffsets, offsetsAt, Place } from './tiered/offsets.ts';
 import { fillTopic, type OffsetRange, readers, readTopic, type Sums } from './tiered/sums.ts';
 import { topicWith } from './tiered/topics.ts';

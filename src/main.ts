@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { version } from './base/index.ts';
 import { ConfigError, type ParsedCommand, parseServerOptions, type ServerOptions } from './config/index.ts';
-import { exitCodeOfStart } from './server/exit-code.ts';
 import { runServer, StartError } from './server/index.ts';
-import { standardOutput } from './server/log-output.ts';
+import { exitCodeOfStart } from './server/process/exit-code.ts';
+import { standardOutput } from './server/process/log-output.ts';
+import { type ResolveOptions, securedOptions, withTrialOptions } from './server/process/secured-options.ts';
 import { checkReport } from './server/review/report.ts';
-import { type ResolveOptions, securedOptions, withTrialOptions } from './server/secured-options.ts';
 
 async function main(): Promise<void> {
   const parse = (defaults?: ReadonlyMap<string, string>): ParsedCommand =>

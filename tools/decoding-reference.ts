@@ -1,12 +1,12 @@
 // Records again what Avro's Java library, Protobuf's runtime and Python's jsonschema make of generated schemas and values:
 //   node tools/decoding-reference.ts [AVRO] [PROTOBUF] [JSON]
-// Needs Maven, a JDK and Python. TEST_SEED chooses other cases. test/web/decoding/references.long.ts compares with the answers.
+// Needs Maven, a JDK and Python. TEST_SEED chooses other cases. test/decoding/references.long.ts compares with the answers.
 import { execFileSync } from 'node:child_process';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { SchemaType } from '../src/web/api/index.ts';
-import { firstSeed } from '../test/seeds.ts';
-import { type Case, type Group, OwnCodec, writeRecorded } from '../test/web/decoding/support/recorded.ts';
+import type { SchemaType } from '../src/schemas/index.ts';
+import { type Case, type Group, OwnCodec, writeRecorded } from '../test/decoding/support/recorded.ts';
+import { firstSeed } from '../test/support/seeds.ts';
 import { avroGroup } from './decoding-reference/avro-cases.ts';
 import { Dice } from './decoding-reference/dice.ts';
 import { jsonSchemaGroup } from './decoding-reference/json-schema-cases.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { pause } from '../../compat/lib/expect.ts';
+import { pause } from '../../test/support/system/expect.ts';
 import type { Figures } from '../metrics.ts';
 import { compilerSeconds, cpuSeconds, residentMegabytes } from '../usage.ts';
 import type { Subject } from './setups.ts';

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { CommandProcess } from '../../compat/lib/command-process.ts';
-import { cacheRoot, repositoryRoot } from '../../compat/lib/paths.ts';
-import { temporaryDirectory } from '../../compat/lib/temporary.ts';
+import { CommandProcess } from '../../test/support/system/command-process.ts';
+import { cacheRoot, repositoryRoot } from '../../test/support/system/paths.ts';
+import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import type { Figures } from '../metrics.ts';
 
 /** Kafka's clients and tools. They are the same whichever release of the broker is measured. */

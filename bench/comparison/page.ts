@@ -1,5 +1,5 @@
 /** Writes the figures of docs/performance.md. The text around them is written by hand. */
-import type { BrokerKind } from '../../compat/lib/broker.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { calibrations } from '../calibration.ts';
 import { BROKER_NAMES, KINDS, showFigure, showValues, unsettledNotes } from './report.ts';
 import type { Results } from './results.ts';

@@ -1,5 +1,5 @@
 /** Formats results for the terminal, with targets. */
-import type { BrokerKind } from '../../compat/lib/broker.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { median } from '../metrics.ts';
 import type { Results, ScenarioResult } from './results.ts';
 import type { Series } from './rounds.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { dirname } from 'node:path';
-import type { BrokerKind } from '../../compat/lib/broker.ts';
-import { kafkaJars } from '../../compat/lib/paths.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
+import { kafkaJars } from '../../test/support/system/paths.ts';
 import type { Figures } from '../metrics.ts';
 import { clientJars } from './driver.ts';
 import type { Series } from './rounds.ts';

@@ -1,4 +1,4 @@
-import type { BrokerKind } from '../../compat/lib/broker.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
 import type { Figures } from '../metrics.ts';
 import { unsettledFigures } from './settling.ts';
 

@@ -1,4 +1,4 @@
-import type { BrokerKind } from '../../compat/lib/broker.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { calibrate } from '../calibration.ts';
 import type { Figures } from '../metrics.ts';
 import { comeToRest, withCompilerShare } from './costs.ts';

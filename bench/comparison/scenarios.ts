@@ -1,4 +1,4 @@
-import { pause } from '../../compat/lib/expect.ts';
+import { pause } from '../../test/support/system/expect.ts';
 import type { Figures } from '../metrics.ts';
 import { memoryOf } from './costs.ts';
 import { LIMITED_BYTES_PER_SECOND } from './limited-disk.ts';

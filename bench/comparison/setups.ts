@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { Broker, type BrokerKind } from '../../compat/lib/broker.ts';
-import { Cluster } from '../../compat/lib/cluster.ts';
-import { freePort } from '../../compat/lib/ports.ts';
-import { settingsOf } from '../../compat/lib/settings.ts';
-import { temporaryDirectory } from '../../compat/lib/temporary.ts';
 import { secureNode } from '../../src/security/index.ts';
+import { Broker, type BrokerKind } from '../../test/support/system/broker.ts';
+import { Cluster } from '../../test/support/system/cluster.ts';
+import { freePort } from '../../test/support/system/ports.ts';
+import { settingsOf } from '../../test/support/system/settings.ts';
+import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { mountLimitedDisk, verifyLimit } from './limited-disk.ts';
 
 export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes';

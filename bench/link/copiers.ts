@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../compat/lib/expect.ts';
-import { cacheRoot } from '../../compat/lib/paths.ts';
-import { freePort } from '../../compat/lib/ports.ts';
-import { ServerProcess } from '../../compat/lib/server-process.ts';
 import { createLink, deleteLink, KafkaClient } from '../../src/client/index.ts';
+import { until } from '../../test/support/system/expect.ts';
+import { cacheRoot } from '../../test/support/system/paths.ts';
+import { freePort } from '../../test/support/system/ports.ts';
+import { ServerProcess } from '../../test/support/system/server-process.ts';
 import { clientJars, type Driver } from '../comparison/driver.ts';
 import type { Subject } from '../comparison/setups.ts';
 

@@ -1,6 +1,7 @@
 /** The rounds of the benchmark of links. Throughput is in MB/s of record values, and CPU in seconds per GB of them. */
-import { pause } from '../../compat/lib/expect.ts';
+
 import { alterLink, LATEST, offsetsAt } from '../../src/client/index.ts';
+import { pause } from '../../test/support/system/expect.ts';
 import { comeToRest, memoryOf, withCosts } from '../comparison/costs.ts';
 import { type Context, clear } from '../comparison/loads.ts';
 import type { Figures } from '../metrics.ts';

@@ -1,7 +1,7 @@
-import { describe } from '../../compat/lib/describe.ts';
-import { pause } from '../../compat/lib/expect.ts';
 import { ApiKey, buildBatch, ErrorCode } from '../../src/protocol/index.ts';
-import { WireClient } from '../../test/broker/support/wire-client.ts';
+import { describe } from '../../test/support/system/describe.ts';
+import { pause } from '../../test/support/system/expect.ts';
+import { WireClient } from '../../test/support/wire-client.ts';
 import { createTopics } from '../sizes/requests.ts';
 
 const PARTITIONS_PER_TOPIC = 1_000;

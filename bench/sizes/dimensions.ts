@@ -1,5 +1,5 @@
-import { until } from '../../compat/lib/expect.ts';
 import { ApiKey } from '../../src/protocol/index.ts';
+import { until } from '../../test/support/system/expect.ts';
 import { joinClassicGroup, joinConsumerGroup } from './group-members.ts';
 import type { MeasuredServer } from './measured-server.ts';
 import {

@@ -1,5 +1,5 @@
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
-import type { WireClient } from '../../test/broker/support/wire-client.ts';
+import type { WireClient } from '../../test/support/wire-client.ts';
 import type { MeasuredServer } from './measured-server.ts';
 
 interface JoinAnswer {

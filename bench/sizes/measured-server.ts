@@ -1,8 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Broker } from '../../compat/lib/broker.ts';
-import { until } from '../../compat/lib/expect.ts';
-import { WireClient } from '../../test/broker/support/wire-client.ts';
+import { Broker } from '../../test/support/system/broker.ts';
+import { until } from '../../test/support/system/expect.ts';
+import { WireClient } from '../../test/support/wire-client.ts';
 import { cpuSeconds, residentMegabytes } from '../usage.ts';
 import type { LoopPauses } from './loop-probe.ts';
 

@@ -1,5 +1,5 @@
 import { ApiKey, buildBatch, type Compression, ErrorCode, type RecordInput } from '../../src/protocol/index.ts';
-import type { WireClient } from '../../test/broker/support/wire-client.ts';
+import type { WireClient } from '../../test/support/wire-client.ts';
 
 export interface TopicPlan {
   readonly name: string;

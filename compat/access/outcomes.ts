@@ -15,8 +15,8 @@ import { createDelegationTokenApi } from '../../src/protocol/generated/create-de
 import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { AclPermission, PatternType } from '../../src/security/index.ts';
-import { Broker, type BrokerKind } from '../lib/broker.ts';
-import { freePort } from '../lib/ports.ts';
+import { Broker, type BrokerKind } from '../../test/support/system/broker.ts';
+import { freePort } from '../../test/support/system/ports.ts';
 import type { Attempt, Settings, Setup, SetupGroup } from './setup.ts';
 
 /** By setup and client: the principal, `refused`, or for ACLs `allowed` or `denied`. */

@@ -1,5 +1,5 @@
 import { UnsecuredJWT } from 'jose';
-import type { OpenIdProvider } from '../../test/security/support/openid-provider.ts';
+import type { OpenIdProvider } from '../../test/support/sign-on/openid-provider.ts';
 import { type Attempt, crossed, type Settings, type Setup } from './setup.ts';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';

@@ -3,8 +3,8 @@ import { describeTransactionsApi } from '../../src/protocol/generated/describe-t
 import { listTransactionsApi } from '../../src/protocol/generated/list-transactions.ts';
 import { writeTxnMarkersApi } from '../../src/protocol/generated/write-txn-markers.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { until } from '../lib/expect.ts';
-import { type Place, patiently, type TransactionalId } from '../lib/transactional-id.ts';
+import { until } from '../../test/support/system/expect.ts';
+import { type Place, patiently, type TransactionalId } from '../../test/support/system/transactional-id.ts';
 import { nameOf, type Script, type ScriptRun } from './script.ts';
 
 /** State of a transaction as `kafka-transactions describe` gets it. */

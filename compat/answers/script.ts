@@ -2,9 +2,9 @@ import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { findCoordinatorApi } from '../../src/protocol/generated/find-coordinator.ts';
 import { listOffsetsApi } from '../../src/protocol/generated/list-offsets.ts';
 import { ErrorCode, errorInfo } from '../../src/protocol/index.ts';
-import { until } from '../lib/expect.ts';
-import { type Place, patiently, TransactionalId } from '../lib/transactional-id.ts';
-import { Wire } from '../lib/wire.ts';
+import { until } from '../../test/support/system/expect.ts';
+import { type Place, patiently, TransactionalId } from '../../test/support/system/transactional-id.ts';
+import { Wire } from '../../test/support/system/wire.ts';
 
 /** Each request of a script with the broker's answer, in order. */
 export type Answers = readonly (readonly [step: string, answer: string])[];

@@ -10,7 +10,7 @@ import {
   type ShareFetchRequestInput,
   type ShareFetchResponse,
 } from '../../src/protocol/index.ts';
-import { until } from '../lib/expect.ts';
+import { until } from '../../test/support/system/expect.ts';
 import { nameOf, type Script, type ScriptRun } from './script.ts';
 
 const [GAP, ACCEPT, RELEASE, RENEW, UNKNOWN] = [0, 1, 2, 4, 9];

@@ -2,8 +2,8 @@ import { joinGroupApi } from '../../src/protocol/generated/join-group.ts';
 import { offsetFetchApi } from '../../src/protocol/generated/offset-fetch.ts';
 import { syncGroupApi } from '../../src/protocol/generated/sync-group.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { until } from '../lib/expect.ts';
-import { type Place, patiently } from '../lib/transactional-id.ts';
+import { until } from '../../test/support/system/expect.ts';
+import { type Place, patiently } from '../../test/support/system/transactional-id.ts';
 import { nameOf, type Script, type ScriptRun } from './script.ts';
 
 const EMPTY = Buffer.alloc(0);

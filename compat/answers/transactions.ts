@@ -1,8 +1,8 @@
 import { fetchApi } from '../../src/protocol/generated/fetch.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { pause } from '../lib/expect.ts';
-import { type Place, patiently, TransactionalId } from '../lib/transactional-id.ts';
-import type { Wire } from '../lib/wire.ts';
+import { pause } from '../../test/support/system/expect.ts';
+import { type Place, patiently, TransactionalId } from '../../test/support/system/transactional-id.ts';
+import type { Wire } from '../../test/support/system/wire.ts';
 import type { Script, ScriptRun } from './script.ts';
 
 const NOWHERE: Place = { topic: 'answers-no-such-topic', partition: 0 };

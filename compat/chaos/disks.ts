@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, ftruncateSync, mkdirSync, openSync, rmSync, statfsSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheRoot } from '../lib/paths.ts';
+import { cacheRoot } from '../../test/support/system/paths.ts';
 
 const chunk = Buffer.alloc(1 << 20);
 

@@ -1,5 +1,5 @@
-import type { Cluster, ClusterNode } from '../lib/cluster.ts';
-import type { SeededRandom } from '../lib/random.ts';
+import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
+import type { SeededRandom } from '../../test/support/system/random.ts';
 import type { TestDisk } from './disks.ts';
 import { clients, type TestNetwork } from './network.ts';
 

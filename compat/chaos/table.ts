@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { ClusterNode } from '../lib/cluster.ts';
-import type { Description } from '../lib/describe.ts';
-import type { Load } from '../lib/load.ts';
+import type { ClusterNode } from '../../test/support/system/cluster.ts';
+import type { Description } from '../../test/support/system/describe.ts';
+import type { Load } from '../../test/support/system/load.ts';
 
 /** Contents of the table. */
 export interface Scene {

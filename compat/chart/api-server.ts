@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cacheRoot } from '../lib/paths.ts';
+import { cacheRoot } from '../../test/support/system/paths.ts';
 
 export const NAMESPACE = 'kafka';
 export const API_PORT = 6443;

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterNode } from '../lib/cluster.ts';
-import { contains, equal, until } from '../lib/expect.ts';
-import { chronikCluster } from '../lib/tools.ts';
+import type { ClusterNode } from '../../test/support/system/cluster.ts';
+import { contains, equal, until } from '../../test/support/system/expect.ts';
+import { chronikCluster } from '../../test/support/system/tools.ts';
 import { allInSync, metricsOf, ms, type Scenario } from './scenario.ts';
 
 /** Flips one bit in the middle of the oldest segment of a partition on a stopped node. Returns the segment's name. */

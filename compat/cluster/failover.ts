@@ -1,6 +1,6 @@
-import type { Cluster, ClusterNode } from '../lib/cluster.ts';
-import { equal, pause, until } from '../lib/expect.ts';
-import { expectWithinPromise } from '../lib/machine.ts';
+import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
+import { equal, pause, until } from '../../test/support/system/expect.ts';
+import { expectWithinPromise } from '../../test/support/system/machine.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 /**

@@ -1,8 +1,8 @@
-import type { Cluster } from '../lib/cluster.ts';
-import type { ClusterForm } from '../lib/cluster-commands.ts';
-import { contains, equal, expect, until } from '../lib/expect.ts';
-import { expectWithin } from '../lib/machine.ts';
-import { kafkaTool, runProgram } from '../lib/tools.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import type { ClusterForm } from '../../test/support/system/cluster-commands.ts';
+import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
+import { expectWithin } from '../../test/support/system/machine.ts';
+import { kafkaTool, runProgram } from '../../test/support/system/tools.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 /** Time limit for the formation of a cluster after the last node has started. */

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { cpuSeconds } from '../../bench/usage.ts';
-import type { Cluster } from '../lib/cluster.ts';
-import { contains, expect, pause, until } from '../lib/expect.ts';
-import { expectWithin } from '../lib/machine.ts';
-import { cacheRoot } from '../lib/paths.ts';
-import { kafkaTool, type Run, runProgram } from '../lib/tools.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { contains, expect, pause, until } from '../../test/support/system/expect.ts';
+import { expectWithin } from '../../test/support/system/machine.ts';
+import { cacheRoot } from '../../test/support/system/paths.ts';
+import { kafkaTool, type Run, runProgram } from '../../test/support/system/tools.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
 
 const partitions = 1000;

@@ -1,8 +1,8 @@
-import type { Cluster, ClusterNode } from '../lib/cluster.ts';
-import { contains, equal, expect, until } from '../lib/expect.ts';
-import { clusterload } from '../lib/load.ts';
-import { freePort } from '../lib/ports.ts';
-import { chronikCluster, kafkaTool, runProgram } from '../lib/tools.ts';
+import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
+import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
+import { clusterload } from '../../test/support/system/load.ts';
+import { freePort } from '../../test/support/system/ports.ts';
+import { chronikCluster, kafkaTool, runProgram } from '../../test/support/system/tools.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
 
 /** Number of replicas of the topic on each node, by node id. */

@@ -1,5 +1,5 @@
-import type { Cluster } from '../lib/cluster.ts';
-import { equal, expect, pause, until } from '../lib/expect.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
 import { allInSync, metricsOf, type Scenario } from './scenario.ts';
 
 interface Sample {

@@ -1,8 +1,8 @@
-import type { Cluster } from '../lib/cluster.ts';
-import { equal, expect, pause, until } from '../lib/expect.ts';
-import { clusterload } from '../lib/load.ts';
-import { expectWithin } from '../lib/machine.ts';
-import { kafkaTool, runProgram } from '../lib/tools.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
+import { clusterload } from '../../test/support/system/load.ts';
+import { expectWithin } from '../../test/support/system/machine.ts';
+import { kafkaTool, runProgram } from '../../test/support/system/tools.ts';
 import { samplesIn } from './metrics.ts';
 import { allInSync, metricsOf, type Scenario, type Stage } from './scenario.ts';
 

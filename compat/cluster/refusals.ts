@@ -1,6 +1,6 @@
 import { connect, createServer } from 'node:net';
-import type { ClusterNode } from '../lib/cluster.ts';
-import { equal, expect, pause, until } from '../lib/expect.ts';
+import type { ClusterNode } from '../../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
 import { allInSync, type Scenario, type Stage } from './scenario.ts';
 
 /** Expects that the node exits with this code and prints exactly one error line, which matches the pattern. */

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../lib/broker.ts';
-import { temporaryDirectory } from '../lib/temporary.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
+import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { type Scenario, Stage } from './scenario.ts';
 
 const USAGE = `Runs scenarios with real processes and clients.

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { BrokerKind } from '../lib/broker.ts';
-import { Cluster, type ClusterNode, type ClusterOptions } from '../lib/cluster.ts';
-import { equal, expect, until } from '../lib/expect.ts';
+import type { BrokerKind } from '../../test/support/system/broker.ts';
+import { Cluster, type ClusterNode, type ClusterOptions } from '../../test/support/system/cluster.ts';
+import { equal, expect, until } from '../../test/support/system/expect.ts';
 import {
   type GroupOptions,
   Load,
@@ -10,9 +10,9 @@ import {
   type Verdict,
   verify,
   violations,
-} from '../lib/load.ts';
-import { SeededRandom } from '../lib/random.ts';
-import { runProgram } from '../lib/tools.ts';
+} from '../../test/support/system/load.ts';
+import { SeededRandom } from '../../test/support/system/random.ts';
+import { runProgram } from '../../test/support/system/tools.ts';
 
 /** A client that runs beside a scenario. */
 interface Program {

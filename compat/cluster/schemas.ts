@@ -1,6 +1,6 @@
+import { expect } from '../../test/support/system/expect.ts';
+import { runProgram } from '../../test/support/system/tools.ts';
 import { allClients } from '../checks.ts';
-import { expect } from '../lib/expect.ts';
-import { runProgram } from '../lib/tools.ts';
 import type { Scenario } from './scenario.ts';
 
 const CHECK = 'schema-validation';

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Cluster } from '../lib/cluster.ts';
-import { contains, equal, expect, until } from '../lib/expect.ts';
-import { kafkaTool } from '../lib/tools.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
+import { kafkaTool } from '../../test/support/system/tools.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 interface Assignment {

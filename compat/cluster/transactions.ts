@@ -1,8 +1,8 @@
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
+import { Load } from '../../test/support/system/load.ts';
+import { runProgram } from '../../test/support/system/tools.ts';
 import { allClients } from '../checks.ts';
-import type { Cluster } from '../lib/cluster.ts';
-import { equal, expect, pause, until } from '../lib/expect.ts';
-import { Load } from '../lib/load.ts';
-import { runProgram } from '../lib/tools.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 /** The topics whose leaders coordinate transactions, groups and share groups. */

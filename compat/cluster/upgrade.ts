@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { Cluster, ClusterNode } from '../lib/cluster.ts';
-import { equal, expect, pause, until } from '../lib/expect.ts';
-import { Load } from '../lib/load.ts';
-import { expectWithinPromise } from '../lib/machine.ts';
-import { unpackRelease } from '../lib/releases.ts';
-import { kafkaTool } from '../lib/tools.ts';
+import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
+import { Load } from '../../test/support/system/load.ts';
+import { expectWithinPromise } from '../../test/support/system/machine.ts';
+import { unpackRelease } from '../../test/support/system/releases.ts';
+import { kafkaTool } from '../../test/support/system/tools.ts';
 import { restart, restartGapMs, underLoad } from './failover.ts';
 import { refuses } from './refusals.ts';
 import { ms, type Scenario } from './scenario.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
-import type { Cluster } from '../lib/cluster.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
 import { pictureOf, View } from './browser.ts';
 
 /** How long a check waits for something that must appear. */

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaClient, sendRecords } from '../../src/client/index.ts';
-import { repositoryRoot } from '../lib/paths.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { pictureOf, startBrowser, View } from './browser.ts';
 import { startExampleServer } from './example-server.ts';
 

@@ -3,7 +3,7 @@ import { KafkaClient, sendRecords } from '../../src/client/index.ts';
 import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { offsetCommitApi } from '../../src/protocol/generated/offset-commit.ts';
 import type { RecordInput } from '../../src/protocol/index.ts';
-import { SeededRandom } from '../lib/random.ts';
+import { SeededRandom } from '../../test/support/system/random.ts';
 import { registerExamples } from './example-schemas.ts';
 
 const HOUR_MS = 3_600_000;

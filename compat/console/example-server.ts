@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { Broker } from '../lib/broker.ts';
-import { freePort } from '../lib/ports.ts';
-import { temporaryDirectory } from '../lib/temporary.ts';
+import { Broker } from '../../test/support/system/broker.ts';
+import { freePort } from '../../test/support/system/ports.ts';
+import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { createExampleData } from './example-data.ts';
 
 /** A server with example data. */

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Chronik } from '../../src/server/index.ts';
-import { repositoryRoot } from '../lib/paths.ts';
-import { freePort } from '../lib/ports.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
+import { freePort } from '../../test/support/system/ports.ts';
 
 /** Settings for users whose password is their name. `admin` and the first listener, which has no logins, may do everything. */
 export async function withLogins(users: readonly string[]): Promise<Record<string, string>> {

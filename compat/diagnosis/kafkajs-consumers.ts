@@ -1,6 +1,6 @@
 // Consumers of kafkajs in known states: kafkajs-consumers.ts BOOTSTRAP STATE... See states.ts. Ends with its input.
 import { type Consumer, Kafka, logLevel } from 'kafkajs';
-import { pause } from '../lib/expect.ts';
+import { pause } from '../../test/support/system/expect.ts';
 
 const [bootstrap = '', ...states] = process.argv.slice(2);
 const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING });

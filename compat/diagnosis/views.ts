@@ -1,8 +1,8 @@
 // The lag of all groups, as each interface shows it. Groups without a known lag are left out.
 import { join } from 'node:path';
 import type { GroupDetails, GroupsAnswer, TopicsAnswer } from '../../src/web/console/responses.ts';
-import { repositoryRoot } from '../lib/paths.ts';
-import { kafkaTool, runProgram } from '../lib/tools.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
+import { kafkaTool, runProgram } from '../../test/support/system/tools.ts';
 
 type Lags = ReadonlyMap<string, number>;
 

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
+import type { ServerProcess } from '../../test/support/system/server-process.ts';
+import { runProgram } from '../../test/support/system/tools.ts';
 import type { Scenario, Stage } from '../cluster/scenario.ts';
-import { contains, equal, expect, until } from '../lib/expect.ts';
-import { repositoryRoot } from '../lib/paths.ts';
-import type { ServerProcess } from '../lib/server-process.ts';
-import { runProgram } from '../lib/tools.ts';
 import { LINK, type Pair, type Side } from './pair.ts';
 import { addUser, LINK_RIGHTS, MODULES, passwordOf, type Right, startSecured } from './secured.ts';
 import { APPLICATION, COUNTS, LINES, PROGRESS, startApplication } from './streams.ts';

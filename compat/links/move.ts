@@ -1,5 +1,5 @@
+import { expect } from '../../test/support/system/expect.ts';
 import type { Scenario, Stage } from '../cluster/scenario.ts';
-import { expect } from '../lib/expect.ts';
 import { LINK, Pair, type Side } from './pair.ts';
 
 /** The topics of `LinkLoad.java`. */

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DescribedLink } from '../../src/client/index.ts';
+import type { Cluster, ClusterNode, ClusterOptions } from '../../test/support/system/cluster.ts';
+import { CommandProcess } from '../../test/support/system/command-process.ts';
+import { expect, pause, until } from '../../test/support/system/expect.ts';
+import { cacheRoot, kafkaJars, repositoryRoot } from '../../test/support/system/paths.ts';
+import { type Run, runProgram } from '../../test/support/system/tools.ts';
 import { java } from '../checks.ts';
 import type { Stage } from '../cluster/scenario.ts';
-import type { Cluster, ClusterNode, ClusterOptions } from '../lib/cluster.ts';
-import { CommandProcess } from '../lib/command-process.ts';
-import { expect, pause, until } from '../lib/expect.ts';
-import { cacheRoot, kafkaJars, repositoryRoot } from '../lib/paths.ts';
-import { type Run, runProgram } from '../lib/tools.ts';
 
 export const LINK = 'move';
 const PATIENCE_MS = 90_000;

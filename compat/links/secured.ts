@@ -1,8 +1,8 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { contains, equal, expect } from '../../test/support/system/expect.ts';
+import { Secured } from '../../test/support/system/secured.ts';
 import type { Scenario, Stage } from '../cluster/scenario.ts';
-import { contains, equal, expect } from '../lib/expect.ts';
-import { Secured } from '../lib/secured.ts';
 import { move } from './move.ts';
 import { Pair, type Side } from './pair.ts';
 

@@ -1,5 +1,5 @@
+import { equal } from '../../test/support/system/expect.ts';
 import type { Scenario } from '../cluster/scenario.ts';
-import { equal } from '../lib/expect.ts';
 import { LINK, Pair } from './pair.ts';
 
 const [ORDERS, LATER, RECREATED, PURGED] = ['shop.orders', 'shop.later', 'shop.recreated', 'shop.purged'];

@@ -1,8 +1,8 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { ServerProcess } from '../../test/support/system/server-process.ts';
 import { java } from '../checks.ts';
 import type { Scenario, Stage } from '../cluster/scenario.ts';
-import { ServerProcess } from '../lib/server-process.ts';
 import { LINK, Pair, type Side } from './pair.ts';
 
 export const APPLICATION = 'shop.words';

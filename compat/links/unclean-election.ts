@@ -1,5 +1,5 @@
+import { contains, equal, until } from '../../test/support/system/expect.ts';
 import type { Scenario } from '../cluster/scenario.ts';
-import { contains, equal, until } from '../lib/expect.ts';
 import { LINK, Pair } from './pair.ts';
 
 /** The link sees the source of this topic end before its copy. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { repositoryRoot } from '../lib/paths.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { contradiction, type Example, occupiesTerminal, startsServer } from './examples.ts';
 
 /** Pages that start no server use the README's. */

@@ -1,7 +1,7 @@
 import { listOffsetsApi } from '../../src/protocol/generated/list-offsets.ts';
 import { offsetFetchApi } from '../../src/protocol/generated/offset-fetch.ts';
-import type { Cluster } from '../lib/cluster.ts';
-import { Wire } from '../lib/wire.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { Wire } from '../../test/support/system/wire.ts';
 
 const LIST_VERSION = 9;
 const OFFSET_FETCH_VERSION = 7;

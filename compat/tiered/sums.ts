@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { expect } from '../../test/support/system/expect.ts';
+import { cacheRoot, repositoryRoot } from '../../test/support/system/paths.ts';
+import { runProgram } from '../../test/support/system/tools.ts';
 import { java } from '../checks.ts';
-import { expect } from '../lib/expect.ts';
-import { cacheRoot, repositoryRoot } from '../lib/paths.ts';
-import { runProgram } from '../lib/tools.ts';
 
 /** What a partition contains: number of records, and SHA-256 over their keys and values. */
 export type Sums = readonly string[];

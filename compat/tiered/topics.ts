@@ -1,9 +1,9 @@
 import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { incrementalAlterConfigsApi } from '../../src/protocol/generated/incremental-alter-configs.ts';
+import type { Cluster } from '../../test/support/system/cluster.ts';
+import { equal } from '../../test/support/system/expect.ts';
+import { Wire } from '../../test/support/system/wire.ts';
 import { allInSync } from '../cluster/scenario.ts';
-import type { Cluster } from '../lib/cluster.ts';
-import { equal } from '../lib/expect.ts';
-import { Wire } from '../lib/wire.ts';
 
 const CREATE_VERSION = 7;
 const ALTER_VERSION = 1;

@@ -12,9 +12,11 @@ export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } 
 export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
+export { HttpError } from './http-error.ts';
 export { IntervalTask } from './interval-task.ts';
 export { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 export { withoutComments } from './json-comments.ts';
+export { checkJsonLimits } from './json-limits.ts';
 export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';
 export { keptItems, NO_ITEMS, withItem } from './lists.ts';

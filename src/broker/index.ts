@@ -1,11 +1,11 @@
 export { type Broker, type BrokerOptions, createBroker } from './broker.ts';
-export { LogThrottle } from './log-throttle.ts';
 export { RequestMetrics } from './metrics.ts';
 export type { ClientListener, ClientSocket, MakeClientListener } from './network/client-socket.ts';
 export type { ConnectionLimits } from './network/limits.ts';
 export { listenerLimits } from './network/limits.ts';
 export type { ListenAddress } from './network/listener.ts';
 export type { BrokerConnection } from './requests/connection-facts.ts';
+export { LogThrottle } from './requests/log-throttle.ts';
 export { TransportRequests } from './requests/node-requests.ts';
 export { SchemaValidation } from './schemas/schema-validation.ts';
 export type { PartitionDeliveries } from './share/partition-deliveries.ts';

@@ -8,8 +8,8 @@ import {
   type ClusterAddress,
   type ConnectionOptions,
   type KafkaConnection,
-} from './broker-connection.ts';
-import type { ConnectionSecurity } from './connection-security.ts';
+} from './connection/broker-connection.ts';
+import type { ConnectionSecurity } from './connection/connection-security.ts';
 import { BrokerUnavailableError, KafkaError } from './errors.ts';
 
 /** How long a request is repeated while leaders and coordinators change. */

@@ -2,7 +2,7 @@ import { NodeRequestError, type NodeRequests } from '../api/index.ts';
 import { type Clock, formatAddress } from '../base/index.ts';
 import { apiVersionsApi } from '../protocol/generated/api-versions.ts';
 import { type Api, ErrorCode } from '../protocol/index.ts';
-import type { BrokerAddress, KafkaConnection } from './broker-connection.ts';
+import type { BrokerAddress, KafkaConnection } from './connection/broker-connection.ts';
 import { BrokerUnavailableError, KafkaError } from './errors.ts';
 import { KafkaClient } from './kafka-client.ts';
 

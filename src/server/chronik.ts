@@ -1,7 +1,7 @@
 import { formatAddress, silentLogger } from '../base/index.ts';
-import { checkOptions, SERVER_OPTIONS } from './check-options.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
-import { securedOptions } from './secured-options.ts';
+import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
+import { securedOptions } from './process/secured-options.ts';
 import { type Server, startServer } from './server.ts';
 
 /**

@@ -4,8 +4,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatAddress, silentLogger } from '../base/index.ts';
-import { checkOptions } from './check-options.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
+import { checkOptions } from './process/check-options.ts';
 import { type Server, startServer } from './server.ts';
 
 const HOST = '127.0.0.1';

@@ -6,7 +6,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { methods } from '../../src/admin/methods.ts';
 import { decode, encode, flag, int, ints, messages, text } from '../../src/admin/protobuf.ts';
 import { ProtobufError } from '../../src/base/index.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const PROTO = fileURLToPath(new URL('../../docs/chronik-admin.proto', import.meta.url));
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ZERO_UUID } from '../../src/base/index.ts';
+import { MetadataQuorum } from '../../src/broker/cluster/metadata-quorum.ts';
 import { alterPartitionReassignmentsHandler } from '../../src/broker/handlers/alter-partition-reassignments.ts';
 import { describeQuorumHandler } from '../../src/broker/handlers/describe-quorum.ts';
 import { electLeadersHandler } from '../../src/broker/handlers/elect-leaders.ts';
 import { listPartitionReassignmentsHandler } from '../../src/broker/handlers/list-partition-reassignments.ts';
-import { MetadataQuorum } from '../../src/broker/metadata-quorum.ts';
 
 import { alterPartitionReassignmentsApi } from '../../src/protocol/generated/alter-partition-reassignments.ts';
 import { describeQuorumApi } from '../../src/protocol/generated/describe-quorum.ts';

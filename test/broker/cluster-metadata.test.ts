@@ -9,10 +9,10 @@ import {
   type MetadataResponse,
   type OffsetForLeaderEpochResponse,
 } from '../../src/protocol/index.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
 import type { FakePartition } from './support/fake-partition.ts';
 import { TestBroker } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 const APPEND = { acks: 1, origin: 'client', timeoutMs: 0, apiVersion: 9 } as const;
 const { LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE } = ErrorCode;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
-import { type Alteration, alterResources } from '../../src/broker/config-resources.ts';
+import { type Alteration, alterResources } from '../../src/broker/cluster/config-resources.ts';
 import type { BrokerServices } from '../../src/broker/types.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { ApiKey } from '../../src/protocol/index.ts';

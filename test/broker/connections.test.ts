@@ -16,10 +16,10 @@ import {
   type ListOffsetsResponseInput,
   type ProduceResponse,
 } from '../../src/protocol/index.ts';
+import { requestFrame, WireClient } from '../support/wire-client.ts';
 import { batchOf, written } from './support/batches.ts';
 import { clockWithHeldTimer } from './support/held-timer.ts';
 import { TestBroker, type TestBrokerOptions } from './support/test-broker.ts';
-import { requestFrame, WireClient } from './support/wire-client.ts';
 
 let broker: TestBroker;
 const start = async (options?: TestBrokerOptions) => {

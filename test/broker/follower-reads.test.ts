@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { ApiKey, ErrorCode, type FetchResponse, type FetchResponsePartitionData } from '../../src/protocol/index.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { batchOf, written } from './support/batches.ts';
 import { type FakePartition, follower } from './support/fake-partition.ts';
 import { TestBroker, type TestBrokerOptions } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 const APPEND = { acks: 1, origin: 'client', timeoutMs: 0, apiVersion: 9 } as const;
 const { NOT_LEADER_OR_FOLLOWER } = ErrorCode;

@@ -4,7 +4,7 @@ import { BufferPool } from '../../src/base/index.ts';
 import { FrameAssembler } from '../../src/broker/network/frame-assembler.ts';
 import { RequestMemory } from '../../src/broker/network/request-memory.ts';
 import { InvalidRequest } from '../../src/broker/requests/invalid-request.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const MEBIBYTE = 1024 * 1024;
 

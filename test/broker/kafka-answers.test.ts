@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { ZERO_UUID } from '../../src/base/index.ts';
 import { ApiKey, batchHeader, buildBatch, iterateBatches } from '../../src/protocol/index.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { TestBroker } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 /**
  * Responses of Apache Kafka to the same requests over the same data: partition 0 of `fe` has five batches of three

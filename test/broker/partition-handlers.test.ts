@@ -14,10 +14,10 @@ import {
   type OffsetForLeaderEpochResponse,
 } from '../../src/protocol/index.ts';
 import type { PartitionSettings } from '../../src/replication/index.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
 import type { FakePartition } from './support/fake-partition.ts';
 import { TestBroker, type TestBrokerOptions } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 const APPEND = { acks: 1, origin: 'client', timeoutMs: 0, apiVersion: 9 } as const;
 

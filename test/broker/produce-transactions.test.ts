@@ -4,9 +4,9 @@ import { AclResource } from '../../src/api/index.ts';
 import type { BrokerServices } from '../../src/broker/index.ts';
 import { TRANSACTIONS_LEVEL } from '../../src/metadata/index.ts';
 import { ApiKey, buildBatch, ErrorCode, type ProduceResponse } from '../../src/protocol/index.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
 import { TestBroker, type TestBrokerOptions } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 type Command = Parameters<BrokerServices['transactionParticipant']['addPartitions']>[0];
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { LogError } from '../../src/log/index.ts';
 import { ApiKey, ErrorCode, type ProduceRequestInput, type ProduceResponse } from '../../src/protocol/index.ts';
+import { requestFrame, type WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
 import { TestBroker } from './support/test-broker.ts';
-import { requestFrame, type WireClient } from './support/wire-client.ts';
 
 let broker: TestBroker;
 let client: WireClient;

@@ -12,8 +12,8 @@ import {
   type RestoreRecordsResponse,
 } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { TestBroker } from './support/test-broker.ts';
-import { WireClient } from './support/wire-client.ts';
 
 const RESTORE_RECORDS = 250;
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { readShared } from '../../src/broker/network/shared-read.ts';
 import { createAuthority, issueCertificate } from '../../src/security/setup/certificates.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 
 /** Sends two messages over TLS. Returns whether each was read into the shared buffer, and whether a fallback was reported. */
 async function readTwice(prepare: (socket: TLSSocket) => void) {

@@ -8,11 +8,11 @@ import {
   type FetchResponse,
   type ListOffsetsResponse,
 } from '../../src/protocol/index.ts';
-import { eventually, within } from '../patience.ts';
+import { eventually, within } from '../support/patience.ts';
+import type { WireClient } from '../support/wire-client.ts';
 import { batchOf, written } from './support/batches.ts';
 import type { FakePartition } from './support/fake-partition.ts';
 import { TestBroker } from './support/test-broker.ts';
-import type { WireClient } from './support/wire-client.ts';
 
 const APPEND = { acks: 1, origin: 'client', timeoutMs: 0, apiVersion: 9 } as const;
 const PLENTY = 1 << 20;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
+import { findUnappliedTopic } from '../../src/broker/partitions/unapplied-topic.ts';
 import type { BrokerServices } from '../../src/broker/types.ts';
-import { findUnappliedTopic } from '../../src/broker/unapplied-topic.ts';
 import { ApiError, type MetadataChange, type NewTopic, type TopicImage } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 

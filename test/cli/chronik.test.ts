@@ -5,10 +5,10 @@ import { after, before, test } from 'node:test';
 import { GroupMember } from '../../src/cli/records/group-member.ts';
 import { KafkaClient } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
-import { jsonOf, type Outcome, runInProcess } from './support/run-command.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
 
 const CHRONIK = new URL('../../bin/chronik', import.meta.url).pathname;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { jsonOf, runInProcess } from '../support/run-command.ts';
 import { startCluster } from './support/cluster.ts';
-import { jsonOf, runInProcess } from './support/run-command.ts';
 
 test('commands work while a member stops, and find Raft ports through the brokers', async (t) => {
   const cluster = await startCluster();

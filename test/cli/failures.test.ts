@@ -4,9 +4,9 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { MultipleErrors, NetworkError, ProtocolError, TimeoutError } from '@platformatic/kafka';
 import { explain } from '../../src/cli/failure.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
-import { runInProcess } from './support/run-command.ts';
+import { runInProcess } from '../support/run-command.ts';
 
 /** The address of a server that treats each connection in this way. */
 async function listening(t: TestContext, onConnection: (socket: Socket) => void): Promise<string> {

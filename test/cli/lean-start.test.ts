@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
-import { runInProcess } from './support/run-command.ts';
+import { runInProcess } from '../support/run-command.ts';
 
 /** Packages that only the client library for records uses. */
 function recordPackages(): string[] {

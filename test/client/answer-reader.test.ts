@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AnswerReader } from '../../src/client/answer-reader.ts';
+import { AnswerReader } from '../../src/client/connection/answer-reader.ts';
 
 function framed(answer: Buffer): Buffer {
   const size = Buffer.alloc(4);

@@ -14,8 +14,8 @@ import {
 } from '../../src/client/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { eventually } from '../patience.ts';
-import { TransactionalClient } from '../server/transactional-client.ts';
+import { eventually } from '../support/patience.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 
 let chronik: Chronik;
 let kafka: KafkaClient;

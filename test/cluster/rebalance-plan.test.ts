@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { nodeForReplica, planRebalancing } from '../../src/cluster/rebalance-plan.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 type Nodes = readonly { readonly nodeId: number; readonly rack: string | null }[];
 

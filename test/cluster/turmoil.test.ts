@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { buildBatch, iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
-import { firstSeed } from '../seeds.ts';
+import { firstSeed } from '../support/seeds.ts';
 import { TestNodes } from './nodes.ts';
 
 const MEMBERS = [1, 2, 3, 4];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { type Outcome, runInProcess } from '../cli/support/run-command.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { type Outcome, runInProcess } from '../support/run-command.ts';
 import { type LostCluster, startCluster } from './lab.ts';
 
 function run({ options }: LostCluster, line: string, input = ''): Promise<Outcome> {

@@ -3,7 +3,7 @@ import { type Logger, silentLogger } from '../../src/base/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { type Server, startServer } from '../../src/server/server.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const HOST = '127.0.0.1';
 

@@ -3,9 +3,9 @@ import { type TestContext, test } from 'node:test';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
-import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { jsonOf, runInProcess } from '../support/run-command.ts';
 import { type LostCluster, startCluster } from './lab.ts';
 
 const TIERED = ['--config', 'remote.storage.enable=true', '--config', 'remote.copy.interval.ms=1000'];

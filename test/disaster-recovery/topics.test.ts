@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { test } from 'node:test';
 import { openObjectStore } from '../../src/object-store/index.ts';
-import { runInProcess } from '../cli/support/run-command.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { runInProcess } from '../support/run-command.ts';
 import { type LostCluster, startCluster } from './lab.ts';
 
 type Run = (args: readonly string[], input?: string) => Promise<string>;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 import { missing, type Page, wordsOf } from './pages.ts';
 
 const METRIC = /\bchronik_[a-z\d_]+/g;

@@ -8,7 +8,7 @@ import {
   type DescribeLogDirsResponse,
   type FetchResponse,
 } from '../../src/protocol/index.ts';
-import { withFolder } from '../server/process.ts';
+import { withFolder } from '../support/process.ts';
 import { changeResponses, linkedPair } from './linked-pair.ts';
 
 /** Makes the answers of a server those of an old, large cluster of another make. */

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createTopics, describeLinks, sendRecords } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { eventually } from '../patience.ts';
-import { startProcess, withFolder } from '../server/process.ts';
+import { eventually } from '../support/patience.ts';
+import { startProcess, withFolder } from '../support/process.ts';
 import { QUICK, Side } from './linked-pair.ts';
 
 const PARTITIONS = [0, 1];

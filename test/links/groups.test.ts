@@ -26,9 +26,9 @@ import { streamsGroupHeartbeatApi } from '../../src/protocol/generated/streams-g
 import { ErrorCode, Writer } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { startTestCluster } from '../../src/server/testing.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
-import { TransactionalClient } from '../server/transactional-client.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, QUICK, Side } from './linked-pair.ts';
 
 const { NONE, COORDINATOR_LOAD_IN_PROGRESS: HELD } = ErrorCode;

@@ -10,8 +10,8 @@ import {
   sendRecords,
 } from '../../src/client/index.ts';
 import { Chronik, type ChronikOptions } from '../../src/server/index.ts';
-import { type Outcome, runInProcess, type Surroundings } from '../cli/support/run-command.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
+import { type Outcome, runInProcess, type Surroundings } from '../support/run-command.ts';
 
 export const QUICK = {
   'link.sync.interval.ms': 50,

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { createAuthority, issueCertificate } from '../../src/security/setup/certificates.ts';
-import { runInProcess } from '../cli/support/run-command.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
-import { CLIENT_SECRET, OpenIdProvider } from '../security/support/openid-provider.ts';
-import { withFolder } from '../server/process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { runInProcess } from '../support/run-command.ts';
+import { CLIENT_SECRET, OpenIdProvider } from '../support/sign-on/openid-provider.ts';
 import { linkedPair } from './linked-pair.ts';
 
 const PASSWORD = 'correct-horse';

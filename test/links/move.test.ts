@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLink, deleteLink, describeLinks, KafkaClient } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 import { end, LINK, link, read, startSide, untilCopied, write } from './support.ts';
 
 for (const nodes of [1, 3]) {

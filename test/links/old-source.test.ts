@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ZERO_UUID } from '../../src/base/index.ts';
 import { LinkStore } from '../../src/links/store.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 import { linkedPair } from './linked-pair.ts';
 
 test('a copy that began before its source had topic ids is synced, verified and watched as any other', async (t) => {

@@ -16,7 +16,7 @@ import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { writeTxnMarkersApi } from '../../src/protocol/generated/write-txn-markers.ts';
 import { batchHeader, buildBatch, ErrorCode } from '../../src/protocol/index.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 import { end, LINK, link, read, startSide, until, untilCopied, untilPartition, write } from './support.ts';
 
 const ORDERS = { topic: 'orders', partition: 0 };

@@ -14,8 +14,8 @@ import {
   sendRecords,
 } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { eventually } from '../patience.ts';
-import { TransactionalClient } from '../server/transactional-client.ts';
+import { eventually } from '../support/patience.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 import { end, LINK, link, read, type Side, startSide, until, untilCopied, untilPartition, write } from './support.ts';
 
 const FAST = { settings: { 'link.sync.interval.ms': 100 } };

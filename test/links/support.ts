@@ -10,7 +10,7 @@ import {
   visibleRecords,
 } from '../../src/client/index.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../src/server/test-cluster.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 
 export const LINK = 'move';
 

@@ -12,8 +12,8 @@ import { aclText } from '../../src/links/source/source-access.ts';
 import { ValueSync } from '../../src/links/sync/access-sync.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { runInProcess } from '../cli/support/run-command.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
+import { runInProcess } from '../support/run-command.ts';
 import { linkedPair, type Side } from './linked-pair.ts';
 
 const AUTHORIZER = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BrokerConnection, sendRecords } from '../../src/client/index.ts';
 import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
-import { TransactionalClient } from '../server/transactional-client.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
 
 const values = async (side: Side): Promise<string> => (await side.done('consume orders -D ,')).stdout;

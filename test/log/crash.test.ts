@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstSeed, seedCount } from '../seeds.ts';
+import { firstSeed, seedCount } from '../support/seeds.ts';
 import { CrashRun } from './crash-model.ts';
 
 const SEEDS = seedCount(10);

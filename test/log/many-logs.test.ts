@@ -5,7 +5,7 @@ import { SeededRandom } from '../../sim/random.ts';
 import { systemClock } from '../../src/base/index.ts';
 import { EntryLog } from '../../src/log/entries/entry-log.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, type LogManager } from '../../src/log/index.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 import { batch, dataEntry } from './batches.ts';
 import { logId, openOn, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';

@@ -5,7 +5,7 @@ import { SeededRandom } from '../../sim/random.ts';
 import { DEFAULT_LOG_SETTINGS, type LogManager, type LogSettings, type PartitionLog } from '../../src/log/index.ts';
 import { batchHeader, iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Entry } from '../../src/raft/index.ts';
-import { firstSeed, seedCount } from '../seeds.ts';
+import { firstSeed, seedCount } from '../support/seeds.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn } from './opened.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { loopId, ownerOf } from '../../src/metadata/event-loops.ts';
 import { placeReplicas } from '../../src/metadata/placement.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const nodes = (count: number, racks = 0) =>
   Array.from({ length: count }, (_, index) => ({ nodeId: index + 1, rack: racks === 0 ? null : `r${index % racks}` }));

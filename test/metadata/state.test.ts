@@ -7,7 +7,7 @@ import { MetadataState } from '../../src/metadata/state.ts';
 import { METADATA_TOPIC_ID } from '../../src/metadata/topic-names.ts';
 import { TopicViews } from '../../src/metadata/topic-views.ts';
 import { TestCluster } from '../cluster/support.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const node = fc.integer({ min: 1, max: 5 });
 const replicas = fc.uniqueArray(node, { minLength: 1, maxLength: 3 });

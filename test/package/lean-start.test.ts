@@ -34,7 +34,7 @@ test('an unused server has not loaded codecs, gRPC, a WebSocket client or the co
     loaded.filter((name) => heavy.test(name)),
     [],
   );
-  assert.ok(sources.includes('server/links.ts'), 'the list has sources');
+  assert.ok(sources.includes('server/node/links.ts'), 'the list has sources');
   assert.deepEqual(
     sources.filter((name) => name.startsWith('links/')),
     [],

@@ -12,10 +12,10 @@ import type { ConsumerGroupHeartbeatResponse } from '../../src/protocol/generate
 import type { ProduceResponse } from '../../src/protocol/generated/produce.ts';
 import { ApiKey } from '../../src/protocol/index.ts';
 import { batchOf } from '../broker/support/batches.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { freePort } from '../free-port.ts';
-import { eventually, within } from '../patience.ts';
-import { withFolder } from '../server/process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually, within } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 

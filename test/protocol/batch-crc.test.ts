@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { crc32c } from '@node-rs/crc32';
 import { batchCrc } from '../../src/protocol/records/batch-crc.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const noise = createHash('shake128', { outputLength: 1_100_000 }).update('batches').digest();
 

@@ -18,7 +18,7 @@ import {
   validateBatch,
 } from '../../src/protocol/index.ts';
 import { writeVarint } from '../../src/protocol/records/varint.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const bound = { uncompressedBytesMax: 1 << 20 };
 const bytes = (text: string): Buffer => Buffer.from(text);

@@ -10,7 +10,7 @@ import {
   type Message,
   type Struct,
 } from '../../tools/protocol-generator/schema.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const schema = loadSchema(path.join(import.meta.dirname, '../../src/protocol/schema'));
 const messages: readonly Message[] = [

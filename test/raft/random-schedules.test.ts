@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfChangeOp, type ConfChangeTransition } from '../../src/raft/index.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 import { Cluster, type Member } from './cluster.ts';
 import { SafetyWatch } from './safety.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AckOutcome, AckQueue } from '../../src/replication/append/ack-queue.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 test('producers are acknowledged in order, and only up to the reached index', () => {
   const queue = new AckQueue();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../sim/random.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { firstSeed, seedCount } from '../seeds.ts';
+import { firstSeed, seedCount } from '../support/seeds.ts';
 import { batchOf, NONE, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];

@@ -11,7 +11,7 @@ import {
   PatternType,
   problemOf,
 } from '../../src/security/index.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const { Topic, Group } = AclResource;
 const { All, Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = AclOperation;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { entitiesOf, entityName, entityOf, quotaProblem, RateLimit, readEntity } from '../../src/security/index.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 test('a client keeps its rate, whatever the size of its requests', () => {
   fc.assert(

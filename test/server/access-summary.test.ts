@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseServerOptions } from '../../src/config/index.ts';
-import { accessSummary } from '../../src/server/access-summary.ts';
+import { accessSummary } from '../../src/server/process/access-summary.ts';
 
 function summaryOf(settings: Readonly<Record<string, string>>): string {
   const flags = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]);

@@ -8,12 +8,12 @@ import { connect } from 'node:tls';
 import { ServerConfig } from '../../src/config/index.ts';
 import { nodeEncryption, tlsFilesVersion, tlsOptions } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
 import { options } from '../config/support.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
 import { newAuthority } from '../security/support/certificates.ts';
-import { withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 /** The console refuses connections while its process starts on a busy machine. */
 function subjectAt(port: number): Promise<string> {

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { ApiKey } from '../../src/protocol/index.ts';
 import { Chronik, ConfigError, StartError } from '../../src/server/index.ts';
 import { startTestServer } from '../../src/server/testing.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 interface Described {
   readonly topics: readonly { readonly name: string; readonly partitions: readonly unknown[] }[];

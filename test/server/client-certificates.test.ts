@@ -9,7 +9,7 @@ import { BrokerConnection } from '../../src/client/index.ts';
 import { ownCertificateRefusal } from '../../src/security/index.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from '../../src/security/setup/certificates.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const { keyAgreement, keyCertSign, digitalSignature } = x509.KeyUsageFlags;

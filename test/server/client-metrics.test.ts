@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientTelemetry, TelemetryClient } from '../../src/broker/index.ts';
 import type { MetricsQuery } from '../../src/http/index.ts';
-import { clientMetricsText } from '../../src/server/client-metrics.ts';
+import { clientMetricsText } from '../../src/server/metrics/client-metrics.ts';
 
 interface Series {
   readonly name: string;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterQuestions, type QuestionSources } from '../../src/server/cluster-questions.ts';
+import { ClusterQuestions, type QuestionSources } from '../../src/server/web/cluster-questions.ts';
 import type { CallHandler, PeerState, Transport } from '../../src/transport/types.ts';
 
 type Calls = Map<number, CallHandler>;

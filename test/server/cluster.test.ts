@@ -5,9 +5,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
-import { freePort } from '../free-port.ts';
-import { run, startServerProcess, withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { run, startServerProcess, withFolder } from '../support/process.ts';
+import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 const SERVER = new URL('../../bin/chronik-server', import.meta.url).pathname;
 const HOST = '127.0.0.1';

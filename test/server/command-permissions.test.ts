@@ -9,7 +9,7 @@ import { type ClusterOptions, nodeAddresses } from '../../src/cli/connection/clu
 import { readProperties } from '../../src/config/index.ts';
 import { secureNode } from '../../src/security/index.ts';
 import { startTestCluster } from '../../src/server/testing.ts';
-import { withFolder } from './process.ts';
+import { withFolder } from '../support/process.ts';
 
 // The methods are those of the service itself, so that a new one is tested too.
 test('every command for the cluster is refused without the certificate of a node or an administrator', () =>

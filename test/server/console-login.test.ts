@@ -7,7 +7,7 @@ import { AclOperation, AclResource } from '../../src/api/index.ts';
 import { KafkaClient } from '../../src/client/index.ts';
 import { createAclsApi } from '../../src/protocol/generated/create-acls.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const keyStore = fileURLToPath(new URL('../data/tls/keystore.jks', import.meta.url));
 const LOGIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { KafkaClient, sendRecords } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { runInProcess } from '../cli/support/run-command.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
+import { runInProcess } from '../support/run-command.ts';
 
 describe('the console of a user with few permissions', () => {
   let chronik: Chronik;

@@ -7,8 +7,8 @@ import { AclOperation, AclResource } from '../../src/api/index.ts';
 import { createAcls, deleteAcls, KafkaClient } from '../../src/client/index.ts';
 import { AclPermission, type AclRule, PatternType } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
 
 const SCHEMA = JSON.stringify({ type: 'record', name: 'R', fields: [{ name: 'word', type: 'string' }] });
 

@@ -8,10 +8,10 @@ import { alterClientQuotasApi } from '../../src/protocol/generated/alter-client-
 import { describeClientQuotasApi } from '../../src/protocol/generated/describe-client-quotas.ts';
 import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
-import { jsonOf, runInProcess } from '../cli/support/run-command.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
-import { run, startProcess, withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { run, startProcess, withFolder } from '../support/process.ts';
+import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 interface Described {
   readonly partitions: readonly { readonly leader: number; readonly endOffset: number }[];

@@ -9,7 +9,7 @@ import { renewDelegationTokenApi } from '../../src/protocol/generated/renew-dele
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { AclPermission, PatternType } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const DAY_MS = 86_400_000;
 const user = (principalName: string) => ({ principalType: 'User', principalName });

@@ -6,8 +6,8 @@ import { Kafka, logLevel } from 'kafkajs';
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { startTestServer } from '../../src/server/testing.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { withFolder } from './process.ts';
+import { withFolder } from '../support/process.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 function client(bootstrapServers: string): Kafka {
   return new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50 } });

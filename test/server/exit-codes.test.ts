@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { ConfigError } from '../../src/config/index.ts';
 import { DiskError, LogError } from '../../src/log/index.ts';
 import { ClusterError } from '../../src/metadata/index.ts';
-import { ExitCode, exitCodeOfFailure, exitCodeOfStart } from '../../src/server/exit-code.ts';
+import { ExitCode, exitCodeOfFailure, exitCodeOfStart } from '../../src/server/process/exit-code.ts';
 import { addressError, StartError } from '../../src/server/start-error.ts';
-import { startProcess, withFolder } from './process.ts';
+import { startProcess, withFolder } from '../support/process.ts';
 
 function refusal(cause: Error): Error {
   return new StartError(cause.message, { cause });

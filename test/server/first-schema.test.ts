@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createAcls, KafkaClient } from '../../src/client/index.ts';
 import { presetAcls } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 test('the preset for producers is enough to register the first schema of a cluster', async (t) => {
   await using chronik = await Chronik.start({

@@ -3,7 +3,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Chronik, StartError } from '../../src/server/index.ts';
-import { withFolder } from './process.ts';
+import { withFolder } from '../support/process.ts';
 
 test('a server does not start on the data folder of Apache Kafka or on unknown partition folders, and deletes nothing', async () => {
   for (const file of ['meta.properties', undefined]) {

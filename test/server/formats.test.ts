@@ -8,8 +8,8 @@ import { COMMIT_HEADER_BYTES, COMMIT_MAGIC, FRAME_BYTES } from '../../src/log/wa
 import { Chronik, StartError } from '../../src/server/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { startServer } from '../../src/server/server.ts';
-import { freePort } from '../free-port.ts';
-import { withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { withFolder } from '../support/process.ts';
 
 /** A file of a data folder as a later release would write it: intact, but with another version. */
 const LATER: Readonly<Record<string, { readonly edit: (bytes: Buffer) => Buffer; readonly message: RegExp }>> = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
-import { endOffsetsFor, groupText } from '../../src/server/group-metrics.ts';
+import { endOffsetsFor, groupText } from '../../src/server/metrics/group-metrics.ts';
 
 test('the lag metric has the partitions of other nodes too, and counts from the commit as Kafka does', async () => {
   const groups = {

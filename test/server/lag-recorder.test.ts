@@ -7,9 +7,9 @@ import type { TopicLag } from '../../src/coordinator/index.ts';
 import { LagRecorder } from '../../src/server/history/lag-recorder.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { startServer } from '../../src/server/server.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
 import { ManualClock } from '../log/manual-clock.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { joinAsConsumer, joinShareGroup, leaveShareGroup } from '../web/console/support/groups.ts';
 
 const INTERVAL_MS = 30_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LogOutput } from '../../src/server/log-output.ts';
-import { createLogger } from '../../src/server/logging.ts';
+import { LogOutput } from '../../src/server/process/log-output.ts';
+import { createLogger } from '../../src/server/process/logging.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
 /** A reader of log lines that can stop reading, fail, or accept only a few bytes. */

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { changeQuotas, KafkaClient } from '../../src/client/index.ts';
 import { ApiKey, type MetadataResponse, type SaslHandshakeResponse } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { freePort } from '../free-port.ts';
-import { eventually, within } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually, within } from '../support/patience.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const keyStore = fileURLToPath(new URL('../data/tls/keystore.jks', import.meta.url));
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { within } from '../patience.ts';
-import { startProcess, withFolder } from './process.ts';
+import { within } from '../support/patience.ts';
+import { startProcess, withFolder } from '../support/process.ts';
 
 test('a server whose data folder was moved exits with the reason, and with the code that asks for an operator', async (t) => {
   await withFolder(async (outer) => {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { silentLogger } from '../../src/base/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const keyStore = fileURLToPath(new URL('../data/tls/keystore.jks', import.meta.url));
 

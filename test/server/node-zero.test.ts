@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiKey } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { withFolder } from './process.ts';
+import { withFolder } from '../support/process.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 interface Metadata {
   readonly controllerId: number;

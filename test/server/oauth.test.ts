@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { Kafka, logLevel } from 'kafkajs';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 test('clients log in with the access tokens of an issuer', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'chronik-oauth-'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { type Clock, type Logger, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
-import { openConfiguredStore } from '../../src/server/object-store.ts';
+import { openConfiguredStore } from '../../src/server/node/object-store.ts';
 import { StartError } from '../../src/server/start-error.ts';
 import { TinyS3 } from '../object-store/tiny-s3.ts';
 

@@ -9,7 +9,7 @@ import { memoryStore } from '../../src/object-store/index.ts';
 import { batchHeader, buildBatch, iterateBatches } from '../../src/protocol/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { type Server, startServer } from '../../src/server/server.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 
 const TOPIC = 'orders';
 const BILLION = 1_000_000_000;

@@ -6,12 +6,12 @@ import { silentLogger } from '../../src/base/index.ts';
 import { accessTokenOf, BrokerConnection, connectionSecurity, KafkaError } from '../../src/client/index.ts';
 import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { runInProcess } from '../cli/support/run-command.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
 import { newAuthority } from '../security/support/certificates.ts';
-import { CLIENT_SECRET, OpenIdProvider } from '../security/support/openid-provider.ts';
-import { withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { runInProcess } from '../support/run-command.ts';
+import { CLIENT_SECRET, OpenIdProvider } from '../support/sign-on/openid-provider.ts';
 
 const MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
 const PREFIX = 'listener.name.sasl_plaintext.oauthbearer.';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MetricsQuery } from '../../src/http/index.ts';
 import { type Replica, raftPartitionMetrics } from '../../src/replication/index.ts';
 import { GroupMetrics } from '../../src/replication/metrics.ts';
-import { PartitionPage } from '../../src/server/partition-page.ts';
+import { PartitionPage } from '../../src/server/metrics/partition-page.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
 const PARTITIONS_MAX = 3;

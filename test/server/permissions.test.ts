@@ -9,9 +9,9 @@ import {
 } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { errorCodes, FORBIDDEN_REQUESTS, OPEN_APIS } from '../broker/support/forbidden-requests.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const LOGIN: ReadonlySet<number> = new Set([ApiKey.ApiVersions, ApiKey.SaslHandshake, ApiKey.SaslAuthenticate]);
 const API_KEY_MAX = 120;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ApiKey, buildBatch, ErrorCode, type ProduceResponse } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const { NONE, CORRUPT_MESSAGE, NOT_ENOUGH_REPLICAS: SEND_AGAIN, OUT_OF_ORDER_SEQUENCE_NUMBER: GAP } = ErrorCode;
 

@@ -6,9 +6,9 @@ import { open } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { Kafka, logLevel } from 'kafkajs';
-import { freePort } from '../free-port.ts';
-import { eventually, within } from '../patience.ts';
-import { run, startProcess, withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually, within } from '../support/patience.ts';
+import { run, startProcess, withFolder } from '../support/process.ts';
 
 const SERVER = new URL('../../bin/chronik-server', import.meta.url).pathname;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TopicImage } from '../../src/metadata/index.ts';
-import { watchReplicas } from '../../src/server/replica-readiness.ts';
+import { watchReplicas } from '../../src/server/metrics/replica-readiness.ts';
 
 test('a node waits once for the replicas of all its event loops, except where there is no leader', () => {
   const partitions = [

@@ -7,7 +7,7 @@ import { securitySettings } from '../../src/config/schema/security.ts';
 import { checkReport } from '../../src/server/review/report.ts';
 import { reviewSecurity } from '../../src/server/review/review.ts';
 import { options } from '../config/support.ts';
-import { run, withFolder } from './process.ts';
+import { run, withFolder } from '../support/process.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

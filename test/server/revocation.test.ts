@@ -5,9 +5,9 @@ import { changePasswords, createAcls, deleteAcls, KafkaClient, sendRecords } fro
 import { ApiKey, ErrorCode, type FetchResponse, type SaslAuthenticateResponse } from '../../src/protocol/index.ts';
 import { AclPermission, PatternType } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { freePort } from '../free-port.ts';
-import { within } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { within } from '../support/patience.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 describe('what a client may do ends', () => {
   let chronik: Chronik;

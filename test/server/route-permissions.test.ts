@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Chronik } from '../../src/server/index.ts';
 import { modules, WebServer } from '../../src/web/host/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 import { lonelyServices } from '../web/host/support/web.ts';
 
 /** What everybody may see who has logged in: facts about the software, and lists of what the user may see, which are empty here. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ServerConfig } from '../../src/config/index.ts';
 import type { Metadata, MetadataChange, TopicImage } from '../../src/metadata/index.ts';
 import type { PartitionDirectory } from '../../src/replication/index.ts';
-import { SearchableTopics } from '../../src/server/searchable-topics.ts';
+import { SearchableTopics } from '../../src/server/web/searchable-topics.ts';
 
 const NODE = 1;
 const LOOP = 1_000_001;

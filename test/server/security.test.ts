@@ -14,8 +14,8 @@ import { describeUserScramCredentialsApi } from '../../src/protocol/generated/de
 import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
 
 const keyStore = fileURLToPath(new URL('../data/tls/keystore.jks', import.meta.url));
 

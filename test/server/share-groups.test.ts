@@ -14,7 +14,7 @@ import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
 import { startTestServer, type TestServer } from '../../src/server/testing.ts';
 import { ShareConsumer } from '../broker/share/support/share-consumer.ts';
 import { batchOf, recordsIn } from '../broker/support/batches.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const GROUP_RESOURCE = 32;
 const WAIT = { maxWaitMs: 30_000 };

@@ -6,7 +6,7 @@ const STOPPED = 42;
 
 test('a SIGTERM that arrives while the program is loading stops the server', () => {
   const program = `
-    import { stopOnSignals } from '${new URL('../../src/server/signals.ts', import.meta.url)}';
+    import { stopOnSignals } from '${new URL('../../src/server/process/signals.ts', import.meta.url)}';
     process.on('SIGTERM', () => process.exit(1));
     process.kill(process.pid, 'SIGTERM');
     stopOnSignals({ server: () => undefined, logger: { info() {} }, exit: () => process.exit(${STOPPED}) });

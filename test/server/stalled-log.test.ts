@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { freePort } from '../free-port.ts';
-import { eventually, within } from '../patience.ts';
-import { withFolder } from './process.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually, within } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
 
 const SERVER = new URL('../../bin/chronik-server', import.meta.url).pathname;
 

@@ -8,9 +8,9 @@ import type { Server } from '../../src/server/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { startServer } from '../../src/server/server.ts';
 import { decodeManifest } from '../../src/tiering/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { eventually } from '../patience.ts';
-import { withFolder } from './process.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const SETTINGS = {
   'remote.log.storage.system.enable': true,

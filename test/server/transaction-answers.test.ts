@@ -16,8 +16,8 @@ import {
   type ProduceResponse,
 } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const APP = 'app';
 const PRODUCED = (offset: number) => [ErrorCode.NONE, offset];

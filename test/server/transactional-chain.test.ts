@@ -8,10 +8,10 @@ import {
   type OffsetFetchResponse,
   type ProduceResponse,
 } from '../../src/protocol/index.ts';
-import { WireClient } from '../broker/support/wire-client.ts';
-import { eventually } from '../patience.ts';
-import { type RunningServer, startProcess, withFolder } from './process.ts';
-import { readCommitted, TransactionalClient } from './transactional-client.ts';
+import { eventually } from '../support/patience.ts';
+import { type RunningServer, startProcess, withFolder } from '../support/process.ts';
+import { readCommitted, TransactionalClient } from '../support/transactional-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const GROUP = 'processor';
 const INPUTS = 12;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { committedOffset, readCommitted, TransactionalClient } from './transactional-client.ts';
+import { committedOffset, readCommitted, TransactionalClient } from '../support/transactional-client.ts';
 
 const TOPICS = [{ name: 'orders', partitions: 2 }, 'input'];
 

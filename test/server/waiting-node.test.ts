@@ -4,8 +4,8 @@ import { AdminClient } from '../../src/admin/index.ts';
 import { silentLogger } from '../../src/base/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { type Server, startServer } from '../../src/server/server.ts';
-import { freePort } from '../free-port.ts';
-import { eventually } from '../patience.ts';
+import { freePort } from '../support/free-port.ts';
+import { eventually } from '../support/patience.ts';
 
 const HOST = '127.0.0.1';
 

@@ -3,9 +3,9 @@ import { suite, test } from 'node:test';
 import { type Logger, silentLogger } from '../../src/base/index.ts';
 import { ServerConfig, type ServerOptions } from '../../src/config/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
-import { WebEndpoint } from '../../src/server/web-endpoint.ts';
+import { WebEndpoint } from '../../src/server/web/endpoint.ts';
 import type { NodeFacts } from '../../src/web/api/index.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 
 const facts: NodeFacts = {
   nodeId: 1,

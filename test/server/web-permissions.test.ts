@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
-import { answerUser } from '../../src/server/web-permissions.ts';
-import type { WebAnswers } from '../../src/server/web-process.ts';
+import { answerUser } from '../../src/server/web/permissions.ts';
+import type { WebAnswers } from '../../src/server/web/process.ts';
 import type { WebUser } from '../../src/web/api/index.ts';
 
 test('only who may read a topic learns where its files can be read', async () => {

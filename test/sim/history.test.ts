@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { History, type Operation } from '../../sim/history.ts';
 import { InvariantViolation } from '../../sim/violation.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 interface Call {
   readonly kind: 'write' | 'read';

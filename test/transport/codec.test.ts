@@ -18,7 +18,7 @@ import {
   sealFrame,
   WireError,
 } from '../../src/transport/wire.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 import { batchOf } from './nodes.ts';
 
 interface Sent {

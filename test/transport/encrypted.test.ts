@@ -6,7 +6,7 @@ import { ServerConfig } from '../../src/config/index.ts';
 import { MessageType } from '../../src/raft/index.ts';
 import { nodeEncryption } from '../../src/security/index.ts';
 import { createEncryptedNetwork } from '../../src/transport/index.ts';
-import { eventually } from '../patience.ts';
+import { eventually } from '../support/patience.ts';
 import { addresses, append, batchOf, GROUP, memoryLogger, startNode, untilPeer, within } from './nodes.ts';
 
 const file = (name: string): string => fileURLToPath(new URL(`../data/tls/${name}`, import.meta.url));

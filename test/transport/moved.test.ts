@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PeerAddress, Transport } from '../../src/transport/index.ts';
-import { freePort } from '../free-port.ts';
+import { freePort } from '../support/free-port.ts';
 import { startNode, untilPeer } from './nodes.ts';
 
 const HOST = '127.0.0.1';

@@ -10,7 +10,7 @@ import {
   type Transport,
   type TransportOptions,
 } from '../../src/transport/index.ts';
-import { within } from '../patience.ts';
+import { within } from '../support/patience.ts';
 
 export { within };
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { hexDump, hexText } from '../../ui/src/pages/topic/messages/bytes.ts';
 import { headerCondition, valueCondition } from '../../ui/src/pages/topic/messages/conditions.ts';
 import { jsonPieces } from '../../ui/src/pages/topic/messages/json-text.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const textOf = (source: string, isFormatted?: boolean): string =>
   jsonPieces(source, isFormatted)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compareLines, readable } from '../../ui/src/pages/schemas/text.ts';
-import { fc } from '../fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 test('a schema is broken into lines without changing it', () => {
   fc.assert(

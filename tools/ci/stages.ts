@@ -111,7 +111,7 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'sql',
-    when: src('web/sql', 'web/scan', 'web/decoding'),
+    when: src('web/sql', 'web/scan', 'decoding'),
     seconds: 60,
     lane: 'background',
     commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
@@ -154,7 +154,14 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'cluster',
-    when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'compat/lib/', 'compat/million.ts'],
+    when: [
+      ...STORAGE,
+      ...CLUSTER,
+      ...src('coordinator'),
+      'compat/cluster',
+      'test/support/system/',
+      'compat/million.ts',
+    ],
     seconds: 800,
     needs: CLIENTS,
     commands: ['node compat/cluster.ts --seed $SEED --except rolling-upgrade', 'node compat/million.ts --seed $SEED'],

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../../sim/random.ts';
-import { Decimal } from '../../src/web/decoding/index.ts';
+import { Decimal } from '../../src/decoding/index.ts';
 
 const TEXTS = [
   '',

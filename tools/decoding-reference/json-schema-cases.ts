@@ -1,5 +1,5 @@
-import { Decimal, toJson } from '../../src/web/decoding/index.ts';
-import type { Group } from '../../test/web/decoding/support/recorded.ts';
+import { Decimal, toJson } from '../../src/decoding/index.ts';
+import type { Group } from '../../test/decoding/support/recorded.ts';
 import type { Dice } from './dice.ts';
 
 /** A schema with a maker of values that often fit it. */

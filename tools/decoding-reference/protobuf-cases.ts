@@ -1,5 +1,5 @@
-import { toJson } from '../../src/web/decoding/index.ts';
-import type { Group } from '../../test/web/decoding/support/recorded.ts';
+import { toJson } from '../../src/decoding/index.ts';
+import type { Group } from '../../test/decoding/support/recorded.ts';
 import type { Dice } from './dice.ts';
 import { googleTypes } from './google-types.ts';
 

@@ -1,7 +1,7 @@
 /** Apache Kafka's tools for transactions and share groups. */
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import { patiently, TransactionalId } from '../../lib/transactional-id.ts';
-import { Wire } from '../../lib/wire.ts';
+import { patiently, TransactionalId } from '../../../test/support/system/transactional-id.ts';
+import { Wire } from '../../../test/support/system/wire.ts';
 import { bootstrap, equal, expect, unique, until } from '../javascript/common.ts';
 import { contains, createTopic, fill, launch, numbered, succeeds } from './tool.ts';
 

@@ -8,7 +8,7 @@ import traceback
 import uuid
 
 BOOTSTRAP = os.environ["COMPAT_BOOTSTRAP"]
-# For clusters whose clients encrypt and log in; see compat/lib/secured.ts.
+# For clusters whose clients encrypt and log in; see test/support/system/secured.ts.
 SECURITY = (
     {
         "security.protocol": "SASL_SSL",

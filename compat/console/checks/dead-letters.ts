@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { changeSettings, KafkaClient, ResourceType, sendRecords } from '../../../src/client/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../../test/broker/support/wire-client.ts';
+import { WireClient } from '../../../test/support/wire-client.ts';
 import { joinShareGroup } from '../../../test/web/console/support/groups.ts';
 import { type Check, savePicture, visit } from '../check.ts';
 

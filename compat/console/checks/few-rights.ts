@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Chronik } from '../../../src/server/index.ts';
-import { repositoryRoot } from '../../lib/paths.ts';
-import { temporaryDirectory } from '../../lib/temporary.ts';
+import { repositoryRoot } from '../../../test/support/system/paths.ts';
+import { temporaryDirectory } from '../../../test/support/system/temporary.ts';
 import { View } from '../browser.ts';
 import { type Check, PATIENCE_MS, savePicture } from '../check.ts';
 

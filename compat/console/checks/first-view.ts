@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
-import { expectWithin } from '../../lib/machine.ts';
+import { expectWithin } from '../../../test/support/system/machine.ts';
 import { View } from '../browser.ts';
 import { type Check, PATIENCE_MS } from '../check.ts';
 

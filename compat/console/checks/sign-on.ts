@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ADMIN_PASSWORD, Site } from '../../../test/server/sign-on/support/site.ts';
+import { ADMIN_PASSWORD, Site } from '../../../test/support/sign-on/site.ts';
 import { View } from '../browser.ts';
 import { type Check, PATIENCE_MS, type Stage, savePicture } from '../check.ts';
 

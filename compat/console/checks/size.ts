@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../lib/paths.ts';
+import { repositoryRoot } from '../../../test/support/system/paths.ts';
 import type { Check } from '../check.ts';
 
 const BYTES_MAX = 250 * 1_024;

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { changeSettings, KafkaClient, ResourceType, sendRecords } from '../../../src/client/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { temporaryDirectory } from '../../lib/temporary.ts';
+import { temporaryDirectory } from '../../../test/support/system/temporary.ts';
 import { type Check, savePicture, visit } from '../check.ts';
 
 export const tiering: Check = {

@@ -1,6 +1,6 @@
 import type { RequestContext } from '../../api/index.ts';
 import type { FetchRequest } from '../../protocol/index.ts';
-import { READ_COMMITTED } from '../isolation-level.ts';
+import { READ_COMMITTED } from '../partitions/isolation-level.ts';
 import type { HandlerServices } from '../types.ts';
 
 const FIRST_VERSION_BY_TOPIC_ID = 13;

@@ -7,9 +7,9 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { entityOf, quotaProblem } from '../../security/index.ts';
-import { type Refusal, refusalOf } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
-import { duplicatesOf } from '../duplicates.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { type Refusal, refusalOf } from '../requests/api-errors.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import type { ClientQuotas } from '../security/client-quotas.ts';
 import type { HandlerServices } from '../types.ts';
 

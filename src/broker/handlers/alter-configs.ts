@@ -2,7 +2,7 @@ import type { ApiHandler } from '../../api/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { alterConfigsApi } from '../../protocol/generated/alter-configs.ts';
 import { type AlterConfigsRequest, type AlterConfigsResponseInput, ErrorCode } from '../../protocol/index.ts';
-import { alterResources } from '../config-resources.ts';
+import { alterResources } from '../cluster/config-resources.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

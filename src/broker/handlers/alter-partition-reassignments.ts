@@ -5,8 +5,8 @@ import {
   type AlterPartitionReassignmentsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { asRefusal, withinTimeout } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { asRefusal, withinTimeout } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

@@ -6,9 +6,9 @@ import {
   type AlterReplicaLogDirsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { onCluster } from '../cluster-access.ts';
-import { logDirOf } from '../log-dir.ts';
-import { localPartition } from '../partition-lookup.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { logDirOf } from '../partitions/log-dir.ts';
+import { localPartition } from '../partitions/partition-lookup.ts';
 import type { HandlerServices } from '../types.ts';
 
 /**

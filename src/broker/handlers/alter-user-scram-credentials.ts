@@ -14,9 +14,9 @@ import {
   type ScramName,
   scramCredentialOf,
 } from '../../security/index.ts';
-import { type Refusal, refusalOf } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
-import { duplicatesOf } from '../duplicates.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { type Refusal, refusalOf } from '../requests/api-errors.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import type { ClusterUsers } from '../security/cluster-users.ts';
 import type { HandlerServices } from '../types.ts';
 

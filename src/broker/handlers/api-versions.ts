@@ -1,7 +1,7 @@
 import type { AnyApiHandler, ApiHandler, SupportedApi } from '../../api/index.ts';
 import { apiVersionsApi } from '../../protocol/generated/api-versions.ts';
 import { ApiKey, type ApiVersionsRequest, type ApiVersionsResponseInput, ErrorCode } from '../../protocol/index.ts';
-import { type Features, isOffered } from '../features.ts';
+import { type Features, isOffered } from '../cluster/features.ts';
 import type { BrokerServices } from '../types.ts';
 
 const FIRST_VERSION_WITH_SOFTWARE = 3;

@@ -7,8 +7,8 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { type AclFields, type AclRule, problemOf } from '../../security/index.ts';
-import { refusalOf } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { refusalOf } from '../requests/api-errors.ts';
 import { NO_AUTHORIZER } from '../security/no-authorizer.ts';
 import type { HandlerServices } from '../types.ts';
 

@@ -6,7 +6,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { isSamePrincipal, principalName } from '../../security/index.ts';
-import { asRefusal } from '../api-errors.ts';
+import { asRefusal } from '../requests/api-errors.ts';
 import { mayAskForTokens } from '../security/delegation-tokens.ts';
 import type { HandlerServices } from '../types.ts';
 

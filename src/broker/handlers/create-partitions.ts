@@ -8,8 +8,8 @@ import {
   type CreatePartitionsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { refusalOf, withinTimeout } from '../api-errors.ts';
-import { duplicatesOf } from '../duplicates.ts';
+import { refusalOf, withinTimeout } from '../requests/api-errors.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import { QUOTA_EXCEEDED } from '../security/client-quotas.ts';
 import type { HandlerServices } from '../types.ts';
 

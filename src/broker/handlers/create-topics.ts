@@ -9,8 +9,8 @@ import {
   type CreateTopicsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { asRefusal, withinTimeout } from '../api-errors.ts';
-import { duplicatesOf } from '../duplicates.ts';
+import { asRefusal, withinTimeout } from '../requests/api-errors.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import { QUOTA_EXCEEDED } from '../security/client-quotas.ts';
 import type { HandlerServices } from '../types.ts';
 

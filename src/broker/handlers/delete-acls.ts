@@ -8,8 +8,8 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { isValidFilter } from '../../security/index.ts';
-import { refusalOf } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { refusalOf } from '../requests/api-errors.ts';
 import { filterOf } from '../security/acl-filter.ts';
 import type { ClusterAcls } from '../security/cluster-acls.ts';
 import { NO_AUTHORIZER } from '../security/no-authorizer.ts';

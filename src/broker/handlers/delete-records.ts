@@ -8,8 +8,8 @@ import {
   type DeleteRecordsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { asRefusal, withinTimeout } from '../api-errors.ts';
-import { leaderError, localPartition } from '../partition-lookup.ts';
+import { leaderError, localPartition } from '../partitions/partition-lookup.ts';
+import { asRefusal, withinTimeout } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
 type PartitionAnswer = DeleteRecordsResponseDeleteRecordsPartitionResultInput;

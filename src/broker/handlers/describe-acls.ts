@@ -2,7 +2,7 @@ import { AclOperation, type ApiHandler } from '../../api/index.ts';
 import { describeAclsApi } from '../../protocol/generated/describe-acls.ts';
 import { type DescribeAclsRequest, type DescribeAclsResponseInput, ErrorCode } from '../../protocol/index.ts';
 import { isValidFilter, patternName } from '../../security/index.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
 import { filterOf } from '../security/acl-filter.ts';
 import { NO_AUTHORIZER } from '../security/no-authorizer.ts';
 import type { HandlerServices } from '../types.ts';

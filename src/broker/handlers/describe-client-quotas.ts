@@ -6,7 +6,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import type { QuotaEntity } from '../../security/index.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
 import type { HandlerServices } from '../types.ts';
 
 const Match = { Exact: 0, Default: 1, Any: 2 } as const;

@@ -2,8 +2,8 @@ import { type ApiHandler, OPERATIONS_NOT_ASKED } from '../../api/index.ts';
 import { type BrokerImage, brokersFor } from '../../metadata/index.ts';
 import { describeClusterApi } from '../../protocol/generated/describe-cluster.ts';
 import { type DescribeClusterRequest, type DescribeClusterResponseInput, ErrorCode } from '../../protocol/index.ts';
-import { clusterOperations } from '../cluster-access.ts';
-import { reachableController } from '../reachable-controller.ts';
+import { clusterOperations } from '../cluster/cluster-access.ts';
+import { reachableController } from '../cluster/reachable-controller.ts';
 import type { BrokerServices } from '../types.ts';
 
 const Endpoint = { brokers: 1, controllers: 2 } as const;

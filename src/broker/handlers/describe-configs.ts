@@ -18,9 +18,9 @@ import {
   type DescribeConfigsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { asRefusal } from '../api-errors.ts';
-import { describeLoggers } from '../broker-loggers.ts';
-import { requireClientMetrics, requireConfigAccess, requireOwnBroker } from '../config-resources.ts';
+import { describeLoggers } from '../cluster/broker-loggers.ts';
+import { requireClientMetrics, requireConfigAccess, requireOwnBroker } from '../cluster/config-resources.ts';
+import { asRefusal } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
 type Resource = DescribeConfigsRequestDescribeConfigsResource;

@@ -7,7 +7,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { type DelegationToken, isAboutToken, principalName } from '../../security/index.ts';
-import { refusalOf } from '../api-errors.ts';
+import { refusalOf } from '../requests/api-errors.ts';
 import { mayAskForTokens } from '../security/delegation-tokens.ts';
 import type { HandlerServices } from '../types.ts';
 

@@ -8,8 +8,8 @@ import {
   type DescribeLogDirsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { onCluster } from '../cluster-access.ts';
-import { logDirOf } from '../log-dir.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { logDirOf } from '../partitions/log-dir.ts';
 import type { HandlerServices } from '../types.ts';
 
 interface Volume {

@@ -6,7 +6,7 @@ import {
   type DescribeProducersResponsePartitionResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { findPartition } from '../partition-lookup.ts';
+import { findPartition } from '../partitions/partition-lookup.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

@@ -7,8 +7,8 @@ import {
   type DescribeQuorumResponsePartitionDataInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { onCluster } from '../cluster-access.ts';
-import type { QuorumState } from '../metadata-quorum.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import type { QuorumState } from '../cluster/metadata-quorum.ts';
 import type { HandlerServices } from '../types.ts';
 
 /** Kafka's name of the metadata log, which its tools use. */

@@ -8,7 +8,7 @@ import {
   type DescribeTopicPartitionsResponseTopicInput,
   ErrorCode,
 } from '../../protocol/index.ts';
-import { partitionState } from '../partition-state.ts';
+import { partitionState } from '../partitions/partition-state.ts';
 import type { HandlerServices } from '../types.ts';
 
 /**

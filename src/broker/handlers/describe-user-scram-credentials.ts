@@ -6,8 +6,8 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { ScramMechanism, type ScramName } from '../../security/index.ts';
-import { onCluster } from '../cluster-access.ts';
-import { duplicatesOf } from '../duplicates.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import type { HandlerServices } from '../types.ts';
 
 const SUCCESS = { errorCode: ErrorCode.NONE, errorMessage: null } as const;

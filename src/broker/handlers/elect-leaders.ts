@@ -2,9 +2,9 @@ import { AclOperation, type ApiHandler } from '../../api/index.ts';
 import type { PartitionOutcome, TopicPartition } from '../../metadata/index.ts';
 import { electLeadersApi } from '../../protocol/generated/elect-leaders.ts';
 import { type ElectLeadersRequest, type ElectLeadersResponseInput, ErrorCode } from '../../protocol/index.ts';
-import { asRefusal } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
-import { partitionState } from '../partition-state.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { partitionState } from '../partitions/partition-state.ts';
+import { asRefusal } from '../requests/api-errors.ts';
 import type { HandlerServices } from '../types.ts';
 
 const Election = { preferred: 0, unclean: 1 } as const;

@@ -12,7 +12,7 @@ import { FetchReader } from '../fetch/fetch-reader.ts';
 import { type FetchTerms, fetchTerms } from '../fetch/fetch-terms.ts';
 import { gather } from '../fetch/fetch-wait.ts';
 import type { PartitionFetch } from '../fetch/partition-fetch.ts';
-import { LeaderHints } from '../leader-hint.ts';
+import { LeaderHints } from '../partitions/leader-hint.ts';
 import type { HandlerServices } from '../types.ts';
 
 const NO_RECORDS = Buffer.alloc(0);

@@ -9,8 +9,8 @@ import {
   type IncrementalAlterConfigsRequestAlterConfigsResource,
   type IncrementalAlterConfigsResponseInput,
 } from '../../protocol/index.ts';
-import { alterLoggers } from '../broker-loggers.ts';
-import { alterResources } from '../config-resources.ts';
+import { alterLoggers } from '../cluster/broker-loggers.ts';
+import { alterResources } from '../cluster/config-resources.ts';
 import type { BrokerServices } from '../types.ts';
 
 /** AlterConfigOp.OpType. */

@@ -1,5 +1,5 @@
 import type { AnyApiHandler } from '../../api/index.ts';
-import { Features } from '../features.ts';
+import { Features } from '../cluster/features.ts';
 import type { ShareGroups } from '../share/share-groups.ts';
 import type { HandlerServices } from '../types.ts';
 import { alterClientQuotasHandler } from './alter-client-quotas.ts';

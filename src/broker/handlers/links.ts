@@ -5,8 +5,8 @@ import { type CreateLinkRequest, createLinkApi } from '../../protocol/generated/
 import { type DeleteLinkRequest, deleteLinkApi } from '../../protocol/generated/delete-link.ts';
 import { type DescribeLinksRequest, describeLinksApi } from '../../protocol/generated/describe-links.ts';
 import { type Api, ErrorCode } from '../../protocol/index.ts';
-import { asRefusal } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { asRefusal } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

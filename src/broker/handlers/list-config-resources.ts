@@ -6,7 +6,7 @@ import {
   type ListConfigResourcesRequest,
   type ListConfigResourcesResponseInput,
 } from '../../protocol/index.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
 import type { BrokerServices } from '../types.ts';
 
 const ALL_TYPES: readonly number[] = Object.values(ResourceType);

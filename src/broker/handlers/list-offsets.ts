@@ -11,9 +11,9 @@ import {
   type ListOffsetsResponseListOffsetsPartitionResponseInput,
 } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
-import { READ_COMMITTED } from '../isolation-level.ts';
-import { epochOfOffset, knowsHighWatermark } from '../leader-epochs.ts';
-import { epochError, findPartition, leaderError } from '../partition-lookup.ts';
+import { READ_COMMITTED } from '../partitions/isolation-level.ts';
+import { epochOfOffset, knowsHighWatermark } from '../partitions/leader-epochs.ts';
+import { epochError, findPartition, leaderError } from '../partitions/partition-lookup.ts';
 import type { BrokerServices } from '../types.ts';
 
 type PartitionQuery = ListOffsetsRequestListOffsetsPartition;

@@ -6,7 +6,7 @@ import {
   type ListPartitionReassignmentsResponseInput,
   type ListPartitionReassignmentsResponseOngoingPartitionReassignmentInput,
 } from '../../protocol/index.ts';
-import { onCluster } from '../cluster-access.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
 import type { BrokerServices } from '../types.ts';
 
 /** ListPartitionReassignments, version 0: the reassignments in progress (KIP-455). */

@@ -26,13 +26,13 @@ import {
   type MetadataResponseInput,
   type MetadataResponseTopicInput,
 } from '../../protocol/index.ts';
-import { withinTimeout } from '../api-errors.ts';
-import { clusterOperations } from '../cluster-access.ts';
-import { waitForElections } from '../elections.ts';
-import { PARTITIONS_PER_LOOK, type PartitionState, partitionState } from '../partition-state.ts';
-import { reachableController } from '../reachable-controller.ts';
+import { clusterOperations } from '../cluster/cluster-access.ts';
+import { reachableController } from '../cluster/reachable-controller.ts';
+import { waitForElections } from '../partitions/elections.ts';
+import { PARTITIONS_PER_LOOK, type PartitionState, partitionState } from '../partitions/partition-state.ts';
+import { findUnappliedTopic, whenTopicApplied } from '../partitions/unapplied-topic.ts';
+import { withinTimeout } from '../requests/api-errors.ts';
 import type { HandlerServices } from '../types.ts';
-import { findUnappliedTopic, whenTopicApplied } from '../unapplied-topic.ts';
 
 /** How long a response waits for topics that it creates. After that, the client asks again. */
 const CREATION_WAIT_MS = 2_000;

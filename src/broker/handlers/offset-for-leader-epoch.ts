@@ -7,8 +7,8 @@ import {
   type OffsetForLeaderEpochResponseEpochEndOffsetInput,
   type OffsetForLeaderEpochResponseInput,
 } from '../../protocol/index.ts';
-import { epochEnd } from '../leader-epochs.ts';
-import { epochError, findPartition, leaderError } from '../partition-lookup.ts';
+import { epochEnd } from '../partitions/leader-epochs.ts';
+import { epochError, findPartition, leaderError } from '../partitions/partition-lookup.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

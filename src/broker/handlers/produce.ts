@@ -10,12 +10,12 @@ import {
   type ProduceResponsePartitionProduceResponseInput,
 } from '../../protocol/index.ts';
 import type { AppendOptions, AppendResult, Partition } from '../../replication/index.ts';
-import { CloseConnection } from '../close-connection.ts';
-import { LeaderHints } from '../leader-hint.ts';
-import { findPartition, findPartitionById } from '../partition-lookup.ts';
-import { ProduceTransaction } from '../produce-transaction.ts';
+import { LeaderHints } from '../partitions/leader-hint.ts';
+import { findPartition, findPartitionById } from '../partitions/partition-lookup.ts';
+import { ProduceTransaction } from '../produce/produce-transaction.ts';
+import { UnacknowledgedBatches } from '../produce/unacknowledged-batches.ts';
+import { CloseConnection } from '../requests/close-connection.ts';
 import type { BrokerServices } from '../types.ts';
-import { UnacknowledgedBatches } from '../unacknowledged-batches.ts';
 
 type PartitionAnswer = ProduceResponsePartitionProduceResponseInput;
 

@@ -8,8 +8,8 @@ import {
   type RestoreRecordsResponseInput,
 } from '../../protocol/index.ts';
 import type { AppendResult, Partition } from '../../replication/index.ts';
-import { findPartition, leaderError } from '../partition-lookup.ts';
-import { prepareRestored } from '../restored-batches.ts';
+import { findPartition, leaderError } from '../partitions/partition-lookup.ts';
+import { prepareRestored } from '../produce/restored-batches.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
   type ShareAcknowledgeResponseInput,
   type ShareAcknowledgeResponsePartitionDataInput,
 } from '../../protocol/index.ts';
-import { LeaderHints, UNKNOWN_LEADER } from '../leader-hint.ts';
+import { LeaderHints, UNKNOWN_LEADER } from '../partitions/leader-hint.ts';
 import { acknowledge } from '../share/acknowledgements.ts';
 import { shareConsumer } from '../share/request-checks.ts';
 import { CLOSING_EPOCH, OPENING_EPOCH } from '../share/sessions.ts';

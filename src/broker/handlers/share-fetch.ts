@@ -6,7 +6,7 @@ import {
   type ShareFetchResponseInput,
   type ShareFetchResponsePartitionDataInput,
 } from '../../protocol/index.ts';
-import { LeaderHints, UNKNOWN_LEADER } from '../leader-hint.ts';
+import { LeaderHints, UNKNOWN_LEADER } from '../partitions/leader-hint.ts';
 import { type AcknowledgeResult, acknowledge } from '../share/acknowledgements.ts';
 import { type ShareConsumer, shareConsumer } from '../share/request-checks.ts';
 import { CLOSING_EPOCH, OPENING_EPOCH, type SessionPartition, type ShareSession } from '../share/sessions.ts';

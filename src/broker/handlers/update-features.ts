@@ -7,10 +7,10 @@ import {
   type UpdateFeaturesRequestFeatureUpdateKey,
   type UpdateFeaturesResponseInput,
 } from '../../protocol/index.ts';
-import { refusalOf, withinTimeout } from '../api-errors.ts';
-import { onCluster } from '../cluster-access.ts';
-import { duplicatesOf } from '../duplicates.ts';
-import { CHANGES, CHOSEN_LEVELS, CLUSTER_FEATURE, type Feature, type Features } from '../features.ts';
+import { onCluster } from '../cluster/cluster-access.ts';
+import { CHANGES, CHOSEN_LEVELS, CLUSTER_FEATURE, type Feature, type Features } from '../cluster/features.ts';
+import { refusalOf, withinTimeout } from '../requests/api-errors.ts';
+import { duplicatesOf } from '../requests/duplicates.ts';
 import type { BrokerServices } from '../types.ts';
 
 /** FeatureUpdate.UpgradeType. */

@@ -1,10 +1,10 @@
 import { AssertionError, type Clock, type Logger } from '../../base/index.ts';
 import { CodecError } from '../../protocol/index.ts';
-import { CloseConnection } from '../close-connection.ts';
-import { LogThrottle } from '../log-throttle.ts';
 import type { RequestMetrics } from '../metrics.ts';
 import type { Client } from './client.ts';
+import { CloseConnection } from './close-connection.ts';
 import { InvalidRequest } from './invalid-request.ts';
+import { LogThrottle } from './log-throttle.ts';
 import type { Request } from './request.ts';
 
 /** Reports why a connection is closed. Errors of clients are throttled, so that they cannot fill the log. */

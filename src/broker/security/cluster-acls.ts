@@ -15,8 +15,8 @@ import {
   readAcls,
   SecurityResource,
 } from '../../security/index.ts';
-import { LogThrottle } from '../log-throttle.ts';
 import type { Authorizer } from '../requests/authorizer.ts';
+import { LogThrottle } from '../requests/log-throttle.ts';
 
 /** Lines of the audit log in ten seconds; the next one then says how many are missing. */
 const AUDIT_LINES_MAX = 1_000;

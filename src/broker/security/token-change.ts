@@ -1,7 +1,7 @@
 import type { RequestContext } from '../../api/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { type DelegationToken, isSamePrincipal } from '../../security/index.ts';
-import { asRefusal } from '../api-errors.ts';
+import { asRefusal } from '../requests/api-errors.ts';
 import { type DelegationTokens, mayAskForTokens } from './delegation-tokens.ts';
 
 interface Result {

@@ -2,7 +2,7 @@ import { AclOperation, type RequestContext } from '../../api/index.ts';
 import type { Uuid } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
-import { findPartitionById, leaderError } from '../partition-lookup.ts';
+import { findPartitionById, leaderError } from '../partitions/partition-lookup.ts';
 import type { BrokerServices } from '../types.ts';
 import type { ShareConsumer } from './request-checks.ts';
 import type { ShareGroups } from './share-groups.ts';

@@ -11,7 +11,7 @@ import {
   parseJsonAsWritten,
   RecordSides,
   type Side,
-} from '../../web/decoding/index.ts';
+} from '../../decoding/index.ts';
 import { Registry, type RegistryOptions } from '../connection/registry.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import type { ConsumedRecord, Header, RecordContent } from './record.ts';

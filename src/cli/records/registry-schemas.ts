@@ -1,4 +1,4 @@
-import type { SchemaSource, StoredSchema } from '../../web/decoding/index.ts';
+import type { SchemaSource, StoredSchema } from '../../decoding/index.ts';
 import { type RegisteredSchema, type Registry, subjectPath } from '../connection/registry.ts';
 
 /** The schemas of a registry, for decoding and encoding. Results are cached, so that one run uses one latest version. */

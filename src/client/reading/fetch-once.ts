@@ -1,9 +1,9 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import { type FetchResponse, type FetchResponsePartitionData, fetchApi } from '../../protocol/generated/fetch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { KafkaConnection } from '../broker-connection.ts';
+import type { KafkaConnection } from '../connection/broker-connection.ts';
 import { KafkaError } from '../errors.ts';
-import { isolationLevel, partitionKey, type TopicPartition } from '../partition-offsets.ts';
+import { isolationLevel, partitionKey, type TopicPartition } from '../partitions/partition-offsets.ts';
 
 const FETCH_VERSION_MAX = 17;
 /** The last version that names topics instead of their ids. */

@@ -1,8 +1,8 @@
 import { fetchApi } from '../../protocol/generated/fetch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { KafkaConnection } from '../broker-connection.ts';
+import type { KafkaConnection } from '../connection/broker-connection.ts';
 import { KafkaError } from '../errors.ts';
-import { partitionKey } from '../partition-offsets.ts';
+import { partitionKey } from '../partitions/partition-offsets.ts';
 import { answersOf, byTopic, type FetchLimits, type FetchPosition, fetchRequest, fetchVersion } from './fetch-once.ts';
 import type { ReadNetwork } from './leaders.ts';
 import { ReadReplicas, type ReplicaAnswers } from './read-replicas.ts';

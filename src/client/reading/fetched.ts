@@ -1,5 +1,5 @@
 import { batchHeader, iterateBatches, type KafkaRecord, readRecordChunks } from '../../protocol/index.ts';
-import type { TopicPartition } from '../partition-offsets.ts';
+import type { TopicPartition } from '../partitions/partition-offsets.ts';
 import { type AbortedTransaction, TransactionBatches } from './transaction-batches.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 import type { MetadataResponse } from '../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { BrokerAddress, BrokerConnection } from '../broker-connection.ts';
+import type { BrokerAddress, BrokerConnection } from '../connection/broker-connection.ts';
 import { KafkaError } from '../errors.ts';
 import type { ReadPosition } from './fetched.ts';
 

@@ -1,8 +1,8 @@
 import type { FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { BrokerAddress } from '../broker-connection.ts';
+import type { BrokerAddress } from '../connection/broker-connection.ts';
 import { KafkaError } from '../errors.ts';
-import { partitionKey } from '../partition-offsets.ts';
+import { partitionKey } from '../partitions/partition-offsets.ts';
 import { type FetchAnswers, type FetchPosition, type FetchTerms, fetchOnce, hasRecords } from './fetch-once.ts';
 import type { ReadNetwork } from './leaders.ts';
 

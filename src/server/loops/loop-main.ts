@@ -1,8 +1,8 @@
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
-import { exitCodeOfFailure, exitCodeOfStart } from '../exit-code.ts';
-import { standardOutput } from '../log-output.ts';
-import { createLogger } from '../logging.ts';
+import { exitCodeOfFailure, exitCodeOfStart } from '../process/exit-code.ts';
+import { standardOutput } from '../process/log-output.ts';
+import { createLogger } from '../process/logging.ts';
 import { type Server, startServer } from '../server.ts';
 import { StartError } from '../start-error.ts';
 import { labelledMetrics } from './joined-metrics.ts';

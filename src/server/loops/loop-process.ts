@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { packageFolder } from '../../base/index.ts';
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
-import { ExitCode } from '../exit-code.ts';
+import { ExitCode } from '../process/exit-code.ts';
 import { StartError } from '../start-error.ts';
 import type { FromLoop, ToLoop } from './messages.ts';
 

@@ -8,8 +8,8 @@ import {
   protocolOf,
   tlsOptions,
 } from '../../security/index.ts';
-import { METRICS_LISTENER } from '../http-endpoint.ts';
-import { type WebAccess, webAccess } from '../web-access.ts';
+import { METRICS_LISTENER } from '../metrics/http-endpoint.ts';
+import { type WebAccess, webAccess } from '../web/access.ts';
 import { passwordOwners, warnOfClientAuth } from './listener-ports.ts';
 import { encryptionOf, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
 import { refuseSingleSignOn, reviewSingleSignOn } from './single-sign-on.ts';

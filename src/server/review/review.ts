@@ -1,6 +1,6 @@
 import { protocolMap, type ServerOptions, splitList, TrackedConfig } from '../../config/index.ts';
 import { aclPolicy, nodeListener, protocolOf, warnOfUnusedSections } from '../../security/index.ts';
-import { METRICS_LISTENER } from '../http-endpoint.ts';
+import { METRICS_LISTENER } from '../metrics/http-endpoint.ts';
 import { reviewListener } from './listener-ports.ts';
 import { reviewMetricsPort, reviewNodePort, reviewWebPorts } from './other-ports.ts';
 import type { PortReview, ReviewContext } from './port.ts';

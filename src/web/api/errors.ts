@@ -1,16 +1,6 @@
 import { KafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 
-/** An error response. The message says what happened and what to do. */
-export class HttpError extends Error {
-  override readonly name = 'HttpError';
-  readonly statusCode: number;
-  constructor(statusCode: number, message: string) {
-    super(message);
-    this.statusCode = statusCode;
-  }
-}
-
 const STATUSES: ReadonlyMap<number, number> = new Map([
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 404],
   [ErrorCode.UNKNOWN_TOPIC_ID, 404],

@@ -5,24 +5,19 @@ export type {
   ReassignmentFacts,
 } from './cluster-facts.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
-export { HttpError, statusOf } from './errors.ts';
+export { statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';
 export type { HistoryMetric, MissingHistory, NodeHistory } from './history.ts';
 export { Instances } from './instances.ts';
-export { checkJsonLimits } from './json-limits.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
-export { remoteSchemas, type SchemaMethods, schemaMethods } from './remote-schemas.ts';
 export { requestUtf8 } from './request-text.ts';
 export type { SearchablePartition } from './searchable.ts';
 export type {
   AskedResource,
   LocalNode,
   NodeQuestions,
-  SchemaSource,
-  SchemaType,
-  StoredSchema,
   WebHost,
   WebServices,
 } from './services.ts';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { HttpError } from './errors.ts';
+import { HttpError } from '../../base/index.ts';
 
 const MARKS = [
   [Buffer.from([0xff, 0xfe, 0, 0]), 'utf-32'],

@@ -2,6 +2,7 @@ import type { CopyState } from '../../api/index.ts';
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
+import type { SchemaSource } from '../../schemas/index.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
@@ -78,30 +79,6 @@ export interface NodeQuestions extends SessionQuestions {
   readonly clientMetrics: { readonly parameter: string | null; readonly answer: object | null };
   /** For each partition of a topic (its id) on this node: the records before this offset are in segment files. */
   readonly flushedOffsets: { readonly parameter: string; readonly answer: Readonly<Record<number, number>> };
-}
-
-export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
-
-export interface StoredSchema {
-  readonly id: number;
-  readonly type: SchemaType;
-  /** The text as it was registered. */
-  readonly schema: string;
-  /** All direct and indirect references, in dependency order. */
-  readonly references: readonly { readonly name: string; readonly schema: string }[];
-}
-
-/** The schema registry, as the decoders of values need it. */
-export interface SchemaSource {
-  /**
-   * Resolves to undefined for an unknown id. Ids are unique only within a context, which the subjects of `topic`
-   * select.
-   */
-  byId(id: number, topic?: string): Promise<StoredSchema | undefined>;
-  /** Looks up a schema by GUID, which newer serializers write into a record header. */
-  byGuid?(guid: string): Promise<StoredSchema | undefined>;
-  /** The latest version of a subject, such as `orders-value`; used to encode records written in the console. */
-  latest?(subject: string): Promise<StoredSchema | undefined>;
 }
 
 /** Process-wide services, shared by all users. */

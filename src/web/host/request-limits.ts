@@ -1,8 +1,8 @@
 import { Transform } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
-import { Limiter } from '../../base/index.ts';
-import { checkJsonLimits, HttpError, onClose } from '../api/index.ts';
+import { checkJsonLimits, HttpError, Limiter } from '../../base/index.ts';
+import { onClose } from '../api/index.ts';
 
 const MIB = 1024 * 1024;
 /** For the bodies of all requests in progress, and what they are parsed into. */

@@ -1,5 +1,5 @@
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
-import { HttpError } from '../api/index.ts';
+import { HttpError } from '../../base/index.ts';
 
 interface Part {
   readonly schema: unknown;

@@ -1,8 +1,8 @@
 import { type CallToolResult, createMcpHandler, McpServer } from '@modelcontextprotocol/server';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { type Logger, version } from '../../base/index.ts';
-import { disconnectSignal, HttpError, onClose, Slots } from '../api/index.ts';
-import { toJson } from '../decoding/index.ts';
+import { HttpError, type Logger, version } from '../../base/index.ts';
+import { toJson } from '../../decoding/index.ts';
+import { disconnectSignal, onClose, Slots } from '../api/index.ts';
 import { InnerServer } from './inner-server.ts';
 import { Routes, tooLarge } from './routes.ts';
 import { groupTools } from './tools/groups.ts';

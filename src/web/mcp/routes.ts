@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { parseJson } from '../decoding/index.ts';
+import { parseJson } from '../../decoding/index.ts';
 import type { InnerServer } from './inner-server.ts';
 
 /** Of the answer of one route, with its lines of progress. */

@@ -1,6 +1,6 @@
 import { Limiter } from '../../base/index.ts';
+import { RecordSides } from '../../decoding/index.ts';
 import type { WebHost } from '../api/index.ts';
-import { RecordSides } from '../decoding/index.ts';
 
 /** Of searches at the same time; others wait. */
 const SEARCHES_MAX = 4;

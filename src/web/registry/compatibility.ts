@@ -1,4 +1,4 @@
-import type { ParsedSchema, Policy, Problem } from '../schemas/index.ts';
+import type { ParsedSchema, Policy, Problem } from '../../schemas/index.ts';
 import { type Metadata, toMetadata } from './contract.ts';
 import type { SchemaStore } from './schema-store.ts';
 import type { SchemaVersion } from './state/schema-state.ts';

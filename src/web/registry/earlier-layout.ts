@@ -1,4 +1,4 @@
-import { parseSchema } from '../schemas/index.ts';
+import { parseSchema } from '../../schemas/index.ts';
 import { contractOf, isSameContract } from './contract.ts';
 import { type Candidate, keyOf, type Target } from './lookup.ts';
 import { resolveReferences } from './references.ts';

@@ -1,6 +1,6 @@
-import { RegistryError } from '../schemas/index.ts';
+import { RegistryError } from '../../schemas/index.ts';
 
-export { InvalidSchemaError, RegistryError } from '../schemas/index.ts';
+export { InvalidSchemaError, RegistryError } from '../../schemas/index.ts';
 
 /** The code for a schema that breaks the compatibility level. */
 export const INCOMPATIBLE = 40901;

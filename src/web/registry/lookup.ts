@@ -1,6 +1,6 @@
-import type { SchemaType } from '../api/index.ts';
-import { trySchemaChecks } from '../decoding/index.ts';
-import { type ParsedSchema, parseSchema, type Tagged } from '../schemas/index.ts';
+import { trySchemaChecks } from '../../decoding/index.ts';
+import type { SchemaType } from '../../schemas/index.ts';
+import { type ParsedSchema, parseSchema, type Tagged } from '../../schemas/index.ts';
 import {
   type Contract,
   contractOf,

@@ -1,5 +1,4 @@
-import type { StoredSchema } from '../api/index.ts';
-import type { NamedText } from '../schemas/index.ts';
+import type { NamedText, StoredSchema } from '../../schemas/index.ts';
 import { InvalidSchemaError } from './errors.ts';
 import type { SchemaState, SchemaVersion } from './state/schema-state.ts';
 import type { Reference } from './storage/records.ts';

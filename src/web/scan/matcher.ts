@@ -1,5 +1,5 @@
 import type { KafkaRecord } from '../../protocol/index.ts';
-import type { SchemaSource } from '../api/index.ts';
+import type { SchemaSource } from '../../schemas/index.ts';
 
 /**
  * Result of a matcher. `true` or an object makes the record a hit; `extra` is attached to it and must be cloneable

@@ -2,7 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Channel, lowerThreadPriority } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
-import { remoteSchemas, type SchemaMethods, statusOf } from '../api/index.ts';
+import { remoteSchemas, type SchemaMethods } from '../../schemas/index.ts';
+import { statusOf } from '../api/index.ts';
 import type { MakeMatcher, Matcher } from './matcher.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readBlocking } from './reading/segment-file.ts';

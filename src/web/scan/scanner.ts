@@ -1,6 +1,7 @@
+import { HttpError } from '../../base/index.ts';
 import { EARLIEST, existingTopics, findOffsets, KafkaError, LATEST, MAX_TIMESTAMP } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { HttpError, type WebHost, type WebServices } from '../api/index.ts';
+import type { WebHost, WebServices } from '../api/index.ts';
 import { ScanRun } from './run/scan-run.ts';
 import { ScanThreads } from './run/scan-threads.ts';
 import { topicSource } from './scan-source.ts';

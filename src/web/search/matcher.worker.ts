@@ -1,8 +1,8 @@
 // Looks for documents beside the data, in the threads of src/web/scan/. Counts, sorts and aggregates there, and reports what it has found as the
 // summary of the scan: no record is a hit for the scan itself.
 
+import { Decoder } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
-import { Decoder } from '../decoding/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';
 import { Collector } from './collect/collector.ts';
 import { type Document, toDocument } from './document/document.ts';

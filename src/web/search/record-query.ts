@@ -1,6 +1,6 @@
 import { workerFile } from '../../base/index.ts';
+import type { Decoder } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
-import type { Decoder } from '../decoding/index.ts';
 import type { Matcher } from '../scan/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
 import { NO_MATCH } from './query/clause.ts';

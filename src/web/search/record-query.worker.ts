@@ -1,5 +1,5 @@
 // The matcher of a Scanner for the parameter `query` of the routes for records.
-import { Decoder } from '../decoding/index.ts';
+import { Decoder } from '../../decoding/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';
 import { type QueryFilter, queryMatcher } from './record-query.ts';
 

@@ -1,6 +1,6 @@
 // Counts words for the scores of a search, in the threads of src/web/scan/, and reports them as the summary of the scan.
 
-import { Decoder } from '../decoding/index.ts';
+import { Decoder } from '../../decoding/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';
 import { type Document, toDocument } from './document/document.ts';
 import { compileRequest } from './request/search-request.ts';

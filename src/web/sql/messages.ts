@@ -1,6 +1,6 @@
 import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
-import type { SchemaMethods } from '../api/index.ts';
+import type { SchemaMethods } from '../../schemas/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { FastifyInstance } from 'fastify';
-import { checkJsonLimits, HttpError } from '../api/index.ts';
-import { Decimal, parseJson, toJson } from '../decoding/index.ts';
+import { checkJsonLimits, HttpError } from '../../base/index.ts';
+import { Decimal, parseJson, toJson } from '../../decoding/index.ts';
 import type { Parameter, Parameters } from './messages.ts';
 
 /** Installs a JSON body parser that keeps all digits of numeric query parameters. */

@@ -1,6 +1,6 @@
 import type { RecordSide, SchemaRule } from '../../api/index.ts';
-import type { StoredSchema } from '../api/index.ts';
-import { type SchemaChecks, type SchemaMark, schemaChecks } from '../decoding/index.ts';
+import { type SchemaChecks, type SchemaMark, schemaChecks } from '../../decoding/index.ts';
+import type { StoredSchema } from '../../schemas/index.ts';
 import { type SchemaState, type SchemaStore, versionsIn, versionsWith } from '../registry/index.ts';
 
 export interface Place {

@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { AcceptedMark, RecordSide, SchemaAnswer, SchemaQuestion, SchemaRule } from '../../api/index.ts';
+import { type SchemaMark, strictMark } from '../../decoding/index.ts';
 import { RecordsError } from '../../protocol/index.ts';
-import { type SchemaMark, strictMark } from '../decoding/index.ts';
 import type { SchemaState, SchemaStore } from '../registry/index.ts';
 import { recordSides, type SideBytes } from './records.ts';
 import { checksOf, type Membership, membership, type Place } from './subjects.ts';

@@ -1,10 +1,10 @@
 import type { ApiHandler } from '../../../src/api/index.ts';
 import { LogLevels, silentLogger, systemClock } from '../../../src/base/index.ts';
+import { ListedBrokers } from '../../../src/broker/cluster/listed-brokers.ts';
+import { MetadataQuorum } from '../../../src/broker/cluster/metadata-quorum.ts';
 import { FetchSessionCache } from '../../../src/broker/fetch/session-cache.ts';
-import { LeaderContact } from '../../../src/broker/leader-contact.ts';
-import { ListedBrokers } from '../../../src/broker/listed-brokers.ts';
-import { MetadataQuorum } from '../../../src/broker/metadata-quorum.ts';
 import { RequestMetrics } from '../../../src/broker/metrics.ts';
+import { LeaderContact } from '../../../src/broker/partitions/leader-contact.ts';
 import { ClientQuotas } from '../../../src/broker/security/client-quotas.ts';
 import { ClusterUsers } from '../../../src/broker/security/cluster-users.ts';
 import { DelegationTokens } from '../../../src/broker/security/delegation-tokens.ts';

@@ -10,8 +10,8 @@ import {
 import { type Broker, type BrokerOptions, type BrokerServices, createBroker } from '../../../src/broker/index.ts';
 import type { LiveConfig } from '../../../src/config/index.ts';
 import type { BrokerImage, MetadataView, TopicImage } from '../../../src/metadata/index.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { FakeDirectory, type FakePartition } from './fake-partition.ts';
-import { WireClient } from './wire-client.ts';
 
 const DEFAULTS: Readonly<Record<string, number | string>> = {
   'socket.request.max.bytes': 104_857_600,

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { KafkaClient, RawPartition } from '../../../src/client/index.ts';
 import { batchHeader, buildBatch, iterateBatches } from '../../../src/protocol/index.ts';
 import { startTestCluster, startTestServer } from '../../../src/server/testing.ts';
-import { eventually } from '../../patience.ts';
-import { withFolder } from '../../server/process.ts';
-import { runInProcess } from '../support/run-command.ts';
+import { eventually } from '../../support/patience.ts';
+import { withFolder } from '../../support/process.ts';
+import { runInProcess } from '../../support/run-command.ts';
 
 const VALUE_BYTES = 100_000;
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { ApiKey, batchHeader, buildBatch, type FetchResponse, iterateBatches } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { eventually } from '../../patience.ts';
-import { withFolder } from '../../server/process.ts';
-import { readCommitted, TransactionalClient } from '../../server/transactional-client.ts';
-import { produceBatch } from '../support/records.ts';
-import { jsonOf, type Outcome, runInProcess, type Surroundings } from '../support/run-command.ts';
+import { eventually } from '../../support/patience.ts';
+import { withFolder } from '../../support/process.ts';
+import { produceBatch } from '../../support/records.ts';
+import { jsonOf, type Outcome, runInProcess, type Surroundings } from '../../support/run-command.ts';
+import { readCommitted, TransactionalClient } from '../../support/transactional-client.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 let server: Chronik;
 let environment: Record<string, string>;

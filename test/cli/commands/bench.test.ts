@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { Admin } from '@platformatic/kafka';
 import { Chronik } from '../../../src/server/index.ts';
-import { eventually, within } from '../../patience.ts';
-import { type Outcome, runInProcess } from '../support/run-command.ts';
+import { eventually, within } from '../../support/patience.ts';
+import { type Outcome, runInProcess } from '../../support/run-command.ts';
 
 const CHRONIK = new URL('../../../bin/chronik', import.meta.url).pathname;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
 import { payload } from '../../broker/telemetry/otlp-payload.ts';
-import { freePort } from '../../free-port.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
+import { freePort } from '../../support/free-port.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 const [GET_SUBSCRIPTIONS, PUSH] = [71, 72] as const;
 

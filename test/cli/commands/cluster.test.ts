@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { ApiError, type FakeCluster, listening, startFakeCluster } from '../../admin/fake-admin.ts';
-import { type Outcome, runInProcess } from '../support/run-command.ts';
+import { type Outcome, runInProcess } from '../../support/run-command.ts';
 
 let cluster: FakeCluster;
 before(async () => {

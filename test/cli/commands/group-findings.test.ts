@@ -5,10 +5,10 @@ import { changeSettings, commitOffsets, KafkaClient, ResourceType, sendRecords }
 import { brokerSources, LagHistory, readGroup } from '../../../src/diagnosis/index.ts';
 import { serverOptions } from '../../../src/server/options.ts';
 import { startServer } from '../../../src/server/server.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
+import { jsonOf, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { joinAsConsumer, joinShareGroup } from '../../web/console/support/groups.ts';
-import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 const { now } = Date;
 const OFFSET_COMMIT = 8;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
+import { produce } from '../../support/records.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { joinClassic, joinModern } from '../support/group-members.ts';
-import { produce } from '../support/records.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
 
 let server: Chronik;
 let environment: Record<string, string>;

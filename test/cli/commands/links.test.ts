@@ -4,8 +4,8 @@ import { deleteTopics, describeLinks, EARLIEST, findOffsets, sendRecords } from 
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { linkedPair, type Side } from '../../links/linked-pair.ts';
-import { eventually } from '../../patience.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { eventually } from '../../support/patience.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 
 const stateOf = async ({ client }: Side): Promise<string> => (await describeLinks(client, ['move']))[0]!.state;
 

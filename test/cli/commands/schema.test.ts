@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { registryModule } from '../../../src/web/registry/index.ts';
-import { withFolder } from '../../server/process.ts';
+import { withFolder } from '../../support/process.ts';
+import { type Outcome, runInProcess } from '../../support/run-command.ts';
 import { startWeb, type TestWeb } from '../../web/host/support/web.ts';
-import { type Outcome, runInProcess } from '../support/run-command.ts';
 
 const order = (...more: object[]): string =>
   JSON.stringify({ type: 'record', name: 'Order', doc: 'Größe', fields: [{ name: 'id', type: 'long' }, ...more] });

@@ -3,9 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { freePort } from '../../free-port.ts';
-import { startServerProcess, withFolder } from '../../server/process.ts';
-import { runInProcess } from '../support/run-command.ts';
+import { freePort } from '../../support/free-port.ts';
+import { startServerProcess, withFolder } from '../../support/process.ts';
+import { runInProcess } from '../../support/run-command.ts';
 
 test('one flag secures a server, and its administrator can connect', async (t) => {
   await withFolder(async (folder) => {

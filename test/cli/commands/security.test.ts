@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
-import { freePort } from '../../free-port.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
+import { freePort } from '../../support/free-port.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
 
 describe('users, ACLs and quotas', () => {
   let server: Chronik;

@@ -8,9 +8,9 @@ import {
 } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { ShareConsumer } from '../../broker/share/support/share-consumer.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { produce } from '../support/records.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
+import { produce } from '../../support/records.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 const LIST_OFFSETS = 2;
 const METADATA = 3;

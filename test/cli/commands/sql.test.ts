@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { PATIENCE_MS } from '../../patience.ts';
+import { PATIENCE_MS } from '../../support/patience.ts';
+import { type Outcome, runInProcess, type Surroundings } from '../../support/run-command.ts';
 import { TestSql } from '../../web/sql/support/sql.ts';
-import { type Outcome, runInProcess, type Surroundings } from '../support/run-command.ts';
 
 let sql: TestSql;
 before(async () => {

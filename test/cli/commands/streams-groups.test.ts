@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ErrorCode, type StreamsGroupHeartbeatResponse } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
 import { APP, COUNTING } from '../../coordinator/support/streams-client.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 const FIND_COORDINATOR = 10;
 const STREAMS_GROUP_HEARTBEAT = 88;

@@ -4,11 +4,11 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { buildBatch } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { eventually } from '../../patience.ts';
-import { withFolder } from '../../server/process.ts';
-import { produceBatch } from '../support/records.ts';
-import { jsonOf, runInProcess } from '../support/run-command.ts';
+import { eventually } from '../../support/patience.ts';
+import { withFolder } from '../../support/process.ts';
+import { produceBatch } from '../../support/records.ts';
+import { jsonOf, runInProcess } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 interface Described {
   readonly sizeBytes: number;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { withFolder } from '../../server/process.ts';
-import { produce } from '../support/records.ts';
-import { jsonOf, type Outcome, runInProcess, type Surroundings } from '../support/run-command.ts';
+import { withFolder } from '../../support/process.ts';
+import { produce } from '../../support/records.ts';
+import { jsonOf, type Outcome, runInProcess, type Surroundings } from '../../support/run-command.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 let server: Chronik;
 let environment: Record<string, string>;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
-import { jsonOf, type Outcome, runInProcess } from '../support/run-command.ts';
+import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 
 let server: Chronik;
 let environment: Record<string, string>;

@@ -5,9 +5,9 @@ import { after, before, test } from 'node:test';
 import { resolvedSettings } from '../../../src/cli/connection/config-providers.ts';
 import { registryAccess } from '../../../src/cli/connection/registry-settings.ts';
 import { registryModule } from '../../../src/web/registry/index.ts';
-import { withFolder } from '../../server/process.ts';
+import { withFolder } from '../../support/process.ts';
+import { type Outcome, runInProcess } from '../../support/run-command.ts';
 import { startWeb, type TestWeb } from '../../web/host/support/web.ts';
-import { type Outcome, runInProcess } from '../support/run-command.ts';
 
 const PROVIDERS = {
   'config.providers': 'env,file,dir',

@@ -5,8 +5,8 @@ import { after, before, test } from 'node:test';
 import { bootstrapBrokers } from '../../../src/cli/connection/addresses.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { listening, startFakeCluster } from '../../admin/fake-admin.ts';
-import { withFolder } from '../../server/process.ts';
-import { jsonOf, runInProcess } from '../support/run-command.ts';
+import { withFolder } from '../../support/process.ts';
+import { jsonOf, runInProcess } from '../../support/run-command.ts';
 
 let server: Chronik;
 before(async () => {

@@ -6,10 +6,10 @@ import { test } from 'node:test';
 import { KafkaClient } from '../../../src/client/index.ts';
 import { alterUserScramCredentialsApi } from '../../../src/protocol/generated/alter-user-scram-credentials.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { freePort } from '../../free-port.ts';
 import { newAuthority } from '../../security/support/certificates.ts';
-import { withFolder } from '../../server/process.ts';
-import { runInProcess } from '../support/run-command.ts';
+import { freePort } from '../../support/free-port.ts';
+import { withFolder } from '../../support/process.ts';
+import { runInProcess } from '../../support/run-command.ts';
 
 const login = (mechanism: string, user: string, password: string): string =>
   `sasl.mechanism=${mechanism}\nsasl.jaas.config=Module required username='${user}' password='${password}';`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
-import { runInProcess } from '../support/run-command.ts';
+import { runInProcess } from '../../support/run-command.ts';
 
 test('--watch repeats the output until Ctrl-C, even after a restart of the broker', async (t) => {
   const first = await Chronik.start();

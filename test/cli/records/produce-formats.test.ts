@@ -4,7 +4,7 @@ import type { RecordContent } from '../../../src/cli/records/record.ts';
 import { type InputOptions, readRecords } from '../../../src/cli/records/record-input.ts';
 import { recordWriter } from '../../../src/cli/records/record-output.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 import { Commands } from '../support/commands.ts';
 
 let server: Chronik;

@@ -1,7 +1,7 @@
 import { silentLogger } from '../../../src/base/index.ts';
 import { parseServerOptions } from '../../../src/config/index.ts';
 import { type Server, startServer } from '../../../src/server/index.ts';
-import { freePort } from '../../free-port.ts';
+import { freePort } from '../../support/free-port.ts';
 
 interface RunningCluster {
   readonly servers: readonly Server[];

@@ -1,5 +1,5 @@
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import type { WireClient } from '../../broker/support/wire-client.ts';
+import type { WireClient } from '../../support/wire-client.ts';
 
 const API = { findCoordinator: 10, joinGroup: 11, syncGroup: 14, consumerHeartbeat: 68 };
 

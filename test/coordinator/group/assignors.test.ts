@@ -7,7 +7,7 @@ import type {
   Assignor,
 } from '../../../src/coordinator/group/core/consumer/assignors/types.ts';
 import type { PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const uniform = ASSIGNORS.get('uniform')!;
 const range = ASSIGNORS.get('range')!;

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { GroupCore, JoinResult, SyncResult } from '../../../src/coordinator/group/core/index.ts';
 import type { OwnedPartitions, PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 import { ClassicClient, leaveGroup, subscription } from '../support/classic-client.ts';
 import { ConsumerClient, converge, GROUP } from '../support/consumer-client.ts';
 import { CoreHarness, type Pending } from '../support/core-harness.ts';

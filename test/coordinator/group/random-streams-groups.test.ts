@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { GroupCore } from '../../../src/coordinator/group/core/index.ts';
 import { decodeRecord } from '../../../src/coordinator/group/records/codec.ts';
 import type { ByRole, OwnedTasks, TaskIds } from '../../../src/coordinator/group/records/streams-model.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 import { CoreHarness } from '../support/core-harness.ts';
 import { APP, listOf, StreamsClient, settle } from '../support/streams-client.ts';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { assignTasks } from '../../../src/coordinator/group/core/streams/assignor/index.ts';
 import type { TaskAssignmentInput } from '../../../src/coordinator/group/core/streams/assignor/types.ts';
 import type { ByRole, TaskIds } from '../../../src/coordinator/group/records/streams-model.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 import { listOf } from '../support/streams-client.ts';
 
 type Result = ReadonlyMap<string, ByRole<TaskIds>>;

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { MemberState } from '../../../src/coordinator/group/records/assignment.ts';
 import { decodeRecord, encodeRecord } from '../../../src/coordinator/group/records/codec.ts';
 import type { StreamsRecord } from '../../../src/coordinator/group/records/streams-model.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 
 /** Plain objects, as the decoder creates them. */
 function record<Value>(model: { [Name in keyof Value]: fc.Arbitrary<Value[Name]> }): fc.Arbitrary<Value> {

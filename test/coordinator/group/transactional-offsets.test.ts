@@ -16,7 +16,7 @@ import {
 } from '../../../src/coordinator/group/core/index.ts';
 import { decodeRecord } from '../../../src/coordinator/group/records/codec.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 import { ClassicClient, formGroup, GROUP } from '../support/classic-client.ts';
 import { ConsumerClient, converge } from '../support/consumer-client.ts';
 import { CoreHarness, type LogEntry } from '../support/core-harness.ts';

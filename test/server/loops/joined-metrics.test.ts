@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { joinedMetrics, labelledMetrics } from '../../../src/server/loops/joined-metrics.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const family = (name: string, ...samples: string[]): string =>
   `# HELP ${name} What ${name} is.\n# TYPE ${name} gauge\n${samples.map((sample) => `${name}${sample}\n`).join('')}`;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { freePort } from '../../free-port.ts';
-import { eventually } from '../../patience.ts';
-import { startProcess, withFolder } from '../process.ts';
-import { LoginProvider } from './support/provider.ts';
-import { ADMIN_PASSWORD, loginSettings, Site } from './support/site.ts';
-import { Visitor } from './support/visitor.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
+import { startProcess, withFolder } from '../../support/process.ts';
+import { LoginProvider } from '../../support/sign-on/provider.ts';
+import { ADMIN_PASSWORD, loginSettings, Site } from '../../support/sign-on/site.ts';
+import { Visitor } from '../../support/sign-on/visitor.ts';
 
 /** Creates a topic with partitions on all brokers, and writes to and reads from each. */
 async function useAllBrokers(visitor: Visitor): Promise<void> {

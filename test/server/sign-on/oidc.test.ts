@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type JWTPayload, UnsecuredJWT } from 'jose';
-import { eventually } from '../../patience.ts';
-import { CLIENT_SECRET } from './support/provider.ts';
-import { Site } from './support/site.ts';
-import { Visitor } from './support/visitor.ts';
+import { eventually } from '../../support/patience.ts';
+import { CLIENT_SECRET } from '../../support/sign-on/provider.ts';
+import { Site } from '../../support/sign-on/site.ts';
+import { Visitor } from '../../support/sign-on/visitor.ts';
 
 describe('single sign-on', () => {
   let site: Site;

@@ -8,9 +8,9 @@ import { metadataApi } from '../../../src/protocol/generated/metadata.ts';
 import { saslHandshakeApi } from '../../../src/protocol/generated/sasl-handshake.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { SESSION_MECHANISM } from '../../../src/security/index.ts';
-import { eventually } from '../../patience.ts';
-import { ADMIN, ADMIN_PASSWORD, Site } from './support/site.ts';
-import { Visitor } from './support/visitor.ts';
+import { eventually } from '../../support/patience.ts';
+import { ADMIN, ADMIN_PASSWORD, Site } from '../../support/sign-on/site.ts';
+import { Visitor } from '../../support/sign-on/visitor.ts';
 
 describe('sessions of browsers', () => {
   let site: Site;

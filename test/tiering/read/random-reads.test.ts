@@ -5,7 +5,7 @@ import { silentLogger } from '../../../src/base/index.ts';
 import { LogError, memoryDisk, type Offset, type RemoteSegments } from '../../../src/log/index.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';
 import { RemoteReads } from '../../../src/tiering/index.ts';
-import { seedCount } from '../../seeds.ts';
+import { seedCount } from '../../support/seeds.ts';
 import { ID, randomBatches, StoredPartition } from './stored-partition.ts';
 import { VirtualTime, virtualStore } from './virtual-store.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { groupsModule } from '../../../src/web/console/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { startWeb } from '../host/support/web.ts';
 import { joinAsConsumer } from './support/groups.ts';
 

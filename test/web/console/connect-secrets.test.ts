@@ -3,8 +3,8 @@ import { after, before, beforeEach, test } from 'node:test';
 import { silentLogger } from '../../../src/base/index.ts';
 import { commitOffsets, KafkaClient } from '../../../src/client/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { freePort } from '../../free-port.ts';
-import { eventually } from '../../patience.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
 import { FakeWorker, refusal } from './support/connect-worker.ts';
 
 const CONNECTORS = '/_api/connect/main/connectors';

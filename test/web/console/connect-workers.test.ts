@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
 import { connectModule } from '../../../src/web/console/index.ts';
-import { freePort } from '../../free-port.ts';
 import { newAuthority } from '../../security/support/certificates.ts';
+import { freePort } from '../../support/free-port.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import { FakeWorker, refusal } from './support/connect-worker.ts';
 

@@ -11,9 +11,9 @@ import {
 } from '../../../src/client/index.ts';
 import { groupsModule } from '../../../src/web/console/index.ts';
 import { snapshotsOf } from '../../../src/web/console/snapshot/index.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
 import { joinModern } from '../../cli/support/group-members.ts';
-import { produce } from '../../cli/support/records.ts';
+import { produce } from '../../support/records.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import { joinAsConsumer, joinShareGroup, joinStreamsGroup, leaveShareGroup } from './support/groups.ts';
 

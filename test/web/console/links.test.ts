@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deleteRecordsBefore, describeLinks } from '../../../src/client/index.ts';
-import { freePort } from '../../free-port.ts';
 import { linkedPair } from '../../links/linked-pair.ts';
-import { eventually } from '../../patience.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
 
 type Pair = Awaited<ReturnType<typeof linkedPair>>;
 const LINK = '/_api/links/move';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { clusterFacts } from '../../../src/server/cluster-facts.ts';
+import { clusterFacts } from '../../../src/server/web/cluster-facts.ts';
 import type { ClusterFacts } from '../../../src/web/api/index.ts';
 import { topicsModule } from '../../../src/web/console/index.ts';
 import { type FakeCluster, startFakeCluster, status } from '../../admin/fake-admin.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let cluster: FakeCluster;

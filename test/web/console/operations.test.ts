@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { Slots } from '../../../src/web/api/index.ts';
 import { Operations, operationsOf } from '../../../src/web/console/nodes/operations.ts';
 import { userServices } from '../../../src/web/host/services.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 import { lonelyServices } from '../host/support/web.ts';
 
 async function* untilStopped(signal: AbortSignal) {

@@ -5,7 +5,7 @@ import { commitOffsets, KafkaClient, sendRecords } from '../../../src/client/ind
 import { describeLogDirsApi } from '../../../src/protocol/generated/describe-log-dirs.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { ClusterSnapshots } from '../../../src/web/console/snapshot/snapshots.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 
 /** Counts how often the cluster is looked at. */
 class WatchedClient extends KafkaClient {

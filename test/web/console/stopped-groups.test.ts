@@ -4,8 +4,8 @@ import { commitOffsets, Fetcher, sendRecords } from '../../../src/client/index.t
 import { nextRecords } from '../../../src/diagnosis/next-records.ts';
 import { groupsModule, topicsModule } from '../../../src/web/console/index.ts';
 import { groupProblems } from '../../../src/web/console/overview/problems.ts';
-import { WireClient } from '../../broker/support/wire-client.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
+import { WireClient } from '../../support/wire-client.ts';
 import { startWeb } from '../host/support/web.ts';
 import { joinAsConsumer } from './support/groups.ts';
 

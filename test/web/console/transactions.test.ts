@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { commitOffsets } from '../../../src/client/index.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { groupsModule } from '../../../src/web/console/index.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;

@@ -7,9 +7,9 @@ import { ServerConfig } from '../../../src/config/index.ts';
 import { oidcSettings } from '../../../src/security/index.ts';
 import { OidcClient } from '../../../src/web/host/login/oidc-client.ts';
 import { newAuthority } from '../../security/support/certificates.ts';
-import { withFolder } from '../../server/process.ts';
-import { LoginProvider } from '../../server/sign-on/support/provider.ts';
-import { loginSettings } from '../../server/sign-on/support/site.ts';
+import { withFolder } from '../../support/process.ts';
+import { LoginProvider } from '../../support/sign-on/provider.ts';
+import { loginSettings } from '../../support/sign-on/site.ts';
 
 const CONSOLE_URL = 'http://localhost/';
 

@@ -10,7 +10,7 @@ import { buildBatch, Compression } from '../../../src/protocol/index.ts';
 import type { MakeWebModule } from '../../../src/web/api/index.ts';
 import { modules } from '../../../src/web/host/index.ts';
 import { limitRequests } from '../../../src/web/host/request-limits.ts';
-import { eventually, within } from '../../patience.ts';
+import { eventually, within } from '../../support/patience.ts';
 import { startWeb, type TestWeb } from './support/web.ts';
 
 /** A request that holds all memory until its client leaves. */

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { suite, type TestContext, test } from 'node:test';
-import { freePort } from '../../free-port.ts';
-import { eventually } from '../../patience.ts';
-import { run, type ServerProcess, startServerProcess, withFolder } from '../../server/process.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
+import { run, type ServerProcess, startServerProcess, withFolder } from '../../support/process.ts';
 
 const free = ['--bind-addr', '127.0.0.1', '--kafka-port', '0', '--metrics-port', '-1'];
 

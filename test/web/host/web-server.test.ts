@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { suite, test } from 'node:test';
-import { HttpError, type MakeWebModule } from '../../../src/web/api/index.ts';
+import { HttpError } from '../../../src/base/index.ts';
+import type { MakeWebModule } from '../../../src/web/api/index.ts';
 import { WebServer } from '../../../src/web/host/index.ts';
-import { eventually, within } from '../../patience.ts';
+import { eventually, within } from '../../support/patience.ts';
 import { lonelyServices, startWeb } from './support/web.ts';
 
 const documented = { tags: ['Test'], summary: 'For a test' };

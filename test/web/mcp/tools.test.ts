@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { commitOffsets, KafkaClient } from '../../../src/client/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { freePort } from '../../free-port.ts';
-import { eventually } from '../../patience.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 import { connect } from './support.ts';
 
 const SCHEMA = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}';

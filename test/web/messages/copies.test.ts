@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { messagesModule } from '../../../src/web/messages/index.ts';
 import { registryModule } from '../../../src/web/registry/index.ts';
-import { runInProcess } from '../../cli/support/run-command.ts';
+import { runInProcess } from '../../support/run-command.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 const event = (name: string) => ({ type: 'record', name, fields: [{ name: 'id', type: 'string' }] });

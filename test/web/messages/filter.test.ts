@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { Decoder, toJson } from '../../../src/decoding/index.ts';
 import { type KafkaRecord, RecordBatchBuilder } from '../../../src/protocol/index.ts';
-import { Decoder, toJson } from '../../../src/web/decoding/index.ts';
 import type { FilterError } from '../../../src/web/messages/filter/sandbox.ts';
 import { ScriptMatcher } from '../../../src/web/messages/filter/script-matcher.ts';
 import { TextMatcher } from '../../../src/web/messages/filter/text-matcher.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const decoder = new Decoder({ byId: () => Promise.resolve(undefined) });
 const create = (code: string) => ScriptMatcher.create(code, 'orders', decoder);

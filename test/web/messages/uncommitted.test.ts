@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
-import { eventually } from '../../patience.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { eventually } from '../../support/patience.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 const ALL = 'isolation=read_uncommitted';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseSchema } from '../../../src/web/schemas/index.ts';
+import { parseSchema } from '../../../src/schemas/index.ts';
 
 const textOf = async (schema: string): Promise<string> => (await parseSchema('AVRO', schema, [], true)).text;
 

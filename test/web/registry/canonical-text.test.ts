@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import protobuf from 'protobufjs';
-import type { SchemaType } from '../../../src/web/api/index.ts';
-import { parseSchema } from '../../../src/web/schemas/index.ts';
+import type { SchemaType } from '../../../src/schemas/index.ts';
+import { parseSchema } from '../../../src/schemas/index.ts';
 
 const textOf = async (type: SchemaType, schema: string): Promise<string> =>
   (await parseSchema(type, schema, [], true)).text;

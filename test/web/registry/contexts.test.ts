@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RecordSides } from '../../../src/web/decoding/index.ts';
+import { RecordSides } from '../../../src/decoding/index.ts';
 import { record, startRegistry } from './support.ts';
 
 const [pet, car, bike] = ['Pet', 'Car', 'Bike'].map((name) => record(name)) as [string, string, string];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SchemaType } from '../../../src/web/api/index.ts';
-import { parseSchema } from '../../../src/web/schemas/index.ts';
+import type { SchemaType } from '../../../src/schemas/index.ts';
+import { parseSchema } from '../../../src/schemas/index.ts';
 
 const deep = (depth: number, before: string, after: string): string =>
   `${before.repeat(depth)}"string"${after.repeat(depth)}`;

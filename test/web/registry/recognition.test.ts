@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import protobuf from 'protobufjs';
-import { protobufTypes } from '../../../src/web/schemas/index.ts';
+import { protobufTypes } from '../../../src/schemas/index.ts';
 import { record, startRegistry } from './support.ts';
 
 const PROTOBUF = { schemaType: 'PROTOBUF' };

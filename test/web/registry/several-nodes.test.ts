@@ -11,7 +11,7 @@ import type { SchemaRequest } from '../../../src/web/registry/lookup.ts';
 import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import type { SchemaVersion } from '../../../src/web/registry/state/schema-state.ts';
-import { eventually, within } from '../../patience.ts';
+import { eventually, within } from '../../support/patience.ts';
 
 const config = new ServerConfig(new Map([['schema.compatibility.level', 'NONE']]));
 

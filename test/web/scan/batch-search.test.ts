@@ -5,7 +5,7 @@ import { SeededRandom } from '../../../sim/random.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
 import { findBatch } from '../../../src/web/scan/reading/batch-search.ts';
 import { readBlocking, SegmentFile } from '../../../src/web/scan/reading/segment-file.ts';
-import { withFolder } from '../../server/process.ts';
+import { withFolder } from '../../support/process.ts';
 
 const SEEDS = 8;
 const BATCHES = 150;

@@ -3,9 +3,9 @@ import { existsSync, globSync } from 'node:fs';
 import { test } from 'node:test';
 import { deleteTopics, sendRecords } from '../../../src/client/index.ts';
 import { resolveRange, type ScanHit, Scanner, type ScanRange } from '../../../src/web/scan/index.ts';
-import { eventually } from '../../patience.ts';
-import { withFolder } from '../../server/process.ts';
-import { TransactionalClient } from '../../server/transactional-client.ts';
+import { eventually } from '../../support/patience.ts';
+import { withFolder } from '../../support/process.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 import { type DiskServer, startDiskServer } from './support/disk-server.ts';
 
 const settings = {

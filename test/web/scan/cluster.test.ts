@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { resolveRange, Scanner } from '../../../src/web/scan/index.ts';
-import { freePort } from '../../free-port.ts';
-import { withFolder } from '../../server/process.ts';
+import { freePort } from '../../support/free-port.ts';
+import { withFolder } from '../../support/process.ts';
 import { startDiskServer } from './support/disk-server.ts';
 
 const TOPIC = 'orders';

@@ -15,8 +15,8 @@ import {
   scanSource,
 } from '../../../src/web/scan/index.ts';
 import { ScanThreads } from '../../../src/web/scan/run/scan-threads.ts';
-import { seedCount } from '../../seeds.ts';
-import { withFolder } from '../../server/process.ts';
+import { withFolder } from '../../support/process.ts';
+import { seedCount } from '../../support/seeds.ts';
 import { type ConsumedRecord, consume } from './support/consumer.ts';
 import { startDiskServer } from './support/disk-server.ts';
 import { RandomTopic } from './support/random-topic.ts';

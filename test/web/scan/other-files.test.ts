@@ -3,7 +3,7 @@ import { cpSync, globSync, readFileSync, rmSync, truncateSync, writeFileSync } f
 import { test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { resolveRange, Scanner } from '../../../src/web/scan/index.ts';
-import { withFolder } from '../../server/process.ts';
+import { withFolder } from '../../support/process.ts';
 import { startDiskServer } from './support/disk-server.ts';
 
 const settings = { 'memory.tail.bytes': 1_048_576, 'log.segment.bytes': 1_048_576 };

@@ -11,7 +11,7 @@ import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import { answerOf } from '../../../src/web/search/engine/answer.ts';
 import { SearchEngine } from '../../../src/web/search/engine/engine.ts';
 import { SearchIndexes } from '../../../src/web/search/index/search-indexes.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 import { type DiskServer, startDiskServer } from '../scan/support/disk-server.ts';
 
 describe('index and scan agree', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
-import { parseJson, toJson } from '../../../src/web/decoding/index.ts';
+import { parseJson, toJson } from '../../../src/decoding/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb } from '../host/support/web.ts';
 import { differenceOf } from './reference/compare.ts';

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import type { Fetched, ReadNetwork, ReadPosition } from '../../../src/client/index.ts';
+import { Decoder } from '../../../src/decoding/index.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
-import { Decoder } from '../../../src/web/decoding/index.ts';
 import { PartitionIndex } from '../../../src/web/search/index/partition-index.ts';
 
 const signal = new AbortController().signal;

@@ -6,7 +6,7 @@ import { findField } from '../../../src/web/search/document/field.ts';
 import { wildcardTest } from '../../../src/web/search/query/patterns.ts';
 import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
 import { parseDateMath } from '../../../src/web/search/time/dates.ts';
-import { fc } from '../../fast-check.ts';
+import { fc } from '../../support/fast-check.ts';
 
 const texts = [
   ['The card was REFUSED, try again', ['the', 'card', 'was', 'refused', 'try', 'again']],

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
-import { firstSeed } from '../../seeds.ts';
+import { firstSeed } from '../../support/seeds.ts';
 import { TestSql } from './support/sql.ts';
 
 const SEED = firstSeed(20_261_222);

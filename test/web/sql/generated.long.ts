@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { SeededRandom } from '../../../sim/random.ts';
-import { firstSeed, seedCount } from '../../seeds.ts';
+import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { generateQuery } from './support/generated-query.ts';
 import { GeneratedTopic } from './support/generated-topic.ts';
 import { TestSql } from './support/sql.ts';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Engines } from '../../../src/web/sql/engines.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 import { TestSql } from './support/sql.ts';
 
 /** Takes far longer than any test waits. */

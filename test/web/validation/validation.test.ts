@@ -4,7 +4,7 @@ import { changeSettings, createTopics, ResourceType, sendBatch } from '../../../
 import { produceApi } from '../../../src/protocol/generated/produce.ts';
 import { Compression, ErrorCode } from '../../../src/protocol/index.ts';
 import { deleteSubject } from '../../../src/web/registry/deletion.ts';
-import { eventually } from '../../patience.ts';
+import { eventually } from '../../support/patience.ts';
 import { avro, batchOf, marked, PAYLOADS, startValidation, strategy, VALUES } from './support.ts';
 
 const refused = (message: RegExp) => ({ code: ErrorCode.INVALID_RECORD, message });

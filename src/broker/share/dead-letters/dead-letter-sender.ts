@@ -7,7 +7,7 @@ import type { Controller, MetadataView, TopicImage } from '../../../metadata/ind
 import { produceApi } from '../../../protocol/generated/produce.ts';
 import { ErrorCode, errorInfo } from '../../../protocol/index.ts';
 import type { Partition } from '../../../replication/index.ts';
-import { LogThrottle } from '../../log-throttle.ts';
+import { LogThrottle } from '../../requests/log-throttle.ts';
 import type { ShareMetrics } from '../metrics.ts';
 import type { DeadLetters } from '../state/deliveries.ts';
 import type { DeadLetterQueue } from '../types.ts';

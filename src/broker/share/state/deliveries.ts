@@ -1,6 +1,6 @@
 import type { Offset } from '../../../log/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import type { Refusal } from '../../api-errors.ts';
+import type { Refusal } from '../../requests/api-errors.ts';
 import { type AcquiredRecords, type AcquireTerms, planAcquisition, type ReadBatch } from './acquisition.ts';
 import { isDeliverable, type RecordRange, RecordRanges, type Run } from './record-ranges.ts';
 import { AcknowledgeType, isFinal, RecordState } from './record-state.ts';

@@ -1,9 +1,10 @@
 import type { FastifyInstance } from 'fastify';
 import { AclResource, CLUSTER_RESOURCE } from '../../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { createAcls, deleteAcls, KafkaError, listAcls } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { AclPermission, type AclRule, PatternType, problemOf } from '../../../security/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
 import { previewOfEnd, previewOfNew, sentenceOf, situationOf } from './acl-preview.ts';
 import { aclProperties, type NamedAcl, named, ruleOf } from './acl-words.ts';

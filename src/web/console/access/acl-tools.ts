@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { AclResource, CLUSTER_RESOURCE } from '../../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { createAcls, KafkaError, listAcls } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import {
@@ -14,7 +15,7 @@ import {
   questionProblem,
   schemasWarning,
 } from '../../../security/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
 import { previewOfNew, sentenceOf, situationOf } from './acl-preview.ts';
 import { aclProperties, type NamedAcl, named, principalOf, ruleOf, verbOf, whatIs, whoIs } from './acl-words.ts';

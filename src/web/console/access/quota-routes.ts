@@ -1,7 +1,8 @@
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import { changeQuotas, listQuotas } from '../../../client/index.ts';
 import { entityName, entityOf, type QuotaEntity, QuotaKey, quotaProblem } from '../../../security/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, type DryRunQuery, dryRunQuery, type Preview, sized } from '../preview.ts';
 
 interface QuotaChange {

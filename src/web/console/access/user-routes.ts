@@ -1,7 +1,8 @@
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import { changePasswords, KafkaError, listAcls, listUsers } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type DryRunQuery, dryRunQuery, listed, type Preview } from '../preview.ts';
 
 interface UserChange {

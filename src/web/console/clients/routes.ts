@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { cutList, type ListQuery, listQuery } from '../list.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { type ClientsWithMetrics, clientsOf } from './list-clients.ts';

@@ -1,4 +1,4 @@
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { counted } from '../preview.ts';
 import type { ConnectCluster } from './cluster.ts';
 import { connectorPath, readStatus } from './connectors.ts';

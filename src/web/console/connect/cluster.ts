@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HttpError } from '../../../base/index.ts';
 import { type ConnectWorker, type LiveConfig, parseConnectWorkers } from '../../../config/index.ts';
-import { HttpError, Slots, type WebHost } from '../../api/index.ts';
+import { Slots, type WebHost } from '../../api/index.ts';
 import { exchange, NoAnswer, type WorkerAnswer, type WorkerRequest } from './exchange.ts';
 import type { ConfigKeyInfo } from './rest-types.ts';
 

@@ -1,7 +1,8 @@
+import { HttpError } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
 import { readGroup } from '../../../diagnosis/index.ts';
 import { ErrorCode, totalLagOf } from '../../../protocol/index.ts';
-import { HttpError, statusOf, type WebServices } from '../../api/index.ts';
+import { statusOf, type WebServices } from '../../api/index.ts';
 import { summaryOf } from '../groups/summaries.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { type ConnectCluster, segment } from './cluster.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import { HttpError } from '../../../base/index.ts';
 import type { ConnectWorker, LiveConfig } from '../../../config/index.ts';
-import { HttpError } from '../../api/index.ts';
 
 /** The settings and traces of all connectors come in one answer. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;

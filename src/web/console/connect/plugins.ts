@@ -1,4 +1,4 @@
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { type ConnectCluster, segment } from './cluster.ts';
 import type { PluginInfo } from './rest-types.ts';
 import { looksSecret } from './secrets.ts';

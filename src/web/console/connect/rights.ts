@@ -1,4 +1,5 @@
-import { HttpError, type WebServices } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import type { WebServices } from '../../api/index.ts';
 
 /**
  * Kafka has no ACLs for connectors. Whoever can change one acts with the worker's login and can read the worker's files, so the

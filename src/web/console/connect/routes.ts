@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
 import { planDelete, planPause, planRestart, planResume, type Restart } from './actions.ts';
 import { type ConnectCluster, clustersOf } from './cluster.ts';

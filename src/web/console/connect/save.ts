@@ -1,4 +1,4 @@
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { counted, listed, type Preview } from '../preview.ts';
 import { type ConnectCluster, segment, WorkerError } from './cluster.ts';
 import { connectorPath, cut } from './connectors.ts';

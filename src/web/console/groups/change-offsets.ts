@@ -1,3 +1,4 @@
+import { HttpError } from '../../../base/index.ts';
 import {
   commitOffsets,
   type GroupMember,
@@ -5,9 +6,9 @@ import {
   type PlannedOffset,
   writeShareOffsets,
 } from '../../../client/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import { memberName, readGroup } from '../../../diagnosis/index.ts';
-import { HttpError, type NodeFacts, type WebServices } from '../../api/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import type { NodeFacts, WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed } from '../preview.ts';
 import { partitionRanges, roughly } from '../words.ts';
 import { type OffsetChange, planChange } from './offset-plan.ts';

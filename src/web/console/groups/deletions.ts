@@ -1,3 +1,4 @@
+import { HttpError } from '../../../base/index.ts';
 import { deleteGroup, ExplainedError, type KafkaClient, KafkaError, topicsOf } from '../../../client/index.ts';
 import { type GroupReading, isBookkeeping, KEEP_BOOKKEEPING, memberName, readGroup } from '../../../diagnosis/index.ts';
 import { consumerGroupHeartbeatApi } from '../../../protocol/generated/consumer-group-heartbeat.ts';
@@ -7,7 +8,7 @@ import { offsetDeleteApi } from '../../../protocol/generated/offset-delete.ts';
 import { shareGroupHeartbeatApi } from '../../../protocol/generated/share-group-heartbeat.ts';
 import { streamsGroupHeartbeatApi } from '../../../protocol/generated/streams-group-heartbeat.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed } from '../preview.ts';
 import { howToStop } from './change-offsets.ts';
 

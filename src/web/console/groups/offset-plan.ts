@@ -1,3 +1,4 @@
+import { HttpError } from '../../../base/index.ts';
 import {
   chosenPartitions,
   committedOffsets,
@@ -13,7 +14,6 @@ import {
 } from '../../../client/index.ts';
 import type { GroupReading } from '../../../diagnosis/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError } from '../../api/index.ts';
 
 /** What the console asks for: some partitions, and where they go. */
 export interface OffsetChange {

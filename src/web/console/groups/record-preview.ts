@@ -1,5 +1,5 @@
 import { firstRecord, type KafkaClient, type TopicPartition } from '../../../client/index.ts';
-import { type Decoder, toJson } from '../../decoding/index.ts';
+import { type Decoder, toJson } from '../../../decoding/index.ts';
 
 /** Characters of a key or value; the record's own page has all of them. */
 const LENGTH_MAX = 300;

@@ -1,5 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { describeSettings, type Redriven, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
 
 const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';

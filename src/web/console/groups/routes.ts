@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
+import { Decoder } from '../../../decoding/index.ts';
 import { disconnectSignal, type WebServices } from '../../api/index.ts';
-import { Decoder } from '../../decoding/index.ts';
 import { listQuery } from '../list.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { changeOffsets, previewChange } from './change-offsets.ts';

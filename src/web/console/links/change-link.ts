@@ -1,5 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { alterLink, type DescribedLink, deleteLink, linkTotals } from '../../../client/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type DryRunQuery, listed, type Preview } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { roughly } from '../words.ts';

@@ -1,6 +1,7 @@
+import { HttpError } from '../../../base/index.ts';
 import { type DescribedLink, describeLinks, KafkaError } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 
 export type LinkTopic = DescribedLink['topics'][number];
 export type LinkPartition = LinkTopic['partitions'][number] & { readonly topic: string };

@@ -1,8 +1,8 @@
 import type { AdminClient } from '../../../admin/index.ts';
-import { formatAddress } from '../../../base/index.ts';
+import { formatAddress, HttpError } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import { nodeEncryption } from '../../../security/index.ts';
-import { type ClusterFacts, HttpError, type LocalNode, type WebServices } from '../../api/index.ts';
+import type { ClusterFacts, LocalNode, WebServices } from '../../api/index.ts';
 import { isAlone } from './overview.ts';
 
 /** Runs `work` with a connection to a member, this node first: the interface of the commands, for what Kafka has no API. */

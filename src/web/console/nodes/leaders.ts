@@ -1,6 +1,7 @@
+import { HttpError } from '../../../base/index.ts';
 import { electLeadersApi } from '../../../protocol/generated/elect-leaders.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
 import { snapshotsOf, type TopicSnapshot } from '../snapshot/index.ts';
 import { withCluster } from './cluster-client.ts';

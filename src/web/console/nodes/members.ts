@@ -1,5 +1,5 @@
-import { formatAddress } from '../../../base/index.ts';
-import { HttpError, type MemberFacts, type WebServices } from '../../api/index.ts';
+import { formatAddress, HttpError } from '../../../base/index.ts';
+import type { MemberFacts, WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { followCluster, withCluster } from './cluster-client.ts';

@@ -1,5 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview, sized } from '../preview.ts';
 import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
 import { withCluster } from './cluster-client.ts';

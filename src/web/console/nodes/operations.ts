@@ -1,4 +1,5 @@
-import { HttpError, Slots, type WebServices } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import { Slots, type WebServices } from '../../api/index.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 
 /** Operations at the same time, of all users. */

@@ -1,6 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { type KafkaClient, type Resource, ResourceType } from '../../../client/index.ts';
 import { listConfigResourcesApi } from '../../../protocol/generated/list-config-resources.ts';
-import { HttpError } from '../../api/index.ts';
 
 /** What has settings, as addresses name it: the words of `chronik config`. */
 export const resourceTypes = {

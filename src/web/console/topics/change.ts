@@ -1,3 +1,4 @@
+import { HttpError } from '../../../base/index.ts';
 import {
   addPartitions,
   chosenPartitions,
@@ -7,7 +8,7 @@ import {
   type RecordLimit,
   topicRefusal,
 } from '../../../client/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
 import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { type FoundTopic, linksOfTopics } from './find-topic.ts';

@@ -1,5 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { existingTopics, type KafkaClient } from '../../../client/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import type { ClusterSnapshot, ClusterSnapshots, TopicSnapshot } from '../snapshot/index.ts';
 
 export interface FoundTopic {

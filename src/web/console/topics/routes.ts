@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import { AclOperation } from '../../../api/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { listQuery } from '../list.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { Activities } from './activity.ts';

@@ -1,3 +1,4 @@
+import { HttpError } from '../../../base/index.ts';
 import {
   abortInPartition,
   type DescribedTransaction,
@@ -6,7 +7,7 @@ import {
   openProducers,
   transactionState,
 } from '../../../client/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed } from '../preview.ts';
 import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { roughly } from '../words.ts';

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import { OIDC_CALLBACK_PATH } from '../../../security/index.ts';
-import { HttpError } from '../../api/index.ts';
 import type { Audit } from './audit.ts';
 import type { BrowserSessions, SignedIn } from './browser-sessions.ts';
 import { credentialsOf } from './credentials.ts';

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { HttpError, type SignedInUser, statusOf, type WebHost } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import { type SignedInUser, statusOf, type WebHost } from '../../api/index.ts';
 import { Cookie } from './cookies.ts';
 import type { Credentials, Password } from './credentials.ts';
 

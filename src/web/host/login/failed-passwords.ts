@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import type { Password } from './credentials.ts';
 
 /** Different wrong passwords for one user from one address. A client that repeats an outdated password counts once. */

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import type { BrowserSessions } from './browser-sessions.ts';
 
 const schema = {

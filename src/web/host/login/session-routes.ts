@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { checkOwnPage, type LoginParts, refuse, visitorOf } from './authentication.ts';
 import { scopeOfRequest } from './cookies.ts';
 import type { Password } from './credentials.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { HttpError } from '../../../base/index.ts';
 import type { ClusterAddress } from '../../../client/index.ts';
-import { HttpError, type WebHost } from '../../api/index.ts';
+import type { WebHost } from '../../api/index.ts';
 import { userServices } from '../services.ts';
 import type { BrowserSessions } from './browser-sessions.ts';
 import type { ClusterLogin } from './cluster-login.ts';

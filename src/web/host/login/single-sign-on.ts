@@ -1,8 +1,8 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { Limiter, type Logger } from '../../../base/index.ts';
+import { HttpError, Limiter, type Logger } from '../../../base/index.ts';
 import { OIDC_CALLBACK_PATH, type OidcSettings, UNKNOWN_GROUPS } from '../../../security/index.ts';
-import { HttpError, Slots, type WebHost } from '../../api/index.ts';
+import { Slots, type WebHost } from '../../api/index.ts';
 import type { LoginParts } from './authentication.ts';
 import { Cookie, type CookieScope, scopeOfUrl } from './cookies.ts';
 import { userOfClaims } from './oidc-claims.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
 import { path } from '../routes.ts';
 import { heldGaps, queriedTopics, searchedTopics } from './held.ts';
 import { name, queryInput, tool } from './tool.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { FORMATS } from '../../decoding/index.ts';
+import { FORMATS } from '../../../decoding/index.ts';
 import { translate } from '../../search/index.ts';
 import { path } from '../routes.ts';
 import { heldGap } from './held.ts';

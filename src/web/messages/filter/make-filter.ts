@@ -1,4 +1,4 @@
-import type { Decoder } from '../../decoding/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import type { Matcher } from '../../scan/index.ts';
 import type { Formats } from '../reading/preview.ts';
 import { ScriptMatcher } from './script-matcher.ts';

@@ -1,5 +1,5 @@
 import type { QuickJSContext, QuickJSHandle, QuickJSSyncVariant, QuickJSWASMModule } from 'quickjs-emscripten-core';
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
 import { FilterMemory, MEMORY_BYTES_MAX } from './filter-memory.ts';
 import { VARIABLES, type Variable, type Variables } from './variables.ts';
 

@@ -1,5 +1,5 @@
+import type { Decoded, Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import type { Decoded, Decoder } from '../../decoding/index.ts';
 import type { Matcher } from '../../scan/index.ts';
 import type { Formats } from '../reading/preview.ts';
 import { type Condition, conditionsOf, mayFulfil } from './conditions.ts';

@@ -1,5 +1,5 @@
+import { type Decoded, type Decoder, toJson } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { type Decoded, type Decoder, toJson } from '../../decoding/index.ts';
 import type { Matcher } from '../../scan/index.ts';
 import type { Formats } from '../reading/preview.ts';
 import { hasOnlyText, isPlainText } from './plain-batches.ts';

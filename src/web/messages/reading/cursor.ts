@@ -1,4 +1,4 @@
-import { HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 
 export type Order = 'newest' | 'oldest';

@@ -1,6 +1,6 @@
-import { workerFile } from '../../../base/index.ts';
-import { HttpError, type WebServices } from '../../api/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import { HttpError, workerFile } from '../../../base/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { type ScanEvent, type ScanHit, Scanner } from '../../scan/index.ts';
 import { type QueryFilter, queryMatcher, queryProgram } from '../../search/index.ts';
 import type { MessagesContext } from '../context.ts';

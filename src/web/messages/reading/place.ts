@@ -1,5 +1,5 @@
+import { HttpError } from '../../../base/index.ts';
 import { existingTopics, type KafkaClient } from '../../../client/index.ts';
-import { HttpError } from '../../api/index.ts';
 import { type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
 import { beyond, type Order, parseCursor } from './cursor.ts';
 

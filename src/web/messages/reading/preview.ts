@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Decoded, Decoder, Format } from '../../decoding/index.ts';
+import type { Decoded, Decoder, Format } from '../../../decoding/index.ts';
 import type { FoundRecord } from './found-record.ts';
 
 /** In a list, larger values are not decoded: their beginning is enough to recognize them. */

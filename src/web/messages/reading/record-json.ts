@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { type Decoded, jsonOf, type RecordSides, toJson } from '../../../decoding/index.ts';
 import type { RecordHeader } from '../../../protocol/index.ts';
-import { type Decoded, jsonOf, type RecordSides, toJson } from '../../decoding/index.ts';
 import type { FoundRecord } from './found-record.ts';
 import type { DecodedRecord } from './preview.ts';
 

@@ -1,6 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { findOffsets, firstRecord, type KafkaClient, KafkaError, LATEST } from '../../../client/index.ts';
 import { ErrorCode, type KafkaRecord } from '../../../protocol/index.ts';
-import { HttpError } from '../../api/index.ts';
 
 interface RecordPlace {
   readonly topic: string;

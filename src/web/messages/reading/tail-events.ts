@@ -1,4 +1,4 @@
-import type { Decoder } from '../../decoding/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
 import type { FoundRecord } from './found-record.ts';
 import { decodeRecord, type Formats } from './preview.ts';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import type { RecordSides } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
-import type { RecordSides } from '../../decoding/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { CSV_HEADING, recordCsv } from '../reading/csv.ts';

@@ -1,8 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { checkJsonLimits, HttpError } from '../../../base/index.ts';
 import { existingTopics } from '../../../client/index.ts';
-import { checkJsonLimits, disconnectSignal, HttpError } from '../../api/index.ts';
-import { parseJsonAsWritten } from '../../decoding/index.ts';
+import { parseJsonAsWritten } from '../../../decoding/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { readInputRecord } from '../writing/input-record.ts';
 import { Outbox } from '../writing/send.ts';

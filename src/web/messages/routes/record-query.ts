@@ -1,4 +1,4 @@
-import { FORMATS, type Format } from '../../decoding/index.ts';
+import { FORMATS, type Format } from '../../../decoding/index.ts';
 import { type PlaceQuery, placeQuery } from '../reading/place.ts';
 
 /** What every route that returns records understands. */

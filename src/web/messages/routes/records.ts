@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import { disconnectSignal, HttpError } from '../../api/index.ts';
-import type { Format } from '../../decoding/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import type { Format } from '../../../decoding/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
-import { disconnectSignal, HttpError } from '../../api/index.ts';
+import { HttpError } from '../../../base/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import type { ScanProgress } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import type { FilterFaults } from '../filter/script-matcher.ts';

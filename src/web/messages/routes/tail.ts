@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import { KafkaClient } from '../../../client/index.ts';
-import { disconnectSignal, HttpError, onClose, Slots } from '../../api/index.ts';
+import { disconnectSignal, onClose, Slots } from '../../api/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { formatCursor } from '../reading/cursor.ts';
 import { localMatcher, readFilter } from '../reading/matches.ts';

@@ -1,6 +1,6 @@
+import { HttpError } from '../../../base/index.ts';
 import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../../../client/index.ts';
 import { partitionForKey, RecordBatchBuilder } from '../../../protocol/index.ts';
-import { HttpError } from '../../api/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 
 export interface SentRecord {

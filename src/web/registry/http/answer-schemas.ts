@@ -1,4 +1,4 @@
-import { SCHEMA_TYPES } from '../../schemas/index.ts';
+import { SCHEMA_TYPES } from '../../../schemas/index.ts';
 import { PHASES } from '../contract.ts';
 import { LEVELS, MODES } from '../state/settings.ts';
 

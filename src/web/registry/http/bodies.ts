@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
-import type { SchemaType } from '../../api/index.ts';
-import { SCHEMA_TYPES, type Tagged } from '../../schemas/index.ts';
+import type { SchemaType } from '../../../schemas/index.ts';
+import { SCHEMA_TYPES, type Tagged } from '../../../schemas/index.ts';
 import { mergeRuleSets, toMetadata, toRuleSet, withoutRules, withVersion } from '../contract.ts';
 import { readMetadata, readRuleSet } from '../contract-checks.ts';
 import { errors, InvalidSchemaError } from '../errors.ts';

@@ -1,4 +1,4 @@
-import type { SchemaType } from '../../api/index.ts';
+import type { SchemaType } from '../../../schemas/index.ts';
 import type { SchemaRegistry } from '../schema-registry.ts';
 import type { SchemaState } from '../state/schema-state.ts';
 import { effectiveConfig, effectiveMode, type Source } from '../state/settings.ts';

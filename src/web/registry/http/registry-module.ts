@@ -1,8 +1,8 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { version } from '../../../base/index.ts';
+import { checkJsonLimits, version } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { checkJsonLimits, type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
+import { type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
 import { deleteContext } from '../deletion.ts';
 import { RegistryError } from '../errors.ts';
 import { answers } from './answer-schemas.ts';

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { SCHEMA_TYPES } from '../../schemas/index.ts';
+import { SCHEMA_TYPES } from '../../../schemas/index.ts';
 import { PHASES, toRuleSet } from '../contract.ts';
 import { errors } from '../errors.ts';
 import { aliased, findById } from '../state/contexts.ts';

@@ -1,4 +1,4 @@
-import type { SchemaType } from '../../api/index.ts';
+import type { SchemaType } from '../../../schemas/index.ts';
 import type { Change, ConfigValue, Reference, SchemaValue } from '../storage/records.ts';
 import { confluentGuid, earlierGuid, toGuid } from './guids.ts';
 import { canonicalSubject, contextOf, DEFAULT_CONTEXT, isAt, subjectFrom } from './subject-names.ts';

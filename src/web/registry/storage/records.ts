@@ -1,5 +1,5 @@
-import type { SchemaType } from '../../api/index.ts';
-import { checkJsonLimits } from '../../api/index.ts';
+import { checkJsonLimits } from '../../../base/index.ts';
+import type { SchemaType } from '../../../schemas/index.ts';
 import { confluentGuid, toGuid } from '../state/guids.ts';
 
 /** Another schema that this one names. */

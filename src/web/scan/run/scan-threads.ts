@@ -1,5 +1,5 @@
-import { Limiter } from '../../../base/index.ts';
-import { HttpError, type SchemaSource } from '../../api/index.ts';
+import { HttpError, Limiter } from '../../../base/index.ts';
+import type { SchemaSource } from '../../../schemas/index.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 /** Maximum number of concurrent scans. Others wait in a queue. */

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { Channel, workerFile } from '../../../base/index.ts';
-import { HttpError, type SchemaSource, schemaMethods } from '../../api/index.ts';
+import { Channel, HttpError, workerFile } from '../../../base/index.ts';
+import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
 import { CallWatch } from '../work/call-watch.ts';
 import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
 

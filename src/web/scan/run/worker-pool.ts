@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import type { SchemaSource } from '../../api/index.ts';
+import type { SchemaSource } from '../../../schemas/index.ts';
 import type { SliceOrder, SliceResult } from '../work/messages.ts';
 import { ScanWorker } from './scan-worker.ts';
 

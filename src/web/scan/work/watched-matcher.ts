@@ -1,5 +1,5 @@
+import { HttpError } from '../../../base/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { HttpError } from '../../api/index.ts';
 import type { Match, Matcher } from '../matcher.ts';
 import type { CallWatch } from './call-watch.ts';
 

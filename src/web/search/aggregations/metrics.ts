@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';

@@ -1,4 +1,4 @@
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
 import { type Document, kept as keptDocument, type Place, placeOf } from '../document/document.ts';
 import { NO_MATCH } from '../query/clause.ts';
 import { SearchError } from '../request/search-error.ts';

@@ -1,5 +1,5 @@
+import { Decimal, type Decoded, type Decoder, type Format } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { Decimal, type Decoded, type Decoder, type Format } from '../../decoding/index.ts';
 
 /** Where a record is, and when. The index knows this much without reading the record. */
 export interface Place {

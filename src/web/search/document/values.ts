@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 import { wordsOf } from '../text/words.ts';
 import { parseDate } from '../time/dates.ts';
 

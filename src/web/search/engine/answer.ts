@@ -1,4 +1,4 @@
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
 import { withTypes } from '../aggregations/typed-names.ts';
 import type { Findings, FoundHit } from '../collect/collector.ts';
 import { idOf } from '../document/document.ts';

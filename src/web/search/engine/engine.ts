@@ -1,5 +1,5 @@
+import { toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { toJson } from '../../decoding/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
 import { answerOf } from './answer.ts';

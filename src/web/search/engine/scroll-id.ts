@@ -1,5 +1,5 @@
 import { deflateSync, inflateSync } from 'node:zlib';
-import { checkJsonLimits } from '../../api/index.ts';
+import { checkJsonLimits } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { isObject } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';

@@ -1,6 +1,7 @@
+import { checkJsonLimits } from '../../../base/index.ts';
 import { existingTopics, type KafkaClient, mayRead } from '../../../client/index.ts';
-import { checkJsonLimits, type WebServices } from '../../api/index.ts';
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { type FoundHit, textLength } from '../collect/collector.ts';
 import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';

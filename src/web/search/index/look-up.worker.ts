@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { Channel, type ChannelMessage } from '../../../base/index.ts';
-import { remoteSchemas } from '../../api/index.ts';
-import { Decoder, schemaFingerprint } from '../../decoding/index.ts';
+import { Decoder, schemaFingerprint } from '../../../decoding/index.ts';
+import { remoteSchemas } from '../../../schemas/index.ts';
 import { UserClients } from '../../scan/index.ts';
 import { IndexFileReader } from './index-file-reader.ts';
 import { searchIndexes } from './index-search.ts';

@@ -1,6 +1,7 @@
 import type { ChannelMessage } from '../../../base/index.ts';
 import type { ClusterAddress } from '../../../client/index.ts';
-import type { NodeFacts, NodeQuestions, SchemaMethods, SearchablePartition } from '../../api/index.ts';
+import type { SchemaMethods } from '../../../schemas/index.ts';
+import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import type { SearchTask } from '../request/task.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { batchRecords, eachRecord, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import { batchHeader, iterateBatches } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
 import { readCommittedRange } from '../../scan/index.ts';
 import { toDocument } from '../document/document.ts';
 import { deleteIndexFile, fileBytes, indexFiles } from './index-file.ts';

@@ -1,5 +1,5 @@
 import { Fetcher, type ReadNetwork, visibleRecords } from '../../../client/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import { type Document, type Place, toDocument } from '../document/document.ts';
 
 /** Requests at the same time. */

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Channel, workerFile } from '../../../base/index.ts';
-import { type SearchablePartition, schemaMethods, type WebHost } from '../../api/index.ts';
+import { schemaMethods } from '../../../schemas/index.ts';
+import type { SearchablePartition, WebHost } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { IndexAnswer, IndexQuery, SearchIndex } from '../engine/search-index.ts';
 import type {

@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 import { SearchError } from './search-error.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;

@@ -1,4 +1,4 @@
-import { parseJson } from '../../decoding/index.ts';
+import { parseJson } from '../../../decoding/index.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
 

@@ -1,8 +1,9 @@
 import { randomInt } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { checkJsonLimits } from '../../../base/index.ts';
 import { sendRecords } from '../../../client/index.ts';
 import { partitionForKey } from '../../../protocol/index.ts';
-import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { chosenTopics } from '../engine/topics.ts';

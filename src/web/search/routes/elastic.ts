@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { checkJsonLimits } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { checkJsonLimits, statusOf, type WebServices } from '../../api/index.ts';
+import { statusOf, type WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { unpacked } from './compressed-bodies.ts';

@@ -1,5 +1,5 @@
 import { namePattern } from '../../../base/index.ts';
-import { parseJsonAsWritten, toJson } from '../../decoding/index.ts';
+import { parseJsonAsWritten, toJson } from '../../../decoding/index.ts';
 import { isObject } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 

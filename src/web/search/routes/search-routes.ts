@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { checkJsonLimits, disconnectSignal } from '../../api/index.ts';
+import { checkJsonLimits } from '../../../base/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { Scroll } from '../engine/scroll.ts';
 import { streamAnswer } from '../engine/stream.ts';

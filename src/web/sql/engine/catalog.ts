@@ -1,7 +1,7 @@
 import { batchRecords, eachRecord, type KafkaClient } from '../../../client/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
-import type { SchemaSource } from '../../api/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import type { SchemaSource } from '../../../schemas/index.ts';
 import { readBatches, resolveRange, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';

@@ -1,6 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
+import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import type { FeedMessage, Page, ScanColumn, TextType } from '../duck/types.ts';
 import type { SqlProgress } from '../messages.ts';

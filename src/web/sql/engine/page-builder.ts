@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { type Decoded, type Decoder, toJson } from '../../../decoding/index.ts';
 import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
-import { type Decoded, type Decoder, toJson } from '../../decoding/index.ts';
 import type { Page, ScanColumn, TextColumn, TextType } from '../duck/types.ts';
 import { exactJson, MisfitError } from '../types/exact-json.ts';
 import type { FieldType } from '../types/field-type.ts';

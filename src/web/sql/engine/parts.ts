@@ -1,5 +1,5 @@
 import type { KafkaClient } from '../../../client/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
 import type { FromEngine } from '../messages.ts';
 import type { Catalog } from './catalog.ts';

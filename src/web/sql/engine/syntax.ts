@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 import { queryError } from '../sql-error.ts';
 import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';

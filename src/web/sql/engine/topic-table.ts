@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
+import type { Decoded, Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import type { SchemaSource } from '../../api/index.ts';
-import type { Decoded, Decoder } from '../../decoding/index.ts';
+import type { SchemaSource } from '../../../schemas/index.ts';
 import type { TextType } from '../duck/types.ts';
 import { declaredType } from '../types/declared.ts';
 import {

@@ -1,5 +1,5 @@
-import type { StoredSchema } from '../../api/index.ts';
-import { type AvroType, avroType, type MessageField, type MessageType, protobufTypes } from '../../schemas/index.ts';
+import type { StoredSchema } from '../../../schemas/index.ts';
+import { type AvroType, avroType, type MessageField, type MessageType, protobufTypes } from '../../../schemas/index.ts';
 import {
   BOOLEAN,
   commonType,

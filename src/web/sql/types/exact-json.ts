@@ -1,4 +1,4 @@
-import { toJson } from '../../decoding/index.ts';
+import { toJson } from '../../../decoding/index.ts';
 import { type FieldType, NULL } from './field-type.ts';
 import { type Digits, digitsOf, isNumeric, isObject } from './fit-value.ts';
 

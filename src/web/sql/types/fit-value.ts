@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 import {
   BOOLEAN,
   commonType,

@@ -3,8 +3,8 @@ import type {
   ShareFetchRequestInput,
   ShareFetchResponse,
 } from '../../../../src/protocol/index.ts';
+import type { WireClient } from '../../../support/wire-client.ts';
 import { recordsIn } from '../../support/batches.ts';
-import type { WireClient } from '../../support/wire-client.ts';
 
 const SHARE_FETCH = 78;
 const SHARE_ACKNOWLEDGE = 79;

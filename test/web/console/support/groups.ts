@@ -6,9 +6,9 @@ import {
   type StreamsGroupHeartbeatResponse,
 } from '../../../../src/protocol/index.ts';
 import { ShareConsumer } from '../../../broker/share/support/share-consumer.ts';
-import type { WireClient } from '../../../broker/support/wire-client.ts';
 import { joinClassic } from '../../../cli/support/group-members.ts';
 import { COUNTING } from '../../../coordinator/support/streams-client.ts';
+import type { WireClient } from '../../../support/wire-client.ts';
 
 const METADATA = 3;
 const FIND_COORDINATOR = 10;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import avro from 'avsc';
+import { type ParsedSchema, parseSchema } from '../../../../src/schemas/index.ts';
 import { checkCompatibility } from '../../../../src/web/registry/compatibility.ts';
 import type { SchemaVersion } from '../../../../src/web/registry/state/schema-state.ts';
-import { type ParsedSchema, parseSchema } from '../../../../src/web/schemas/index.ts';
-import { fc } from '../../../fast-check.ts';
+import { fc } from '../../../support/fast-check.ts';
 
 /** A schema as a tree of choices, from which a similar one is made by changing some of them. */
 const primitive = fc.constantFrom('null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { SchemaType } from '../../../../src/web/api/index.ts';
-import { type ParsedSchema, parseSchema } from '../../../../src/web/schemas/index.ts';
+import type { SchemaType } from '../../../../src/schemas/index.ts';
+import { type ParsedSchema, parseSchema } from '../../../../src/schemas/index.ts';
 import { avroCases } from './avro-cases.ts';
 import type { Case } from './case.ts';
 import { jsonCases } from './json-cases.ts';

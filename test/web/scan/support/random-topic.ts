@@ -2,7 +2,7 @@ import type { SeededRandom } from '../../../../sim/random.ts';
 import type { KafkaClient } from '../../../../src/client/index.ts';
 import { produceApi } from '../../../../src/protocol/generated/produce.ts';
 import { buildBatch, type Compression, type RecordInput } from '../../../../src/protocol/index.ts';
-import { TransactionalClient } from '../../../server/transactional-client.ts';
+import { TransactionalClient } from '../../../support/transactional-client.ts';
 
 const WORDS = ['alpha', 'beta', 'gamma', 'delta', 'rare-word-in-few-records', 'x'.repeat(40)];
 

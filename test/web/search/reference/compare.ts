@@ -1,4 +1,4 @@
-import { Decimal, toJson } from '../../../../src/web/decoding/index.ts';
+import { Decimal, toJson } from '../../../../src/decoding/index.ts';
 import type { Json } from './recorded.ts';
 
 /** OpenSearch's sort values for a missing field. Chronik returns null, because it has no type for the field. */

@@ -1,4 +1,4 @@
-import { toJson } from '../../../../src/web/decoding/index.ts';
+import { toJson } from '../../../../src/decoding/index.ts';
 import type { Json } from './recorded.ts';
 
 /** Why a response may differ from that of OpenSearch; undefined if it may not. See docs/internals/search.md. */

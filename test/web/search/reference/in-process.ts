@@ -1,5 +1,5 @@
+import { Decoder, parseJson, toJson } from '../../../../src/decoding/index.ts';
 import { buildBatch, readRecords } from '../../../../src/protocol/index.ts';
-import { Decoder, parseJson, toJson } from '../../../../src/web/decoding/index.ts';
 import { type Findings, mergeFindings } from '../../../../src/web/search/collect/collector.ts';
 import { type Document, type Place, toDocument } from '../../../../src/web/search/document/document.ts';
 import { answerOf } from '../../../../src/web/search/engine/answer.ts';

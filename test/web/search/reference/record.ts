@@ -1,7 +1,7 @@
 // Asks OpenSearch the generated searches and stores its answers. compat/record-opensearch.sh starts it and runs this.
 import { writeFileSync } from 'node:fs';
 import { brotliCompressSync } from 'node:zlib';
-import { parseJson, toJson } from '../../../../src/web/decoding/index.ts';
+import { parseJson, toJson } from '../../../../src/decoding/index.ts';
 import { Dice } from '../support/random-documents.ts';
 import { randomValue } from './documents.ts';
 import { type Collection, type Json, RECORDED, type RecordedSearch, TOPIC, timestampAt } from './recorded.ts';

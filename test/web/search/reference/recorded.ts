@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
-import { parseJson } from '../../../../src/web/decoding/index.ts';
+import { parseJson } from '../../../../src/decoding/index.ts';
 import { FIRST_MS } from './documents.ts';
 
 export const TOPIC = 'reference';

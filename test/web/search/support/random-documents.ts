@@ -1,5 +1,5 @@
+import { toJson } from '../../../../src/decoding/index.ts';
 import type { RecordInput } from '../../../../src/protocol/index.ts';
-import { toJson } from '../../../../src/web/decoding/index.ts';
 
 /** The same numbers for the same seed (xorshift). */
 export class Dice {

@@ -39,7 +39,7 @@ func Patient() kgo.Opt {
 	})
 }
 
-// The file with the authority of a cluster whose clients encrypt and log in, with SCRAM-SHA-512; see compat/lib/secured.ts.
+// The file with the authority of a cluster whose clients encrypt and log in, with SCRAM-SHA-512; see test/support/system/secured.ts.
 var authority = os.Getenv("COMPAT_AUTHORITY")
 
 // Login has what clients of such a cluster need besides Patient; of other clusters, nothing.

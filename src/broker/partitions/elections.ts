@@ -1,0 +1,116 @@
+import { Steps } from '../../base/index.ts';
+import type { PartitionImage, TopicImage } from '../../metadata/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Transport } from '../../transport/index.ts';
+import type { HandlerServices } from '../types.ts';
+import { ELECTION_MS_MAX, PARTITIONS_PER_LOOK, partitionState } from './partition-state.ts';
+
+const ALIVE_METHOD = 'broker.alive';
+const NOTHING = Buffer.alloc(0);
+/** Timeout for the leaders' responses to a liveness check. */
+const LIVENESS_TIMEOUT_MS = 50;
+/** How long a response waits for elections to end. */
+const ELECTION_WAIT_MS = 300;
+/**
+ * How long a response waits for the first leaders of new partitions. A node that is named before it leads rejects
+ * requests.
+ */
+const FIRST_LEADER_WAIT_MS = 2_000;
+
+/** Serves the liveness checks of other nodes. Call it once for each transport. */
+export function serveLivenessChecks(transport: Transport | undefined): void {
+  transport?.serve(ALIVE_METHOD, () => NOTHING);
+}
+
+/**
+ * Resolves when no partition of the topics is electing a leader, after {@link ELECTION_WAIT_MS} at the latest, or
+ * {@link FIRST_LEADER_WAIT_MS} if a new partition waits for its first leader.
+ *
+ * Clients that lose a leader ask for the metadata within a millisecond. The kernel closes the youngest connections of a
+ * dead process first, so they ask before other nodes can have noticed its death. Therefore this node first asks the
+ * leaders that it would name whether they are alive. A client that receives the old leader retries after a second
+ * (librdkafka), and one that receives none after 100 ms; the election itself takes a few dozen milliseconds.
+ */
+export async function waitForElections(services: HandlerServices, topics: readonly TopicImage[]): Promise<void> {
+  const { metadata, clock, transport } = services;
+  if (transport === undefined) return;
+  const checks = otherLeaders(services, topics).map((leader) =>
+    transport.call(leader, ALIVE_METHOD, NOTHING, { timeoutMs: LIVENESS_TIMEOUT_MS }),
+  );
+  await Promise.allSettled(checks);
+  const beganMs = clock.monotonicMs();
+  const steps = new Steps(clock);
+  let isLate = false;
+  // One partition after the other, so that each is looked at once while a failover changes thousands of them.
+  for (const { id, partitions } of topics) {
+    for (const first of partitions) {
+      if (isLate && !isNew(first)) continue;
+      if (first.partition % PARTITIONS_PER_LOOK === 0 && steps.isOver) await steps.next();
+      const isElecting = (): boolean => {
+        const topic = metadata.topicById(id);
+        const image = topic?.partitions[first.partition];
+        return topic !== undefined && image !== undefined && namesLastLeader(services, transport, topic, image);
+      };
+      if (!isElecting()) continue;
+      const leftMs = beganMs + (isNew(first) ? FIRST_LEADER_WAIT_MS : ELECTION_WAIT_MS) - clock.monotonicMs();
+      if (await whenOver(services, transport, isElecting, leftMs)) steps.begin();
+      else if (isNew(first)) return;
+      else isLate = true;
+    }
+  }
+}
+
+/** Resolves with true when the election is over, with false after `timeoutMs`. */
+function whenOver(
+  { metadata, clock }: HandlerServices,
+  transport: Transport,
+  isElecting: () => boolean,
+  timeoutMs: number,
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const done = (isOver: boolean): void => {
+      for (const stop of stops) stop();
+      timer.cancel();
+      resolve(isOver);
+    };
+    const check = (): void => {
+      if (!isElecting()) done(true);
+    };
+    const stops = [metadata.onChange(check), transport.onPeer(check)];
+    const timer = clock.setTimer(timeoutMs, () => done(false));
+  });
+}
+
+/** The partition has had no leader yet, as far as this node knows. */
+function isNew(image: PartitionImage): boolean {
+  return image.leaderEpoch === 0 && image.leaderId === -1;
+}
+
+function otherLeaders({ nodeId, metadata }: HandlerServices, topics: readonly TopicImage[]): readonly NodeId[] {
+  const leaders = new Set<NodeId>();
+  for (const { partitions } of topics) for (const { leaderId } of partitions) leaders.add(leaderId);
+  return [...leaders].filter((leader) => leader !== nodeId && metadata.brokers.has(leader));
+}
+
+/**
+ * Whether the response would name a node that does not lead, or may not: the partition is new, this node's replica has
+ * no leader, or the leader has just disconnected or is about to be detected as dead.
+ */
+function namesLastLeader(
+  services: HandlerServices,
+  transport: Transport,
+  topic: TopicImage,
+  image: PartitionImage,
+): boolean {
+  const { leaderId } = partitionState(services, topic, image);
+  const { nodeId, partitions, clock } = services;
+  if (leaderId === -1) return false;
+  const own = partitions.get(topic.name, image.partition);
+  const status = own?.leadership;
+  if (isNew(image) && status?.isLeader !== true) return true;
+  if (leaderId === nodeId) return false;
+  if (own?.topicId === topic.id && status?.leaderId === -1 && status.failure === undefined) return true;
+  const { state, lastHeardMs } = transport.peer(leaderId);
+  const isInDoubt = (state === 'connecting' && lastHeardMs > 0) || state === 'dead';
+  return isInDoubt && clock.monotonicMs() - lastHeardMs < ELECTION_MS_MAX;
+}

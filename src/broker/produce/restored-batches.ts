@@ -1,0 +1,64 @@
+import { type Clock, Steps } from '../../base/index.ts';
+import { adoptBatch } from '../../copies/index.ts';
+import {
+  batchHeader,
+  ErrorCode,
+  inspectRecords,
+  iterateBatches,
+  RecordsError,
+  readControlRecord,
+  validateBatch,
+} from '../../protocol/index.ts';
+
+/** The decompression limits are those for a producer's batch. */
+const decompression = { uncompressedBytesMax: 128 * 1024 * 1024, gapsAllowed: true };
+
+export interface BatchRefusal {
+  readonly errorCode: number;
+  readonly errorMessage: string;
+}
+
+/**
+ * Checks record batches of a backup as completely as those of producers, but for what only new records must have, and
+ * adopts them. `from`: their first offset is not below it.
+ */
+export async function prepareRestored(
+  clock: Clock,
+  records: Buffer,
+  from: number,
+  batchBytesMax: number,
+): Promise<readonly Buffer[] | BatchRefusal> {
+  const steps = new Steps(clock);
+  const batches: Buffer[] = [];
+  let next = from;
+  try {
+    for (const at of iterateBatches(records)) {
+      if (steps.isOver) await steps.next();
+      const sizeBytes = validateBatch(records, at, records.length);
+      const baseOffset = batchHeader.baseOffset(records, at);
+      const named = `the record batch with base offset ${baseOffset}`;
+      if (!Number.isSafeInteger(baseOffset) || baseOffset < next)
+        return refusal(ErrorCode.INVALID_RECORD, `${named} comes after offset ${next - 1}; offsets must ascend`);
+      if (sizeBytes > batchBytesMax)
+        return refusal(
+          ErrorCode.RECORD_LIST_TOO_LARGE,
+          `${named} has ${sizeBytes} bytes, more than segment.bytes, which is ${batchBytesMax}; raise it for the topic`,
+        );
+      const lastOffsetDelta = batchHeader.lastOffsetDelta(records, at);
+      if (batchHeader.recordsCount(records, at) > 0) {
+        if (batchHeader.isControl(records, at)) readControlRecord(records, at);
+        else inspectRecords(records, at, decompression);
+      }
+      batches.push(adoptBatch(records.subarray(at, at + sizeBytes)));
+      next = baseOffset + lastOffsetDelta + 1;
+    }
+  } catch (error) {
+    if (!(error instanceof RecordsError)) throw error;
+    return refusal(ErrorCode.CORRUPT_MESSAGE, `after offset ${next - 1}: ${error.message}`);
+  }
+  return batches;
+}
+
+function refusal(errorCode: number, errorMessage: string): BatchRefusal {
+  return { errorCode, errorMessage };
+}

@@ -1,0 +1,65 @@
+import { pbkdf2Sync, randomBytes } from 'node:crypto';
+import { alterUserScramCredentialsApi } from '../../protocol/generated/alter-user-scram-credentials.ts';
+import { describeUserScramCredentialsApi } from '../../protocol/generated/describe-user-scram-credentials.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import {
+  jaasPasswordNoticeIn,
+  SCRAM_ITERATIONS_DEFAULT,
+  ScramMechanism,
+  type ScramName,
+} from '../../security/index.ts';
+import { KafkaError } from '../errors.ts';
+import type { KafkaClient } from '../kafka-client.ts';
+
+const NAMES = Object.keys(ScramMechanism) as ScramName[];
+
+export interface User {
+  readonly name: string;
+  readonly mechanisms: readonly string[];
+}
+
+/** The users who have a password, sorted by name. */
+export async function listUsers(client: KafkaClient): Promise<User[]> {
+  const { errorCode, errorMessage, results } = await client.ask(describeUserScramCredentialsApi, { users: null });
+  if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, errorMessage);
+  return results
+    .map(({ user, credentialInfos }) => {
+      const has = ({ mechanism }: { readonly mechanism: number }) =>
+        NAMES.find((each) => ScramMechanism[each] === mechanism);
+      return { name: user, mechanisms: credentialInfos.map((info) => has(info) ?? `mechanism ${info.mechanism}`) };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/**
+ * Sets a user's password for all mechanisms, or deletes it with null. The password itself does not leave this process.
+ * Resolves to the broker's notice if PLAIN goes on using another password, from a JAAS entry.
+ */
+export async function changePasswords(
+  client: KafkaClient,
+  name: string,
+  password: string | null,
+): Promise<string | undefined> {
+  const known = password === null ? (await listUsers(client)).find((user) => user.name === name)?.mechanisms : NAMES;
+  let notice: string | undefined;
+  // An unknown user is deleted too, because only the answer tells of a JAAS entry. The same user can be named once in a request.
+  for (const scram of NAMES.filter((each) => known?.includes(each) ?? true)) {
+    const mechanism = ScramMechanism[scram];
+    const change =
+      password === null
+        ? { deletions: [{ name, mechanism }], upsertions: [] }
+        : { deletions: [], upsertions: [{ name, mechanism, ...salted(scram, password) }] };
+    const { results } = await client.ask(alterUserScramCredentialsApi, change);
+    const { errorCode, errorMessage } = results[0]!;
+    const isAbsent = known === undefined && errorCode === ErrorCode.RESOURCE_NOT_FOUND;
+    if (errorCode !== ErrorCode.NONE && !isAbsent) throw new KafkaError(errorCode, errorMessage);
+    notice ??= jaasPasswordNoticeIn(errorMessage);
+  }
+  return notice;
+}
+
+function salted(name: ScramName, password: string) {
+  const [bytes, hash] = name === 'SCRAM-SHA-256' ? ([32, 'sha256'] as const) : ([64, 'sha512'] as const);
+  const [salt, iterations] = [randomBytes(20), SCRAM_ITERATIONS_DEFAULT];
+  return { iterations, salt, saltedPassword: pbkdf2Sync(password, salt, iterations, bytes, hash) };
+}

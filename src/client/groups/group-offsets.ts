@@ -1,0 +1,145 @@
+import { offsetCommitApi } from '../../protocol/generated/offset-commit.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { ExplainedError, KafkaError } from '../errors.ts';
+import type { KafkaClient } from '../kafka-client.ts';
+import {
+  EARLIEST,
+  existingTopics,
+  LATEST,
+  offsetsAt,
+  partitionKey,
+  type TopicPartition,
+} from '../partitions/partition-offsets.ts';
+import { hasMembers } from './group-deletion.ts';
+
+const {
+  NONE,
+  GROUP_ID_NOT_FOUND,
+  UNKNOWN_MEMBER_ID,
+  ILLEGAL_GENERATION,
+  STALE_MEMBER_EPOCH,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} = ErrorCode;
+
+/** How long a change waits for a partition without a leader. */
+const RETRY_TIMEOUT_MS = 15_000;
+
+/** Where offsets of a group are to go. */
+export type OffsetTarget =
+  | { readonly to: 'earliest' }
+  | { readonly to: 'latest' }
+  /** Kept within the log. */
+  | { readonly to: 'offset'; readonly offset: number }
+  /** The first record at or after a time; the end if there is none. */
+  | { readonly to: 'time'; readonly timestampMs: number }
+  /** Forward, or back if negative, from what is committed. */
+  | { readonly to: 'shift'; readonly by: number };
+
+export interface PlannedOffset extends TopicPartition {
+  /** What is committed now. */
+  readonly before: number | null;
+  readonly after: number;
+  readonly logStartOffset: number;
+  readonly endOffset: number;
+}
+
+/** Finds out which offsets partitions would get. `committed`: what the group has now, by {@link partitionKey}. */
+export async function planOffsets(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  target: OffsetTarget,
+  committed: ReadonlyMap<string, number>,
+): Promise<PlannedOffset[]> {
+  const [earliest, latest, atTime] = await Promise.all([
+    offsetsOrThrow(client, partitions, EARLIEST),
+    offsetsOrThrow(client, partitions, LATEST),
+    target.to === 'time' ? offsetsOrThrow(client, partitions, target.timestampMs) : undefined,
+  ]);
+  return partitions.map(({ topic, partition }) => {
+    const key = partitionKey({ topic, partition });
+    const [logStartOffset, endOffset, before] = [earliest.get(key)!, latest.get(key)!, committed.get(key)];
+    const wanted = (): number => {
+      if (target.to === 'earliest') return logStartOffset;
+      if (target.to === 'latest') return endOffset;
+      if (target.to === 'offset') return target.offset;
+      if (target.to === 'time') return atTime!.get(key)! >= 0 ? atTime!.get(key)! : endOffset;
+      if (before !== undefined) return before + target.by;
+      throw new ExplainedError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has no committed offset to shift`);
+    };
+    const after = Math.min(Math.max(wanted(), logStartOffset), endOffset);
+    return { topic, partition, before: before ?? null, after, logStartOffset, endOffset };
+  });
+}
+
+/** All partitions of a topic, or those of `indexes`, which must exist. */
+export async function chosenPartitions(
+  client: KafkaClient,
+  topic: string,
+  indexes: readonly number[] | undefined,
+): Promise<TopicPartition[]> {
+  const [metadata] = await existingTopics(client, [topic]);
+  const count = metadata!.partitions.length;
+  const missing = indexes?.find((index) => index >= count);
+  if (missing !== undefined) throw noPartition(topic, count, missing);
+  return [...new Set(indexes ?? metadata!.partitions.keys())].map((partition) => ({ topic, partition }));
+}
+
+/** For a partition that the topic does not have. */
+export function noPartition(topic: string, count: number, partition: number): ExplainedError {
+  return new ExplainedError(
+    UNKNOWN_TOPIC_OR_PARTITION,
+    `${topic} has ${count} partition${count === 1 ? '' : 's'}; there is no partition ${partition}`,
+  );
+}
+
+/** As {@link offsetsAt}, for changes: without the offset of one partition there is no going on. */
+export async function offsetsOrThrow(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+): Promise<Map<string, number>> {
+  const found = await offsetsAt(client, partitions, timestamp, { patienceMs: RETRY_TIMEOUT_MS });
+  return new Map(
+    partitions.map((each) => {
+      const offset = found.get(partitionKey(each));
+      if (typeof offset !== 'number')
+        throw new KafkaError(
+          offset?.code ?? ErrorCode.LEADER_NOT_AVAILABLE,
+          undefined,
+          `${each.topic}-${each.partition}`,
+        );
+      return [partitionKey(each), offset];
+    }),
+  );
+}
+
+/** Commits offsets for a group without members. */
+export async function commitOffsets(
+  client: KafkaClient,
+  group: string,
+  topic: string,
+  rows: readonly { readonly partition: number; readonly after: number; readonly metadata?: string }[],
+): Promise<void> {
+  const partitions = rows.map(({ partition, after, metadata = '' }) => ({
+    partitionIndex: partition,
+    committedOffset: after,
+    committedMetadata: metadata,
+  }));
+  await client.retry(async () => {
+    const coordinator = await client.coordinator(group);
+    const { topics } = await coordinator.ask(
+      offsetCommitApi,
+      { groupId: group, memberId: '', topics: [{ name: topic, partitions }] },
+      8,
+    );
+    const refused = topics.flatMap((each) => each.partitions).find(({ errorCode }) => errorCode !== NONE);
+    if (refused === undefined) return;
+    const error = new KafkaError(refused.errorCode, undefined, `${topic}-${refused.partitionIndex}`);
+    // A group with members rejects commits from non-members.
+    if (error.is(UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, STALE_MEMBER_EPOCH)) throw hasMembers(group);
+    // Groups without committed offsets are created, but share groups keep theirs elsewhere.
+    if (error.is(GROUP_ID_NOT_FOUND))
+      throw new ExplainedError(error.code, `group ${group} is a share group: use chronik share-group reset`);
+    throw error;
+  });
+}

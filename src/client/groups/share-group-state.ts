@@ -1,0 +1,85 @@
+import { alterShareGroupOffsetsApi } from '../../protocol/generated/alter-share-group-offsets.ts';
+import { describeShareGroupOffsetsApi } from '../../protocol/generated/describe-share-group-offsets.ts';
+import {
+  type ShareGroupDescribeResponseDescribedGroup,
+  shareGroupDescribeApi,
+} from '../../protocol/generated/share-group-describe.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { ExplainedError, KafkaError } from '../errors.ts';
+import type { KafkaClient } from '../kafka-client.ts';
+import type { TopicPartition } from '../partitions/partition-offsets.ts';
+import { hasMembers } from './group-deletion.ts';
+import { byTopicAndPartition, type CommittedOffset } from './group-state.ts';
+
+const { NONE, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP } = ErrorCode;
+
+export interface ShareProgress extends TopicPartition {
+  /** The first offset that is not finished; null before the group has consumed anything. */
+  readonly start: number | null;
+  /** Records that are not finished; null if that is unknown. */
+  readonly lag: number | null;
+}
+
+/** A share group; undefined if there is none of that name. */
+export function shareGroupState(
+  client: KafkaClient,
+  group: string,
+): Promise<ShareGroupDescribeResponseDescribedGroup | undefined> {
+  return client.retry(async () => {
+    const coordinator = await client.coordinator(group);
+    const { groups } = await coordinator.ask(shareGroupDescribeApi, {
+      groupIds: [group],
+      includeAuthorizedOperations: false,
+    });
+    const described = groups[0]!;
+    if (described.errorCode === GROUP_ID_NOT_FOUND) return undefined;
+    if (described.errorCode !== NONE) throw new KafkaError(described.errorCode, described.errorMessage);
+    return described;
+  });
+}
+
+/** How far a share group is in each partition. */
+export function shareProgress(client: KafkaClient, group: string): Promise<ShareProgress[]> {
+  return client.retry(async () => {
+    const coordinator = await client.coordinator(group);
+    const asked = { groups: [{ groupId: group, topics: null }] };
+    const { errorCode, errorMessage, topics } = (await coordinator.ask(describeShareGroupOffsetsApi, asked)).groups[0]!;
+    if (errorCode !== NONE) throw new KafkaError(errorCode, errorMessage);
+    const known = (value: number): number | null => (value < 0 ? null : value);
+    const progress = topics.flatMap(({ topicName: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, startOffset, lag }) => {
+        return { topic, partition, start: known(startOffset), lag: known(lag) };
+      }),
+    );
+    return progress.sort(byTopicAndPartition);
+  });
+}
+
+/** The start offsets of a share group, as {@link committedOffsets} has those of others. */
+export async function shareOffsets(client: KafkaClient, group: string): Promise<readonly CommittedOffset[]> {
+  const progress = await shareProgress(client, group);
+  return progress.flatMap(({ topic, partition, start }) =>
+    start === null ? [] : [{ topic, partition, committed: start }],
+  );
+}
+
+/** Sets the start offsets of a share group without members. */
+export async function writeShareOffsets(
+  client: KafkaClient,
+  group: string,
+  topic: string,
+  rows: readonly { readonly partition: number; readonly after: number }[],
+): Promise<void> {
+  const partitions = rows.map(({ partition, after }) => ({ partitionIndex: partition, startOffset: after }));
+  await client.retry(async () => {
+    const coordinator = await client.coordinator(group);
+    const request = { groupId: group, topics: [{ topicName: topic, partitions }] };
+    const { errorCode, errorMessage, responses } = await coordinator.ask(alterShareGroupOffsetsApi, request);
+    if (errorCode === NON_EMPTY_GROUP) throw hasMembers(group);
+    if (errorCode === GROUP_ID_NOT_FOUND) throw new ExplainedError(errorCode, `share group ${group} does not exist`);
+    if (errorCode !== NONE) throw new KafkaError(errorCode, errorMessage);
+    const refused = responses.flatMap((each) => each.partitions).find((each) => each.errorCode !== NONE);
+    if (refused === undefined) return;
+    throw new KafkaError(refused.errorCode, refused.errorMessage, `${topic}-${refused.partitionIndex}`);
+  });
+}

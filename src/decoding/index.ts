@@ -1,0 +1,12 @@
+export type { SchemaSource, StoredSchema } from '../schemas/index.ts';
+export { Decoder } from './decoder.ts';
+export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';
+export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
+export { type SchemaChecks, schemaChecks, trySchemaChecks } from './schema-checks.ts';
+export { schemaFingerprint } from './schema-codecs.ts';
+export { type SchemaMark, strictMark } from './schema-mark.ts';
+export { type Decoded, FORMATS, type Format, type Side } from './types.ts';
+export { bytesOf, EncodeError, isObject } from './values/byte-writer.ts';
+export { Decimal } from './values/decimal.ts';
+export { parseJson, parseJsonAsWritten, toJson } from './values/json.ts';
+export { parseDate } from './values/moments.ts';

@@ -1,0 +1,65 @@
+import type { AvroType } from './avro/types.ts';
+import { InvalidSchemaError } from './errors.ts';
+import type { ProtobufTypes } from './protobuf/message-types.ts';
+import type { SchemaType } from './source.ts';
+import type { NamedText, ParsedSchema } from './types.ts';
+
+export type { Logical } from './avro/logical.ts';
+export { type AvroType, nameOf as avroName } from './avro/types.ts';
+export { InvalidSchemaError, RegistryError } from './errors.ts';
+export { compilePattern } from './json/pattern.ts';
+export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';
+export {
+  remoteSchemas,
+  type SchemaMethods,
+  type SchemaSource,
+  type SchemaType,
+  type StoredSchema,
+  schemaMethods,
+} from './source.ts';
+export type { NamedText, ParsedSchema, Policy, Problem, Tagged } from './types.ts';
+
+export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
+/** Of a schema's text; a record of the topic must hold it. */
+const CHARACTERS_MAX = 1_000_000;
+
+interface Engine {
+  parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema;
+}
+
+/** Each brings its own library, which is loaded at the first schema of its type. */
+const engines: Readonly<Record<SchemaType, () => Promise<Engine>>> = {
+  AVRO: () => import('./avro/index.ts'),
+  JSON: () => import('./json/index.ts'),
+  PROTOBUF: () => import('./protobuf/index.ts'),
+};
+
+/**
+ * Reads the text of a schema. `references` are all schemas that it needs, each after those that it needs itself. A new schema is checked
+ * more strictly than one that a registry has accepted before. Throws InvalidSchemaError.
+ */
+export async function parseSchema(
+  type: SchemaType,
+  text: string,
+  references: readonly NamedText[],
+  isNewSchema = false,
+): Promise<ParsedSchema> {
+  if (text.length > CHARACTERS_MAX) throw new InvalidSchemaError(`it is longer than ${CHARACTERS_MAX} characters`);
+  const engine = await engines[type]();
+  try {
+    return engine.parse(text, references, isNewSchema);
+  } catch (error) {
+    if (error instanceof RangeError) throw new InvalidSchemaError('it is nested too deeply');
+    throw error;
+  }
+}
+
+/** The model of an Avro schema, for decoding and encoding. Throws InvalidSchemaError. */
+export async function avroType(text: string, references: readonly NamedText[]): Promise<AvroType> {
+  return (await import('./avro/parse.ts')).parseWithReferences(text, references, { isLenient: true }).root;
+}
+
+/** The messages of a Protobuf schema, for decoding and encoding. Throws InvalidSchemaError. */
+export async function protobufTypes(text: string, references: readonly NamedText[]): Promise<ProtobufTypes> {
+  return new (await import('./protobuf/message-types.ts')).ProtobufTypes(text, references);
+}

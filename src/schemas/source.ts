@@ -1,0 +1,49 @@
+import type { Channel } from '../base/index.ts';
+
+export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
+
+export interface StoredSchema {
+  readonly id: number;
+  readonly type: SchemaType;
+  /** The text as it was registered. */
+  readonly schema: string;
+  /** All direct and indirect references, in dependency order. */
+  readonly references: readonly { readonly name: string; readonly schema: string }[];
+}
+
+/** The schema registry, as the decoders of values need it. */
+export interface SchemaSource {
+  /**
+   * Resolves to undefined for an unknown id. Ids are unique only within a context, which the subjects of `topic`
+   * select.
+   */
+  byId(id: number, topic?: string): Promise<StoredSchema | undefined>;
+  /** Looks up a schema by GUID, which newer serializers write into a record header. */
+  byGuid?(guid: string): Promise<StoredSchema | undefined>;
+  /** The latest version of a subject, such as `orders-value`; used to encode records written in the console. */
+  latest?(subject: string): Promise<StoredSchema | undefined>;
+}
+
+/** How worker threads and SQL engines reach the schema registry. */
+export interface SchemaMethods {
+  readonly schema: (asked: SchemaAsked) => Promise<StoredSchema | undefined>;
+}
+
+interface SchemaAsked {
+  /** An id or a GUID. */
+  readonly key: number | string;
+  readonly topic?: string | undefined;
+}
+
+export function schemaMethods(schemas: SchemaSource): SchemaMethods {
+  return {
+    schema: async ({ key, topic }) => (typeof key === 'number' ? schemas.byId(key, topic) : schemas.byGuid?.(key)),
+  };
+}
+
+export function remoteSchemas(channel: Pick<Channel<SchemaMethods>, 'call'>): SchemaSource {
+  return {
+    byId: (key, topic) => channel.call('schema', { key, topic }),
+    byGuid: (key) => channel.call('schema', { key }),
+  };
+}

@@ -1,0 +1,101 @@
+import type { Clock, Logger } from '../../base/index.ts';
+import type { LiveConfig, ServerOptions } from '../../config/index.ts';
+import { type HttpAccess, type HttpOptions, type HttpServer, startHttp } from '../../http/index.ts';
+import { protocolOf, tlsFilesVersion, tlsOptions } from '../../security/index.ts';
+import { addressError } from '../start-error.ts';
+
+/** The name of this port in listener.security.protocol.map and listener.name.…: there it is encrypted, and asks for a login. */
+export const METRICS_LISTENER = 'METRICS';
+
+/** /health and /metrics of a node. It answers from early in the start on, and until the node has stopped. */
+export class HttpEndpoint {
+  readonly #waitingFor: () => string;
+  readonly #othersWaitFor: () => string | undefined;
+  #server: HttpServer | undefined;
+  #metrics: HttpOptions['metrics'] | undefined;
+  #clients: ((instanceId: string | null) => object | undefined) | undefined;
+  #logIn: HttpAccess['logIn'];
+  #replicasBehind: HttpOptions['replicasBehind'];
+  #isEncrypted = false;
+  #isStopping = false;
+
+  /** `waitingFor`: why the node is not ready yet, in a sentence; `othersWaitFor`: why other parts of it are not. */
+  constructor(waitingFor: () => string, othersWaitFor: () => string | undefined) {
+    this.#waitingFor = waitingFor;
+    this.#othersWaitFor = othersWaitFor;
+  }
+
+  /** It speaks HTTPS. */
+  get isEncrypted(): boolean {
+    return this.#isEncrypted;
+  }
+
+  /** Returns the port, or undefined if it is switched off. Throws StartError and ConfigError. */
+  async start(
+    { kafka, metricsPort, settings }: ServerOptions,
+    config: LiveConfig,
+    logger: Logger,
+    clock: Clock,
+  ): Promise<number | undefined> {
+    if (metricsPort === null) return undefined;
+    const { host } = kafka;
+    const protocol = protocolOf(config, METRICS_LISTENER);
+    this.#isEncrypted = protocol.endsWith('SSL');
+    const tls = {
+      options: () => tlsOptions(config, METRICS_LISTENER),
+      version: () => tlsFilesVersion(config, METRICS_LISTENER),
+    };
+    // Read before the port is bound, because a wrong setting is another error.
+    if (this.#isEncrypted) tls.options();
+    try {
+      this.#server = await startHttp({
+        host,
+        port: metricsPort,
+        access: {
+          token: settings.get('metrics.token') || undefined,
+          logIn: protocol.startsWith('SASL') ? async (...login) => this.#logIn?.(...login) ?? 'later' : undefined,
+        },
+        tls: this.#isEncrypted ? tls : undefined,
+        metrics: (query) => this.#metrics?.(query),
+        clients: (instanceId) => this.#clients?.(instanceId),
+        notReady: () => this.notReady,
+        replicasBehind: () => this.#replicasBehind?.(),
+        logger,
+        clock,
+      });
+    } catch (error) {
+      throw addressError(error, 'metrics', host, metricsPort, '--metrics-port');
+    }
+    return this.#server.port;
+  }
+
+  /** Called when the node serves clients. */
+  ready(
+    metrics: HttpOptions['metrics'],
+    clients: (instanceId: string | null) => object | undefined,
+    logIn: HttpAccess['logIn'],
+    replicasBehind: () => string | undefined,
+  ): void {
+    this.#replicasBehind = replicasBehind;
+    this.#logIn = logIn;
+    this.#metrics = metrics;
+    this.#clients = clients;
+  }
+
+  /** Called when the node begins to stop. */
+  stopping(): void {
+    this.#isStopping = true;
+    this.#metrics = undefined;
+    this.#clients = undefined;
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.close();
+  }
+
+  /** Why the node does not serve clients, in a sentence; undefined if it does. */
+  get notReady(): string | undefined {
+    if (this.#isStopping) return 'the server is stopping';
+    return this.#metrics === undefined ? this.#waitingFor() : this.#othersWaitFor();
+  }
+}

@@ -1,0 +1,112 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { ServerConfig } from '../../config/index.ts';
+import type { ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { StartError } from '../start-error.ts';
+
+/** How long the start waits for the store, milliseconds. */
+const CHECK_MS_MAX = 5_000;
+
+export interface ObjectStoreDependencies {
+  readonly config: ServerConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export interface OpenedStore {
+  readonly store: ObjectStore;
+  readonly families: readonly MetricFamily[];
+}
+
+/**
+ * Opens the object store of the settings; undefined if there is none, and then nothing is loaded. Throws StartError if it
+ * cannot be used until somebody changes something. A store that cannot be reached is no reason not to start.
+ */
+export async function openConfiguredStore(dependencies: ObjectStoreDependencies): Promise<OpenedStore | undefined> {
+  const { config, clock, random, logger } = dependencies;
+  if (!config.boolean('remote.log.storage.system.enable')) return undefined;
+  const { checkObjectStore, configuredObjectStore, ObjectStoreError, ObjectStoreMetrics, openObjectStore } =
+    await import('../../object-store/index.ts');
+  const metrics = new ObjectStoreMetrics();
+  let store: ObjectStore | undefined;
+  try {
+    store = await openObjectStore(configuredObjectStore(config)!, { clock, random, metrics });
+    const opened = store;
+    const check = checkObjectStore(opened, random).then(() => void warnOfVersions(opened, logger));
+    const failure = await firstOf(check, clock, (late) => report(late, logger));
+    if (failure instanceof ObjectStoreError && !failure.passes) throw failure;
+    if (failure !== undefined) report(failure, logger);
+    return { store, families: metrics.families() };
+  } catch (error) {
+    await store?.close();
+    if (error instanceof ObjectStoreError) throw new StartError(error.message, { cause: error });
+    throw error;
+  }
+}
+
+/** Opens another store than that of the settings, with its keys and, unless the address names others, region and endpoint. */
+export async function openOtherStore(
+  url: string,
+  { config, ...services }: Pick<ObjectStoreDependencies, 'config' | 'clock' | 'random'>,
+): Promise<ObjectStore> {
+  const { configuredObjectStore, ObjectStoreError, openObjectStore } = await import('../../object-store/index.ts');
+  // A path would be relative to the folder where the server was started, which the user of a command does not know.
+  if (!/^([a-z][a-z\d+.-]+:\/\/|\/)/i.test(url)) {
+    const wanted = 'write s3://bucket/prefix or file:///folder';
+    throw new ObjectStoreError('denied', `${url} is no address of an object store: ${wanted}.`);
+  }
+  const own = config.string('object.store.url') === '' ? undefined : configuredObjectStore(config);
+  const { region, endpoint, checksum, ...settings } = own ?? {};
+  const parameters = URL.parse(url)?.searchParams;
+  const place = {
+    ...(region === undefined || parameters?.has('region') === true ? {} : { region }),
+    ...(endpoint === undefined || parameters?.has('endpoint') === true ? {} : { endpoint }),
+    ...(checksum === undefined || parameters?.has('checksum') === true ? {} : { checksum }),
+  };
+  const store = await openObjectStore({ ...settings, ...place, url }, services);
+  if (store.description.startsWith('file:') && !existsSync(fileURLToPath(store.description))) {
+    throw new ObjectStoreError('missing', `This node has no folder ${fileURLToPath(store.description)}.`);
+  }
+  return store;
+}
+
+/** Resolves with the failure of the check, if it is known soon. Gives a later one to `onLate`. */
+async function firstOf(
+  check: Promise<void>,
+  clock: Clock,
+  onLate: (failure: Error) => void,
+): Promise<Error | undefined> {
+  let isLate = false;
+  const failure = check.then(
+    () => undefined,
+    (error: Error) => error,
+  );
+  const { promise: waited, resolve } = Promise.withResolvers<Error>();
+  const timer = clock.setTimer(CHECK_MS_MAX, () => {
+    isLate = true;
+    resolve(new Error(`The object store has not answered for ${CHECK_MS_MAX / 1000} s.`));
+  });
+  void failure.then((error) => {
+    if (isLate && error !== undefined) onLate(error);
+  });
+  const first = await Promise.race([failure, waited]);
+  timer.cancel();
+  return first;
+}
+
+async function warnOfVersions(store: ObjectStore, logger: Logger): Promise<void> {
+  if ((await store.keepsDeleted?.()) !== true) return;
+  logger.warn(
+    {},
+    `${store.description} keeps versions of its objects, so deleted and expired records stay there and cost money. No rule was found that removes them: give the bucket one that expires noncurrent versions and delete markers, or switch versioning off.`,
+  );
+}
+
+function report(failure: Error | ObjectStoreError, logger: Logger): void {
+  logger.warn(
+    {},
+    `${failure.message} The server works without it: records that only the store has cannot be read, and no others are copied there.`,
+  );
+}

@@ -1,0 +1,21 @@
+import { createServer } from 'node:net';
+import { addressError } from '../start-error.ts';
+
+/**
+ * Checks at the start that the port for Kafka clients can be bound. That happens only when everything else is ready, and
+ * a member of a cluster may wait long for other nodes. Throws StartError.
+ */
+export async function checkPort({ host, port }: { readonly host: string; readonly port: number }): Promise<void> {
+  if (port === 0) return;
+  const server = createServer();
+  try {
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject);
+      server.listen({ port, ...(host === '*' ? {} : { host }) }, resolve);
+    });
+  } catch (error) {
+    throw addressError(error, 'Kafka listener', host, port, '--kafka-port or --bind-addr');
+  } finally {
+    await new Promise((resolve) => server.close(resolve));
+  }
+}

@@ -1,0 +1,55 @@
+import type { Clock, Logger, Random } from '../../base/index.ts';
+import type { ClusterNode, ClusterRecovery } from '../../cluster/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import type { GroupCoordinator } from '../../coordinator/index.ts';
+import type { NewTopic } from '../../metadata/index.ts';
+import type { ReplicaManager } from '../../replication/index.ts';
+import type { Tiering } from './tiering.ts';
+
+export interface NodeRecoveryOptions {
+  readonly tiering: Pick<Tiering, 'store' | 'sources'>;
+  readonly cluster: ClusterNode;
+  readonly partitions: ReplicaManager;
+  readonly groups: GroupCoordinator;
+  readonly config: LiveConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** What a node with an object store does for disaster recovery. */
+export interface NodeRecovery extends ClusterRecovery {
+  /** See BrokerServices. */
+  attachTopic(topic: NewTopic): Promise<NewTopic>;
+  /** See ClusterCopies. */
+  readonly isReplaced: boolean;
+  /** See ClusterCopies.finish. */
+  finishCopies(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Begins to copy metadata and offsets to the store, and to follow attached topics. */
+export async function openRecovery(options: NodeRecoveryOptions): Promise<NodeRecovery> {
+  const { attachTopic, AttachedTopics, ClusterCopies, Recovery } = await import('../../disaster-recovery/index.ts');
+  const { tiering, cluster, partitions } = options;
+  const { store, sources } = tiering;
+  const { metadata } = cluster;
+  const services = { ...options, ...cluster, store, sources };
+  sources.follow(metadata);
+  const attach = (topic: NewTopic): Promise<NewTopic> => attachTopic(services, topic);
+  const copies = new ClusterCopies({ ...services, partitions });
+  const attached = new AttachedTopics({ ...services, partitions: () => partitions.all() });
+  const recovery = new Recovery({ ...services, partitions, attachTopic: attach });
+  return {
+    attachTopic: attach,
+    restoreCluster: (request, signal) => recovery.restoreCluster(request, signal),
+    restoreTopic: (request, signal) => recovery.restoreTopic(request, signal),
+    get isReplaced() {
+      return copies.isReplaced;
+    },
+    finishCopies: () => copies.finish(),
+    async close() {
+      await Promise.all([attached.close(), copies.close()]);
+    },
+  };
+}

@@ -1,0 +1,56 @@
+import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
+import type { ServerConfig } from '../../config/index.ts';
+import {
+  type Disk,
+  type LogManager,
+  type LogManagerOptions,
+  memoryDisk,
+  nodeDisk,
+  openLogManager,
+} from '../../log/index.ts';
+import { orStartError } from '../start-error.ts';
+import { refuseForeignData } from './foreign-data.ts';
+
+/** Opens the data folder. Throws StartError. */
+export async function openDisk(dataDir: string, inMemory: boolean, logger: Logger): Promise<Disk> {
+  if (inMemory) return memoryDisk();
+  await refuseForeignData(dataDir);
+  return orStartError(nodeDisk(dataDir, (warning) => logger.warn({}, warning)));
+}
+
+export interface LogDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly buffers: BufferPool;
+  readonly onFatal: (error: Error) => void;
+  /** See LogManagerOptions. */
+  readonly defer?: (callback: () => void) => void;
+  readonly openRemote: LogManagerOptions['openRemote'];
+  readonly directSegmentWrites: () => boolean;
+  readonly raiseFormat: () => boolean;
+}
+
+/** Opens the logs with the settings of the server. Throws StartError. */
+export function openLogs(disk: Disk, config: ServerConfig, dependencies: LogDependencies): Promise<LogManager> {
+  return orStartError(
+    openLogManager({
+      ...dependencies,
+      disk,
+      defaultSettings: config.topicSettings(new Map()),
+      sync: config.boolean('wal.sync.enable'),
+      walSlotBytes: config.number('wal.file.bytes'),
+      walBytesMax: config.number('wal.bytes'),
+      tailBytesMax: config.number('memory.tail.bytes'),
+      producersPerLogMax: config.number('max.producer.ids.per.partition'),
+      producersMax: config.number('max.producer.ids'),
+      maintenance: () => ({
+        retentionCheckMs: config.number('log.retention.check.interval.ms'),
+        cleanerEnabled: config.boolean('log.cleaner.enable'),
+        cleanerBackoffMs: config.number('log.cleaner.backoff.ms'),
+        cleanerKeysBytesMax: config.number('log.cleaner.dedupe.buffer.size'),
+        producerExpirationMs: config.number('producer.id.expiration.ms'),
+      }),
+    }),
+  );
+}

@@ -1,0 +1,117 @@
+import type { CopyState } from '../../api/index.ts';
+import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { ServerConfig } from '../../config/index.ts';
+import type { AttachedSources } from '../../disaster-recovery/index.ts';
+import type { LogManagerOptions } from '../../log/index.ts';
+import { type Metadata, OBJECT_STORE_LEVEL } from '../../metadata/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
+import { openRemoteReads } from '../web/remote-reads.ts';
+import { openConfiguredStore, openOtherStore } from './object-store.ts';
+
+export interface TieringDependencies {
+  readonly config: ServerConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Replaces the configured store. The server does not close it. */
+  readonly objectStore?: ObjectStore | undefined;
+  /** See ServerDependencies. */
+  readonly openOtherStore?: ((url: string) => Promise<ObjectStore>) | undefined;
+  /** For the cache; undefined: the server writes nothing to disk. */
+  readonly dataDir: string | undefined;
+  /** See LogManagerOptions. */
+  readonly defer?: ((callback: () => void) => void) | undefined;
+}
+
+/** The parts of a node whose partitions are copied. */
+export interface TieredNode {
+  readonly nodeId: number;
+  readonly partitions: ReplicaManager;
+  readonly metadata: Metadata;
+  /** Whether another cluster was restored from this one and owns the objects. */
+  readonly isReplaced: () => boolean;
+}
+
+/** A node's use of an object store. */
+export interface Tiering {
+  readonly store: ObjectStore;
+  /** The stores of topics that are attached from other clusters. */
+  readonly sources: AttachedSources;
+  readonly openRemote: LogManagerOptions['openRemote'];
+  readonly families: readonly MetricFamily[];
+  readonly partitionMetrics: readonly PartitionMetric[];
+  /** Begins to copy the partitions that the node leads. Returns what ends it. */
+  copy(node: TieredNode): () => Promise<void>;
+  /** How far the partitions of a topic that the node leads are copied. Empty before `copy`. */
+  copyStates(topic: string): Promise<readonly CopyState[]>;
+  /** Records can be read until then. */
+  close(): Promise<void>;
+}
+
+/**
+ * Opens the object store of the settings. Undefined if there is none: nothing is loaded then. Throws StartError if the
+ * settings make no sense; a store that cannot be reached is no reason not to start.
+ */
+export async function openTiering(dependencies: TieringDependencies): Promise<Tiering | undefined> {
+  const { config, clock, random, logger, objectStore, dataDir, defer = setImmediate } = dependencies;
+  const configured = objectStore === undefined ? await openConfiguredStore(dependencies) : undefined;
+  const store = objectStore ?? configured?.store;
+  if (store === undefined) return undefined;
+  const { CopyStates, copyFamilies, copyPartitionMetrics, RemoteCopier } = await import('../../tiering/index.ts');
+  const { AttachedSources } = await import('../../disaster-recovery/index.ts');
+  const sources = new AttachedSources(
+    dependencies.openOtherStore ?? ((url) => openOtherStore(url, { config, clock, random })),
+  );
+  const reads = await openRemoteReads(sources.routed(store), { config, clock, logger, dataDir });
+  const families: MetricFamily[] = [...reads.families(), ...(configured?.families ?? [])];
+  let copyStates: Tiering['copyStates'] = async () => [];
+  return {
+    store,
+    sources,
+    openRemote: (id, head) => reads.open(id, head),
+    families,
+    partitionMetrics: copyPartitionMetrics(clock),
+    copyStates: (topic) => copyStates(topic),
+    copy({ nodeId, partitions, metadata, isReplaced }) {
+      const mayCopy = (): boolean => metadata.featureLevel >= OBJECT_STORE_LEVEL && !isReplaced();
+      const copier = new RemoteCopier({
+        store,
+        clock,
+        random,
+        logger,
+        // Older members would not understand the entries in the logs.
+        partitions: () => (mayCopy() ? partitions.all() : []),
+        settings: () => ({
+          intervalMs: config.number('remote.log.manager.task.interval.ms'),
+          partitionsMax: config.number('remote.log.manager.copier.thread.pool.size'),
+          bytesPerSecondMax: config.number('remote.log.manager.copy.max.bytes.per.second'),
+          orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
+        }),
+        configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
+        deletedTopics: {
+          list: () => (metadata.controllerId === nodeId && !isReplaced() ? deletedTopics(metadata) : []),
+          forget: (id) => metadata.propose([{ kind: 'topic-objects-deleted', id }]),
+        },
+        defer: (callback) => void defer(callback),
+      });
+      families.push(...copyFamilies(copier));
+      const states = new CopyStates(copier, clock, mayCopy);
+      copyStates = (topic) =>
+        states.of((metadata.topic(topic)?.partitions ?? []).flatMap((_, index) => partitions.get(topic, index) ?? []));
+      copier.start();
+      return () => copier.close();
+    },
+    async close() {
+      await reads.close();
+      await sources.close();
+      await configured?.store.close();
+    },
+  };
+}
+
+/** Not those that were restored under their old id. */
+function deletedTopics({ state }: Metadata): readonly { readonly topic: string; readonly topicId: string }[] {
+  const deleted = [...state.topicsWithObjects].map(([topicId, topic]) => ({ topic, topicId }));
+  return deleted.filter(({ topicId }) => state.topicById(topicId) === undefined);
+}

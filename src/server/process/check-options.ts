@@ -1,0 +1,77 @@
+// Tests are often written in JavaScript, where no compiler finds a mistake in the options.
+import { ConfigError } from '../../config/index.ts';
+import type { ChronikOptions, ChronikTopic } from '../options.ts';
+
+type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
+/** Numbers from environment variables are strings. */
+const NUMBER: Rule = ['a whole number', (value) => /^-?\d+$/.test(String(value))];
+const SETTINGS: Rule = ["an object such as { 'name.of.setting': 1 }", isObject];
+
+const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes', Rule | undefined>> = {
+  storage: [
+    "'memory' or { folder: PATH }",
+    (value) => value === 'memory' || (isObject(value) && typeof value['folder'] === 'string'),
+  ],
+  host: TEXT,
+  advertisedAddress: TEXT,
+  port: NUMBER,
+  metricsPort: NUMBER,
+  consolePort: NUMBER,
+  settings: SETTINGS,
+  topics: ['an array', Array.isArray],
+  logger: ['a logger such as that of pino', isObject],
+  stopTimeoutMs: ['a number', (value) => Number(value) >= 0],
+  onFatal: ['a function', (value) => typeof value === 'function'],
+  // startTestCluster checks its range.
+  nodes: undefined,
+  name: TEXT,
+  partitions: ['a whole number', Number.isInteger],
+  configs: SETTINGS,
+};
+
+const TOPIC_OPTIONS: readonly (keyof ChronikTopic)[] = ['name', 'partitions', 'configs'];
+export const SERVER_OPTIONS: readonly (keyof ChronikOptions)[] = [
+  'storage',
+  'host',
+  'advertisedAddress',
+  'port',
+  'metricsPort',
+  'consolePort',
+  'settings',
+  'topics',
+  'logger',
+  'stopTimeoutMs',
+  'onFatal',
+];
+
+/** Throws ConfigError for an option that is not among the `known` ones, or has a wrong type. */
+export function checkOptions(options: Pick<ChronikOptions, 'topics'>, known: readonly (keyof typeof RULES)[]): void {
+  checkObject(options, known, 'options');
+  for (const [index, topic] of (options.topics ?? []).entries()) {
+    if (typeof topic === 'string') continue;
+    const where = `options.topics[${index}]`;
+    checkObject(topic, TOPIC_OPTIONS, where);
+    if (topic.name === undefined) throw new ConfigError(`${where} needs a name.`);
+  }
+}
+
+function checkObject(options: unknown, known: readonly (keyof typeof RULES)[], where: string): void {
+  const list = known.join(', ');
+  if (!isObject(options)) throw new ConfigError(`${where} must be an object with some of: ${list}.`);
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) continue;
+    const option = known.find((each) => each === name);
+    if (option === undefined) {
+      const advice = name.includes('.')
+        ? ` Kafka's settings go into ${known.includes('configs') ? 'configs' : 'settings'}.`
+        : '';
+      throw new ConfigError(`${where} has the unknown option "${name}". The options are: ${list}.${advice}`);
+    }
+    const [expected, isValid] = RULES[option] ?? [];
+    if (isValid?.(value) === false) throw new ConfigError(`${where}.${name} must be ${expected}.`);
+  }
+}

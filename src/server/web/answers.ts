@@ -1,0 +1,77 @@
+import type { NodeRequests } from '../../api/index.ts';
+import type { ClusterAdmin } from '../../cluster/index.ts';
+import type { LogManager } from '../../log/index.ts';
+import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
+import type { ClusterHistory } from '../history/cluster-history.ts';
+import { clusterFacts } from './cluster-facts.ts';
+import type { ClusterQuestions } from './cluster-questions.ts';
+import type { WebAnswers } from './process.ts';
+import { relay } from './relay.ts';
+import type { SessionAnswers } from './sessions.ts';
+import { allowedOperations } from './user-operations.ts';
+
+/** What the web process can ask the node for. */
+export interface WebSources {
+  /** Why the node does not serve clients, in a sentence; undefined if it does. */
+  readonly notReady: () => string | undefined;
+  readonly admin: Pick<ClusterAdmin, 'status'>;
+  readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops'>;
+  readonly logs: Pick<LogManager, 'logs'>;
+  readonly metadata: Pick<MetadataView, 'topic'>;
+  readonly requests: NodeRequests;
+  /** Undefined if this node serves no console. */
+  readonly history: () => ClusterHistory | undefined;
+}
+
+/** Answers the questions of the web process. */
+export function webAnswers({
+  notReady,
+  admin,
+  nodes,
+  logs,
+  metadata,
+  requests,
+  history,
+}: WebSources): Omit<WebAnswers, keyof SessionAnswers> {
+  return {
+    health: () => ({ notReady: notReady() ?? null }),
+    mayChangeCluster: () => true,
+    permissions: (resources) => ({
+      principal: 'User:ANONYMOUS',
+      operations: resources.map((resource) => allowedOperations(() => true, resource)),
+    }),
+    linksOfTopics: (topics) =>
+      topics.flatMap((topic) => {
+        const link = metadata.topic(topic)?.configs.get(LINK_SOURCE)?.split(':')[0];
+        return link === undefined ? [] : [[topic, link] as const];
+      }),
+    clusterStatus: async () => clusterFacts(await admin.status()),
+    history: () => history()?.read() ?? [],
+    commitTimes: async (group) => (await nodes.all('commitTimes', group)).flatMap(({ answer }) => answer),
+    groupJoins: async (group) => (await nodes.all('groupJoins', group)).flatMap(({ answer }) => answer),
+    lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
+    shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
+    copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
+    searchable: async () => (await nodes.ownLoops('searchable', null)).flatMap(({ answer }) => answer),
+    relay: (request) => relay(requests, request),
+    connections: async () => {
+      const answers = await nodes.all('connections', null);
+      return {
+        total: answers.reduce((sum, { answer }) => sum + answer.total, 0),
+        nodes: answers.map(({ nodeId }) => nodeId),
+        connections: answers.flatMap(({ nodeId, answer }) => answer.connections.map((each) => ({ ...each, nodeId }))),
+      };
+    },
+    clientMetrics: async (instanceId) => {
+      const answers = (await nodes.all('clientMetrics', instanceId)).flatMap(({ answer }) => answer ?? []);
+      if (instanceId !== null) return answers[0] ?? null;
+      return { clients: answers.flatMap((answer) => (answer as { readonly clients: readonly object[] }).clients) };
+    },
+    flushedOffsets: (topicId) => {
+      const ofTopic = [...logs.logs.values()].filter(
+        ({ id, failure }) => id.topicId === topicId && failure === undefined,
+      );
+      return Object.fromEntries(ofTopic.map(({ id, flushedOffset }) => [id.partition, flushedOffset]));
+    },
+  };
+}

@@ -1,0 +1,112 @@
+import type { Clock } from '../../base/index.ts';
+import type { Broker, BrokerConnection } from '../../broker/index.ts';
+import type { GroupCoordinator } from '../../coordinator/index.ts';
+import { type Metadata, ownerOf } from '../../metadata/index.ts';
+import type { Transport } from '../../transport/index.ts';
+import type { LagSample } from '../../web/api/index.ts';
+import { clientsPage } from '../metrics/client-pages.ts';
+import type { Tiering } from '../node/tiering.ts';
+import type { SearchableTopics } from './searchable-topics.ts';
+
+const METHOD = 'console-question';
+const TIMEOUT_MS = 2_000;
+/** In the answer of a node; `total` tells how many there are. */
+const CONNECTIONS_MAX = 5_000;
+
+export interface QuestionSources {
+  readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
+  readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'joins'>;
+  readonly lagSamples: (group: string) => readonly LagSample[];
+  readonly searchable: Pick<SearchableTopics, 'list'>;
+  readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
+  readonly clock: Clock;
+}
+
+/** What each node knows of its own clients, and of the groups and partitions that it manages. */
+function nodeAnswers({ broker, groups, lagSamples, searchable, tiering, clock }: QuestionSources) {
+  return {
+    commitTimes: (group: string) => groups.commitTimes(group),
+    groupJoins: (group: string) => groups.joins.of(group),
+    lagSamples,
+    shareDeliveries: (group: string) => broker.shareDeliveries(group),
+    connections: (_: null) => {
+      const connections: BrokerConnection[] = [];
+      let total = 0;
+      for (const each of broker.connections()) if (++total <= CONNECTIONS_MAX) connections.push(each);
+      return { total, connections };
+    },
+    copyStates: async (topic: string) => (await tiering?.copyStates(topic)) ?? [],
+    searchable: (_: null) => searchable.list(),
+    clientMetrics: (instanceId: string | null) => clientsPage(broker.telemetry, clock, instanceId) ?? null,
+  };
+}
+
+type Answers = ReturnType<typeof nodeAnswers>;
+type AnswerTo<Name extends keyof Answers> = Awaited<ReturnType<Answers[Name]>>;
+
+interface Answered<Answer> {
+  readonly nodeId: number;
+  readonly answer: Answer;
+}
+
+/** Asks all nodes of the cluster for the console, and answers when others ask. */
+export class ClusterQuestions {
+  readonly #nodeId: number;
+  readonly #own: Answers;
+  readonly #metadata: Metadata;
+  readonly #transport: Transport | undefined;
+
+  constructor(nodeId: number, sources: QuestionSources, metadata: Metadata, transport: Transport | undefined) {
+    this.#nodeId = nodeId;
+    this.#own = nodeAnswers(sources);
+    this.#metadata = metadata;
+    this.#transport = transport;
+    transport?.serve(METHOD, async (_, payload) => {
+      const { name, parameter } = JSON.parse(payload.toString()) as { name: keyof Answers; parameter: never };
+      return Buffer.from(JSON.stringify(await this.#own[name](parameter)));
+    });
+  }
+
+  /** Leaves out nodes that are away, or that run a release without this question. */
+  all<Name extends keyof Answers>(name: Name, parameter: Parameters<Answers[Name]>[0]) {
+    return this.#askEach([...this.#metadata.state.members.keys()], name, parameter);
+  }
+
+  /** Asks only the event loops of this node. */
+  ownLoops<Name extends keyof Answers>(name: Name, parameter: Parameters<Answers[Name]>[0]) {
+    const own = [...this.#metadata.state.members.values()].filter((member) => ownerOf(member) === this.#nodeId);
+    return this.#askEach(
+      own.map(({ nodeId }) => nodeId),
+      name,
+      parameter,
+    );
+  }
+
+  async #askEach<Name extends keyof Answers>(
+    ids: number[],
+    name: Name,
+    parameter: Parameters<Answers[Name]>[0],
+  ): Promise<readonly Answered<AnswerTo<Name>>[]> {
+    const answers = await Promise.all(ids.sort((a, b) => a - b).map((nodeId) => this.#ask(nodeId, name, parameter)));
+    return answers.filter((answer) => answer !== undefined);
+  }
+
+  async #ask<Name extends keyof Answers>(
+    nodeId: number,
+    name: Name,
+    parameter: Parameters<Answers[Name]>[0],
+  ): Promise<Answered<AnswerTo<Name>> | undefined> {
+    type Answer = AnswerTo<Name>;
+    if (nodeId === this.#nodeId) return { nodeId, answer: (await this.#own[name](parameter as never)) as Answer };
+    const transport = this.#transport;
+    // A page that asks every few seconds must not wait for a node that is away.
+    if (transport?.peer(nodeId).state !== 'up') return undefined;
+    try {
+      const payload = Buffer.from(JSON.stringify({ name, parameter }));
+      const answer = await transport.call(nodeId, METHOD, payload, { timeoutMs: TIMEOUT_MS });
+      return { nodeId, answer: JSON.parse(answer.toString()) as Answer };
+    } catch {
+      return undefined;
+    }
+  }
+}

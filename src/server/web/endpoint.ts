@@ -1,0 +1,166 @@
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { backoffMs, formatAddress, type Logger, version } from '../../base/index.ts';
+import type { ServerConfig, ServerOptions } from '../../config/index.ts';
+import type { NodeFacts, WebUser } from '../../web/api/index.ts';
+import { addressError } from '../start-error.ts';
+import { webAccess } from './access.ts';
+import { type WebAnswers, WebProcess } from './process.ts';
+import { refuse } from './refusal.ts';
+
+/** Connections that wait for the process to start, or are refused. The process has a limit for the others. */
+const CONNECTIONS_MAX = 1_024;
+/** After a failure of the web process the next one starts only when this time has passed; doubles with each failure. */
+const PAUSE_MS = 2_000;
+const PAUSE_MS_MAX = 60_000;
+/** A process that ran for this long has not failed at its start. */
+const HEALTHY_MS = 60_000;
+/** Without connections and work for this long, the process ends. */
+const IDLE_MS = 600_000;
+
+/**
+ * Listens on search.port, and on schema.registry.port if that is set. Only accepts connections and hands them to the web process, which
+ * the first one starts: a server whose console nobody opens has no costs from it.
+ */
+export class WebEndpoint {
+  readonly #facts: () => NodeFacts;
+  readonly #answersFor: (user: WebUser | undefined) => WebAnswers;
+  readonly #logger: Logger;
+  readonly #idleMs: number;
+  /** Of the files that this server was started from. */
+  #version = '';
+  readonly #listeners: Server[] = [];
+  #process: WebProcess | undefined;
+  #startedMs = 0;
+  #failures = 0;
+  #failure = '';
+  #pausedUntilMs = 0;
+  #isClosed = false;
+  /** The process is to run also without connections, until it is idle. */
+  #isNeeded = false;
+
+  constructor(
+    facts: () => NodeFacts,
+    answersFor: (user: WebUser | undefined) => WebAnswers,
+    logger: Logger,
+    idleMs = IDLE_MS,
+  ) {
+    this.#facts = facts;
+    this.#answersFor = answersFor;
+    this.#logger = logger;
+    this.#idleMs = idleMs;
+  }
+
+  /** Starts the process without a connection, because it has work of its own; after a failure again, until it is idle. */
+  wake(): void {
+    this.#isNeeded = true;
+    if (this.#isClosed || this.#listeners.length === 0 || this.#process !== undefined) return;
+    const nowMs = performance.now();
+    if (nowMs < this.#pausedUntilMs) setTimeout(() => this.wake(), this.#pausedUntilMs - nowMs).unref();
+    else if (this.#obstacle() === undefined) this.#startProcess(nowMs);
+  }
+
+  /** Returns the port, or undefined if there is none. Throws StartError if a port that was set is not free. */
+  async start(options: ServerOptions, config: ServerConfig): Promise<number | undefined> {
+    const { searchPort, kafka, settings } = options;
+    if (searchPort === null) return undefined;
+    try {
+      webAccess(options, config);
+    } catch (error) {
+      this.#logger.warn({}, `no console, search, SQL and schema registry: ${(error as Error).message}`);
+      return undefined;
+    }
+    this.#version = version();
+    const port = await this.#listen(kafka.host, searchPort, 'search.port', settings.has('search.port'));
+    const registryPort = config.string('schema.registry.port');
+    if (registryPort !== '') await this.#listen(kafka.host, Number(registryPort), 'schema.registry.port', true);
+    return port;
+  }
+
+  /** Ends the process; the next connection starts another one. */
+  restart(): void {
+    void this.#process?.close();
+    this.#process = undefined;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const listener of this.#listeners) listener.close();
+    await this.#process?.close();
+  }
+
+  async #listen(host: string, port: number, setting: string, isRequired: boolean): Promise<number | undefined> {
+    // Nothing is read here: the web process gets the connection as the client opened it.
+    const listener = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
+    listener.maxConnections = CONNECTIONS_MAX;
+    try {
+      await new Promise<void>((resolve, reject) => {
+        listener.once('error', reject);
+        listener.listen(host === '*' ? { port } : { host, port }, resolve);
+      });
+    } catch (error) {
+      if (isRequired) throw addressError(error, 'console', host, port, setting);
+      this.#logger.warn({}, `no console: ${formatAddress(host, port)} is taken; choose another port with ${setting}`);
+      return undefined;
+    }
+    this.#listeners.push(listener);
+    return (listener.address() as AddressInfo).port;
+  }
+
+  #accept(socket: Socket): void {
+    socket.on('error', () => {});
+    const nowMs = performance.now();
+    if (this.#isClosed) socket.destroy();
+    else if (this.#process !== undefined) this.#process.accept(socket);
+    else if (nowMs < this.#pausedUntilMs) {
+      const sentence = `The console has failed and starts again in a moment; the log of the server has more: ${this.#failure}.`;
+      refuse(socket, sentence, (this.#pausedUntilMs - nowMs) / 1_000);
+    } else {
+      const obstacle = this.#obstacle();
+      if (obstacle === undefined) this.#startProcess(nowMs).accept(socket);
+      else refuse(socket, obstacle, PAUSE_MS / 1_000);
+    }
+  }
+
+  #startProcess(nowMs: number): WebProcess {
+    this.#startedMs = nowMs;
+    this.#process = new WebProcess({
+      facts: this.#facts(),
+      answersFor: this.#answersFor,
+      logger: this.#logger,
+      idleMs: this.#idleMs,
+      onEnd: (failure) => this.#ended(failure),
+    });
+    return this.#process;
+  }
+
+  /** Why no process can be started from the files as they are now. */
+  #obstacle(): string | undefined {
+    let found: string;
+    try {
+      found = version();
+    } catch {
+      return 'The files of Chronik are missing. If it is being installed, try again after that.';
+    }
+    if (found === this.#version) return undefined;
+    return `Chronik was updated to ${found} while the server runs with ${this.#version}: restart the server to open the console.`;
+  }
+
+  #ended(failure: string | undefined): number {
+    this.#process = undefined;
+    if (failure === undefined) {
+      this.#isNeeded = false;
+      return 0;
+    }
+    const nowMs = performance.now();
+    this.#failures = nowMs - this.#startedMs > HEALTHY_MS ? 1 : this.#failures + 1;
+    const pauseMs = backoffMs(this.#failures, PAUSE_MS, PAUSE_MS_MAX);
+    this.#pausedUntilMs = nowMs + pauseMs;
+    this.#failure = failure;
+    if (this.#isNeeded) this.wake();
+    this.#logger.error(
+      {},
+      `the console, search and the schema registry have ended (${failure}); the first request in ${pauseMs / 1_000} s or later starts them again`,
+    );
+    return pauseMs;
+  }
+}

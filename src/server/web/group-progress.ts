@@ -1,0 +1,17 @@
+import type { WebAnswers } from './process.ts';
+
+/** Answers DescribeGroupProgress with what the console gets. */
+export async function groupProgress(answers: WebAnswers, group: string) {
+  const [commitTimes, lagSamples, deliveries, joins] = await Promise.all([
+    answers.commitTimes(group),
+    answers.lagSamples(group),
+    answers.shareDeliveries(group),
+    answers.groupJoins(group),
+  ]);
+  return {
+    commitTimes,
+    lagSamples: lagSamples.map((each) => ({ ...each, standing: each.standing ?? [] })),
+    deliveries,
+    joins,
+  };
+}

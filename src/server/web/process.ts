@@ -1,0 +1,165 @@
+import type { ChildProcess } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { constants, getPriority, setPriority } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { Channel, type Logger, packageFolder } from '../../base/index.ts';
+import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser } from '../../web/api/index.ts';
+import { failureOf, LastOutput } from './failure.ts';
+import { refuse } from './refusal.ts';
+
+/** Of the web process's JavaScript heap, MB. Workers have limits of their own. */
+const HEAP_MB_MAX = 512;
+/** Added to the niceness of the server: when the machine is busy, clients of Kafka go before the console. */
+const NICENESS = 5;
+/** Connections that wait while the process starts. */
+const WAITING_MAX = 256;
+/** While the process starts, waiting connections are refused at this interval. */
+const WAIT_MS_MAX = 30_000;
+/** Only ends a process that hangs: on a busy machine, starting again would not be any faster. */
+const READY_MS_MAX = 600_000;
+/** From the end of the channel to the end of the process, which first completes what takes a moment. */
+const END_MS_MAX = 3_000;
+
+/** Answers to the questions of the web process. */
+export type WebAnswers = {
+  readonly [Name in keyof NodeQuestions]: (
+    parameter: NodeQuestions[Name]['parameter'],
+  ) => NodeQuestions[Name]['answer'] | Promise<NodeQuestions[Name]['answer']>;
+};
+
+export interface WebProcessOptions {
+  readonly facts: NodeFacts;
+  /** `user`: the user who wants to know, if users log in. */
+  readonly answersFor: (user: WebUser | undefined) => WebAnswers;
+  readonly logger: Logger;
+  /** See the message `start`. */
+  readonly idleMs: number;
+  /**
+   * Called when the process takes no more connections. `failure` says why, in a sentence, if it ended by itself. Returns after how many
+   * milliseconds the next process may start.
+   */
+  readonly onEnd: (failure: string | undefined) => number;
+}
+
+/** The child process behind search.port, from its start to its end. */
+export class WebProcess {
+  readonly #options: WebProcessOptions;
+  readonly #child: ChildProcess;
+  readonly #output = new LastOutput();
+  readonly #waiting: Socket[] = [];
+  readonly #ended = Promise.withResolvers<void>();
+  readonly #channel = new Channel((message) => this.#send(message), {
+    ask: (question) => this.#answer(question),
+  } satisfies ServerMethods);
+  #end: Promise<void> | undefined;
+  #handedOver = 0;
+  #isReady = false;
+  #isEnding = false;
+
+  constructor(options: WebProcessOptions) {
+    this.#options = options;
+    // Loaded here, because most servers never need it.
+    const { fork } = process.getBuiltinModule('node:child_process');
+    const child = fork(fileURLToPath(new URL('bin/launch.mjs', packageFolder)), ['web'], {
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
+    });
+    this.#child = child;
+    const late = setTimeout(() => child.kill('SIGKILL'), READY_MS_MAX);
+    const slow = setInterval(() => {
+      for (const socket of this.#waiting.splice(0))
+        refuse(socket, 'The console is still starting: the machine is busy.', 5);
+    }, WAIT_MS_MAX);
+    const stopTimers = (): void => {
+      clearTimeout(late);
+      clearInterval(slow);
+    };
+    const end = (reason: string): void => {
+      stopTimers();
+      this.#end ??= this.#noteEnd(reason);
+    };
+    child.on('error', (error) => end(error.message));
+    child.once('exit', (code, signal) => end(signal === null ? `exit code ${code}` : `signal ${signal}`));
+    // Without free file handles there is no process, no stream and no channel; `error` follows.
+    if (child.pid === undefined || child.stderr === null) return;
+    this.#output.read(child.stderr);
+    lowerPriority(child.pid);
+    child.on('message', (message: FromWeb) => {
+      if (message.kind === 'ready') stopTimers();
+      this.#receive(message);
+    });
+    this.#send({ kind: 'start', facts: options.facts, idleMs: options.idleMs });
+  }
+
+  /** Hands over a connection from which nothing has been read. */
+  accept(socket: Socket): void {
+    if (this.#isReady) this.#hand(socket);
+    else if (this.#waiting.length < WAITING_MAX) this.#waiting.push(socket);
+    else refuse(socket, 'Too many connections are waiting for the console to start.', 1);
+  }
+
+  /** Resolves when the process has ended. */
+  async close(): Promise<void> {
+    this.#isEnding = true;
+    if (this.#child.connected) this.#child.disconnect();
+    const late = setTimeout(() => this.#child.kill('SIGKILL'), END_MS_MAX);
+    await this.#ended.promise;
+    clearTimeout(late);
+  }
+
+  #receive(message: FromWeb): void {
+    const { logger, onEnd } = this.#options;
+    if (this.#channel.receive(message)) return;
+    if (message.kind === 'ready') {
+      this.#isReady = true;
+      for (const socket of this.#waiting.splice(0)) this.#hand(socket);
+    } else if (message.kind === 'idle') {
+      // Otherwise a connection is on its way to the process.
+      if (message.connections !== this.#handedOver || this.#isEnding) return;
+      onEnd(undefined);
+      void this.close();
+    } else logger[message.severity](message.fields, message.message);
+  }
+
+  async #noteEnd(reason: string): Promise<void> {
+    const wasExpected = this.#isEnding;
+    this.#isEnding = true;
+    const waiting = this.#waiting.splice(0);
+    const failure = wasExpected ? undefined : failureOf(reason, await this.#output.complete());
+    const pauseMs = wasExpected ? 0 : this.#options.onEnd(failure);
+    for (const socket of waiting) refuse(socket, `The console could not start: ${failure ?? reason}.`, pauseMs / 1_000);
+    this.#ended.resolve();
+  }
+
+  #hand(socket: Socket): void {
+    if (this.#child.connected) {
+      this.#handedOver++;
+      this.#send({ kind: 'connection' }, socket);
+    } else refuse(socket, 'The console has just ended.', 1);
+  }
+
+  #send(message: ToWeb, socket?: Socket): void {
+    // A failure means that the process has ended, which its events tell.
+    this.#child.send(message, socket, { keepOpen: false }, (error) => {
+      if (error !== null) socket?.destroy();
+    });
+  }
+
+  async #answer({ name, parameter, user }: Parameters<ServerMethods['ask']>[0]): Promise<unknown> {
+    const { answersFor, logger } = this.#options;
+    try {
+      return await answersFor(user)[name as keyof NodeQuestions](parameter as never);
+    } catch (error) {
+      logger.debug({ err: error, name }, 'a question of the web process has no answer');
+      throw error;
+    }
+  }
+}
+
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, Math.min(constants.priority.PRIORITY_LOW, getPriority() + NICENESS));
+  } catch {
+    // Not everywhere allowed; the system then shares the processor evenly.
+  }
+}

@@ -1,0 +1,91 @@
+import { type LiveConfig, ResourceType } from '../../config/index.ts';
+import { type LogManager, logKey } from '../../log/index.ts';
+import { type Metadata, ownerOf, type TopicImage } from '../../metadata/index.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
+import type { SearchablePartition } from '../../web/api/index.ts';
+
+interface Sources {
+  readonly metadata: Metadata;
+  readonly partitions: PartitionDirectory;
+  readonly logs: Pick<LogManager, 'logs'>;
+  readonly config: LiveConfig;
+}
+
+/** Knows which topics have a full-text index. The web process makes it, and asks here for what to index. */
+export class SearchableTopics {
+  readonly #nodeId: number;
+  readonly #metadata: Metadata;
+  readonly #partitions: PartitionDirectory;
+  readonly #logs: Sources['logs'];
+  readonly #dataDir: string | null;
+  readonly #config: LiveConfig;
+  /** Topics with an index, until something changes: the web process asks often. */
+  #names: readonly string[] | undefined;
+  /** Only `onNeeded` notices changes. */
+  #isWatched = false;
+
+  constructor(nodeId: number, dataDir: string | null, { metadata, partitions, logs, config }: Sources) {
+    this.#logs = logs;
+    this.#dataDir = dataDir;
+    this.#nodeId = nodeId;
+    this.#metadata = metadata;
+    this.#partitions = partitions;
+    this.#config = config;
+  }
+
+  /** Partitions to index that have a replica on this event loop. */
+  list(): readonly SearchablePartition[] {
+    if (!this.#isWatched) this.#names = undefined;
+    this.#names ??= this.#metadata.topics().flatMap((topic) => (this.#isIndexed(topic) ? [topic.name] : []));
+    return this.#names.flatMap((name) =>
+      (this.#metadata.topic(name)?.partitions ?? []).flatMap(({ partition: index }) => {
+        const partition = this.#partitions.get(name, index);
+        if (partition === undefined || partition.status.failure !== undefined) return [];
+        const { topicId, settings, status } = partition;
+        const { logStartOffset: from, lastStableOffset: to } = status;
+        const id = { topic: name, topicId, partition: index };
+        const log = this.#logs.logs.get(logKey(id));
+        const isCompacted = settings.cleanupCompact || (log?.cleanOffset ?? 0) > from;
+        return [{ ...id, from, to, flushedOffset: log?.flushedOffset ?? -1, dataDir: this.#dataDir, isCompacted }];
+      }),
+    );
+  }
+
+  /** Calls `listener` when this node has something to index: now, or after a change. Returns the function that ends it. */
+  onNeeded(listener: () => void): () => void {
+    // Only what has changed is looked at: there may be thousands of topics.
+    const look = (topics: readonly (TopicImage | undefined)[]): void => {
+      if (topics.some((topic) => topic !== undefined && this.#isIndexed(topic))) listener();
+    };
+    const lookAtAll = (): void => {
+      this.#names = undefined;
+      look(this.#metadata.topics());
+    };
+    const ends = [
+      this.#config.onChange(lookAtAll),
+      this.#metadata.onChange((change) => {
+        // Records and leaders come and go; only topics and settings matter here.
+        if (change.kind !== 'leader-changed' && change.kind !== 'brokers-changed') this.#names = undefined;
+        if (change.kind === 'replaced') lookAtAll();
+        else if (change.kind === 'topic-created' || change.kind === 'partition-moved') look([change.topic]);
+        else if (change.kind === 'configs-changed' && change.resourceType === ResourceType.Topic)
+          look([this.#metadata.topic(change.resourceName)]);
+      }),
+    ];
+    this.#isWatched = true;
+    lookAtAll();
+    return () => {
+      this.#isWatched = false;
+      for (const end of ends) end();
+    };
+  }
+
+  #isIndexed({ internal, configs, partitions }: TopicImage): boolean {
+    const setting = configs.get('searchable') ?? this.#config.string('default.searchable');
+    if (internal || setting.toLowerCase() !== 'true') return false;
+    const { members } = this.#metadata.state;
+    const isOwn = (nodeId: number): boolean =>
+      nodeId === this.#nodeId || ownerOf(members.get(nodeId) ?? { nodeId }) === this.#nodeId;
+    return partitions.some(({ replicas }) => replicas.some(isOwn));
+  }
+}

@@ -1,0 +1,116 @@
+import { resolve } from 'node:path';
+import type { Logger } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import { type ServerConfig, type ServerOptions, withListenerSettings } from '../../config/index.ts';
+import { type GroupCoordinator, isDeletedGroup, measureLags } from '../../coordinator/index.ts';
+import type { Metadata } from '../../metadata/index.ts';
+import type { ReplicaManager } from '../../replication/index.ts';
+import type { Transport } from '../../transport/index.ts';
+import type { NodeFacts } from '../../web/api/index.ts';
+import { ClusterHistory } from '../history/cluster-history.ts';
+import { LagRecorder } from '../history/lag-recorder.ts';
+import { HistoryRecorder } from '../history/node-history.ts';
+import { type WebSources, webAnswers } from './answers.ts';
+import { ClusterQuestions, type QuestionSources } from './cluster-questions.ts';
+import { WebEndpoint } from './endpoint.ts';
+import { answerUser } from './permissions.ts';
+import type { WebAnswers } from './process.ts';
+import { SearchableTopics } from './searchable-topics.ts';
+import { endOutdatedSessions, sessionAnswers } from './sessions.ts';
+
+interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSources, 'tiering' | 'clock'> {
+  readonly options: ServerOptions;
+  readonly config: ServerConfig;
+  readonly metadata: Metadata;
+  readonly partitions: ReplicaManager;
+  readonly broker: Broker;
+  readonly groups: GroupCoordinator;
+  readonly transport: Transport | undefined;
+  readonly logger: Logger;
+  readonly auditLogger: () => Logger;
+  /** Where the web process reaches the broker, and how its users log in. */
+  readonly address: () => Pick<NodeFacts, 'kafka' | 'login'>;
+  readonly advertisedHost: string;
+  readonly isPersistent: boolean;
+  readonly metricsPort: number | undefined;
+  /** See NodeFacts. */
+  readonly alerts: readonly string[];
+}
+
+/** The part of the server behind console, search, SQL and the schema registry. */
+export interface WebService {
+  readonly port: number | undefined;
+  /** It speaks HTTPS. */
+  readonly isEncrypted: boolean;
+  readonly answers: WebAnswers;
+  close(): Promise<void>;
+}
+
+/** `listens`: false for a server without ports. Throws StartError if a port that was set is not free. */
+export async function openWebService(parts: Parts, listens: boolean): Promise<WebService> {
+  const { options, config, metadata, partitions, broker, transport, clock, logger } = parts;
+  const { nodeId } = options;
+  const dataDir = parts.isPersistent ? resolve(options.dataDir) : null;
+  const searchable = new SearchableTopics(nodeId, dataDir, parts);
+  let history: ClusterHistory | undefined;
+  let lags: LagRecorder | undefined;
+  const lagSamples = (group: string) => lags?.read(group) ?? [];
+  const nodes = new ClusterQuestions(nodeId, { ...parts, searchable, lagSamples }, metadata, transport);
+  const answers: WebAnswers = {
+    ...webAnswers({ ...parts, nodes, history: () => history }),
+    ...sessionAnswers(parts, () => parts.address().login!.listener),
+  };
+  const endpoint = new WebEndpoint(
+    () => ({
+      nodeId,
+      clusterId: metadata.clusterId,
+      ...parts.address(),
+      advertisedHost: parts.advertisedHost,
+      dataDir,
+      metricsPort: parts.metricsPort ?? null,
+      settings: [...withListenerSettings(options.settings, config.dynamicListenerSettings())],
+      alerts: parts.alerts,
+    }),
+    (user) => (user === undefined ? answers : answerUser(answers, broker, user, (id) => metadata.topicById(id)?.name)),
+    logger,
+  );
+  const port = listens ? await endpoint.start(options, config) : undefined;
+  // A further event loop has no port, but tells the first one what to index.
+  const isAsked = port !== undefined || options.owner !== undefined;
+  const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
+  // Further event loops coordinate groups too.
+  if (listens && isAsked && options.settings.get('search.port') !== '-1')
+    lags = new LagRecorder({
+      clock,
+      logger,
+      measure: (limits) => measureLags(parts.groups, partitions, limits),
+      isDeleted: (group) => isDeletedGroup(parts.groups, group),
+    });
+  const close = (): Promise<void> => {
+    lags?.stop();
+    forgetSearchable();
+    return endpoint.close();
+  };
+  if (port === undefined) return { port, isEncrypted: false, answers, close };
+  const { login } = parts.address();
+  if (login !== undefined) void endOutdatedSessions(parts, login.listener);
+  const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
+  let known = storeSettings();
+  // The web process gets its settings when it starts.
+  const forgetSettings = config.onChange(() => {
+    if (login?.isEncrypted === true && known !== storeSettings()) endpoint.restart();
+    known = storeSettings();
+  });
+  const recorder = new HistoryRecorder({ nodeId, clock, broker: broker.metrics, partitions });
+  history = new ClusterHistory(nodeId, recorder, metadata, transport);
+  return {
+    port,
+    isEncrypted: login?.isEncrypted === true,
+    answers,
+    close() {
+      forgetSettings();
+      recorder.stop();
+      return close();
+    },
+  };
+}
