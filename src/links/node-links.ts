@@ -67,11 +67,12 @@ export class NodeLinks {
     const { groups, metadata, nodeId } = this.#services;
     if (call.kind === 'offsets') return groups.commitLinkedOffsets(call.group, call.offsets);
     if (call.kind === 'probe') return this.#probe(call.source);
+    const held = await this.#gates.problems(call.link);
     const control = this.#controls.get(call.link);
     const synced = control?.sync.problems ?? (metadata.controllerId === nodeId ? [NOT_SYNCED] : []);
     return {
       partitions: (call.includePartitions ? this.#copiers.get(call.link)?.reports() : undefined) ?? [],
-      problems: [...synced, ...this.#gates.problems(call.link)],
+      problems: [...synced, ...held],
       waitingFor: control?.promoter.waitingFor ?? null,
     };
   }

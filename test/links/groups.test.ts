@@ -12,6 +12,7 @@ import {
   shareOffsets,
   writeShareOffsets,
 } from '../../src/client/index.ts';
+import { GroupCoordinator } from '../../src/coordinator/group/group-coordinator.ts';
 import type { LinkedOffset } from '../../src/coordinator/index.ts';
 import { CopyLog } from '../../src/links/copier/copy-log.ts';
 import { Sides } from '../../src/links/sync/sides.ts';
@@ -369,6 +370,41 @@ test('a group that reads on at the source below the offset of a trial is held, a
     assert.equal(await here.offset('billing'), 3);
     here.client.close();
   }));
+
+test('a group that is deleted right after the gate has let it pass gets the offsets of the source again', async () => {
+  await using pair = await linkedPair({}, NO_SYNC);
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await pair.create();
+  await here.caughtUp('move', 10);
+  await source.commit('billing', 'orders', 7);
+  for (let round = 0; round < 3; round++) {
+    await (await joined(PROTOCOLS.consumer, here, 'billing')).leave();
+    assert.equal(await here.offset('billing'), 7);
+    await deleteGroup(here.client, 'billing');
+  }
+  for (let round = 0; round < 3; round++) {
+    assert.equal(await startOf(here, 'orders'), 7);
+    await deleteGroup(here.client, 'billing');
+  }
+});
+
+test('a group is not reported as held after it has joined, or by its former coordinator', async (t) => {
+  await using pair = await linkedPair({}, NO_SYNC);
+  const { source, here } = pair;
+  const held = async () => (await here.problems()).filter((each) => each.startsWith('held'));
+  await pair.create();
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 7);
+  await isHeld(PROTOCOLS.consumer, here, /has no copy yet/);
+  assert.equal(await startOf(here, 'orders'), 'held');
+  const findNode = t.mock.method(GroupCoordinator.prototype, 'findNode', async () => 99);
+  assert.deepEqual(await held(), []);
+  findNode.mock.restore();
+  await here.done('link update move --bytes-per-second 1000000000');
+  await joined(PROTOCOLS.consumer, here, 'billing');
+  assert.deepEqual(await held(), []);
+});
 
 test('a group that has moved is not reported, and restarts while the source is down', async () => {
   await using pair = await linkedPair();

@@ -45,6 +45,8 @@ interface Waiting {
   validUntilMs: number;
   reason: string | undefined;
   hadMembers: boolean;
+  /** The partitions in which the decision has given the group an offset of the source. */
+  copied: readonly TopicPartition[];
 }
 
 /**
@@ -68,12 +70,16 @@ export class GroupGate {
   }
 
   /** The groups whose members wait at this node, with the reason. */
-  held(): Finding[] {
+  async held(): Promise<Finding[]> {
     this.#forget();
+    const { groups, nodeId } = this.#sides.services;
     const held = [...this.#waiting.values()].filter(({ reason }) => reason !== undefined);
-    return Array.from(new Map(held.map(({ group, reason }) => [group, reason])), ([group, reason]) => {
-      return { kind: 'held', subject: group, message: `its members here wait: ${reason}` };
-    });
+    const findings: Finding[] = [];
+    // A former coordinator does not learn that the group has joined, and its advice may be to delete the group.
+    for (const [group, reason] of new Map(held.map(({ group, reason }) => [group, reason])))
+      if (((await groups.findNode(group)) ?? nodeId) === nodeId)
+        findings.push({ kind: 'held', subject: group, message: `its members here wait: ${reason}` });
+    return findings;
   }
 
   concerns(join: FirstJoin): boolean {
@@ -109,11 +115,11 @@ export class GroupGate {
       ...name,
       // Tools that show the lag of groups ask in the same way, and are needed most while the source is down.
       isIndependent: () => !read.hasMembers || (!isNew && this.#haveMoved(name, topics)),
-      takeOver: async () => {
+      takeOver: async (waiting) => {
         if (isNew) await controller.catchUp();
         const departure = new Departure(sides, name);
         const asked = (await offsetsOf(sides.source, name, false)).filter((each) => keys.has(partitionKey(each)));
-        return this.#copyOffsets(name, asked, departure, [], false);
+        return this.#copyOffsets(name, asked, departure, [], waiting);
       },
     });
   }
@@ -124,14 +130,11 @@ export class GroupGate {
       this.#forget();
       if (this.#waiting.size >= GROUPS_MAX) return Promise.resolve(`More than ${GROUPS_MAX} groups wait for a link.`);
       const { group } = request;
-      waiting = { group, decision: Promise.resolve(undefined), validUntilMs: -1, reason: undefined, hadMembers: false };
+      const decision = Promise.resolve(undefined);
+      waiting = { group, decision, validUntilMs: -1, reason: undefined, hadMembers: false, copied: [] };
       this.#waiting.set(key, waiting);
     }
-    if (this.#clock.monotonicMs() > waiting.validUntilMs) {
-      waiting.validUntilMs = Number.POSITIVE_INFINITY;
-      waiting.decision = this.#decide(request, waiting);
-    }
-    const { decision } = waiting;
+    const decision = this.#sharedDecision(request, waiting);
     return new Promise((resolve) => {
       const sentence = (reason: string): string => `The link ${this.#sides.link.name} holds the group: ${reason}.`;
       const timer = this.#clock.setTimer(ANSWER_MS, () => resolve(sentence('the source has not answered yet')));
@@ -140,6 +143,26 @@ export class GroupGate {
         resolve(reason === undefined ? undefined : sentence(reason));
       });
     });
+  }
+
+  async #sharedDecision(request: Request, waiting: Waiting): Promise<string | undefined> {
+    const earlier = waiting.decision;
+    if (this.#clock.monotonicMs() <= waiting.validUntilMs) {
+      const reason = await earlier;
+      if (reason !== undefined || (await this.#hasOffsets(request, waiting.copied))) return reason;
+    }
+    if (waiting.decision === earlier) {
+      waiting.validUntilMs = Number.POSITIVE_INFINITY;
+      waiting.decision = this.#decide(request, waiting);
+    }
+    return waiting.decision;
+  }
+
+  /** Copied offsets are deleted with their group or topic. A client would then begin at its auto.offset.reset. */
+  async #hasOffsets(name: GroupName, partitions: readonly TopicPartition[]): Promise<boolean> {
+    if (partitions.length === 0) return true;
+    const present = await offsetsHere(this.#sides, name).catch(() => undefined);
+    return partitions.every((each) => present?.has(partitionKey(each)));
   }
 
   /** After a failover nobody waits for the source. */
@@ -168,6 +191,7 @@ export class GroupGate {
     const { group } = request;
     let reason = request.obstacle?.();
     let isReached = false;
+    waiting.copied = [];
     try {
       if (reason === undefined && (this.#clock.monotonicMs() >= this.#goneUntilMs || !request.isIndependent())) {
         await this.#sides.reach();
@@ -201,7 +225,12 @@ export class GroupGate {
       return 'it still has members at the source';
     }
     const committed = await offsetsOf(sides.source, join, true);
-    return this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting.hadMembers);
+    const reason = await this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting);
+    // With all offsets here, no client repeats a read that was held.
+    if (reason === undefined)
+      for (const [key, other] of this.#waiting)
+        if (other !== waiting && other.group === join.group && other.reason !== undefined) this.#waiting.delete(key);
+    return reason;
   }
 
   /** Commits offsets of the source, and stores that the group goes on from them. Resolves with the reason to wait. */
@@ -210,9 +239,10 @@ export class GroupGate {
     committed: readonly CommittedOffset[],
     departure: Departure,
     taken: readonly PresentTopic[],
-    hadMembers: boolean,
+    waiting: Waiting,
   ): Promise<string | undefined> {
     const sides = this.#sides;
+    const { hadMembers } = waiting;
     const uncopied = await this.#withoutCopy(committed);
     if (uncopied !== undefined)
       return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
@@ -237,6 +267,7 @@ export class GroupGate {
       return `it has read on at the source while the copy of ${unsure.topic}-${unsure.partition} is paused or has no contact with it`;
     const changes = placed.map((each) => ({ ...each, hasMoved: hadMembers, goesBack: true, isShort: false }));
     const written = await writeOffsets(sides, name, changes);
+    waiting.copied = changes;
     const refused = written.offsets.find(({ isRefused }) => isRefused);
     if (refused !== undefined) return `its offset in ${refused.topic}-${refused.partition} is not copied yet`;
     // Without members that have just left the source, a lower offset here may be a deliberate reset.

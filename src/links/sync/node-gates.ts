@@ -31,7 +31,7 @@ export class NodeGates implements JoinGate {
     return Promise.all(holds).then((reasons) => reasons.find((reason) => reason !== undefined));
   }
 
-  problems(link: string): LinkProblem[] {
+  async problems(link: string): Promise<LinkProblem[]> {
     return this.#gates.get(link)?.gate.held() ?? [];
   }
 
