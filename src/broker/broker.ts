@@ -101,6 +101,8 @@ export interface Broker {
   logins(): Logins;
   /** The records that a share group has in delivery, in the partitions that this node leads. */
   shareDeliveries(groupId: string): readonly PartitionDeliveries[];
+  /** Sets the source for DescribeGroupProgress. That source asks the brokers of all nodes, so it is created later. */
+  readGroupProgressFrom(source: NonNullable<BrokerServices['groupProgress']>): void;
   /**
    * Stops accepting connections and requests, responds to those received, and closes all connections after `timeoutMs`
    * at the latest.
@@ -134,11 +136,16 @@ class KafkaBroker implements Broker {
   #tokens: DelegationTokens | undefined;
   #logins: Logins | undefined;
   #endConfigWatch: (() => void) | undefined;
+  #groupProgress: BrokerServices['groupProgress'];
 
   constructor(services: BrokerServices, options: BrokerOptions) {
-    this.#services = services;
+    this.#services = { ...services, groupProgress: (groupId) => this.#groupProgress?.(groupId) };
     this.#options = options;
     this.telemetry = new ClientTelemetry(services);
+  }
+
+  readGroupProgressFrom(source: NonNullable<BrokerServices['groupProgress']>): void {
+    this.#groupProgress = source;
   }
 
   async listen(announce?: (addresses: readonly AddressInfo[]) => Promise<void>): Promise<AddressInfo> {

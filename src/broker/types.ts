@@ -43,7 +43,7 @@ export interface BrokerServices {
   readonly controller: Controller;
   /** Completes a new topic that shows records of another cluster (remote.source). Undefined without an object store. */
   readonly attachTopic?: ((topic: NewTopic) => Promise<NewTopic>) | undefined;
-  /** Collects it from all nodes. Undefined while the node starts. */
+  /** Set by `Broker.readGroupProgressFrom`. Returns undefined while the node starts. */
   readonly groupProgress?: (
     groupId: string,
   ) =>

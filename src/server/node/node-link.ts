@@ -44,6 +44,7 @@ export class NodeLink {
   readonly #options: ServerOptions;
   readonly #logger: Logger;
   #adminServer: AdminServer | undefined;
+  #operations: (() => ClusterOperations) | undefined;
 
   private constructor(options: ServerOptions, node: NodeState, effects: NodeLinkEffects) {
     const { clock, random, logger, buffers, config } = effects;
@@ -100,9 +101,11 @@ export class NodeLink {
     }
   }
 
-  /** Starts to answer commands for the cluster; until then their connections are closed. */
+  /** Starts to answer commands for the cluster; until then their connections are closed. The last call counts. */
   serveAdmin(cluster: () => ClusterOperations): void {
-    if (this.transport !== undefined) this.#adminServer = createAdminServer({ cluster, logger: this.#logger });
+    this.#operations = cluster;
+    if (this.transport === undefined) return;
+    this.#adminServer ??= createAdminServer({ cluster: () => this.#operations!(), logger: this.#logger });
   }
 
   async stop(): Promise<void> {

@@ -1,0 +1,81 @@
+import type { ClusterNode } from '../../cluster/index.ts';
+import { Cluster } from '../../cluster/index.ts';
+import { ReplicaManager } from '../../replication/index.ts';
+import { HttpEndpoint } from '../metrics/http-endpoint.ts';
+import { NodeLink, replicationSettings } from '../node/node-link.ts';
+import { orStartError } from '../start-error.ts';
+import type { NodeContext } from './context.ts';
+import type { StoragePart } from './storage.ts';
+
+export interface ClusterPart {
+  readonly link: NodeLink;
+  readonly replicas: ReplicaManager;
+  readonly cluster: Cluster;
+  readonly node: ClusterNode;
+  /** Serves /metrics and the health checks. */
+  readonly endpoint: HttpEndpoint;
+  readonly httpPort: number | undefined;
+}
+
+/** Connects to the other nodes and starts the replicas. Resolves when this node has the cluster's current metadata. */
+export async function joinCluster(context: NodeContext, { disk, logs }: StoragePart): Promise<ClusterPart> {
+  const { options, dependencies, nodeId, config, clock, random, buffers, loggerOf, disposers } = context;
+  const { onFatal, defer } = dependencies;
+  const link = await orStartError(
+    NodeLink.open(options, disk, { ...dependencies, logger: loggerOf('transport'), config, random, clock, buffers }),
+  );
+  const { transport } = link;
+  const replicas = new ReplicaManager({
+    logs,
+    nodeId,
+    clock,
+    random,
+    logger: loggerOf('replication'),
+    buffers,
+    settings: () => replicationSettings(config),
+    ...(transport === undefined ? {} : { transport }),
+    ...(defer === undefined ? {} : { defer }),
+  });
+  disposers.defer(() => replicas.close());
+  if (dependencies.beforeRaftListens !== undefined) await dependencies.beforeRaftListens();
+  await link.start();
+  disposers.defer(() => link.stop());
+
+  const cluster = new Cluster({
+    node: link.node,
+    transport,
+    peers: link.peers,
+    mayCreateAlone: options.mode === 'standalone' || options.bootstrap,
+    replicas,
+    logsOnDisk: logs.found,
+    config,
+    rack: config.string('broker.rack') || null,
+    owner: options.owner,
+    clock,
+    random,
+    logger: loggerOf('cluster'),
+    onFatal,
+  });
+  disposers.defer(() => cluster.close());
+  // Commands, health checks and scrapes are answered from here on, so that they can say what the start waits for.
+  link.serveAdmin(() => ({ ...cluster.operations, recovery: undefined }));
+  const endpoint = new HttpEndpoint(
+    () => cluster.waitingFor,
+    () => dependencies.further?.notReady,
+  );
+  const httpPort = await endpoint.start(options, config, loggerOf('http'), clock);
+  disposers.defer(() => endpoint.close());
+  const node = await orStartError(cluster.start());
+  return { link, replicas, cluster, node, endpoint, httpPort };
+}
+
+/**
+ * Transfers leadership first, so that clients find the new leaders before this node stops. Only then is the node left
+ * out of the metadata for clients: they regard a leader that is missing there as no leader.
+ */
+export async function leaveCluster({ config }: NodeContext, { cluster, replicas }: ClusterPart): Promise<void> {
+  if (config.boolean('controlled.shutdown.enable')) {
+    await replicas.transferAllLeaderships(config.number('controlled.shutdown.timeout.ms'));
+  }
+  await cluster.prepareToStop((peer) => replicas.isStopping(peer));
+}

@@ -1,0 +1,97 @@
+import {
+  BufferPool,
+  type Clock,
+  type Logger,
+  LogLevels,
+  type MetricFamily,
+  type Network,
+  type Random,
+  systemClock,
+  systemRandom,
+} from '../../base/index.ts';
+import type { MakeClientListener } from '../../broker/index.ts';
+import { ServerConfig, type ServerOptions } from '../../config/index.ts';
+import type { MetricsQuery } from '../../http/index.ts';
+import type { LinkServices } from '../../links/index.ts';
+import type { Disk } from '../../log/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+
+/** @deprecated Its parts cannot be created outside of this package: use ChronikOptions. */
+export interface ServerDependencies {
+  readonly logger: Logger;
+  /** Stores data in memory instead of in `options.dataDir`. */
+  readonly inMemory?: boolean;
+  /** Replaces `options.dataDir`. The server does not close it. */
+  readonly disk?: Disk;
+  /** See LogManagerOptions. */
+  readonly defer?: (callback: () => void) => void;
+  /** Accepts connections of Kafka clients instead of the TCP listener. */
+  readonly makeListener?: MakeClientListener;
+  /** Connects to the other nodes. Default: TCP. */
+  readonly network?: Network;
+  /** Called right before the port for other nodes is bound, to give up a reservation of it. */
+  readonly beforeRaftListens?: () => Promise<void>;
+  readonly clock?: Clock;
+  readonly random?: Random;
+  /** Buffers for data from clients and other nodes. */
+  readonly buffers?: BufferPool;
+  /** Additional metrics for /metrics. */
+  readonly metrics?: readonly MetricFamily[];
+  /** Replaces the object store of the settings. The server does not close it. */
+  readonly objectStore?: ObjectStore;
+  /** Opens the stores of other clusters, from which topics are attached or restored. */
+  readonly openOtherStore?: (url: string) => Promise<ObjectStore>;
+  /** Connects links to the brokers of their sources. Default: TCP. */
+  readonly connectToSource?: LinkServices['connect'];
+  /**
+   * Loads libraries soon after the start instead of at their first use. For a server in its own process, which keeps
+   * running when its package is replaced; in another program this would only use memory.
+   */
+  readonly loadsAhead?: boolean;
+  /** Other event loops of the same node, whose metrics and readiness this one shows. */
+  readonly further?: {
+    readonly notReady: string | undefined;
+    metrics(query: MetricsQuery): Promise<readonly string[]>;
+  };
+  /**
+   * Called when the node fails (a failed sync, a broken invariant). It must then end without touching its files again.
+   */
+  readonly onFatal: (error: Error) => void;
+}
+
+/** What all parts of a node share. */
+export interface NodeContext {
+  readonly options: ServerOptions;
+  readonly dependencies: ServerDependencies;
+  readonly nodeId: number;
+  readonly config: ServerConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  /**
+   * One pool for all components: a batch arrives from a client or a leader, is held by the log and is sent to
+   * followers, so memory that one component frees serves the others.
+   */
+  readonly buffers: BufferPool;
+  readonly logLevels: LogLevels;
+  readonly loggerOf: (module: string) => Logger;
+  /** Stops the components in the reverse order of their start. */
+  readonly disposers: AsyncDisposableStack;
+}
+
+export function nodeContext(options: ServerOptions, dependencies: ServerDependencies): NodeContext {
+  const { clock = systemClock, random = systemRandom, buffers = new BufferPool() } = dependencies;
+  const config = new ServerConfig(options.settings);
+  const logLevels = new LogLevels(dependencies.logger, config.string('log.level'));
+  return {
+    options,
+    dependencies,
+    nodeId: options.nodeId,
+    config,
+    clock,
+    random,
+    buffers,
+    logLevels,
+    loggerOf: (module) => logLevels.logger(`chronik.${module}`),
+    disposers: new AsyncDisposableStack(),
+  };
+}

@@ -1,0 +1,89 @@
+import { joinedMetrics } from '../loops/joined-metrics.ts';
+import { clientsPage } from '../metrics/client-pages.ts';
+import { metricsText } from '../metrics/metrics.ts';
+import { metricsLogin } from '../metrics/metrics-login.ts';
+import { watchReplicas } from '../metrics/replica-readiness.ts';
+import { webAddress } from '../web/access.ts';
+import { groupProgress } from '../web/group-progress.ts';
+import type { WebService } from '../web/service.ts';
+import { openWebService } from '../web/service.ts';
+import type { ClusterPart } from './cluster.ts';
+import type { NodeContext } from './context.ts';
+import type { KafkaPart } from './kafka.ts';
+import type { ServicesPart } from './services.ts';
+import type { StoragePart } from './storage.ts';
+
+export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, KafkaPart {}
+
+/** Serves /metrics, and lets the health checks report the node as ready. */
+export function serveMetrics(
+  { dependencies, nodeId, config, clock }: NodeContext,
+  { logs, tiering, link, replicas, node: { metadata }, endpoint, coordinators, links, broker }: NodeParts,
+): ReturnType<typeof metricsText> {
+  const { transport } = link;
+  const { local, scrape } = metricsText({
+    node: link.node,
+    broker: broker.metrics,
+    telemetry: broker.telemetry,
+    logs,
+    partitions: replicas,
+    groups: coordinators.groups,
+    metadata,
+    transport,
+    clock,
+    more: [
+      ...coordinators.metricFamilies(),
+      ...(tiering?.families ?? []),
+      ...links.families,
+      ...(dependencies.metrics ?? []),
+    ],
+    ofPartitions: tiering?.partitionMetrics ?? [],
+  });
+  const { further } = dependencies;
+  endpoint.ready(
+    further === undefined ? scrape : async (query) => joinedMetrics(await scrape(query), await further.metrics(query)),
+    (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
+    metricsLogin(broker, config),
+    watchReplicas(metadata, (id) => metadata.state.ownerOf(id) === nodeId),
+  );
+  return { local, scrape };
+}
+
+/** Opens the port of the console, search, SQL and the schema registry. `alerts` are the findings on security. */
+export async function serveWeb(
+  { options, dependencies, config, clock, loggerOf, disposers }: NodeContext,
+  parts: NodeParts,
+  alerts: readonly string[],
+): Promise<WebService> {
+  const { disk, logs, tiering, link, replicas, node, endpoint, httpPort, coordinators, nodeRequests } = parts;
+  const { broker, addresses, listeners } = parts;
+  const { metadata, admin } = node;
+  const web = await openWebService(
+    {
+      options,
+      config,
+      metadata,
+      partitions: replicas,
+      broker,
+      groups: coordinators.groups,
+      tiering,
+      admin,
+      logs,
+      requests: nodeRequests,
+      transport: link.transport,
+      clock,
+      logger: loggerOf('web'),
+      auditLogger: () => loggerOf('audit'),
+      address: () => webAddress(options, config, addresses, listeners),
+      advertisedHost: listeners[0]!.host,
+      isPersistent: disk.persistent,
+      metricsPort: httpPort,
+      notReady: () => endpoint.notReady,
+      alerts,
+    },
+    dependencies.makeListener === undefined,
+  );
+  disposers.defer(() => web.close());
+  broker.readGroupProgressFrom((group) => groupProgress(web.answers, group));
+  return web;
+}

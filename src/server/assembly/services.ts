@@ -1,0 +1,92 @@
+import { TransportRequests } from '../../broker/index.ts';
+import { Coordinators } from '../../coordinator/index.ts';
+import { ServerLinks } from '../node/links.ts';
+import { watchWithoutStore } from '../node/missing-store.ts';
+import { type NodeRecovery, openRecovery } from '../node/recovery.ts';
+import type { ClusterPart } from './cluster.ts';
+import type { NodeContext } from './context.ts';
+import type { StoragePart } from './storage.ts';
+
+export interface ServicesPart {
+  readonly nodeRequests: TransportRequests;
+  readonly coordinators: Coordinators;
+  /** Undefined without an object store. */
+  readonly recovery: NodeRecovery | undefined;
+  readonly links: ServerLinks;
+}
+
+/** Starts what works on the partitions: coordinators, uploads to the object store, and links. */
+export async function startServices(
+  context: NodeContext,
+  storage: StoragePart,
+  clusterPart: ClusterPart,
+): Promise<ServicesPart> {
+  const { dependencies, nodeId, config, clock, random, loggerOf, disposers } = context;
+  const { defer } = dependencies;
+  const { link, replicas, node } = clusterPart;
+  const { metadata, controller } = node;
+  const nodeRequests = new TransportRequests(nodeId, link.transport);
+  const coordinators = new Coordinators({
+    nodeId,
+    partitions: replicas,
+    metadata,
+    controller,
+    config,
+    clock,
+    defer: defer ?? ((callback) => void setImmediate(callback)),
+    random,
+    logger: loggerOf('coordinator'),
+    nodeRequests,
+  });
+  coordinators.start();
+  disposers.defer(() => coordinators.stop());
+
+  const recovery = await startUploads(context, storage, clusterPart, coordinators);
+
+  const links = new ServerLinks({
+    nodeId,
+    metadata,
+    controller,
+    calls: node.calls,
+    partitions: replicas,
+    groups: coordinators.groups,
+    nodeRequests,
+    config,
+    clock,
+    random,
+    logger: loggerOf('links'),
+    connect: dependencies.connectToSource,
+  });
+  disposers.defer(() => links.close());
+  await links.start();
+  return { nodeRequests, coordinators, recovery, links };
+}
+
+/** Starts the uploads of segments, metadata and offsets, if there is an object store. */
+async function startUploads(
+  { nodeId, config, clock, random, loggerOf, disposers }: NodeContext,
+  { tiering }: StoragePart,
+  { link, cluster, replicas, node }: ClusterPart,
+  { groups }: Coordinators,
+): Promise<NodeRecovery | undefined> {
+  const { metadata } = node;
+  if (tiering === undefined) {
+    disposers.defer(watchWithoutStore(metadata, replicas, config, loggerOf('tiering')));
+    return undefined;
+  }
+  const logger = loggerOf('recovery');
+  const recovery = await openRecovery({
+    tiering,
+    cluster: node,
+    partitions: replicas,
+    groups,
+    config,
+    clock,
+    random,
+    logger,
+  });
+  disposers.defer(() => recovery.close());
+  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, isReplaced: () => recovery.isReplaced }));
+  link.serveAdmin(() => ({ ...cluster.operations, recovery }));
+  return recovery;
+}

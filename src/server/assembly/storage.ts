@@ -1,0 +1,54 @@
+import type { Disk, LogManager } from '../../log/index.ts';
+import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL } from '../../metadata/index.ts';
+import { openDisk, openLogs } from '../node/storage.ts';
+import type { Tiering } from '../node/tiering.ts';
+import { openTiering } from '../node/tiering.ts';
+import type { NodeContext } from './context.ts';
+
+export interface StoragePart {
+  readonly disk: Disk;
+  readonly logs: LogManager;
+  /** Undefined without an object store. */
+  readonly tiering: Tiering | undefined;
+  /** The metadata is itself stored in a log, so the logs use the oldest formats until this is called. */
+  useFeaturesOf(metadata: Pick<Metadata, 'featureLevel'>): void;
+}
+
+/** Opens the data folder and the object store, and recovers the logs. */
+export async function openStorage(context: NodeContext): Promise<StoragePart> {
+  const { options, dependencies, config, clock, random, buffers, loggerOf, disposers } = context;
+  const { onFatal, defer } = dependencies;
+  const disk =
+    dependencies.disk ?? (await openDisk(options.dataDir, dependencies.inMemory === true, dependencies.logger));
+  const tiering = await openTiering({
+    ...dependencies,
+    config,
+    clock,
+    random,
+    logger: loggerOf('tiering'),
+    dataDir: dependencies.disk === undefined && disk.persistent ? options.dataDir : undefined,
+  });
+  if (tiering !== undefined) disposers.defer(() => tiering.close());
+  let features = { featureLevel: 0 };
+  const logs = await openLogs(disk, config, {
+    logger: loggerOf('log'),
+    clock,
+    random,
+    buffers,
+    onFatal,
+    openRemote: tiering?.openRemote,
+    directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
+    // A node alone is upgraded at once. In a cluster it can go back to the previous release until all nodes are new.
+    raiseFormat: () => options.raft === null || features.featureLevel >= BINARY_CHECKPOINTS_LEVEL,
+    ...(defer === undefined ? {} : { defer }),
+  });
+  disposers.defer(() => logs.close());
+  return {
+    disk,
+    logs,
+    tiering,
+    useFeaturesOf(metadata) {
+      features = metadata;
+    },
+  };
+}
