@@ -24,7 +24,7 @@ import type { WebAnswers } from './web/process.ts';
 export interface Server {
   readonly clusterId: string;
   readonly nodeId: number;
-  /** The address that clients are told. */
+  /** The address advertised to clients. */
   readonly advertised: { readonly host: string; readonly port: number };
   /** The address where the server listens for Kafka clients. */
   readonly kafka: AddressInfo;
@@ -34,11 +34,11 @@ export interface Server {
   readonly isHttpEncrypted: boolean;
   /** Port of the console, search, SQL and the schema registry; undefined if they are switched off. */
   readonly webPort: number | undefined;
-  /** Visitors of that port log in and need HTTPS. */
+  /** Whether the web port requires HTTPS and authentication. */
   readonly isWebEncrypted: boolean;
   /** The operations behind the admin commands. */
   readonly admin: ClusterAdmin;
-  /** Answers the questions of the web process. */
+  /** Handlers for the requests of the web process. */
   readonly answers: WebAnswers;
   /** The replicas on this node. */
   readonly partitions: PartitionDirectory;
@@ -46,7 +46,7 @@ export interface Server {
   readonly recovery: ClusterRecovery | undefined;
   /** The text of /metrics, in pieces, without the lag in partitions that have no replica on this node. */
   metrics(query: MetricsQuery): Iterable<string>;
-  /** The whole text of /metrics; asks the leaders of those partitions first. */
+  /** The complete text of /metrics; requests end offsets from the leader where there is no local replica. */
   scrape(query: MetricsQuery): Promise<Iterable<string>>;
   /** Creates topics that do not exist. Throws StartError. */
   createTopics(topics: readonly (string | ChronikTopic)[]): Promise<void>;

@@ -26,7 +26,7 @@ export interface TestClusterOptions extends Pick<ChronikOptions, 'settings' | 't
 export interface TestCluster extends AsyncDisposable {
   /** Addresses of all nodes, separated by commas. */
   readonly bootstrapServers: string;
-  /** The same addresses in an array, as kafkajs takes them. */
+  /** The bootstrap addresses as an array, as kafkajs takes them. */
   readonly brokers: string[];
   /** URL of the schema registry and the console, while node 1 runs; undefined unless `consolePort` was given. */
   readonly consoleUrl: string | undefined;
@@ -72,7 +72,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
   };
   const startNode = async (nodeId: number): Promise<void> => {
     const node = nodeOf(nodeId);
-    // A node alone has nobody to found the cluster with.
+    // A single node has no peers to form the cluster with.
     const founding = count === 1 ? ['--bootstrap'] : [];
     const more = ['--node-id', String(nodeId), '--cluster-peers', peers, ...founding, 'raft-cluster'];
     const nodeOptions = {

@@ -5,9 +5,9 @@ import type { ChronikOptions } from './options.ts';
 export { startTestCluster, type TestCluster, type TestClusterOptions } from './test-cluster.ts';
 
 export interface TestServer extends AsyncDisposable {
-  /** `host:port`. */
+  /** The bootstrap address, as `host:port`. */
   readonly bootstrapServers: string;
-  /** The same address in an array, as kafkajs takes it. */
+  /** The bootstrap address in an array, as kafkajs takes it. */
   readonly brokers: string[];
   /** URL of the schema registry, the console, search and SQL; undefined unless `consolePort` was given. */
   readonly consoleUrl: string | undefined;

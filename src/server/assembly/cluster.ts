@@ -57,7 +57,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     onFatal,
   });
   disposers.defer(() => cluster.close());
-  // Commands, health checks and scrapes are answered from here on, so that they can say what the start waits for.
+  // Serve admin commands, health checks and scrapes early, so that they can report what the start waits for.
   link.serveAdmin(() => ({ ...cluster.operations, recovery: undefined }));
   const endpoint = new HttpEndpoint(
     () => cluster.waitingFor,

@@ -48,7 +48,7 @@ export interface ServerDependencies {
    * running when its package is replaced; in another program this would only use memory.
    */
   readonly loadsAhead?: boolean;
-  /** Other event loops of the same node, whose metrics and readiness this one shows. */
+  /** The node's other event loops; this one reports their metrics and readiness. */
   readonly further?: {
     readonly notReady: string | undefined;
     metrics(query: MetricsQuery): Promise<readonly string[]>;

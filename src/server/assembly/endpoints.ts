@@ -49,7 +49,7 @@ export function serveMetrics(
   return { local, scrape };
 }
 
-/** Opens the port of the console, search, SQL and the schema registry. `alerts` are the findings on security. */
+/** Opens the port of the console, search, SQL and the schema registry. `alerts` are security warnings. */
 export async function serveWeb(
   { options, dependencies, config, clock, loggerOf, disposers }: NodeContext,
   parts: NodeParts,

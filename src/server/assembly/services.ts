@@ -15,7 +15,7 @@ export interface ServicesPart {
   readonly links: ServerLinks;
 }
 
-/** Starts what works on the partitions: coordinators, uploads to the object store, and links. */
+/** Starts the services that use partitions: coordinators, uploads to the object store, and links. */
 export async function startServices(
   context: NodeContext,
   storage: StoragePart,

@@ -38,7 +38,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     onFatal,
     openRemote: tiering?.openRemote,
     directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
-    // A node alone is upgraded at once. In a cluster it can go back to the previous release until all nodes are new.
+    // A standalone node is upgraded at once. A cluster node can be rolled back until all nodes are upgraded.
     raiseFormat: () => options.raft === null || features.featureLevel >= BINARY_CHECKPOINTS_LEVEL,
     ...(defer === undefined ? {} : { defer }),
   });

@@ -6,7 +6,7 @@ import type { HistoryRecorder } from './node-history.ts';
 const METHOD = 'node-history';
 const TIMEOUT_MS = 2_000;
 
-/** Gives the other nodes the history of this one, and asks them for theirs. */
+/** Serves this node's metric history to the other nodes, and requests theirs. */
 export class ClusterHistory {
   readonly #nodeId: number;
   readonly #own: HistoryRecorder;
@@ -21,7 +21,7 @@ export class ClusterHistory {
     transport?.serve(METHOD, () => Buffer.from(JSON.stringify(own.read())));
   }
 
-  /** Of every member of the cluster, by node id. */
+  /** Returns the history of every cluster member, sorted by node id. */
   read(): Promise<readonly (NodeHistory | MissingHistory)[]> {
     const ids = [...this.#metadata.state.members.keys()].sort((a, b) => a - b);
     return Promise.all(ids.map((id) => (id === this.#nodeId ? this.#own.read() : this.#ask(id))));

@@ -3,15 +3,15 @@ import type { LagLimits, TopicLag } from '../../coordinator/index.ts';
 import type { LagSample } from '../../web/api/index.ts';
 
 const INTERVAL_MS = 30_000;
-/** An hour. */
+/** One hour of samples. */
 const SAMPLES = 120;
-/** Lag, committed offsets and end offsets. */
+/** Values in a sample: lag, committed offsets and end offsets. */
 const FIGURES = 3;
-/** A topic of a group takes 3 KB, and a partition with lag 70 bytes: about 8 MB at most. */
+/** Limits memory to about 8 MB: 3 KB for each topic of a group, and 70 bytes for each partition with lag. */
 const LIMITS: LagLimits = { topicsMax: 2_000, partitionsMax: 20_000, topicsPerGroupMax: 100 };
 
 interface Series {
-  /** A ring of samples. Those of rounds up to `lastRound` in which the group was not measured are NaN. */
+  /** Ring buffer of samples. Rounds up to `lastRound` in which the group was not measured are NaN. */
   readonly values: Float64Array;
   lastRound: number;
   standing: NonNullable<LagSample['standing']>;
@@ -24,13 +24,16 @@ interface Sources {
   readonly isDeleted: (group: string) => boolean;
 }
 
-/** The last hour of the lag of the groups that this node coordinates, or has coordinated. Takes no memory without groups. */
+/**
+ * Records the last hour of lag of the groups that this node coordinates or has coordinated. Uses no memory without
+ * groups.
+ */
 export class LagRecorder {
   readonly #sources: Sources;
   readonly #limits: LagLimits;
   /** By group, then by topic. */
   readonly #groups = new Map<string, Map<string, Series>>();
-  /** When each round ended, in a ring. */
+  /** Ring buffer with the end time of each round. */
   readonly #times: number[] = [];
   #round = -1;
   #timer: Timer | undefined;
@@ -46,7 +49,7 @@ export class LagRecorder {
     this.#timer = undefined;
   }
 
-  /** Topic after topic, each in the order of time. */
+  /** Returns the group's samples, ordered by topic and then by time. */
   read(group: string): LagSample[] {
     const samples: LagSample[] = [];
     for (const [topic, { values, lastRound, standing }] of this.#groups.get(group) ?? [])
@@ -106,7 +109,7 @@ export class LagRecorder {
     this.#forget();
   }
 
-  /** Drops deleted groups, what is older than an hour, and above the limit what was not measured for longest. */
+  /** Drops deleted groups, series older than an hour and, above the limit, the least recently measured series. */
   #forget(): void {
     const stale: { readonly group: string; readonly topic: string; readonly lastRound: number }[] = [];
     let count = 0;

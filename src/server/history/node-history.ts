@@ -6,7 +6,7 @@ import { PartitionRounds } from './partition-round.ts';
 import { RequestTotals } from './request-totals.ts';
 
 const INTERVAL_MS = 10_000;
-/** An hour. */
+/** One hour of samples. */
 const SAMPLES = 360;
 
 /** The order of the values of a sample. */
@@ -43,7 +43,7 @@ export class HistoryRecorder {
   readonly #sources: Sources;
   readonly #requests: RequestTotals;
   readonly #partitions: PartitionRounds;
-  /** Sample after sample; the oldest one is overwritten. NaN: no value. */
+  /** Ring buffer of samples. NaN means no value. */
   readonly #values = new Float32Array(SAMPLES * METRICS.length).fill(Number.NaN);
   #count = 0;
   #lastMs: number;
@@ -125,7 +125,7 @@ export class HistoryRecorder {
     this.#loop = loop;
   }
 
-  /** Returns the place of its first value. */
+  /** Starts a new sample, and returns the index of its first value. */
   #startSample(): number {
     const at = (this.#count++ % SAMPLES) * METRICS.length;
     this.#values.fill(Number.NaN, at, at + METRICS.length);
@@ -139,7 +139,7 @@ export class HistoryRecorder {
     this.#before = { requests, errors, bytesIn, bytesOut, cpuMicros: user + system };
   }
 
-  /** There is no rate while partitions change their leader, or topics are created. */
+  /** Updates the record rate. The rate is NaN while leaders change or topics are created. */
   #noteRecords(nowMs: number): void {
     const { records: total, leadership } = this.#partitions.latest;
     const before = this.#records;
@@ -149,7 +149,7 @@ export class HistoryRecorder {
   }
 }
 
-/** With four digits, which are enough for a chart. */
+/** Rounds to four significant digits, which are enough for a chart. */
 function shown(value: number): number | null {
   return Number.isNaN(value) ? null : Number(value.toPrecision(4));
 }

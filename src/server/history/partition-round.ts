@@ -1,8 +1,8 @@
 import type { Replica, ReplicaManager } from '../../replication/index.ts';
 
 /**
- * Partitions that one step looks at: they are spread over the memory, and each takes about a microsecond. With ten thousand partitions
- * a round takes some minutes.
+ * Partitions visited in one step. Each takes about a microsecond, because they are scattered in memory. With ten
+ * thousand partitions a round takes several minutes.
  */
 const STEP = 500;
 
@@ -13,7 +13,7 @@ export interface PartitionTotals {
   diskBytes: number;
   /** Sum of the high watermarks of the partitions that this node leads, without internal topics. */
   records: number;
-  /** Changes when the node leads other partitions, so that their records can't be compared with those of the round before. */
+  /** Checksum of leader epochs. When it changes, `records` cannot be compared with the previous round. */
   leadership: number;
 }
 
@@ -22,7 +22,7 @@ export class PartitionRounds {
   readonly #partitions: Pick<ReplicaManager, 'all'>;
   #rest: Iterator<Replica> | undefined;
   #next = noTotals();
-  /** Of the last complete round. */
+  /** Totals of the last complete round. */
   #latest = noTotals();
 
   constructor(partitions: Pick<ReplicaManager, 'all'>) {
@@ -33,7 +33,7 @@ export class PartitionRounds {
     return this.#latest;
   }
 
-  /** Returns whether it has completed a round. */
+  /** Visits the next partitions. Returns true if that completed a round. */
   step(): boolean {
     const totals = this.#next;
     this.#rest ??= this.#partitions.all()[Symbol.iterator]();

@@ -9,7 +9,7 @@ export class RequestTotals {
   bytesIn = 0;
   bytesOut = 0;
   readonly #metrics: Pick<RequestMetrics, 'apis'>;
-  /** Produce requests by duration, now and at the last call of `quantileMs`. */
+  /** Latency histograms of Produce requests, at the latest and the previous call of `produceQuantileMs`. */
   #durations = new Float64Array(LATENCY_BOUNDS_SECONDS.length + 2);
   #before = new Float64Array(LATENCY_BOUNDS_SECONDS.length + 2);
 
@@ -27,7 +27,7 @@ export class RequestTotals {
     }
   }
 
-  /** The time within which this part of the Produce requests since the last call was answered; NaN if there was none. */
+  /** Returns a latency quantile of the Produce requests since the last call; NaN if there were none. */
   produceQuantileMs(quantile: number): number {
     [this.#before, this.#durations] = [this.#durations, this.#before.fill(0)];
     this.#metrics.apis.get(ApiKey.Produce)?.latencySeconds.addTo(this.#durations);

@@ -7,7 +7,7 @@ export function labelledMetrics(text: string, loop: number): string {
   );
 }
 
-/** The samples of a page by the name of their metric, each with the two lines about it. */
+/** Splits a metrics page by metric name. Each part includes its HELP and TYPE lines. */
 function byName(page: string): Map<string, string> {
   const found = new Map<string, string>();
   for (let at = page.indexOf(HEAD); at >= 0; ) {
@@ -20,19 +20,19 @@ function byName(page: string): Map<string, string> {
   return found;
 }
 
-/** The samples without the lines about their metric. */
+/** Removes the HELP and TYPE lines. */
 function withoutHead(family: string): string {
   return family.slice(family.indexOf('\n', family.indexOf('\n') + 1) + 1);
 }
 
 /**
- * One page of the metrics of all event loops: `own` in pieces, and the complete pages of `others`. All samples of a metric
- * stand together, as Prometheus wants it.
+ * Merges the metrics of all event loops: `own` in chunks, and the complete pages of `others`. Prometheus requires all
+ * samples of a metric to be adjacent.
  */
 export function* joinedMetrics(own: Iterable<string>, others: readonly string[]): Iterable<string> {
   const further = others.map(byName);
   let current = '';
-  /** What the others have of the metric that has just ended. */
+  /** Removes a metric from the other loops' pages, and returns its samples. */
   const take = (name: string, isNew: boolean): string => {
     let text = '';
     for (const families of further) {

@@ -9,14 +9,14 @@ import { labelledMetrics } from './joined-metrics.ts';
 import type { FromLoop, ToLoop } from './messages.ts';
 import { reservePort } from './reserved-port.ts';
 
-/** Text of metrics that is made in one turn of the event loop. */
+/** Chunks of metrics text generated in one turn of the event loop. */
 const PIECES_PER_TURN = 16;
 
 function tell(message: FromLoop): void {
   process.send?.(message);
 }
 
-/** Runs a further event loop of a node as this process, as the node says. */
+/** Runs an additional event loop in this process, controlled by messages from the node's main process. */
 export function runLoop(): void {
   // Ctrl-C reaches this process too, but the node decides when it ends.
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
@@ -26,9 +26,9 @@ export function runLoop(): void {
     output.flush();
     return process.exit(code);
   };
-  // The node has died: a new one may start at once, with the files of this process.
+  // The main process has died. Exit at once, because its successor may open the files of this process.
   process.once('disconnect', () => exit(0));
-  /** Undefined until it serves clients. */
+  /** Undefined until the event loop serves clients. */
   let server: Server | undefined;
   const reserved = reservePort();
 
@@ -68,7 +68,7 @@ export function runLoop(): void {
       loop = message.loop;
       void start(message.options);
     } else if (message.kind === 'metrics') void sendMetrics(loop, message.id, message.query);
-    // A start may wait for the first event loop, which has failed.
+    // Exit without finishing the start, which may be waiting for a first event loop that has failed.
     else if (server === undefined) exit(0);
     else void server.stop().finally(() => exit(0));
   });

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { type ListenerOptions, ServerConfig, type ServerOptions } from '../../config/index.ts';
 import { loopId } from '../../metadata/index.ts';
 
-/** Distance of the ports of the second event loop from those of the node, and of each further one from the one before. */
+/** Port offset of the second event loop from the node's ports, and the step for each additional loop. */
 const PORTS_AFTER = 3_000;
 const PORTS_STEP = 10;
-/** In the data folder of the node: a folder for each further event loop. */
+/** Subfolder of the data folder, with one folder for each additional event loop. */
 export const LOOPS_FOLDER = 'loops';
 const LOOPBACK = '127.0.0.1';
 /** Limits of a node that its event loops share. */
@@ -19,13 +19,13 @@ const SHARED_LIMITS = [
   'remote.log.manager.fetch.max.bytes.per.second',
 ];
 
-/** `loop` counts from 1 for the first one, which has the ports that are set. */
+/** Returns the port of an event loop. Loop 1 uses the configured port. */
 export function portOf(port: number, loop: number): number {
   return port === 0 || loop === 1 ? port : port + PORTS_AFTER + (loop - 2) * PORTS_STEP;
 }
 
 /**
- * The options of the first of `count` event loops. A node alone gets an address for the others, with the port `raftPort`.
+ * Returns the options of the first of `count` event loops. A standalone node listens for the other loops on `raftPort`.
  */
 export function firstLoopOptions(options: ServerOptions, count: number, raftPort: number): ServerOptions {
   const { nodeId, kafka, raft, peers } = options;
@@ -47,8 +47,8 @@ function sharesOf(settings: ReadonlyMap<string, string>, count: number): readonl
 }
 
 /**
- * The options of event loop `loop` of the node whose first one has the options `first`. `raftPort` is the port for other
- * members if the node is alone; others derive it from the node's.
+ * Derives the options of event loop `loop` from those of the first. `raftPort` is used only on a standalone node; in a
+ * cluster the Raft port is derived from the node's.
  */
 export function furtherLoopOptions(first: ServerOptions, loop: number, raftPort: number): ServerOptions {
   const { kafka, advertised, listeners, raft, peers, dataDir, settings, mode } = first;

@@ -7,12 +7,12 @@ import { ExitCode } from '../process/exit-code.ts';
 import { StartError } from '../start-error.ts';
 import type { FromLoop, ToLoop } from './messages.ts';
 
-/** Metrics that do not come in time are left out of a page. */
+/** Timeout for a loop's metrics; after it, the scrape omits them. */
 const METRICS_MS_MAX = 2_000;
 
-/** A further event loop of a node: a process that is a member of the cluster by itself. */
+/** An additional event loop of a node: a child process that is a cluster member of its own. */
 export class LoopProcess {
-  /** Counts from 1, which is the node's own process. */
+  /** Number of the event loop; 1 is the node's main process. */
   readonly loop: number;
   /** Called when the process ends without having been asked to. */
   onDeath: (error: Error) => void = () => {};
@@ -24,7 +24,7 @@ export class LoopProcess {
   #pageCount = 0;
   #isStopping = false;
 
-  /** Begins to load the program. */
+  /** Forks the child process, which begins to load its code. */
   constructor(loop: number) {
     this.loop = loop;
     const { fork } = process.getBuiltinModule('node:child_process');
@@ -41,14 +41,14 @@ export class LoopProcess {
     );
   }
 
-  /** Resolves when it serves clients. `optionsWith` receives its reserved port. Throws StartError. */
+  /** Resolves when the loop serves clients. `optionsWith` receives its reserved port. Throws StartError. */
   async start(optionsWith: (port: number) => ServerOptions): Promise<void> {
     const options = optionsWith(await this.#loaded.promise);
     this.#send({ kind: 'start', loop: this.loop, options });
     await this.#started.promise;
   }
 
-  /** The page of its metrics; empty if it does not answer. */
+  /** Returns the loop's metrics page; empty after a timeout. */
   async metrics(query: MetricsQuery): Promise<string> {
     const id = ++this.#pageCount;
     let page = '';
@@ -67,7 +67,7 @@ export class LoopProcess {
     return text;
   }
 
-  /** Resolves when it has stopped in order. */
+  /** Shuts the process down gracefully, and resolves when it has exited. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#send({ kind: 'stop' });
@@ -81,12 +81,12 @@ export class LoopProcess {
   }
 
   #send(message: ToLoop): void {
-    // A failure means that the process has ended, which its events tell.
+    // A send error means that the process has exited, which the `exit` event reports.
     if (this.#child.connected) this.#child.send(message, () => {});
   }
 
   #noteEnd(reason: string, code?: number | null): void {
-    // The code tells supervisors whether a restart helps.
+    // The exit code tells supervisors whether a restart helps.
     const cause = code === ExitCode.StartAgain ? { code: 'EAGAIN' } : undefined;
     const message = `Event loop ${this.loop} of this node has ended: ${reason}. Its log lines say why.`;
     const error = Object.assign(new StartError(message), cause);

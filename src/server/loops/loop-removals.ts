@@ -7,16 +7,16 @@ import type { Server } from '../server.ts';
 import { LOOPS_FOLDER } from './loop-options.ts';
 import type { LoopProcess } from './loop-process.ts';
 
-/** What a node has of its further event loops. */
+/** The additional event loops of a node. */
 interface Loops {
   readonly processes: readonly LoopProcess[];
-  /** Ends one of them in order. */
+  /** Shuts one event loop down gracefully. */
   end(loop: LoopProcess): Promise<void>;
 }
 
 /**
- * Ends the event loops above `cores`, when their partitions have moved to others. Goes on after a restart. The removal of one
- * that is wanted again is cancelled.
+ * Removes the event loops above `cores` once their partitions have moved away. Resumes after a restart, and cancels the
+ * removal of a loop that is needed again.
  */
 export class LoopRemovals {
   readonly #server: Server;

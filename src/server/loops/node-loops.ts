@@ -10,8 +10,8 @@ import { LoopRemovals } from './loop-removals.ts';
 import { reservePort } from './reserved-port.ts';
 
 /**
- * Starts a server as this process, and its further event loops as processes of their own: one for each core that
- * `cores` names, and one for each that has partitions from when there were more. Throws StartError.
+ * Starts a server in this process, and its additional event loops as child processes: up to `cores`, plus any that
+ * still hold data from a higher setting. Throws StartError.
  */
 export async function startNode(options: ServerOptions, dependencies: ServerDependencies): Promise<Server> {
   const cores = Number(options.settings.get('cores') ?? 1);
@@ -44,19 +44,19 @@ function together(server: Server, further: FurtherLoops, removals: LoopRemovals)
     ...server,
     async stop() {
       await removals.close();
-      // They need the first one to find new leaders for their partitions.
+      // Stop the additional loops first: they need the first loop to find new leaders for their partitions.
       await further.stop();
       await server.stop();
     },
   };
 }
 
-/** The further event loops of a node, as one. */
+/** Starts, scrapes and stops all additional event loops of a node. */
 export class FurtherLoops {
   #processes: readonly LoopProcess[];
   #isReady = false;
 
-  /** Begins to load their programs. */
+  /** Forks the child processes, which begin to load their code. */
   constructor(loops: readonly number[]) {
     this.#processes = loops.map((loop) => new LoopProcess(loop));
   }
@@ -70,7 +70,7 @@ export class FurtherLoops {
     return this.#isReady ? undefined : 'the further event loops of the node are starting';
   }
 
-  /** Resolves when all of them serve clients. Throws StartError. */
+  /** Resolves when all loops serve clients. Throws StartError. */
   async start(first: ServerOptions, onFatal: (error: Error) => void): Promise<void> {
     await Promise.all(this.#processes.map((each) => each.start((port) => furtherLoopOptions(first, each.loop, port))));
     for (const each of this.#processes) each.onDeath = onFatal;
@@ -91,7 +91,7 @@ export class FurtherLoops {
   }
 }
 
-/** The further event loops that have data, by their number. */
+/** Returns the numbers of the additional event loops that have a data folder. */
 async function foundLoops(dataDir: string): Promise<readonly number[]> {
   const names = await readdir(join(dataDir, LOOPS_FOLDER)).catch(() => []);
   return names.map(Number).filter((loop) => Number.isInteger(loop) && loop > 1);

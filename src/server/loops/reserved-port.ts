@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 
 /**
- * A port of the loopback interface on which an event loop of a node alone listens for the others. It must be known before
- * the logs are opened, and is held meanwhile: on a busy machine, something else would sometimes take it.
+ * A loopback port on which an event loop of a standalone node listens for the other loops. The port must be known
+ * before the logs are opened, and stays bound meanwhile so that no other program takes it.
  */
 export interface ReservedPort {
   readonly port: number;
-  /** To be called right before listening on it. May be called again. */
+  /** Frees the port; call it right before listening. Idempotent. */
   readonly release: () => Promise<void>;
 }
 

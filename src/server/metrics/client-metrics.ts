@@ -2,7 +2,7 @@ import { familyHead, labelsText, sampleText } from '../../base/index.ts';
 import type { ClientTelemetry, TelemetryClient } from '../../broker/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 
-/** Series of all clients in one page. Metrics that do not fit are left out, unless a scrape asks for them by name. */
+/** Maximum number of client series in a page. Metrics that do not fit are omitted, unless requested by name. */
 const SERIES_MAX = 20_000;
 /** Values that are read before the generator yields, so that other work can run. */
 const VALUES_AT_ONCE = 64;
@@ -15,7 +15,7 @@ interface Family {
   /** The name that the client uses. */
   readonly metric: string;
   readonly samples: (readonly [client: TelemetryClient, series: Series])[];
-  /** Lines of all samples. */
+  /** Number of output lines of all samples. */
   lines: number;
 }
 
@@ -37,8 +37,8 @@ export function cumulative({
 }
 
 /**
- * The metrics that clients send, as Prometheus' text. Names and labels come from clients: they are brought into the
- * allowed form, and cannot be taken for metrics of the server.
+ * Formats client metrics for Prometheus. Names and labels come from clients, so they are sanitized and cannot be
+ * mistaken for server metrics.
  */
 export function* clientMetricsText(telemetry: ClientTelemetry, { names, topics }: MetricsQuery): Iterable<string> {
   if (topics.size > 0) return;
@@ -47,7 +47,7 @@ export function* clientMetricsText(telemetry: ClientTelemetry, { names, topics }
   let read = 0;
   let info = '';
   let clients = 0;
-  // A copy, because a client moves to the end with its next request.
+  // Iterate over a snapshot, because a client moves to the end with its next request.
   for (const client of [...telemetry.clients()]) {
     if (client.values.count === 0) continue;
     clients++;
@@ -59,7 +59,7 @@ export function* clientMetricsText(telemetry: ClientTelemetry, { names, topics }
       const type = typeOf(series);
       const family = families.get(name) ?? { type, metric: series.name, samples: [], lines: 0 };
       families.set(name, family);
-      // If clients disagree, the first one counts.
+      // If clients disagree on the metric's type, the first one wins.
       if ((family.type === 'histogram') !== (type === 'histogram')) continue;
       family.samples.push([client, series]);
       family.lines += linesOf(series);
@@ -140,7 +140,7 @@ function familyName(metric: string): string {
 
 function labelsOf({ facts }: TelemetryClient, { attributes }: Series): Record<string, string> {
   const labels: Record<string, string> = { client_id: facts.client_id, client_instance_id: facts.client_instance_id };
-  // A name that is there already keeps its value: each label may occur once. `le` belongs to the buckets of histograms.
+  // Each label may occur once, so the first value wins. `le` is reserved for histogram buckets.
   for (const [name, value] of attributes) labels[plain(name).replace(/^(?=\d|__|$|le$)/, 'label_')] ??= value;
   return labels;
 }

@@ -2,12 +2,12 @@ import type { Clock } from '../../base/index.ts';
 import type { ClientTelemetry, TelemetryClient } from '../../broker/index.ts';
 import { cumulative, type Series, typeOf } from './client-metrics.ts';
 
-/** Limit of the list. */
+/** Maximum number of clients listed. */
 const CLIENTS_MAX = 1_000;
 
 /**
- * What `/clients` answers: the clients that send metrics to this node, or one of them with its metrics. Undefined: there
- * is no such client.
+ * Builds the response of `/clients`: the clients that send metrics to this node, or one client with its metrics.
+ * Undefined if there is no such client.
  */
 export function clientsPage(telemetry: ClientTelemetry, clock: Clock, instanceId: string | null): object | undefined {
   const nowMs = clock.monotonicMs();

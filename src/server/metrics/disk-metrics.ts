@@ -2,8 +2,8 @@ import { statfs } from 'node:fs';
 import type { MetricFamily, MetricSample } from '../../base/index.ts';
 
 /**
- * Size of the disk with the data folder. A scrape returns what the one before has found out, so that a disk that does not answer holds
- * nothing up.
+ * Size and free space of the data disk. A scrape returns the values measured at the previous scrape, so that an
+ * unresponsive disk does not block it.
  */
 export function diskFamilies(folder: string): readonly MetricFamily[] {
   let disk: { readonly totalBytes: number; readonly freeBytes: number } | undefined;

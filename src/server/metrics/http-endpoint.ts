@@ -4,10 +4,13 @@ import { type HttpAccess, type HttpOptions, type HttpServer, startHttp } from '.
 import { protocolOf, tlsFilesVersion, tlsOptions } from '../../security/index.ts';
 import { addressError } from '../start-error.ts';
 
-/** The name of this port in listener.security.protocol.map and listener.name.…: there it is encrypted, and asks for a login. */
+/**
+ * Listener name of this port in listener.security.protocol.map and listener.name.…, which set its encryption and
+ * authentication.
+ */
 export const METRICS_LISTENER = 'METRICS';
 
-/** /health and /metrics of a node. It answers from early in the start on, and until the node has stopped. */
+/** Serves /health and /metrics, from early in the start until the node has stopped. */
 export class HttpEndpoint {
   readonly #waitingFor: () => string;
   readonly #othersWaitFor: () => string | undefined;
@@ -19,13 +22,13 @@ export class HttpEndpoint {
   #isEncrypted = false;
   #isStopping = false;
 
-  /** `waitingFor`: why the node is not ready yet, in a sentence; `othersWaitFor`: why other parts of it are not. */
+  /** `waitingFor` says why the node is not ready yet; `othersWaitFor` says why its other event loops are not. */
   constructor(waitingFor: () => string, othersWaitFor: () => string | undefined) {
     this.#waitingFor = waitingFor;
     this.#othersWaitFor = othersWaitFor;
   }
 
-  /** It speaks HTTPS. */
+  /** Whether the port uses HTTPS. */
   get isEncrypted(): boolean {
     return this.#isEncrypted;
   }
@@ -45,7 +48,7 @@ export class HttpEndpoint {
       options: () => tlsOptions(config, METRICS_LISTENER),
       version: () => tlsFilesVersion(config, METRICS_LISTENER),
     };
-    // Read before the port is bound, because a wrong setting is another error.
+    // Check the TLS settings before binding, so that a wrong setting is not reported as an address error.
     if (this.#isEncrypted) tls.options();
     try {
       this.#server = await startHttp({

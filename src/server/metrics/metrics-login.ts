@@ -5,7 +5,10 @@ import type { HttpAccess } from '../../http/index.ts';
 import { protocolOf } from '../../security/index.ts';
 import { METRICS_LISTENER } from './http-endpoint.ts';
 
-/** Lets users of Kafka see the metrics who may describe the cluster. Undefined if nobody has to log in. Throws ConfigError. */
+/**
+ * Authenticates Kafka users for the metrics port, and requires Describe on the cluster. Undefined if the port does not
+ * use SASL. Throws ConfigError.
+ */
 export function metricsLogin(broker: Broker, config: LiveConfig): HttpAccess['logIn'] {
   if (!protocolOf(config, METRICS_LISTENER).startsWith('SASL')) return undefined;
   const isPasswordOf = broker.passwords(METRICS_LISTENER);

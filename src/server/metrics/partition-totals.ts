@@ -81,7 +81,7 @@ class Scan {
   readonly #nodeId: number;
   readonly #memory: Memory;
   readonly #nowMs: number;
-  /** By position of the metric; NaN while no partition has a value. */
+  /** Totals by index of the metric; NaN while no partition has a value. */
   readonly #values: Float64Array;
   readonly #places = new Map<AnyPartitionMetric, number>();
   readonly #ofFollowers = new Map<number, Float64Array>();

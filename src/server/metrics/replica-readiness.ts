@@ -1,11 +1,11 @@
 import type { MetadataView } from '../../metadata/index.ts';
 
 /**
- * Returns a function that says, in a sentence, which replicas have not caught up since the start; undefined if all have.
- * `isOwn`: whether a member is an event loop of this node.
- *
- * Once all were in sync, the answer stays: otherwise load would take all nodes out of service together. Partitions without
- * a leader do not count, since waiting does not help them.
+ * Returns a function that reports which replicas have not caught up since the start; undefined if all have. `isOwn`:
+ * whether a member is an event loop of this node.
+ * 
+ * Once all were in sync, the result never changes: otherwise load would take all nodes out of service together.
+ * Partitions without a leader do not count, since waiting does not help them.
  */
 export function watchReplicas(
   metadata: Pick<MetadataView, 'topics'>,

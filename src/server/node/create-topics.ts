@@ -3,7 +3,10 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { ChronikTopic } from '../options.ts';
 import { StartError } from '../start-error.ts';
 
-/** Creates topics without a client, who might have to log in. Existing topics are not changed. Throws StartError. */
+/**
+ * Creates topics through the controller, since a client might need authentication. Existing topics are not changed.
+ * Throws StartError.
+ */
 export async function createTopics(
   controller: Pick<Controller, 'createTopic'>,
   topics: readonly (string | ChronikTopic)[],

@@ -65,7 +65,7 @@ export class ServerLinks {
     );
   }
 
-  /** Resolves when the links that exist are running: they hold back members of groups. */
+  /** Resolves when the existing links are running, because they must block group members from joining. */
   async start(): Promise<void> {
     const { metadata, logger } = this.#services;
     const loadIfUsed = (): void => {

@@ -9,9 +9,9 @@ const REMEDY =
   'Start it with the settings of the store: remote.log.storage.system.enable=true and object.store.url, or OBJECT_STORE_BACKEND.';
 
 /**
- * For a node without an object store. Throws StartError if a topic is tiered, as Kafka does: the node would copy nothing,
- * and could not serve old records. Logs the other topics that need a store, and those that are tiered later through
- * another node. Returns what ends that.
+ * Checks topics on a node without an object store. Throws StartError if a topic is tiered, as Kafka does: the node
+ * could neither upload nor serve old records. Logs other topics that need a store, and topics tiered later through
+ * another node. Returns a function that stops watching.
  */
 export function watchWithoutStore(
   metadata: MetadataView,

@@ -101,7 +101,7 @@ export class NodeLink {
     }
   }
 
-  /** Starts to answer commands for the cluster; until then their connections are closed. The last call counts. */
+  /** Starts to serve admin commands; until then their connections are closed. A later call replaces `cluster`. */
   serveAdmin(cluster: () => ClusterOperations): void {
     this.#operations = cluster;
     if (this.transport === undefined) return;
@@ -119,7 +119,7 @@ export class NodeLink {
   }
 }
 
-/** Throws ConfigError. */
+/** Creates the network between nodes, with TLS if configured. Throws ConfigError. */
 function nodeNetwork(config: ServerConfig, logger: Logger): Network {
   const encryption = nodeEncryption(config);
   return encryption === undefined ? createNodeNetwork() : createEncryptedNetwork(encryption, logger);

@@ -21,8 +21,8 @@ export interface OpenedStore {
 }
 
 /**
- * Opens the object store of the settings; undefined if there is none, and then nothing is loaded. Throws StartError if it
- * cannot be used until somebody changes something. A store that cannot be reached is no reason not to start.
+ * Opens the configured object store; without one, loads no code and returns undefined. Throws StartError on a permanent
+ * error. An unreachable store does not prevent the start.
  */
 export async function openConfiguredStore(dependencies: ObjectStoreDependencies): Promise<OpenedStore | undefined> {
   const { config, clock, random, logger } = dependencies;
@@ -46,7 +46,10 @@ export async function openConfiguredStore(dependencies: ObjectStoreDependencies)
   }
 }
 
-/** Opens another store than that of the settings, with its keys and, unless the address names others, region and endpoint. */
+/**
+ * Opens another object store with the configured credentials. Region and endpoint are also the configured ones, unless
+ * the URL names others.
+ */
 export async function openOtherStore(
   url: string,
   { config, ...services }: Pick<ObjectStoreDependencies, 'config' | 'clock' | 'random'>,
@@ -72,7 +75,7 @@ export async function openOtherStore(
   return store;
 }
 
-/** Resolves with the failure of the check, if it is known soon. Gives a later one to `onLate`. */
+/** Resolves with the check's error, or with a timeout error. A failure after the timeout goes to `onLate`. */
 async function firstOf(
   check: Promise<void>,
   clock: Clock,

@@ -2,8 +2,8 @@ import { createServer } from 'node:net';
 import { addressError } from '../start-error.ts';
 
 /**
- * Checks at the start that the port for Kafka clients can be bound. That happens only when everything else is ready, and
- * a member of a cluster may wait long for other nodes. Throws StartError.
+ * Checks early that the Kafka port can be bound. The listener starts last, possibly after a long wait for other nodes.
+ * Throws StartError.
  */
 export async function checkPort({ host, port }: { readonly host: string; readonly port: number }): Promise<void> {
   if (port === 0) return;

@@ -28,7 +28,7 @@ export interface NodeRecovery extends ClusterRecovery {
   close(): Promise<void>;
 }
 
-/** Begins to copy metadata and offsets to the store, and to follow attached topics. */
+/** Starts to upload metadata and offsets to the object store, and to follow attached topics. */
 export async function openRecovery(options: NodeRecoveryOptions): Promise<NodeRecovery> {
   const { attachTopic, AttachedTopics, ClusterCopies, Recovery } = await import('../../disaster-recovery/index.ts');
   const { tiering, cluster, partitions } = options;

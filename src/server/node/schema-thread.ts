@@ -6,7 +6,10 @@ import type { ValidatorHost, ValidatorMethods, ValidatorStart } from '../../web/
 import { relay } from '../web/relay.ts';
 
 const HEAP_MB_MAX = 512;
-/** Without any answer. Above the timeouts for reading the schemas and checking batches: only a thread that hangs reaches it. */
+/**
+ * Maximum time without any response. Exceeds the timeouts for reading schemas and checking batches, so only a hung
+ * thread reaches it.
+ */
 const SILENCE_MS_MAX = 60_000;
 
 interface Running {
@@ -14,7 +17,7 @@ interface Running {
   readonly channel: Channel<ValidatorMethods>;
 }
 
-/** The thread that validates records against their schemas. It starts with the first question, and again after a failure. */
+/** The thread that validates records against their schemas. Starts at the first request, and again after a failure. */
 export class SchemaThread {
   readonly #nodeId: number;
   readonly #config: LiveConfig;
@@ -37,7 +40,7 @@ export class SchemaThread {
     if (this.#waiting++ === 0)
       this.#watchdog = setTimeout(() => void this.#running?.worker.terminate(), SILENCE_MS_MAX).unref();
     try {
-      // A view would take all of its buffer along, with the requests of other clients.
+      // Copy the batch: posting a view would clone its whole buffer, with the requests of other clients.
       return await channel.call('check', { ...question, batch: new Uint8Array(question.batch) });
     } finally {
       if (--this.#waiting === 0) clearTimeout(this.#watchdog);

@@ -18,13 +18,13 @@ export interface TieringDependencies {
   readonly objectStore?: ObjectStore | undefined;
   /** See ServerDependencies. */
   readonly openOtherStore?: ((url: string) => Promise<ObjectStore>) | undefined;
-  /** For the cache; undefined: the server writes nothing to disk. */
+  /** Parent folder of the cache; undefined if the server writes nothing to disk. */
   readonly dataDir: string | undefined;
   /** See LogManagerOptions. */
   readonly defer?: ((callback: () => void) => void) | undefined;
 }
 
-/** The parts of a node whose partitions are copied. */
+/** The parts of a node that segment uploads need. */
 export interface TieredNode {
   readonly nodeId: number;
   readonly partitions: ReplicaManager;
@@ -41,17 +41,17 @@ export interface Tiering {
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly families: readonly MetricFamily[];
   readonly partitionMetrics: readonly PartitionMetric[];
-  /** Begins to copy the partitions that the node leads. Returns what ends it. */
+  /** Starts to upload the partitions that the node leads. Returns a function that stops the uploads. */
   copy(node: TieredNode): () => Promise<void>;
-  /** How far the partitions of a topic that the node leads are copied. Empty before `copy`. */
+  /** Upload progress of the topic's partitions that the node leads. Empty before `copy` is called. */
   copyStates(topic: string): Promise<readonly CopyState[]>;
-  /** Records can be read until then. */
+  /** Closes the stores; remote records can be read until then. */
   close(): Promise<void>;
 }
 
 /**
- * Opens the object store of the settings. Undefined if there is none: nothing is loaded then. Throws StartError if the
- * settings make no sense; a store that cannot be reached is no reason not to start.
+ * Opens the configured object store; without one, loads no code and returns undefined. Throws StartError for invalid
+ * settings. An unreachable store does not prevent the start.
  */
 export async function openTiering(dependencies: TieringDependencies): Promise<Tiering | undefined> {
   const { config, clock, random, logger, objectStore, dataDir, defer = setImmediate } = dependencies;
@@ -110,7 +110,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   };
 }
 
-/** Not those that were restored under their old id. */
+/** Lists deleted topics that still have objects, except topics restored under their old id. */
 function deletedTopics({ state }: Metadata): readonly { readonly topic: string; readonly topicId: string }[] {
   const deleted = [...state.topicsWithObjects].map(([topicId, topic]) => ({ topic, topicId }));
   return deleted.filter(({ topicId }) => state.topicById(topicId) === undefined);

@@ -2,7 +2,7 @@ import { type ListenerOptions, ServerConfig, type ServerOptions } from '../../co
 
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
-/** Who can connect as a client of Kafka, and do what: for the message at the start. */
+/** Describes who can connect as a Kafka client and with which rights, for the start message. */
 export function accessSummary({ listeners, settings }: Pick<ServerOptions, 'listeners' | 'settings'>): string {
   const may = settings.get('authorizer.class.name') ? 'do what ACLs allow' : 'do everything';
   const groups = new Set(listeners.map((listener) => whoConnects(listener, settings)));

@@ -9,7 +9,7 @@ interface BannerOptions {
   readonly color: boolean;
   /** Who can connect. */
   readonly access: string;
-  /** Of the setting `secure`. */
+  /** The folder named by the setting `secure`. */
   readonly secureFolder?: string | undefined;
 }
 

@@ -12,7 +12,7 @@ export const ExitCode = {
   StartAgain: 75,
 } as const;
 
-/** System errors that may be gone at the next start: an address in use, a name that does not resolve, a full disk. */
+/** Transient system errors, such as an address in use, a name that does not resolve, or a full disk. */
 const PASSING_CODES = new Set([
   'EADDRINUSE',
   'EADDRNOTAVAIL',

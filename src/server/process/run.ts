@@ -47,8 +47,8 @@ export async function runServer(options: ServerOptions): Promise<void> {
   process.on('uncaughtException', die);
   process.on('unhandledRejection', (reason) => die(reason instanceof Error ? reason : new Error(String(reason))));
 
-  // Before the start, which may wait long for other nodes: process 1 of a container gets only signals that it has a
-  // handler for.
+  // Install the handlers before the start, which may wait long for other nodes: process 1 of a container receives only
+  // signals that it handles.
   let server: Server | undefined;
   stopOnSignals({ server: () => server, timeoutMs: () => stopTimeoutMs(options), logger, exit });
   try {
@@ -81,7 +81,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
   }
 }
 
-/** A browser on the host of a container is not on the server's machine. With logins, ACLs decide instead. */
+/** A browser on a container's host does not count as local. With authentication, ACLs decide instead. */
 function isConsoleReadOnly({ settings, listeners }: ServerOptions): boolean {
   const hasLogins = listeners.some(({ protocol }) => protocol.startsWith('SASL'));
   return settings.get('container') === 'true' && !hasLogins && (settings.get('console.changes') || 'local') === 'local';

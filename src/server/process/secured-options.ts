@@ -9,7 +9,7 @@ import { isSecureFolder, noteBootstrap, secureSettings } from '../../security/in
 /** Resolves the options of a server, with `defaults` in place of those of the schema. */
 export type ResolveOptions = (defaults?: ReadonlyMap<string, string>) => ServerOptions;
 
-/** With `secure`, the defaults are those of a server whose clients encrypt and log in. Creates its folder. Throws ConfigError. */
+/** With `secure`, creates its folder and applies defaults for TLS and authentication. Throws ConfigError. */
 export async function securedOptions(
   given: ServerOptions,
   resolve: ResolveOptions,
@@ -40,7 +40,10 @@ export async function withTrialOptions<Result>(
   }
 }
 
-/** Tells the administrator's files of a single server where it is. `port`: of the first listener, which may have been chosen at the start. */
+/**
+ * Writes a standalone server's address into the administrator's client files. `port` is the first listener's port,
+ * which may have been chosen at the start.
+ */
 export async function announceToAdministrator(
   { mode, settings, listeners }: ServerOptions,
   port: number,

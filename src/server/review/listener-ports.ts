@@ -37,7 +37,7 @@ export function reviewListener(context: ReviewContext, { name, protocol, address
   };
 }
 
-/** From the static settings, because reading the setting would count as using it. */
+/** Warns if `ssl.client.auth` has no effect. Reads the static settings, since the config would mark it as used. */
 export function warnOfClientAuth({ options, warn }: ReviewContext, listener: string): void {
   if ((options.settings.get('ssl.client.auth') ?? 'none') === 'none') return;
   const own = `listener.name.${listener.toLowerCase()}.ssl.client.auth`;

@@ -17,7 +17,7 @@ import { refuseSingleSignOn, reviewSingleSignOn } from './single-sign-on.ts';
 const EVERY_ADDRESS = ['*', '0.0.0.0', '::'];
 const OWN_MACHINE = ['127.0.0.1', '::1', 'localhost'];
 
-/** Reviews the port for other nodes, or for the event loops of a node that is alone. Throws ConfigError. */
+/** Reviews the port for other nodes, or for the event loops of a standalone node. Throws ConfigError. */
 export function reviewNodePort({ options, config, policy, warn }: ReviewContext): PortReview[] {
   const isAlone = options.mode === 'standalone';
   // A node keeps further event loops that still have partitions, and then has this port whatever `cores` says.
@@ -88,7 +88,7 @@ export function reviewWebPorts(context: ReviewContext): PortReview[] {
   }));
 }
 
-/** Undefined if the port stays closed, which the log says when it would be opened. */
+/** Returns the console's access mode; undefined if the port stays closed, which WebEndpoint logs. */
 function accessOf({ options, config }: ReviewContext): WebAccess | undefined {
   try {
     return webAccess(options, config);
@@ -115,7 +115,10 @@ function webWithLogin(context: ReviewContext, access: WebAccess): Omit<PortRevie
   return { ...encryption, logins, anonymous: REFUSED };
 }
 
-/** The console has the host of the first listener, but the logins and encryption of `login`, which may be meant for an inner network. */
+/**
+ * Warns if the console is more exposed than `login`: it binds the first listener's host, but uses the authentication
+ * and encryption of `login`, which may be meant for an internal network.
+ */
 function warnOfWiderConsole({ options, warn }: ReviewContext, login: ListenerOptions): void {
   const first = options.listeners[0]!;
   const { host } = options.kafka;

@@ -5,13 +5,13 @@ import { type AclPolicy, certificateEndMs, type Warn } from '../../security/inde
 
 /** Who can use a port, in words. */
 export interface PortReview {
-  /** What it is for. */
+  /** The purpose of the port. */
   readonly name: string;
   readonly address: string;
   readonly encryption: string;
-  /** One entry for each way to log in. */
+  /** One entry for each authentication method. */
   readonly logins: readonly string[];
-  /** What clients may do that neither log in nor have a certificate. */
+  /** What unauthenticated clients may do. */
   readonly anonymous: string;
   readonly certificates: readonly CertificateFacts[];
 }
@@ -19,18 +19,17 @@ export interface PortReview {
 export interface CertificateFacts {
   readonly role: 'own' | 'trusted';
   readonly subject: string;
-  /** ISO 8601. For the port's own: the earliest of its chain. */
+  /** Expiry time in ISO 8601. For the port's own certificate, the earliest in its chain. */
   readonly expires: string;
 }
 
-/** What the review of each port gets. */
 export interface ReviewContext {
   readonly options: ServerOptions;
   readonly config: LiveConfig;
   /** Undefined without an authorizer. */
   readonly policy: AclPolicy | undefined;
   readonly warn: Warn;
-  /** For warnings that the console shows too. */
+  /** Reports a warning that the console also shows. */
   readonly alert: Warn;
 }
 
@@ -54,7 +53,7 @@ function factsOf(role: CertificateFacts['role'], pem: string): CertificateFacts 
   return { role, subject: subject.split('\n').reverse().join(','), expires: validToDate.toISOString() };
 }
 
-/** Whose certificates a port accepts. */
+/** Describes which client certificates a port accepts, and warns if it trusts all public CAs. */
 export function trustedIssuers({ ca }: TlsOptions, port: string, warn: Warn): string {
   if (ca !== undefined) return 'a trusted certificate';
   warn(`${port} accepts client certificates of every public authority, and of no other: set ssl.truststore.location.`);

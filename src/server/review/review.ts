@@ -7,18 +7,18 @@ import type { PortReview, ReviewContext } from './port.ts';
 
 const PROTOCOLS = 'listener.security.protocol.map';
 
-/** What the security settings of a server amount to. */
+/** The effective security of a server's ports. */
 export interface SecurityReview {
   readonly ports: readonly PortReview[];
-  /** Sentences; `alerts` are among them. */
+  /** All warnings as sentences, including `alerts`. */
   readonly warnings: readonly string[];
   /** Warnings that the console shows too. */
   readonly alerts: readonly string[];
 }
 
 /**
- * Reads the security settings with the functions by which the server does, and starts nothing. A setting that none of them asks for is
- * named in a warning. Throws ConfigError.
+ * Reads the security settings with the server's own functions, without starting anything. Warns of each setting that
+ * was never read. Throws ConfigError.
  */
 export function reviewSecurity(options: ServerOptions): SecurityReview {
   const config = new TrackedConfig(options.settings);
@@ -54,7 +54,7 @@ function offeredMechanisms({ options, config }: ReviewContext): ReadonlyMap<stri
   return offered;
 }
 
-/** Kafka's default has an entry for each protocol, whether or not a listener has that name. */
+/** Warns of unused entries in the protocol map, except Kafka's defaults, which name every protocol. */
 function warnOfProtocols({ options, config, warn }: ReviewContext, listeners: readonly string[]): void {
   const isSecure = options.settings.get('secure');
   for (const [name, protocol] of protocolMap(config.string(PROTOCOLS))) {

@@ -4,7 +4,7 @@ import type { ReviewContext } from './port.ts';
 
 const OWN_MACHINE = ['localhost', '127.0.0.1', '[::1]'];
 
-/** Describes single sign-on for a console with logins; empty if it is off. Throws ConfigError. */
+/** Describes single sign-on for a console with authentication; empty if it is off. Throws ConfigError. */
 export function reviewSingleSignOn({ config, policy, warn, alert }: ReviewContext): string[] {
   const lifetimeMs = config.number('console.session.lifetime.ms');
   const oidc = oidcSettings(config);
@@ -29,7 +29,9 @@ export function reviewSingleSignOn({ config, policy, warn, alert }: ReviewContex
   ];
 }
 
-/** A console that seems to be protected must not be open to everyone. Throws ConfigError. */
+/**
+ * Throws ConfigError if single sign-on is set for a console without authentication, which would only seem protected.
+ */
 export function refuseSingleSignOn({ config }: ReviewContext): void {
   if (config.string('console.oidc.issuer').trim() === '') return;
   throw new ConfigError(

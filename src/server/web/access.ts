@@ -6,13 +6,16 @@ import { portOf } from '../loops/loop-options.ts';
 
 /** How the web process reaches the broker. */
 export interface WebAccess {
-  /** Index of the listener that it uses. */
+  /** Index of the listener that the web process uses. */
   readonly listener: number;
-  /** Users log in with the names and passwords of Kafka's clients. */
+  /** Whether users authenticate, with the names and passwords of Kafka clients. */
   readonly hasLogin: boolean;
 }
 
-/** As strict as the listeners for clients of Kafka. Throws ConfigError, with the reason, if users could not be told apart. */
+/**
+ * Chooses a listener so that the console is as strict as the Kafka listeners. Throws ConfigError if users could not be
+ * identified.
+ */
 export function webAccess({ listeners }: ServerOptions, config: LiveConfig): WebAccess {
   const withLogin = listeners.findIndex(({ protocol }) => protocol.startsWith('SASL'));
   if (withLogin >= 0) return { listener: withLogin, hasLogin: true };
@@ -22,8 +25,8 @@ export function webAccess({ listeners }: ServerOptions, config: LiveConfig): Web
 }
 
 /**
- * The listener as the web process is told: where it is `bound`, or with a login its address for clients, because that is the name in the
- * certificate and in the answers of the brokers.
+ * Returns the broker address for the web process: the bound address or, with authentication, the advertised one,
+ * because the certificate and the brokers' responses contain that name.
  */
 export function webAddress(
   options: ServerOptions,

@@ -23,7 +23,7 @@ export interface WebSources {
   readonly history: () => ClusterHistory | undefined;
 }
 
-/** Answers the questions of the web process. */
+/** Creates the handlers for the requests of the web process. */
 export function webAnswers({
   notReady,
   admin,

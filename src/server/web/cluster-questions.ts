@@ -10,7 +10,7 @@ import type { SearchableTopics } from './searchable-topics.ts';
 
 const METHOD = 'console-question';
 const TIMEOUT_MS = 2_000;
-/** In the answer of a node; `total` tells how many there are. */
+/** Maximum number of connections listed in a node's response; `total` has the full count. */
 const CONNECTIONS_MAX = 5_000;
 
 export interface QuestionSources {
@@ -49,7 +49,7 @@ interface Answered<Answer> {
   readonly answer: Answer;
 }
 
-/** Asks all nodes of the cluster for the console, and answers when others ask. */
+/** Sends the console's requests to all nodes of the cluster, and serves such requests from other nodes. */
 export class ClusterQuestions {
   readonly #nodeId: number;
   readonly #own: Answers;
@@ -67,7 +67,7 @@ export class ClusterQuestions {
     });
   }
 
-  /** Leaves out nodes that are away, or that run a release without this question. */
+  /** Requests all nodes. Omits nodes that are down, or whose release does not know the request. */
   all<Name extends keyof Answers>(name: Name, parameter: Parameters<Answers[Name]>[0]) {
     return this.#askEach([...this.#metadata.state.members.keys()], name, parameter);
   }
@@ -99,7 +99,7 @@ export class ClusterQuestions {
     type Answer = AnswerTo<Name>;
     if (nodeId === this.#nodeId) return { nodeId, answer: (await this.#own[name](parameter as never)) as Answer };
     const transport = this.#transport;
-    // A page that asks every few seconds must not wait for a node that is away.
+    // A page that polls every few seconds must not wait for a node that is down.
     if (transport?.peer(nodeId).state !== 'up') return undefined;
     try {
       const payload = Buffer.from(JSON.stringify({ name, parameter }));

@@ -7,26 +7,28 @@ import { webAccess } from './access.ts';
 import { type WebAnswers, WebProcess } from './process.ts';
 import { refuse } from './refusal.ts';
 
-/** Connections that wait for the process to start, or are refused. The process has a limit for the others. */
+/**
+ * Maximum number of connections that wait for the web process or are being refused. The web process limits the others.
+ */
 const CONNECTIONS_MAX = 1_024;
-/** After a failure of the web process the next one starts only when this time has passed; doubles with each failure. */
+/** Backoff before a failed web process is restarted; doubles with each failure. */
 const PAUSE_MS = 2_000;
 const PAUSE_MS_MAX = 60_000;
-/** A process that ran for this long has not failed at its start. */
+/** Run time after which a failure resets the backoff. */
 const HEALTHY_MS = 60_000;
 /** Without connections and work for this long, the process ends. */
 const IDLE_MS = 600_000;
 
 /**
- * Listens on search.port, and on schema.registry.port if that is set. Only accepts connections and hands them to the web process, which
- * the first one starts: a server whose console nobody opens has no costs from it.
+ * Listens on search.port, and on schema.registry.port if set. Only accepts connections and passes them to the web
+ * process. The first connection starts that process, so an unused console costs nothing.
  */
 export class WebEndpoint {
   readonly #facts: () => NodeFacts;
   readonly #answersFor: (user: WebUser | undefined) => WebAnswers;
   readonly #logger: Logger;
   readonly #idleMs: number;
-  /** Of the files that this server was started from. */
+  /** Version of the files that this server was started from. */
   #version = '';
   readonly #listeners: Server[] = [];
   #process: WebProcess | undefined;
@@ -35,7 +37,7 @@ export class WebEndpoint {
   #failure = '';
   #pausedUntilMs = 0;
   #isClosed = false;
-  /** The process is to run also without connections, until it is idle. */
+  /** Whether the process must run even without connections, until it is idle. */
   #isNeeded = false;
 
   constructor(
@@ -50,7 +52,7 @@ export class WebEndpoint {
     this.#idleMs = idleMs;
   }
 
-  /** Starts the process without a connection, because it has work of its own; after a failure again, until it is idle. */
+  /** Starts the process for background work, without a connection. Restarts it after failures until it is idle. */
   wake(): void {
     this.#isNeeded = true;
     if (this.#isClosed || this.#listeners.length === 0 || this.#process !== undefined) return;
@@ -133,7 +135,7 @@ export class WebEndpoint {
     return this.#process;
   }
 
-  /** Why no process can be started from the files as they are now. */
+  /** Returns why the process cannot start: the installed files are missing or have another version. */
   #obstacle(): string | undefined {
     let found: string;
     try {

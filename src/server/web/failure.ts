@@ -2,10 +2,13 @@ import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 
 const OUTPUT_LENGTH_MAX = 8_192;
-/** What a process wrote last may arrive after the news of its end; its own children may keep the stream open. */
+/**
+ * Maximum wait for stderr to close. Output may arrive after the exit event, and child processes may keep the stream
+ * open.
+ */
 const OUTPUT_WAIT_MS = 500;
 
-/** The last lines that a process wrote to standard error. */
+/** Collects the standard error output of a process, up to a limit. */
 export class LastOutput {
   #text = '';
   #end: Promise<unknown> = Promise.resolve();
@@ -13,12 +16,12 @@ export class LastOutput {
   read(stream: Readable): void {
     this.#end = once(stream, 'close').catch(() => {});
     stream.setEncoding('utf8').on('data', (text: string) => {
-      // The first error explains those that follow.
+      // Keep the beginning: the first error explains those that follow.
       if (this.#text.length < OUTPUT_LENGTH_MAX) this.#text += text;
     });
   }
 
-  /** Everything, when the process has ended. */
+  /** Returns the collected output. Call it after the process has exited. */
   async complete(): Promise<string> {
     const late = Promise.withResolvers<void>();
     const timer = setTimeout(late.resolve, OUTPUT_WAIT_MS);

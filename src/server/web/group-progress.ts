@@ -1,6 +1,6 @@
 import type { WebAnswers } from './process.ts';
 
-/** Answers DescribeGroupProgress with what the console gets. */
+/** Builds the DescribeGroupProgress response from the data that the console also uses. */
 export async function groupProgress(answers: WebAnswers, group: string) {
   const [commitTimes, lagSamples, deliveries, joins] = await Promise.all([
     answers.commitTimes(group),

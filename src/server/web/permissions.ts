@@ -18,7 +18,7 @@ type TopicOf = (id: string) => string | undefined;
 const describeCluster = (): Permission => [AclOperation.Describe, AclResource.Cluster, CLUSTER_RESOURCE];
 const describeGroup = (group: string): Permission => [AclOperation.Describe, AclResource.Group, group];
 
-/** What a user needs for the answer. */
+/** The permission that each request requires. */
 const PERMISSIONS: Permissions = {
   health: () => 'all',
   mayChangeCluster: () => 'all',
@@ -48,7 +48,7 @@ const PERMISSIONS: Permissions = {
   },
 };
 
-/** Answers as `answers` does what this user may know. Throws HttpError for the rest. */
+/** Wraps `answers` in authorization checks for a user. A denied request throws HttpError. */
 export function answerUser(
   answers: WebAnswers,
   broker: Pick<Broker, 'allows' | 'permits'>,

@@ -7,20 +7,20 @@ import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser }
 import { failureOf, LastOutput } from './failure.ts';
 import { refuse } from './refusal.ts';
 
-/** Of the web process's JavaScript heap, MB. Workers have limits of their own. */
+/** Heap limit of the web process, in MB. Workers have their own limits. */
 const HEAP_MB_MAX = 512;
 /** Added to the niceness of the server: when the machine is busy, clients of Kafka go before the console. */
 const NICENESS = 5;
-/** Connections that wait while the process starts. */
+/** Maximum number of connections that wait while the process starts. */
 const WAITING_MAX = 256;
 /** While the process starts, waiting connections are refused at this interval. */
 const WAIT_MS_MAX = 30_000;
-/** Only ends a process that hangs: on a busy machine, starting again would not be any faster. */
+/** Start timeout. Long enough to end only a hung process: on a busy machine, a restart would be no faster. */
 const READY_MS_MAX = 600_000;
-/** From the end of the channel to the end of the process, which first completes what takes a moment. */
+/** Time that the process has to finish and exit after its channel closes, before it is killed. */
 const END_MS_MAX = 3_000;
 
-/** Answers to the questions of the web process. */
+/** Handlers for the requests of the web process. */
 export type WebAnswers = {
   readonly [Name in keyof NodeQuestions]: (
     parameter: NodeQuestions[Name]['parameter'],
@@ -29,7 +29,7 @@ export type WebAnswers = {
 
 export interface WebProcessOptions {
   readonly facts: NodeFacts;
-  /** `user`: the user who wants to know, if users log in. */
+  /** Returns the request handlers for a user; `user` is undefined for requests without an authenticated user. */
   readonly answersFor: (user: WebUser | undefined) => WebAnswers;
   readonly logger: Logger;
   /** See the message `start`. */
@@ -139,7 +139,7 @@ export class WebProcess {
   }
 
   #send(message: ToWeb, socket?: Socket): void {
-    // A failure means that the process has ended, which its events tell.
+    // A send error means that the process has exited, which the `exit` event reports.
     this.#child.send(message, socket, { keepOpen: false }, (error) => {
       if (error !== null) socket?.destroy();
     });
@@ -160,6 +160,6 @@ function lowerPriority(pid: number): void {
   try {
     setPriority(pid, Math.min(constants.priority.PRIORITY_LOW, getPriority() + NICENESS));
   } catch {
-    // Not everywhere allowed; the system then shares the processor evenly.
+    // Some systems forbid this; the process then keeps the server's priority.
   }
 }

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** For the client to read the answer and close. */
+/** Time for the client to read the response and close the connection. */
 const LINGER_MS = 2_000;
 
 /** Answers every request on a connection with status 503. Browsers load the page again after `retrySeconds`. */
@@ -14,7 +14,7 @@ export function refuse(socket: Socket, sentence: string, retrySeconds: number): 
     `refresh: ${seconds}`,
     'connection: close',
   ];
-  // A connection that closes with unread data is reset, and the client might never see the answer.
+  // Closing with unread data resets the connection, and the client might never see the response.
   socket.on('error', () => {}).resume();
   socket.end(`HTTP/1.1 503 Service Unavailable\r\n${headers.join('\r\n')}\r\n\r\n${body}`);
   socket.setTimeout(LINGER_MS, () => socket.destroy());

@@ -5,7 +5,7 @@ import { metadataApi } from '../../protocol/generated/metadata.ts';
 import { type Api, Writer } from '../../protocol/index.ts';
 import type { NodeQuestions } from '../../web/api/index.ts';
 
-/** Below the time that the web process waits for an answer. */
+/** Request timeout; shorter than the web process's own timeout. */
 const TIMEOUT_MS = 8_000;
 const APIS = { Metadata: metadataApi, Fetch: fetchApi, ListOffsets: listOffsetsApi };
 

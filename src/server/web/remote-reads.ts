@@ -7,7 +7,7 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import type { CacheFolder, RemoteReads } from '../../tiering/index.ts';
 import { orStartError } from '../start-error.ts';
 
-/** In the data folder, whose other folders belong to partitions and end with a number. */
+/** Subfolder of the data folder. Cannot clash with partition folders, whose names end with a number. */
 const CACHE_FOLDER = 'remote-cache';
 
 export interface RemoteReadsDependencies {

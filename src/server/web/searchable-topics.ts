@@ -11,7 +11,7 @@ interface Sources {
   readonly config: LiveConfig;
 }
 
-/** Knows which topics have a full-text index. The web process makes it, and asks here for what to index. */
+/** Tracks which topics have a full-text index. The web process builds the index, and requests the list from here. */
 export class SearchableTopics {
   readonly #nodeId: number;
   readonly #metadata: Metadata;
@@ -19,9 +19,9 @@ export class SearchableTopics {
   readonly #logs: Sources['logs'];
   readonly #dataDir: string | null;
   readonly #config: LiveConfig;
-  /** Topics with an index, until something changes: the web process asks often. */
+  /** Cached names of indexed topics, because the web process requests them often. */
   #names: readonly string[] | undefined;
-  /** Only `onNeeded` notices changes. */
+  /** Whether `onNeeded` is watching for changes; otherwise the cache cannot be used. */
   #isWatched = false;
 
   constructor(nodeId: number, dataDir: string | null, { metadata, partitions, logs, config }: Sources) {
@@ -51,7 +51,10 @@ export class SearchableTopics {
     );
   }
 
-  /** Calls `listener` when this node has something to index: now, or after a change. Returns the function that ends it. */
+  /**
+   * Calls `listener` when this node has something to index, now or after a change. Returns a function that
+   * unsubscribes.
+   */
   onNeeded(listener: () => void): () => void {
     // Only what has changed is looked at: there may be thousands of topics.
     const look = (topics: readonly (TopicImage | undefined)[]): void => {
@@ -64,7 +67,7 @@ export class SearchableTopics {
     const ends = [
       this.#config.onChange(lookAtAll),
       this.#metadata.onChange((change) => {
-        // Records and leaders come and go; only topics and settings matter here.
+        // Changes of leaders and brokers do not affect which topics are indexed.
         if (change.kind !== 'leader-changed' && change.kind !== 'brokers-changed') this.#names = undefined;
         if (change.kind === 'replaced') lookAtAll();
         else if (change.kind === 'topic-created' || change.kind === 'partition-moved') look([change.topic]);

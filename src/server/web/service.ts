@@ -28,7 +28,7 @@ interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSour
   readonly transport: Transport | undefined;
   readonly logger: Logger;
   readonly auditLogger: () => Logger;
-  /** Where the web process reaches the broker, and how its users log in. */
+  /** The broker address for the web process, and how its users authenticate. */
   readonly address: () => Pick<NodeFacts, 'kafka' | 'login'>;
   readonly advertisedHost: string;
   readonly isPersistent: boolean;
@@ -40,13 +40,16 @@ interface Parts extends Omit<WebSources, 'history' | 'nodes'>, Pick<QuestionSour
 /** The part of the server behind console, search, SQL and the schema registry. */
 export interface WebService {
   readonly port: number | undefined;
-  /** It speaks HTTPS. */
+  /** Whether the port uses HTTPS. */
   readonly isEncrypted: boolean;
   readonly answers: WebAnswers;
   close(): Promise<void>;
 }
 
-/** `listens`: false for a server without ports. Throws StartError if a port that was set is not free. */
+/**
+ * Opens the web service; `listens` is false for a server without ports. Throws StartError if a configured port is in
+ * use.
+ */
 export async function openWebService(parts: Parts, listens: boolean): Promise<WebService> {
   const { options, config, metadata, partitions, broker, transport, clock, logger } = parts;
   const { nodeId } = options;

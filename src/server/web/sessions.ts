@@ -7,7 +7,7 @@ import { aclPolicy, oidcSettings } from '../../security/index.ts';
 import type { SessionQuestions, SignedInUser } from '../../web/api/index.ts';
 import type { WebAnswers } from './process.ts';
 
-/** Lines about refused logins and changes in ten seconds. */
+/** Maximum number of log lines about refused authentications and changes in ten seconds. */
 const REFUSALS_MAX = 100;
 
 export interface SessionSources {
