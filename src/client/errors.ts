@@ -1,9 +1,9 @@
 import { type ErrorCode, errorInfo } from '../protocol/index.ts';
 
-/** `tls`: it answers, but the two ends cannot agree on encryption. */
+/** Why a connection failed. `tls`: the broker responds, but the TLS handshake fails. */
 export type Failure = 'refused' | 'silent' | 'closed' | 'tls';
 
-/** A broker that could not be asked. */
+/** A broker could not be reached, or its connection failed. */
 export class BrokerUnavailableError extends Error {
   override readonly name = 'BrokerUnavailableError';
   readonly address: string;
@@ -16,7 +16,7 @@ export class BrokerUnavailableError extends Error {
   }
 }
 
-/** An error code in a broker's answer. `subject` is what the error is about, such as a topic. */
+/** An error code in a broker's response. `subject` is what the error is about, such as a topic. */
 export class KafkaError extends Error {
   override readonly name = 'KafkaError';
   readonly code: number;
@@ -33,7 +33,7 @@ export class KafkaError extends Error {
   }
 }
 
-/** A batch that was refused because of some of its records. None of it is stored. */
+/** A batch was refused because of some of its records. No record of the batch is stored. */
 export class RefusedRecordsError extends KafkaError {
   /** The reasons, by the position in the batch. A broker need not name all invalid records. */
   readonly faults: ReadonlyMap<number, string>;
@@ -44,7 +44,7 @@ export class RefusedRecordsError extends KafkaError {
   }
 }
 
-/** An error that `sentence` explains to people better than the broker's own words and the name of the code. */
+/** A KafkaError with its own message instead of the broker's message and the name of the code. */
 export class ExplainedError extends KafkaError {
   constructor(code: number, sentence: string) {
     super(code);

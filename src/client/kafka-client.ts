@@ -12,18 +12,18 @@ import {
 import type { ConnectionSecurity } from './connection/connection-security.ts';
 import { BrokerUnavailableError, KafkaError } from './errors.ts';
 
-/** How long a request is repeated while leaders and coordinators change. */
+/** How long a request is retried while leaders and coordinators change. */
 const RETRY_TIMEOUT_MS = 15_000;
-/** How long it tries when none of the named brokers answers at all. */
+/** How long a request is retried when no bootstrap broker responds. */
 const NOBODY_MS = 1_000;
 const RETRY_DELAY_MS = 100;
 const RETRY_DELAY_MAX_MS = 1_000;
-/** With several brokers to choose from, the next is tried when one has not answered for this long. */
+/** Delay before the next bootstrap broker is tried while one has not responded. */
 const STAGGER_MS = 500;
 
 const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, NONE } = ErrorCode;
 
-/** Unlike those of `systemClock`, its timers keep a command alive while it waits for a retry. */
+/** A clock whose timers, unlike those of `systemClock`, keep a command alive while it waits for a retry. */
 const commandClock: Clock = {
   ...systemClock,
   setTimer(delayMs, callback) {
@@ -32,16 +32,16 @@ const commandClock: Clock = {
   },
 };
 
-/** What `coordinator` looks for. */
+/** Key types of FindCoordinator. */
 export const KeyType = { Group: 0, Transaction: 1 } as const;
 
-/** Whether the same request may succeed a moment later. A topic that a broker does not know is one that does not exist. */
+/** Whether a request may succeed on retry. Unknown topics count as nonexistent, so they are not retried. */
 export function isRetriable(code: number): boolean {
   if (code === UNKNOWN_TOPIC_OR_PARTITION || code === UNKNOWN_TOPIC_ID) return false;
   return errorInfo.get(code)?.retriable ?? false;
 }
 
-/** None of the bootstrap brokers could be asked. */
+/** No bootstrap broker could be reached. */
 export class NobodyAnswersError extends AggregateError {
   override readonly name = 'NobodyAnswersError';
 }
@@ -53,9 +53,9 @@ export interface ClientEffects {
   readonly open?: (address: BrokerAddress, options: ConnectionOptions) => Promise<KafkaConnection>;
 }
 
-/** Asks the brokers of a cluster, each the one that is responsible. */
+/** Sends each request to the responsible broker of a cluster. */
 export class KafkaClient {
-  /** For all retries. */
+  /** The clock for all retries. */
   readonly clock: Clock;
   readonly #connect: NonNullable<ClientEffects['open']>;
   readonly #bootstrap: readonly BrokerAddress[];
@@ -84,7 +84,7 @@ export class KafkaClient {
     this.#connections.clear();
   }
 
-  /** Asks any broker. */
+  /** Sends a request to any broker, with retries. */
   ask<Request, Input, Response, Output>(
     api: Api<Request, Input, Response, Output>,
     body: Input,
@@ -93,7 +93,7 @@ export class KafkaClient {
     return this.retry(async () => (await this.anyBroker()).ask(api, body, versionMax));
   }
 
-  /** Brokers, and the topics of these names; all topics with null. Topics and partitions keep their error codes. */
+  /** Requests brokers and the named topics; null means all topics. Errors of topics and partitions are not thrown. */
   metadata(topics: readonly string[] | null, includeTopicAuthorizedOperations = false): Promise<MetadataResponse> {
     const body = {
       topics: topics?.map((name) => ({ name })) ?? null,
@@ -108,7 +108,7 @@ export class KafkaClient {
     const key = `${address.host}:${address.port}`;
     const known = this.#connections.get(key);
     if (known?.isOpen === true) return known;
-    // Those who ask meanwhile share the connection: another one would never be closed.
+    // Concurrent callers share one connection; a second one would never be closed.
     const opening = this.#opening.get(key) ?? this.#open(key, address);
     this.#opening.set(key, opening);
     return opening;
@@ -125,7 +125,7 @@ export class KafkaClient {
     }
   }
 
-  /** The broker that changes topics; where any broker passes changes on, as of Kafka 3.3, one that is named as it. */
+  /** Connects to the controller. Since Kafka 3.3, metadata names an arbitrary broker, which forwards the changes. */
   async controller(): Promise<KafkaConnection> {
     const any = await this.anyBroker();
     const { brokers, controllerId } = await any.ask(metadataApi, { topics: [] });
@@ -140,7 +140,7 @@ export class KafkaClient {
     return this.broker(asked);
   }
 
-  /** Repeats `work` while it fails in a way that passes: a broker that stops, a leader or coordinator that moves. */
+  /** Retries `work` on transient errors, such as a broker that stops or a leader or coordinator that moves. */
   async retry<Result>(work: () => Promise<Result>, timeoutMs = RETRY_TIMEOUT_MS): Promise<Result> {
     const startMs = this.clock.monotonicMs();
     for (let failures = 1; ; failures++) {
@@ -157,7 +157,7 @@ export class KafkaClient {
     }
   }
 
-  /** The broker that answered before, else the first of the named ones to answer. */
+  /** Connects to the broker that responded last time, or else to the first bootstrap broker that responds. */
   async anyBroker(): Promise<KafkaConnection> {
     if (this.#preferred !== undefined) {
       const known = await this.broker(this.#preferred).catch(() => undefined);
@@ -208,7 +208,7 @@ function firstToAnswer(
 }
 
 export function isConnectionError(error: unknown): boolean {
-  // Trying again does not help against a refused certificate or login, and fills the log of the broker.
+  // Do not retry certificate or authentication errors: that does not help, and fills the broker's log.
   if (error instanceof NobodyAnswersError)
     return error.errors.some(
       (each) => isConnectionError(each) || (each instanceof KafkaError && isRetriable(each.code)),

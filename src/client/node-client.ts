@@ -7,7 +7,7 @@ import { BrokerUnavailableError, KafkaError } from './errors.ts';
 import { KafkaClient } from './kafka-client.ts';
 
 const TIMEOUT_MS = 30_000;
-/** Stands for the own node, which has no address before it serves clients. */
+/** Placeholder address of the local node, which has none before it serves clients. */
 const OWN: BrokerAddress = { host: 'this node', port: 0 };
 
 interface Node {
@@ -17,7 +17,7 @@ interface Node {
   readonly metadata: { readonly brokers: ReadonlyMap<number, BrokerAddress> };
 }
 
-/** A client of a node for its own cluster. It needs no login, and may do everything. */
+/** Creates a node's client for its own cluster. The client needs no authentication, and has all rights. */
 export function nodeClient({ nodeId, requests, clock, metadata }: Node): KafkaClient {
   const open = async (address: BrokerAddress): Promise<KafkaConnection> => {
     const { host, port } = address;

@@ -3,7 +3,9 @@ import type { DescribedLink } from './links.ts';
 type Topic = DescribedLink['topics'][number];
 type Partition = Topic['partitions'][number];
 
-/** Null where it is not known for one of the partitions. Of promoted topics, the lag is what stayed missing. */
+/**
+ * Totals of a link; null if a value is unknown for any partition. For promoted topics, lag is what was never mirrored.
+ */
 export function linkTotals(topics: readonly Topic[]) {
   const partitions = topics.flatMap((topic) => topic.partitions);
   const copying = partitions.filter(({ state }) => state !== 'fenced');

@@ -5,7 +5,7 @@ import type { KafkaClient } from '../kafka-client.ts';
 import { partitionsOf } from '../partitions/open-producers.ts';
 import { groupByLeader, groupByTopic } from '../partitions/partition-offsets.ts';
 
-/** Those of the topics in which a producer has ended a transaction, as far back as the leaders remember producers. */
+/** Returns the topics in which a producer has ended a transaction, as far back as the leaders remember producers. */
 export async function transactionalTopics(client: KafkaClient, names: readonly string[]): Promise<string[]> {
   if (names.length === 0) return [];
   const byLeader = await groupByLeader(client, await partitionsOf(client, names), (_, error) => {

@@ -10,13 +10,13 @@ import type { KafkaClient } from '../kafka-client.ts';
 export type DescribedLink = DescribeLinksResponseLink;
 
 export interface LinkSettings {
-  /** Each as `host:port`. */
+  /** Addresses of the source, each as `host:port`. */
   readonly bootstrapServers: readonly string[];
   /** Names of topics, in which `*` stands for any text. */
   readonly topicPatterns: readonly string[];
-  /** The name of a file with a login that all nodes have; '' for none. */
+  /** Name of a credentials file that all nodes have; '' for none. */
   readonly credentials?: string | undefined;
-  /** For the whole cluster; 0: no limit. */
+  /** Rate limit for the whole cluster; 0: no limit. */
   readonly bytesPerSecond?: number | undefined;
   /** Continues after records or tombstones that the source deleted before they were copied. */
   readonly acceptsGaps?: boolean | undefined;
@@ -26,17 +26,20 @@ export interface LinkSettings {
 /** `cancel` ends a promotion that still waits; `update` only changes settings. */
 export type LinkAction = 'pause' | 'resume' | 'promote' | 'failover' | 'cancel' | 'update';
 
-/** Settings that are given change with any action, for the whole link; only `acceptsGaps` applies to `topics`. */
+/** Given settings are changed with any action, for the whole link; only `acceptsGaps` is limited to `topics`. */
 export interface LinkChange extends Partial<Omit<LinkSettings, 'options'>> {
   /** Names or patterns of the topics that the action is for. Default: the whole link. */
   readonly topics?: readonly string[] | undefined;
-  /** For `promote`: how long the source must not get records. Default: 5 s. */
+  /** For `promote`: how long the source must have received no records. Default: 5 s. */
   readonly quietMs?: number | undefined;
   /** Null removes an option. */
   readonly options?: Readonly<Record<string, string | null>> | undefined;
 }
 
-/** Every node tries to reach the source first. Returns the id of the source cluster. Throws KafkaError, as all others here. */
+/**
+ * Creates a link after every node has tried to reach the source. Returns the source's cluster id. Throws KafkaError,
+ * like all functions in this file.
+ */
 export async function createLink(
   client: KafkaClient,
   name: string,
@@ -47,7 +50,7 @@ export async function createLink(
   return (await ask(client, createLinkApi, request)).sourceClusterId ?? '';
 }
 
-/** All links with null. Without partitions, only the controller is asked. */
+/** Describes the named links, or all with null. Without partitions, only the controller is queried. */
 export async function describeLinks(
   client: KafkaClient,
   names: readonly string[] | null,
@@ -56,7 +59,7 @@ export async function describeLinks(
   return (await ask(client, describeLinksApi, { names, includePartitions })).links;
 }
 
-/** Returns the topics that the action is for. A promotion or failover has only begun then: `describeLinks` shows its end. */
+/** Returns the affected topics. A promotion or failover has only begun by then; `describeLinks` shows when it ends. */
 export async function alterLink(
   client: KafkaClient,
   name: string,
@@ -68,7 +71,7 @@ export async function alterLink(
     .topics;
 }
 
-/** Refused while the link has copies that are not promoted, unless they are to be deleted. Returns the deleted topics. */
+/** Refused while the link has unpromoted mirror topics, unless `deletesCopies` is set. Returns the deleted topics. */
 export async function deleteLink(client: KafkaClient, name: string, deletesCopies = false): Promise<readonly string[]> {
   return (await ask(client, deleteLinkApi, { name, deletesCopies })).deletedTopics;
 }

@@ -8,7 +8,7 @@ import type { KafkaConnection } from '../connection/broker-connection.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 
-/** Kafka's numbers for what has settings. */
+/** Kafka's codes for the types of configurable resources. */
 export const ResourceType = { Topic: 2, Broker: 4, BrokerLogger: 8, ClientMetrics: 16, Group: 32 } as const;
 
 export interface Resource {
@@ -19,7 +19,7 @@ export interface Resource {
 
 export type Setting = DescribeConfigsResponseDescribeConfigsResourceResult;
 
-/** Where a value comes from, by Kafka's number. */
+/** Names of Kafka's ConfigSource codes. */
 export const settingSources: Readonly<Record<number, string>> = {
   1: 'topic',
   2: 'broker (dynamic)',
@@ -38,8 +38,8 @@ const OPERATION_SET = 0;
 const OPERATION_DELETE = 1;
 
 /**
- * The settings of resources, in their order; those of `names`, or all that there are. With `details` they have their documentation,
- * and the values of all levels, the effective one first.
+ * Returns the settings of each resource: those in `names`, or all. `details` adds their documentation and the values of
+ * all levels, the effective one first.
  */
 export function describeSettings(
   client: KafkaClient,
@@ -93,7 +93,7 @@ export function changeSettings(
   });
 }
 
-/** What is about one broker is asked of that broker; all else of any. */
+/** Requests about one broker go to that broker; other requests go to any broker. */
 async function responsibleBroker(client: KafkaClient, resource: Resource): Promise<KafkaConnection> {
   const { resourceType, resourceName } = resource;
   const isOfBroker = resourceType === ResourceType.Broker || resourceType === ResourceType.BrokerLogger;

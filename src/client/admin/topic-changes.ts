@@ -9,7 +9,7 @@ import { KafkaError } from '../errors.ts';
 import { isRetriable, type KafkaClient } from '../kafka-client.ts';
 
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
-/** How long a broker may take over a change of topics. */
+/** Timeout for creating, deleting or growing topics. */
 const CHANGE_TIMEOUT_MS = 25_000;
 /** The last version of DeleteTopics that names topics instead of their ids. */
 const DELETE_VERSION_MAX = 5;
@@ -23,14 +23,14 @@ export interface NewTopic {
   readonly settings: readonly (readonly [name: string, value: string])[];
 }
 
-/** What became of the change of one topic. Error code 0 means that it was made. */
+/** The result of changing one topic. Error code 0 means success. */
 export interface TopicResult {
   readonly name: string;
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
-/** Creates topics, each by itself; with `validateOnly` the broker only says what would come of it. */
+/** Creates topics, with a separate result for each. With `validateOnly` the broker only checks the request. */
 export function createTopics(
   client: KafkaClient,
   topics: readonly NewTopic[],
@@ -56,7 +56,7 @@ export function deleteTopics(client: KafkaClient, names: readonly string[]): Pro
   });
 }
 
-/** Gives a topic more partitions: `count` is the new number of them. */
+/** Adds partitions to a topic; `count` is the new total. */
 export async function addPartitions(
   client: KafkaClient,
   name: string,
@@ -71,14 +71,14 @@ export async function addPartitions(
   return result!;
 }
 
-/** Why a change of a topic was refused. */
+/** Converts a failed result to an error. */
 export function topicRefusal({ name, errorCode, errorMessage }: TopicResult): KafkaError {
   return new KafkaError(errorCode, errorMessage, errorMessage?.includes(name) === true ? undefined : name);
 }
 
 /**
- * Repeats a change for the topics that could not be changed yet. One result for each name, in any order. `doneCode` is the error of a
- * change that was made before: after an answer that got lost with its broker, it means success.
+ * Retries a change for topics with retriable errors. Returns one result for each name, in any order. `doneCode` is the
+ * error for a change that was already made: after a lost response, it means success.
  */
 async function changeTopics<Result extends TopicResult>(
   client: KafkaClient,

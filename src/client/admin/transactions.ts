@@ -16,10 +16,10 @@ const { NONE, TRANSACTIONAL_ID_NOT_FOUND } = ErrorCode;
 export interface ListedTransaction {
   readonly [field: string]: string | number;
   readonly transactionalId: string;
-  /** In capitals, as in ONGOING and COMPLETE_COMMIT. */
+  /** The state in capitals, such as ONGOING or COMPLETE_COMMIT. */
   readonly state: string;
   readonly producerId: number;
-  /** The node that coordinates it. */
+  /** Node id of the transaction's coordinator. */
   readonly node: number;
 }
 
@@ -34,7 +34,7 @@ export interface DescribedTransaction {
   readonly partitions: readonly TopicPartition[];
 }
 
-/** The transactions of all brokers, each of which knows its own, and the brokers that did not answer. */
+/** Lists the transactions of all brokers. `silent` names the brokers that did not respond. */
 export async function allTransactions(
   client: KafkaClient,
   olderThanMs = -1,
@@ -77,7 +77,7 @@ export function transactionState(client: KafkaClient, id: string): Promise<Descr
   });
 }
 
-/** The states of many transactional ids of one coordinator. Leaves out what it does not know. */
+/** Describes several transactional ids of one coordinator. Omits ids for which it returns an error. */
 export async function transactionStates(
   coordinator: KafkaConnection,
   ids: readonly string[],

@@ -33,7 +33,7 @@ export async function listUsers(client: KafkaClient): Promise<User[]> {
 
 /**
  * Sets a user's password for all mechanisms, or deletes it with null. The password itself does not leave this process.
- * Resolves to the broker's notice if PLAIN goes on using another password, from a JAAS entry.
+ * Resolves with the broker's notice if PLAIN still uses another password, from a JAAS entry.
  */
 export async function changePasswords(
   client: KafkaClient,
@@ -42,7 +42,8 @@ export async function changePasswords(
 ): Promise<string | undefined> {
   const known = password === null ? (await listUsers(client)).find((user) => user.name === name)?.mechanisms : NAMES;
   let notice: string | undefined;
-  // An unknown user is deleted too, because only the answer tells of a JAAS entry. The same user can be named once in a request.
+  // Send the deletion even for an unknown user, because only the response reveals a JAAS entry. A request may name a
+  // user only once.
   for (const scram of NAMES.filter((each) => known?.includes(each) ?? true)) {
     const mechanism = ScramMechanism[scram];
     const change =

@@ -4,17 +4,17 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { askIssuer } from '../../security/index.ts';
 import { ExplainedError } from '../errors.ts';
 
-/** A token is replaced after this part of its time, so that a login with it does not end at once. */
+/** Fraction of a token's lifetime after which it is renewed, so that new sessions do not expire at once. */
 const USED_PART = 0.5;
 
 /** Where a client gets access tokens, and with which credentials. */
 interface TokenEndpoint {
-  /** With file:, the file has a token that another program renews. */
+  /** URL of the token endpoint. A file: URL names a file with a token that another program renews. */
   readonly url: URL;
   readonly id: string;
   readonly secret: string;
   readonly scope: string | undefined;
-  /** Id and secret are URL-encoded, as RFC 6749 asks and not all issuers understand. */
+  /** Whether id and secret are URL-encoded, which RFC 6749 requires but some issuers do not support. */
   readonly encodesHeader: boolean;
   readonly tls: ConnectionOptions | undefined;
 }
@@ -46,7 +46,7 @@ async function readToken(url: URL) {
   return { text: (await readFile(url, 'utf8')).trim(), seconds: 0 };
 }
 
-/** The grant of client credentials (RFC 6749, section 4.4). */
+/** Requests a token with the client credentials grant (RFC 6749, section 4.4). */
 async function requestToken({ url, id, secret, scope, encodesHeader, tls }: TokenEndpoint) {
   const credentials = [id, secret].map((each) => (encodesHeader ? encodeURIComponent(each) : each)).join(':');
   const { status, text } = await askIssuer(url, {

@@ -1,13 +1,15 @@
-/** No answer to a command is larger; what another protocol says looks like a larger one. */
+/** Maximum response size. Data of another protocol usually reads as a larger size. */
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 const SIZE_BYTES = 4;
 const CORRELATION_ID_BYTES = 4;
 
-/** Splits the bytes of a connection into answers. It keeps no reference to a chunk, so the socket can reuse its buffer. */
+/**
+ * Splits the bytes of a connection into responses. Keeps no reference to a chunk, so the socket can reuse its buffer.
+ */
 export class AnswerReader {
   readonly #size = Buffer.alloc(SIZE_BYTES);
   readonly #onAnswer: (answer: Buffer) => void;
-  /** The size of the next answer, or the answer. */
+  /** The buffer being filled: the size prefix or the response. */
   #target: Buffer = this.#size;
   #filled = 0;
 

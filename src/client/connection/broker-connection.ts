@@ -13,7 +13,7 @@ export interface BrokerAddress {
   readonly port: number;
 }
 
-/** An address with what its cluster asks clients for. */
+/** A broker address with the TLS and authentication settings of its cluster. */
 export interface ClusterAddress extends BrokerAddress {
   readonly security?: ConnectionSecurity;
 }
@@ -21,11 +21,11 @@ export interface ClusterAddress extends BrokerAddress {
 const CONNECT_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 const READ_BYTES = 256 * 1024;
-/** A login that ends is repeated after this part of its time (KIP-368). */
+/** Fraction of the session lifetime after which the client reauthenticates (KIP-368). */
 const LOGIN_PART = 0.8;
 
 export interface ConnectionOptions {
-  /** What brokers see in their logs and metrics. */
+  /** The client id that brokers show in their logs and metrics. */
   readonly clientId: string;
   readonly security?: ConnectionSecurity | undefined;
   readonly signal?: AbortSignal;
@@ -33,7 +33,10 @@ export interface ConnectionOptions {
 
 let readBuffer: Buffer | undefined;
 
-/** All sockets of a thread read into one buffer: a new one for each read keeps the garbage collector busy while a link copies. */
+/**
+ * Connects without TLS. All sockets of a thread share one read buffer, because allocating one for each read keeps the
+ * garbage collector busy while a link mirrors.
+ */
 function connectPlain(target: NetConnectOpts): Socket {
   const buffer = readBuffer ?? Buffer.allocUnsafeSlow(READ_BYTES);
   readBuffer = buffer;
@@ -48,7 +51,7 @@ function connectPlain(target: NetConnectOpts): Socket {
 function connectTo(host: string, port: number, { tls, detours }: ConnectionSecurity): Socket {
   const target = detours?.[formatAddress(host, port)] ?? { host, port };
   if (tls === undefined) return connectPlain(target);
-  // Names of servers are for names only, not for addresses.
+  // SNI (`servername`) allows only host names, not IP addresses.
   const { connect: connectEncrypted, checkServerIdentity } = process.getBuiltinModule('node:tls');
   const socket = connectEncrypted({
     ...target,
@@ -68,14 +71,14 @@ interface Waiting {
 export type KafkaConnection = Pick<BrokerConnection, 'address' | 'isOpen' | 'versionOf' | 'ask' | 'close'>;
 
 /**
- * A connection to one broker that speaks each API in the newest version that both sides know.
- *
- * Not a library for producers and consumers, because these hide what commands and the console need: internal topics, the error of
- * a single partition, all types of groups. It also loads in a fraction of the time.
+ * A connection to one broker that uses the newest version of each API that both sides support.
+ * 
+ * Producer and consumer libraries hide what commands and the console need: internal topics, errors of single
+ * partitions, and all group types. This class also loads much faster.
  */
 export class BrokerConnection {
   readonly address: string;
-  /** The login that the broker has accepted. */
+  /** The credentials that the broker has accepted. */
   login: ClientLogin | undefined;
   readonly #socket: Socket;
   readonly #clientId: string;
@@ -101,8 +104,8 @@ export class BrokerConnection {
   }
 
   /**
-   * Connects, logs in where that is asked for, and asks for the versions. Throws {@link BrokerUnavailableError}, or KafkaError if the
-   * login is refused.
+   * Connects, requests the API versions, and authenticates if configured. Throws {@link BrokerUnavailableError}, or
+   * KafkaError if authentication fails.
    */
   static async open(address: BrokerAddress, options: ConnectionOptions): Promise<BrokerConnection> {
     try {
@@ -130,7 +133,7 @@ export class BrokerConnection {
       }).catch((error: NodeJS.ErrnoException) => {
         const failure = tlsFailure(error);
         if (failure !== undefined) throw new BrokerUnavailableError(address, 'tls', failure);
-        // A port that does not encrypt takes the connection, and ends it at the handshake.
+        // A plaintext port accepts the connection, and resets it during the TLS handshake.
         const isTaken = security.tls !== undefined && error.code === 'ECONNRESET';
         throw new BrokerUnavailableError(
           address,
@@ -157,7 +160,7 @@ export class BrokerConnection {
     return this.#failure === undefined;
   }
 
-  /** The version in which this broker is asked; undefined if it does not have the API, or only in versions unknown here. */
+  /** Returns the request version to use with this broker; undefined if there is no common version. */
   versionOf(api: Api, versionMax = api.maxVersion): number | undefined {
     const theirs = this.#versions.get(api.apiKey);
     if (theirs === undefined) return undefined;
@@ -165,7 +168,7 @@ export class BrokerConnection {
     return version >= Math.max(theirs.minVersion, api.minVersion) ? version : undefined;
   }
 
-  /** Sends one request and resolves with the answer. `versionMax` is the newest version that the caller can use. */
+  /** Sends one request and resolves with the response. `versionMax` is the newest version that the caller can use. */
   async ask<Request, Input, Response, Output>(
     api: Api<Request, Input, Response, Output>,
     body: Input,
@@ -206,7 +209,7 @@ export class BrokerConnection {
   }
 
   async #askVersions(): Promise<void> {
-    // Every broker has version 0, old and new.
+    // All brokers, old and new, support version 0.
     const { apiKeys, errorCode } = await this.#request(apiVersionsApi, {}, 0);
     if (errorCode !== 0) throw new KafkaError(errorCode);
     this.#versions = new Map(apiKeys.map((each) => [each.apiKey, each]));

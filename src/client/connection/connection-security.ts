@@ -11,7 +11,7 @@ import { tokenSource } from './access-token.ts';
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 const EXTENSION = 'extension_';
-/** librdkafka's names, by those of Java. */
+/** Maps Java setting names to librdkafka's. */
 const LIBRDKAFKA_NAMES: Readonly<Record<string, string>> = {
   'sasl.mechanism': 'sasl.mechanisms',
   'sasl.oauthbearer.client.credentials.client.id': 'sasl.oauthbearer.client.id',
@@ -21,38 +21,41 @@ const LIBRDKAFKA_NAMES: Readonly<Record<string, string>> = {
   'ssl.keystore.key': 'ssl.key.pem',
   'ssl.keystore.certificate.chain': 'ssl.certificate.pem',
 };
-/** librdkafka's files for what Java has only inline. */
+/** librdkafka settings that name a file, for values that Java takes only inline. */
 const LIBRDKAFKA_FILES: Readonly<Record<string, string>> = {
   'ssl.keystore.key': 'ssl.key.location',
   'ssl.keystore.certificate.chain': 'ssl.certificate.location',
 };
-/** Settings that need no warning: formats are detected, and timing does not change who logs in where. */
+/** Unused settings that need no warning: formats are detected, and timing does not affect authentication. */
 const HARMLESS = /\.(type|ms)$|^ssl\.protocol$|^sasl\.(login\.refresh\.|oauthbearer\.method$)/;
 
 interface PasswordLogin {
   readonly mechanism: 'PLAIN' | ScramName | typeof SESSION_MECHANISM;
   readonly user: string;
   readonly password: string;
-  /** User and password are those of a delegation token. */
+  /** Whether user and password belong to a delegation token. */
   readonly isToken?: boolean;
 }
 
 interface TokenLogin {
   readonly mechanism: 'OAUTHBEARER';
-  /** An access token, or what gets one that is valid for a while and rejects with KafkaError. Only the first can go to another thread. */
+  /**
+   * An access token, or a function that fetches a valid one and rejects with KafkaError. Only a string can be passed to
+   * another thread.
+   */
   readonly token: string | (() => Promise<string>);
-  /** Further fields of the login, which hosted services ask for (KIP-342). */
+  /** SASL extensions, which some hosted services require (KIP-342). */
   readonly extensions?: ReadonlyMap<string, string>;
 }
 
 export type ClientLogin = PasswordLogin | TokenLogin;
 
-/** Rejects with KafkaError. */
+/** Returns the current access token. Rejects with KafkaError. */
 export async function accessTokenOf({ token }: TokenLogin): Promise<string> {
   return typeof token === 'string' ? token : token();
 }
 
-/** How a client encrypts and logs in. Neither, if it is empty. */
+/** A client's TLS and authentication settings; empty for neither. */
 export interface ConnectionSecurity {
   readonly tls?: ConnectionOptions;
   readonly login?: ClientLogin;
@@ -60,7 +63,7 @@ export interface ConnectionSecurity {
   readonly detours?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
 }
 
-/** Settings for clients that cannot be used. The message is a sentence that names the setting. */
+/** Invalid client settings. The message is a sentence that names the setting. */
 export class ClientSettingsError extends Error {
   override readonly name = 'ClientSettingsError';
 }
@@ -69,9 +72,9 @@ type Texts = (name: string) => string | undefined;
 type ReadFile = (path: string) => Buffer;
 
 /**
- * Reads the settings of Kafka's clients, as in the file that its tools take with --command-config: security.protocol, sasl.* and
- * ssl.*, by Java's or librdkafka's names. `onUnused` gets those among them that have no effect. `jaasFile` counts if
- * the settings have no login. Throws {@link ClientSettingsError}.
+ * Reads Kafka client settings, as in a --command-config file: security.protocol, sasl.* and ssl.*, by Java's or
+ * librdkafka's names. `onUnused` receives the settings that have no effect. `jaasFile` is used if the settings have no
+ * credentials. Throws {@link ClientSettingsError}.
  */
 export function connectionSecurity(
   settings: ReadonlyMap<string, string>,
@@ -104,7 +107,7 @@ function matters(name: string, value: string): boolean {
   return /^(sasl|ssl)\./.test(name) && value !== '' && !HARMLESS.test(name) && !isBuiltIn;
 }
 
-/** The value of a setting of Java, from its counterpart in librdkafka. */
+/** Reads a Java setting from its librdkafka counterpart. */
 function librdkafkaValue(name: string, given: Texts, readFile: ReadFile): string | undefined {
   const [alias, fileSetting] = [LIBRDKAFKA_NAMES[name], LIBRDKAFKA_FILES[name]];
   const value = alias === undefined ? undefined : given(alias);
@@ -145,7 +148,7 @@ function jaasOptions(text: string | undefined, file: string | undefined): Readon
   return sections?.get('KafkaClient')?.[0]?.options ?? new Map();
 }
 
-/** With Kafka's settings for client credentials, or the options of the login module that they replaced (KIP-1139). */
+/** Configures OAUTHBEARER from the client credentials settings, or the older JAAS options (KIP-1139). */
 function tokenLogin(text: Texts, options: ReadonlyMap<string, string>, readFile: ReadFile): TokenLogin {
   const url = URL.parse(text('sasl.oauthbearer.token.endpoint.url') ?? '');
   if (url === null || !['http:', 'https:', 'file:'].includes(url.protocol))

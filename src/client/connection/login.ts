@@ -10,8 +10,8 @@ interface Connection {
 }
 
 /**
- * Logs in, or does so again. Resolves with the time for which that holds, in milliseconds; 0: no limit. Throws KafkaError if the broker
- * refuses it, with its reason.
+ * Authenticates or reauthenticates. Resolves with the session lifetime in milliseconds; 0: no limit. Throws KafkaError
+ * with the broker's reason if authentication fails.
  */
 export async function logIn(connection: Connection, login: ClientLogin): Promise<number> {
   const { mechanism } = login;
@@ -30,13 +30,13 @@ export async function logIn(connection: Connection, login: ClientLogin): Promise
   return lifetimeMs;
 }
 
-/** Sends the messages of the mechanism. `send` resolves with the broker's reply, and rejects if the broker refuses. */
+/** Runs the SASL exchange. `send` resolves with the broker's response, and rejects if the broker refuses. */
 export async function exchangeLogin(login: ClientLogin, send: (message: Buffer) => Promise<Buffer>): Promise<void> {
   if (login.mechanism === 'OAUTHBEARER') {
     const fields = [['auth', `Bearer ${await accessTokenOf(login)}`], ...(login.extensions ?? [])];
     const reply = await send(Buffer.from(`n,,\x01${fields.map((field) => `${field.join('=')}\x01`).join('')}\x01`));
     if (reply.length === 0) return;
-    // The broker ends the login only when the client has confirmed the refusal (RFC 7628).
+    // The broker ends the exchange only when the client has acknowledged the error (RFC 7628).
     await send(Buffer.from('\x01')).catch(() => {});
     const sentence = `Authentication failed: the broker refuses the access token, and its log says why: ${reply}`;
     throw new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, sentence);
@@ -50,7 +50,10 @@ export async function exchangeLogin(login: ClientLogin, send: (message: Buffer) 
   scram.verify(await send(scram.final(await send(scram.first()))));
 }
 
-/** The login with the password as release 0.2 stored it, if that is another one. For PLAIN, the broker tries both. */
+/**
+ * Returns the credentials with the password as release 0.2 stored it, if that differs. For PLAIN, the broker tries
+ * both.
+ */
 export function formerLogin(login: ClientLogin | undefined): ClientLogin | undefined {
   if (login === undefined || login.mechanism === 'OAUTHBEARER' || login.mechanism === 'PLAIN') return undefined;
   const [, password] = passwordSpellings(login.password);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { ConfigError, decodeText, readProperties } from '../../config/index.ts';
 import { ClientSettingsError, type ConnectionSecurity, connectionSecurity } from './connection-security.ts';
 
-/** Settings for encryption and the login at the brokers. */
+/** Matches the TLS and authentication settings for brokers. */
 export const SECURITY_SETTING = /^(security\.protocol|sasl\.|ssl\.|enable\.ssl\.)/;
 /** A reference to a config provider, `${provider:[path:]key}`, with these three parts as groups. */
 export const PLACEHOLDER = /\$\{([^}:]*):(?:([^}:]*):)?([^}]*)\}/g;
@@ -34,9 +34,9 @@ export function bootstrapListOf(settings: ReadonlyMap<string, string>): string[]
 }
 
 /**
- * Reads encryption and login from a file for Kafka's clients. Its `bootstrap.servers` must have all `addresses`, each as
- * `host:port`: whoever chooses those must not get the secrets sent elsewhere. Throws ClientSettingsError, whose message names the file
- * and the setting, but no secret.
+ * Reads TLS and authentication settings from a Kafka client file. Its `bootstrap.servers` must list all `addresses`
+ * (`host:port`), so that whoever chooses them cannot send the secrets elsewhere. Throws ClientSettingsError, whose
+ * message names the file and the setting, but no secret.
  */
 export function clientSecurityOfFile(path: string, addresses: readonly string[]): ConnectionSecurity {
   const bytes = readFile(path);
@@ -56,7 +56,10 @@ export function clientSecurityOfFile(path: string, addresses: readonly string[])
   }
 }
 
-/** A node must not send its own variables and files to another cluster. A password may look like a placeholder. */
+/**
+ * Rejects references to config providers: a node must not send its own variables and files to another cluster. Only
+ * provider names count, since a password may look like a placeholder.
+ */
 function refusePlaceholders(settings: ReadonlyMap<string, string>): void {
   const isProvider = (name = ''): boolean => settings.has('config.providers') || /^(env|file|dir)/.test(name);
   for (const [name, value] of settings) {

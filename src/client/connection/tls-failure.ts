@@ -1,6 +1,6 @@
 const UNTRUSTED =
   /^(UNABLE_TO_(VERIFY|GET)_|DEPTH_ZERO_SELF_SIGNED|SELF_SIGNED_CERT|CERT_(UNTRUSTED|REJECTED|SIGNATURE)|INVALID_(CA|PURPOSE))/;
-/** By the codes of node:tls, in order. */
+/** Explanations by node:tls error code; the first match wins. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [UNTRUSTED, 'its certificate is not trusted: set ssl.truststore.location to the authority that issued it'],
   [/^CERT_(HAS_EXPIRED|NOT_YET_VALID)/, 'its certificate is not valid at this time: renew it, or set the clock'],

@@ -5,7 +5,7 @@ import { CodecError, Reader } from '../../protocol/index.ts';
 import type { TopicPartition } from '../partitions/partition-offsets.ts';
 import { type GroupState, stateName } from './group-model.ts';
 
-/** Newer versions of what members tell each other only add fields behind those of this one. */
+/** Newest known version of the consumer protocol; later versions only append fields. */
 const EMBEDDED_VERSION_MAX = 3;
 
 export function classicGroup(described: DescribeGroupsResponseDescribedGroup): GroupState {

@@ -7,19 +7,19 @@ export type DeadLetterSource = 'share-group' | 'spring' | 'connect';
 /** A record that could not be processed, with what its headers tell about its origin. */
 export interface DeadLetter {
   readonly source: DeadLetterSource;
-  /** The group whose member gave up, or the connector; empty if it is not named. */
+  /** The group whose member gave up, or the connector; empty if the headers name none. */
   readonly name: string;
   readonly origin: TopicPartition;
   /** Id of the topic that the record came from, if the letter has it: Chronik's share groups add it. */
   readonly originId: string | undefined;
-  /** Of the original record. */
+  /** Offset of the original record. */
   readonly offset: number;
   readonly record: KafkaRecord;
 }
 
 interface Form {
   readonly source: DeadLetterSource;
-  /** All headers that were added begin so. */
+  /** Prefix of all added headers. */
   readonly prefix: string;
   readonly topic: string;
   readonly partition: string;
@@ -47,7 +47,7 @@ const FORMS: readonly Form[] = [
     partition: 'original-partition',
     offset: 'original-offset',
     name: 'original-consumer-group',
-    // Java's int and long.
+    // Spring writes numbers as Java's binary int or long.
     number: (bytes) =>
       bytes.length === 4 || bytes.length === 8 ? Number(BigInt(`0x${bytes.toString('hex')}`)) : Number.NaN,
   },
@@ -62,7 +62,7 @@ const FORMS: readonly Form[] = [
   },
 ];
 
-/** Undefined for a record that is no dead letter, or does not tell where it comes from. */
+/** Parses the headers of a dead letter. Undefined for other records, or if the origin is missing. */
 export function deadLetterOf(record: KafkaRecord): DeadLetter | undefined {
   for (const form of FORMS) {
     // A letter that failed again has the headers twice; the last ones are those of its last origin.
@@ -81,7 +81,7 @@ export function deadLetterOf(record: KafkaRecord): DeadLetter | undefined {
   return undefined;
 }
 
-/** The headers that a dead letter had before. */
+/** Returns the headers of the original record, without the added ones. */
 export function originalHeaders({ source, record }: DeadLetter): KafkaRecord['headers'] {
   const { prefix } = FORMS.find((form) => form.source === source)!;
   return record.headers.filter(({ key }) => !key.startsWith(prefix));

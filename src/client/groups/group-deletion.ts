@@ -18,7 +18,7 @@ export async function deleteGroup(client: KafkaClient, group: string): Promise<v
     if (isRetriable(errorCode)) throw new KafkaError(errorCode);
     return errorCode;
   });
-  // The broker may have deleted it and stopped before it could say so.
+  // After a lost response, "not found" may mean that an earlier attempt deleted the group.
   if (code === NONE || (code === GROUP_ID_NOT_FOUND && wasLost)) return;
   if (code === NON_EMPTY_GROUP) throw hasMembers(group);
   if (code === GROUP_ID_NOT_FOUND) throw noGroup(group);

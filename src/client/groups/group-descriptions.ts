@@ -21,11 +21,11 @@ import { streamsGroup, streamsInputs } from './streams-group.ts';
 
 /** A group as its coordinator describes it. */
 export interface GroupDescription extends GroupState {
-  /** Of a streams group: topology and tasks. */
+  /** Topology and tasks; only for a streams group. */
   readonly streams?: StreamsGroupDescribeResponseDescribedGroup;
 }
 
-/** Describes many groups of one coordinator with one request for each type. Leaves out what is not there any more. */
+/** Describes several groups of one coordinator, with one request for each type. Omits groups that no longer exist. */
 export async function describeGroups(
   client: KafkaClient,
   coordinator: KafkaConnection,
@@ -40,7 +40,7 @@ export async function describeGroups(
   ): Promise<readonly Group[]> => {
     if (names === undefined || names.length === 0) return [];
     const { groups: answered } = await ask(names);
-    // A coordinator that is still reading its groups does not know yet which exist.
+    // A coordinator that is still loading does not know yet which groups exist.
     const passing = answered.find(({ errorCode }) => isRetriable(errorCode));
     if (passing !== undefined) throw new KafkaError(passing.errorCode, undefined, passing.groupId);
     return answered.filter(({ errorCode }) => errorCode === ErrorCode.NONE);

@@ -14,7 +14,7 @@ import { byTopicAndPartition, type CommittedOffset, committedOffsets } from './g
 export interface PartitionLag extends TopicPartition {
   /** Null before the first commit. */
   readonly committed: number | null;
-  /** Null if nobody can tell: the partition has no leader, or is gone. So is `endOffset`. */
+  /** Null, like `endOffset`, if the partition has no leader or no longer exists. */
   readonly logStartOffset: number | null;
   readonly endOffset: number | null;
   /** Null if it is unknown; see {@link lagOf}. */
@@ -62,7 +62,7 @@ export async function lagsOfGroups(client: KafkaClient, groups: readonly Reading
   return groups.map((group) => groupLags(group, logs));
 }
 
-/** The lags of a group, from offsets that have been requested already. */
+/** Computes a group's lag from offsets that were already fetched. */
 export function groupLags(group: ReadingGroup, logs: LogBounds): PartitionLag[] {
   const offsets = new Map(group.committed.map((each) => [partitionKey(each), each.committed]));
   const owners = new Map(

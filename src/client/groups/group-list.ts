@@ -7,17 +7,16 @@ import { stateName } from './group-model.ts';
 
 export interface ListedGroup {
   readonly group: string;
-  /** In capitals, as in EMPTY and PREPARING_REBALANCE. */
+  /** The state in capitals, such as EMPTY or PREPARING_REBALANCE. */
   readonly state: string;
   /** classic, consumer, share or streams. */
   readonly type: string;
-  /** "consumer", or that of Connect, a schema registry and others. */
+  /** Protocol type: "consumer", or the type of Connect, a schema registry or another application. */
   readonly protocol: string;
-  /** The broker that listed it, which coordinates it. */
   readonly coordinator: BrokerAddress & { readonly nodeId: number };
 }
 
-/** The groups of all brokers, each of which knows its own, and the brokers that did not answer. No types: all types. */
+/** Lists the groups of all brokers; empty `types` means all types. `silent` names the brokers that did not respond. */
 export async function allGroups(
   client: KafkaClient,
   types: readonly string[] = [],
@@ -25,7 +24,7 @@ export async function allGroups(
   const found = new Map<string, ListedGroup>();
   let silent: string[] = [];
   const ask = async (): Promise<void> => {
-    // Asked again each time: a broker that is gone is not listed for long, and its groups are then with others.
+    // Refresh the brokers on each attempt: a failed broker soon leaves the list, and its groups move to others.
     const { brokers } = await client.metadata([]);
     const answers = await Promise.allSettled(
       brokers.map(async (broker) => {

@@ -5,36 +5,35 @@ export interface GroupMember {
   readonly instance: string | null;
   readonly client: string;
   readonly host: string;
-  /** Null where it is not known: classic members do not tell. */
+  /** Null if unknown; classic members do not report a rack. */
   readonly rack: string | null;
-  /** Null where the members of the group do not share out partitions, or not in a form that is known here. */
+  /** Null if the group does not assign partitions, or uses an unknown format. */
   readonly assigned: readonly TopicPartition[] | null;
   readonly subscribed: readonly string[];
 }
 
 export interface GroupState {
-  /** In capitals, as in EMPTY and PREPARING_REBALANCE. */
+  /** The state in capitals, such as EMPTY or PREPARING_REBALANCE. */
   readonly state: string;
   /** classic, consumer, share or streams. */
   readonly type: string;
-  /** The assignor, or what stands in its place for another protocol type. Empty in a classic group without members. */
+  /** The assignor, or the protocol name for other protocol types. Empty in a classic group without members. */
   readonly protocol: string | null;
-  /** "consumer", or that of Connect, a schema registry and others. */
+  /** "consumer", or the protocol type of Connect, a schema registry or another application. */
   readonly protocolType: string;
   readonly members: readonly GroupMember[];
 }
 
-/** The topics that a member reads. One that has subscribed with a pattern tells them only by its partitions. */
+/** The topics that a member reads. With a pattern subscription, only its assignment shows them. */
 export function topicsOf({ subscribed, assigned }: GroupMember): string[] {
   return [...new Set([...subscribed, ...(assigned ?? []).map(({ topic }) => topic)])];
 }
 
-/** A state as the commands name it: `PreparingRebalance` is PREPARING_REBALANCE. */
+/** Converts a state name for display: `PreparingRebalance` becomes PREPARING_REBALANCE. */
 export function stateName(state: string): string {
   return state.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
 }
 
-/** Topics with their partitions, as one list. */
 export function flatPartitions(
   topics: readonly { readonly topicName: string; readonly partitions: readonly number[] }[],
 ): TopicPartition[] {

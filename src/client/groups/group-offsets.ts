@@ -24,26 +24,26 @@ const {
 /** How long a change waits for a partition without a leader. */
 const RETRY_TIMEOUT_MS = 15_000;
 
-/** Where offsets of a group are to go. */
+/** The target of an offset reset. */
 export type OffsetTarget =
   | { readonly to: 'earliest' }
   | { readonly to: 'latest' }
-  /** Kept within the log. */
+  /** An offset, clamped to the log's range. */
   | { readonly to: 'offset'; readonly offset: number }
   /** The first record at or after a time; the end if there is none. */
   | { readonly to: 'time'; readonly timestampMs: number }
-  /** Forward, or back if negative, from what is committed. */
+  /** A shift from the committed offset; negative means back. */
   | { readonly to: 'shift'; readonly by: number };
 
 export interface PlannedOffset extends TopicPartition {
-  /** What is committed now. */
+  /** The currently committed offset. */
   readonly before: number | null;
   readonly after: number;
   readonly logStartOffset: number;
   readonly endOffset: number;
 }
 
-/** Finds out which offsets partitions would get. `committed`: what the group has now, by {@link partitionKey}. */
+/** Computes the offsets of a reset without committing them. `committed`: current offsets by {@link partitionKey}. */
 export async function planOffsets(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
@@ -84,7 +84,6 @@ export async function chosenPartitions(
   return [...new Set(indexes ?? metadata!.partitions.keys())].map((partition) => ({ topic, partition }));
 }
 
-/** For a partition that the topic does not have. */
 export function noPartition(topic: string, count: number, partition: number): ExplainedError {
   return new ExplainedError(
     UNKNOWN_TOPIC_OR_PARTITION,
@@ -92,7 +91,7 @@ export function noPartition(topic: string, count: number, partition: number): Ex
   );
 }
 
-/** As {@link offsetsAt}, for changes: without the offset of one partition there is no going on. */
+/** Like {@link offsetsAt}, but throws if any partition has no offset, because a change needs all of them. */
 export async function offsetsOrThrow(
   client: KafkaClient,
   partitions: readonly TopicPartition[],

@@ -16,7 +16,7 @@ const { NONE, GROUP_ID_NOT_FOUND, UNSUPPORTED_VERSION } = ErrorCode;
 
 export interface CommittedOffset extends TopicPartition {
   readonly committed: number;
-  /** What the consumer stored with the offset; absent or empty for most. */
+  /** Metadata that the consumer committed with the offset; usually absent or empty. */
   readonly metadata?: string;
 }
 
@@ -28,13 +28,13 @@ export function groupState(client: KafkaClient, group: string): Promise<GroupSta
       (await newProtocolState(coordinator, group)) ??
       (await classicState(coordinator, group)) ??
       (await streamsGroupState(client, coordinator, group)) ??
-      // Of share groups only the list tells here.
+      // Fall back to ListGroups, which also covers share groups.
       (await listedState(coordinator, group))
     );
   });
 }
 
-/** Groups with the newer protocol (KIP-848). Undefined for others, which the broker then does not find. */
+/** Describes a group with the consumer protocol (KIP-848). Undefined for other groups. */
 async function newProtocolState(coordinator: KafkaConnection, group: string): Promise<GroupState | undefined> {
   const request = { groupIds: [group], includeAuthorizedOperations: false };
   const answer = await coordinator.ask(consumerGroupDescribeApi, request).catch((error: unknown) => {
@@ -68,7 +68,7 @@ async function listedState(coordinator: KafkaConnection, group: string): Promise
   return { state: stateName(state), type: type.toLowerCase(), protocol: null, protocolType, members: [] };
 }
 
-/** What a group has committed, by topic and partition. */
+/** Returns a group's committed offsets, sorted by topic and partition. */
 export function committedOffsets(client: KafkaClient, group: string): Promise<CommittedOffset[]> {
   return client.retry(async () => {
     const coordinator = await client.coordinator(group);
@@ -92,7 +92,7 @@ export function byTopicAndPartition(a: TopicPartition, b: TopicPartition): numbe
   return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
 }
 
-/** `orders-0 orders-1`. */
+/** Formats partitions as `orders-0 orders-1`. */
 export function partitionNames(partitions: readonly TopicPartition[]): string {
   return [...groupByTopic(partitions)]
     .flatMap(([topic, indexes]) => indexes.map((partition) => `${topic}-${partition}`))

@@ -19,7 +19,7 @@ import { type CommittedOffset, committedOffsets } from './group-state.ts';
 const FETCH_BYTES = 1024 * 1024;
 
 type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>;
-/** With the offset of its letter. */
+/** A record to send, with the offset of its dead letter. */
 type Input = RecordInput & { readonly letterOffset: number };
 
 /** The record that is now at the offset that a letter names. */
@@ -32,28 +32,29 @@ interface Original {
 interface RedriveOptions {
   /** The topic with the dead letters. */
   readonly topic: string;
-  /** The group that remembers what was sent back, so that it is not sent again. */
+  /** The group whose committed offsets record the progress, so that nothing is sent twice. */
   readonly memory: string;
   readonly accepts: (letter: DeadLetter) => boolean;
-  /** Also what was sent back before. */
+  /** Also sends dead letters that an earlier run has sent. */
   readonly isAgain?: boolean;
   readonly isDryRun: boolean;
-  /** Called with the number of records that are sent from the copies of a share group, which have no headers. */
+  /** Called with the number of records rebuilt from a share group's dead letters, which lack the original headers. */
   readonly onCopies?: (count: number) => void;
   readonly signal?: AbortSignal;
 }
 
-/** What went back to one topic. */
+/** The result of a redrive for one original topic. */
 export interface Redriven {
   readonly origin: string;
   readonly sent: number;
-  /** Their originals are deleted, and the dead letters have no copy. */
+  /** Dead letters whose original record is deleted, and that contain no copy of it. */
   readonly lost: number;
 }
 
 /**
- * Sends dead letters back to the partitions where they come from: the original records, or their copies where the originals are deleted.
- * Throws KafkaError; what was sent until then is remembered. Records that their topic refuses are skipped, and are an error at the end.
+ * Sends dead letters back to their original partitions: the original records, or their copies if the originals are
+ * deleted. Throws KafkaError; the progress until then is committed. Records that their topic refuses are skipped, and
+ * cause an error at the end.
  */
 export async function redriveDeadLetters(client: KafkaClient, options: RedriveOptions): Promise<Redriven[]> {
   const { topic, memory, accepts, isDryRun, signal } = options;
@@ -111,8 +112,8 @@ function refusal(topic: string, redriven: readonly Redriven[], count: number, fi
 }
 
 /**
- * Where an earlier run stopped. Its offset applies to the topic whose id it was committed with, and to a restored copy,
- * which has another id but the same batch before that offset.
+ * Returns the offset where an earlier run stopped. The offset is valid for the topic id that it was committed with, and
+ * for a restored topic, which has another id but the same batch before that offset.
  */
 export async function resumeOffset(
   fetcher: Fetcher,
@@ -131,7 +132,7 @@ function lastChecksum({ bytes }: Fetched): string {
   return last === undefined ? 'none' : String(batchHeader.crc(bytes, last));
 }
 
-/** What to send for letters from one partition, in their order. */
+/** Builds the records to send for dead letters from one partition, in order. */
 async function recordsToSend(
   fetcher: Fetcher,
   letters: readonly DeadLetter[],
@@ -178,7 +179,7 @@ function copyIn(letter: DeadLetter): Content | undefined {
   return isCopy ? { key, value, headers: originalHeaders(letter) } : undefined;
 }
 
-/** The records at these offsets, as far as they still exist. Throws KafkaError for one whose transaction is open. */
+/** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
 async function recordsAt(
   fetcher: Fetcher,
   origin: TopicPartition,

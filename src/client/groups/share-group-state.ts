@@ -38,7 +38,7 @@ export function shareGroupState(
   });
 }
 
-/** How far a share group is in each partition. */
+/** Returns a share group's start offset and lag in each partition. */
 export function shareProgress(client: KafkaClient, group: string): Promise<ShareProgress[]> {
   return client.retry(async () => {
     const coordinator = await client.coordinator(group);
@@ -55,7 +55,7 @@ export function shareProgress(client: KafkaClient, group: string): Promise<Share
   });
 }
 
-/** The start offsets of a share group, as {@link committedOffsets} has those of others. */
+/** Returns a share group's start offsets in the format of {@link committedOffsets}. */
 export async function shareOffsets(client: KafkaClient, group: string): Promise<readonly CommittedOffset[]> {
   const progress = await shareProgress(client, group);
   return progress.flatMap(({ topic, partition, start }) =>

@@ -3,7 +3,7 @@ import { type GroupState, stateName } from './group-model.ts';
 
 type Described = StreamsGroupDescribeResponse['groups'][number];
 
-/** A group of Kafka Streams clients (KIP-1071). `countOf`: the partitions of a topic; 0 if it does not exist. */
+/** Converts a Kafka Streams group (KIP-1071). `countOf` returns a topic's partition count; 0 if it does not exist. */
 export function streamsGroup(described: Described, countOf: (topic: string) => number): GroupState {
   const inputs = streamsInputs(described);
   return {
@@ -17,7 +17,7 @@ export function streamsGroup(described: Described, countOf: (topic: string) => n
       client: each.clientId,
       host: each.clientHost,
       rack: each.rackId,
-      // A task reads the partitions of its number, from those inputs that have one.
+      // Task N reads partition N of each input topic that has such a partition.
       assigned: each.assignment.activeTasks.flatMap(({ subtopologyId, partitions }) =>
         (inputs.get(subtopologyId) ?? []).flatMap((topic) =>
           partitions.filter((partition) => partition < countOf(topic)).map((partition) => ({ topic, partition })),

@@ -64,7 +64,7 @@ export async function isCoordinated(
   );
 }
 
-/** Aborts a transaction in one partition: writes the marker that the coordinator of a hanging one will not send. */
+/** Aborts a hanging transaction in one partition by writing the marker that its coordinator will not send. */
 export function abortInPartition(client: KafkaClient, producer: OpenProducer): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = producer;
   const topics = [{ name: topic, partitionIndexes: [partition] }];

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { KafkaError } from '../errors.ts';
 import { isRetriable, type KafkaClient } from '../kafka-client.ts';
 
-/** Timestamps of ListOffsets with a meaning of their own. */
+/** Special timestamps of ListOffsets. */
 export const EARLIEST = -2;
 export const LATEST = -1;
 /** The record with the highest timestamp (KIP-734). */
@@ -13,7 +13,7 @@ export const MAX_TIMESTAMP = -3;
 /** The first record that the leader need not load from an object store (KIP-405). */
 export const EARLIEST_LOCAL = -4;
 
-/** The field of Fetch and ListOffsets. */
+/** Encodes the isolation level for Fetch and ListOffsets. */
 export function isolationLevel(isReadCommitted: boolean): number {
   return isReadCommitted ? 1 : 0;
 }
@@ -44,13 +44,13 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
 
 interface OffsetsOptions {
   readonly patienceMs?: number;
-  /** As consumers of committed records see it: the end is the last stable offset. */
+  /** Uses read_committed, so that the end is the last stable offset. */
   readonly isStable?: boolean;
 }
 
 /**
- * The offset at a timestamp for each partition, by {@link partitionKey}: -1 where no record is as new. A partition that has no leader
- * for a while has an error instead, and does not keep the others from being answered.
+ * Returns each partition's offset at a timestamp, by {@link partitionKey}; -1 if no record is that new. A partition
+ * that stays without a leader gets an error instead, without affecting the others.
  */
 export async function offsetsAt(
   client: KafkaClient,
@@ -62,7 +62,7 @@ export async function offsetsAt(
   return new Map([...found].map(([key, each]) => [key, each instanceof KafkaError ? each : each.offset]));
 }
 
-/** The offset at a timestamp in partitions of one topic, by partition. Throws KafkaError unless all of them answer. */
+/** Returns the offset at a timestamp for partitions of one topic. Throws KafkaError if any partition fails. */
 export async function findOffsets(
   client: KafkaClient,
   topic: string,
@@ -143,7 +143,7 @@ async function askLeaders(
   return found;
 }
 
-/** Partitions by the address of their leader. Those without one are given to `refuse`. */
+/** Groups partitions by the address of their leader. Partitions without a leader go to `refuse`. */
 export async function groupByLeader<Partition extends TopicPartition>(
   client: KafkaClient,
   partitions: readonly Partition[],
@@ -182,7 +182,7 @@ export function groupByTopic(partitions: readonly TopicPartition[]): Map<string,
   return grouped;
 }
 
-/** Topics that must exist, in the order of their names given. */
+/** Returns the metadata of topics in the order of `names`. Throws KafkaError if one does not exist. */
 export async function existingTopics(
   client: KafkaClient,
   names: readonly string[],
@@ -194,14 +194,14 @@ export async function existingTopics(
     const topic = byName.get(name);
     if (topic === undefined || topic.errorCode === UNKNOWN_TOPIC_OR_PARTITION)
       throw new KafkaError(UNKNOWN_TOPIC_OR_PARTITION, `there is no topic ${name}`);
-    // A topic that is being created or has no leader is there all the same.
+    // A topic that is being created or has no leader still exists.
     if (topic.errorCode !== NONE && topic.errorCode !== LEADER_NOT_AVAILABLE)
       throw new KafkaError(topic.errorCode, undefined, name);
     return topic;
   });
 }
 
-/** For metadata that was requested with the authorized operations. */
+/** Whether the user may read the topic. The metadata must include the authorized operations. */
 export function mayRead({ topicAuthorizedOperations }: MetadataResponseTopic): boolean {
   return (topicAuthorizedOperations & (1 << AclOperation.Read)) !== 0;
 }

@@ -14,7 +14,7 @@ const FETCHES_MAX = 16;
 const PRODUCE_VERSION_MAX = 12;
 const ACKS_ALL = -1;
 const PRODUCE_TIMEOUT_MS = 30_000;
-/** Bytes of records in one request, at most, or one record. */
+/** A batch is closed once its keys and values reach this size. */
 const SENT_BYTES = 512 * 1024;
 
 /**
@@ -39,7 +39,7 @@ export async function firstRecord(
   return undefined;
 }
 
-/** Appends records to a partition and returns their offsets. If a request must be repeated, they may be there twice. */
+/** Appends records to a partition and returns their offsets. A retry may write duplicates. */
 export async function sendRecords(
   client: KafkaClient,
   to: TopicPartition,
@@ -53,7 +53,7 @@ export async function sendRecords(
   return offsets;
 }
 
-/** Like `sendRecords`, but leaves out the records that the broker refuses one by one. Returns those, with the reason. */
+/** Like `sendRecords`, but skips individual records that the broker refuses. Returns them with the reasons. */
 export async function sendValidRecords<Input extends RecordInput>(
   client: KafkaClient,
   to: TopicPartition,
@@ -88,7 +88,7 @@ function* inBatches<Input extends RecordInput>(records: readonly Input[]): Gener
   }
 }
 
-/** Appends a batch and returns its first offset. If the request must be repeated, it may be there twice. */
+/** Appends a batch and returns its first offset. A retry may write a duplicate. */
 export function sendBatch(client: KafkaClient, to: TopicPartition, records: Buffer): Promise<number> {
   const { topic, partition } = to;
   const request = {

@@ -2,17 +2,17 @@ import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.t
 import type { KafkaClient } from '../kafka-client.ts';
 import { groupByLeader, groupByTopic, partitionKey, type TopicPartition } from './partition-offsets.ts';
 
-/** What a partition takes, as its leader knows. */
+/** The size of a partition, as its leader reports it. */
 export interface PartitionSize {
-  /** On the disk of the leader. */
+  /** Size on the leader's disk. */
   readonly sizeBytes: number;
-  /** In the object store; null without one. */
+  /** Size in the object store; null without a store. */
   readonly remoteSizeBytes: number | null;
   /** The first offset on the disk of the leader; null without an object store. */
   readonly localStartOffset: number | null;
 }
 
-/** Sizes by {@link partitionKey}; none where the broker does not tell. */
+/** Returns sizes by {@link partitionKey}; omits partitions that the broker does not report. */
 export async function partitionSizes(
   client: KafkaClient,
   partitions: readonly TopicPartition[],

@@ -15,15 +15,14 @@ const { NONE, OFFSET_OUT_OF_RANGE } = ErrorCode;
 export type AbortedProducer = AbortedTransaction;
 
 export interface RawBatches {
-  /** Whole batches as the log has them, control batches included. The first one may begin before the offset that was asked for. */
+  /** Whole batches as stored, including control batches. The first may begin before the requested offset. */
   readonly bytes: Buffer;
   /** Aborted transactions with records in these batches, or in those that follow. */
   readonly aborted: readonly AbortedProducer[];
-  /** The end of what can be read, as the broker knows it now. */
   readonly lastStableOffset: number;
 }
 
-/** Copies one partition as it is. Finds its leader once, and again after an error. */
+/** Reads and restores the raw batches of one partition. Caches its leader until an error occurs. */
 export class RawPartition {
   readonly #client: KafkaClient;
   readonly #partition: TopicPartition;
@@ -41,7 +40,8 @@ export class RawPartition {
   }
 
   /**
-   * Batches from an offset on: about `maxBytes`, or one batch. None at the end. `isStable`: only those whose transactions have ended.
+   * Fetches about `maxBytes`, or one batch, from an offset; nothing at the end of the log. `isStable`: only batches
+   * whose transactions have ended.
    */
   async fetch(offset: number, maxBytes: number, isStable = true): Promise<RawBatches> {
     const { topic, partition } = this.#partition;
@@ -58,8 +58,8 @@ export class RawPartition {
   }
 
   /**
-   * Appends batches with the offsets that they have to a log that ends at `logEndOffset`, which starts at `logStartOffset` then.
-   * Returns the new end. Throws KafkaError with OFFSET_OUT_OF_RANGE if the log ends elsewhere.
+   * Appends batches with their original offsets to a log that ends at `logEndOffset`, and sets its start to
+   * `logStartOffset`. Returns the new end. Throws KafkaError with OFFSET_OUT_OF_RANGE if the log ends elsewhere.
    */
   async restore(records: Buffer, logStartOffset: number, logEndOffset: number): Promise<number> {
     const { topic, partition } = this.#partition;
@@ -73,7 +73,7 @@ export class RawPartition {
         const mayHaveArrived = isRepeated;
         isRepeated = true;
         const answer = await leader.ask(restoreRecordsApi, { ...sent, logEndOffset: end, records: rest });
-        // An earlier attempt without an answer may have appended all batches, or some.
+        // An earlier attempt whose response was lost may have appended some or all batches.
         const at = mayHaveArrived && answer.errorCode === OFFSET_OUT_OF_RANGE ? endOf(rest, answer.logEndOffset) : -1;
         if (at < 0) {
           this.#check(answer.errorCode, answer.errorMessage);
@@ -108,7 +108,7 @@ export class RawPartition {
   }
 }
 
-/** Throws ExplainedError unless the broker takes records with the offsets that they have. */
+/** Throws ExplainedError unless the broker can restore records with their original offsets. */
 export function requireRestore(broker: KafkaConnection): void {
   if (broker.versionOf(restoreRecordsApi) !== undefined) return;
   throw new ExplainedError(

@@ -9,14 +9,14 @@ import { EARLIEST, groupByLeader, LATEST, partitionKey, type TopicPartition } fr
 
 const { NONE, LEADER_NOT_AVAILABLE, POLICY_VIOLATION } = ErrorCode;
 const REQUEST_TIMEOUT_MS = 25_000;
-/** DeleteRecords has no field for a message. */
+/** Explains POLICY_VIOLATION, since the DeleteRecords response has no error message. */
 const NOT_DELETABLE = 'records cannot be deleted from the copy of a link, or if cleanup.policy is only compact';
 
-/** Which records go: those before an offset, those older than a time, or all. */
+/** Which records to delete: before an offset, older than a time, or all. */
 export type RecordLimit = { readonly offset: number } | { readonly timestampMs: number } | 'all';
 
 export interface RecordDeletion extends TopicPartition {
-  /** The first offset before and after. */
+  /** The log start offset before and after the deletion. */
   readonly before: number;
   readonly after: number;
   readonly records: number;
@@ -38,7 +38,7 @@ export async function planRecordDeletion(
   return partitions.map((each): RecordDeletion => {
     const key = partitionKey(each);
     const [start, end] = [starts.get(key)!, ends.get(key)!];
-    // Without a record as new as that, all are older.
+    // If no record is that new, all records are deleted.
     const found = atTime?.get(key) ?? -1;
     const wanted = limit !== 'all' && 'offset' in limit ? limit.offset : found >= 0 ? found : end;
     const after = Math.min(Math.max(wanted, start), end);
@@ -46,7 +46,7 @@ export async function planRecordDeletion(
   });
 }
 
-/** A user who may not read the settings learns it only from the deletion. */
+/** Throws for a link's mirror topic. A user who may not read the settings gets the error only from the deletion. */
 async function refuseCopy(client: KafkaClient, topic: string): Promise<void> {
   const resources = [{ resourceType: ResourceType.Topic, resourceName: topic, configurationKeys: ['link.source'] }];
   const { results } = await client.ask(describeConfigsApi, { resources });
@@ -57,7 +57,7 @@ async function refuseCopy(client: KafkaClient, topic: string): Promise<void> {
     );
 }
 
-/** Moves the start of the partitions forward, each at its leader; those that have none for a moment are tried again. */
+/** Advances the log start offsets at the leaders. Retries partitions that have no leader for a moment. */
 export async function deleteRecordsBefore(client: KafkaClient, deletions: readonly RecordDeletion[]): Promise<void> {
   const done = new Set<string>();
   await client.retry(async () => {

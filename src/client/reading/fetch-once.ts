@@ -13,12 +13,12 @@ export interface FetchPosition extends TopicPartition {
   /** ZERO_UUID if the broker has no topic ids. */
   readonly topicId: string;
   readonly offset: number;
-  /** The broker refuses the partition unless it is in this epoch; -1: any. */
+  /** Expected leader epoch, which the broker checks; -1 disables the check. */
   readonly leaderEpoch: number;
 }
 
 export interface FetchLimits {
-  /** For the response of each broker. The first batch may exceed it. */
+  /** Size limit for each broker's response. The first batch may exceed it. */
   readonly maxBytes: number;
   readonly partitionMaxBytes?: number;
   /** How long a broker waits for new records. */
@@ -30,7 +30,7 @@ export interface FetchTerms extends FetchLimits {
 }
 
 export interface FetchAnswers {
-  /** By {@link partitionKey}. In a session, a partition without news is missing. */
+  /** Partition responses by {@link partitionKey}. In a session, unchanged partitions are missing. */
   readonly answers: ReadonlyMap<string, FetchResponsePartitionData>;
   /** A throttled response says nothing about the partitions that it lacks. */
   readonly throttleTimeMs: number;

@@ -20,7 +20,7 @@ export class FetchSession {
   #rounds = 0;
   #version = -1;
   #isStale = false;
-  /** What the broker knows, by {@link partitionKey}. */
+  /** The positions that the broker's session has, by {@link partitionKey}. */
   #sent = new Map<string, FetchPosition>();
 
   constructor(network: ReadNetwork) {
@@ -52,7 +52,7 @@ export class FetchSession {
     const forgotten = [...before]
       .filter(([key, { topicId }]) => wanted.get(key)?.topicId !== topicId)
       .map(([, each]) => each);
-    // A broker fills a response in the order of the request. It takes turns itself only within a session.
+    // A broker fills a response in request order, and rotates partitions only within a session; so rotate them here.
     const first = sessionEpoch === 0 ? this.#rounds++ % Math.max(1, changed.length) : 0;
     const request = {
       ...fetchRequest([...changed.slice(first), ...changed.slice(0, first)], limits),

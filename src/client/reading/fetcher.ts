@@ -18,15 +18,15 @@ const RETRY_DELAY_MAX_MS = 1_000;
 const DELETED_TOPIC_MS = 600;
 /** Timeout for a leader that loads records from an object store. */
 const LOAD_TIMEOUT_MS = 60_000;
-/** Kafka 3.6 and 3.7 give up a read of their object store when the wait of the request is over. */
+/** Fetch wait for remote records. Kafka 3.6 and 3.7 abort a read from their object store when the wait ends. */
 export const LOAD_WAIT_MS = 5_000;
 const WAIT_MS = 500;
-/** A leader without new records delays the results of the others. */
+/** Shorter fetch wait with several leaders, because a leader without new records delays the others' results. */
 const WAIT_WITH_OTHER_LEADERS_MS = 100;
 const NO_BYTES = Buffer.alloc(0);
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE, OFFSET_OUT_OF_RANGE, REQUEST_TIMED_OUT } = ErrorCode;
-/** From a leader these mean that its metadata differs from ours. The next Metadata response decides. */
+/** Errors by which a leader shows that its metadata differs from ours. The next Metadata response decides. */
 const UNKNOWN_TOPIC: readonly number[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -35,7 +35,7 @@ const UNKNOWN_TOPIC: readonly number[] = [
 
 export interface FetcherOptions {
   readonly readUncommitted?: boolean;
-  /** Returns an empty response before the end as it is, for a caller that decides itself whether that is a gap. */
+  /** Returns empty responses before the end of the log, so that the caller decides whether they are gaps. */
   readonly returnsEmpty?: boolean;
   /** How long a partition may fail with retriable errors. */
   readonly retryTimeoutMs?: number;
@@ -186,7 +186,7 @@ export class Fetcher {
     const ofLeader = await fetchOnce(broker, positions, terms);
     const { answers, throttleTimeMs, failures } = await this.#replicas.follow(ofLeader, positions, terms);
     const isThrottled = throttleTimeMs > 0;
-    // Otherwise a partition may be empty because of the size limit or a quota.
+    // Only a wholly empty, unthrottled response is conclusive: a size limit or quota can leave a partition empty.
     const isEmpty = !isThrottled && ![...answers.values()].some(hasRecords);
     for (const target of targets) {
       const { position } = target;
@@ -282,7 +282,7 @@ function partitionError(code: number, { topic, partition }: ReadPosition): Kafka
 async function offsetAt(broker: Broker, position: ReadPosition, timestamp: number): Promise<number> {
   const topics = [{ name: position.topic, partitions: [{ partitionIndex: position.partition, timestamp }] }];
   const found = (await broker.ask(listOffsetsApi, { replicaId: -1, topics })).topics[0]?.partitions[0];
-  // Older brokers have every record on their disk, and do not tell the newest timestamp.
+  // Older brokers lack these lookups: they keep all records on disk, and do not report the newest timestamp.
   if (found?.errorCode === ErrorCode.UNSUPPORTED_VERSION && timestamp !== EARLIEST) return -1;
   if (found?.errorCode !== NONE) throw partitionError(found?.errorCode ?? NOT_LEADER_OR_FOLLOWER, position);
   return found.offset;

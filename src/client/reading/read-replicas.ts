@@ -6,7 +6,7 @@ import { partitionKey } from '../partitions/partition-offsets.ts';
 import { type FetchAnswers, type FetchPosition, type FetchTerms, fetchOnce, hasRecords } from './fetch-once.ts';
 import type { ReadNetwork } from './leaders.ts';
 
-/** A replica without new records delays the partitions that the leader serves itself. */
+/** Shorter fetch wait at an idle replica, which delays the partitions that the leader serves itself. */
 const IDLE_WAIT_MS = 100;
 
 const { NONE, OFFSET_NOT_AVAILABLE, OFFSET_OUT_OF_RANGE, REPLICA_NOT_AVAILABLE } = ErrorCode;
@@ -14,7 +14,7 @@ const { NONE, OFFSET_NOT_AVAILABLE, OFFSET_OUT_OF_RANGE, REPLICA_NOT_AVAILABLE }
 type Answer = FetchResponsePartitionData;
 
 export interface ReplicaAnswers extends FetchAnswers {
-  /** The partitions whose preferred replica cannot be read, by {@link partitionKey}. All are worth a retry. */
+  /** Partitions whose preferred replica cannot be read, by {@link partitionKey}. All these errors are retriable. */
   readonly failures: ReadonlyMap<string, KafkaError>;
 }
 
@@ -24,8 +24,8 @@ export function isRedirect({ errorCode, preferredReadReplica }: Answer): boolean
 }
 
 /**
- * Repeats a fetch at the replicas that the leader names (KIP-392). The leader is asked first each time, so a replica
- * that has fallen behind cannot hide records or a new epoch.
+ * Repeats a fetch at the preferred replicas (KIP-392). Each fetch goes to the leader first, so a lagging replica cannot
+ * hide records or a new epoch.
  */
 export class ReadReplicas {
   readonly #network: ReadNetwork;
@@ -35,7 +35,7 @@ export class ReadReplicas {
     this.#network = network;
   }
 
-  /** An answer stays a redirect if its replica has nothing to add. */
+  /** Follows the leader's redirects. A response stays a redirect if its replica has nothing to add. */
   async follow(
     ofLeader: FetchAnswers,
     positions: readonly FetchPosition[],

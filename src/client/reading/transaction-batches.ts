@@ -1,18 +1,18 @@
 import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../../protocol/index.ts';
 
-/** `firstOffset` is that of the transaction's first record in the partition. */
+/** An aborted transaction; `firstOffset` is the offset of its first record in the partition. */
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
 }
 
-/** Batches that follow each other, and what their headers say about transactions. */
+/** Consecutive batches, and what their headers say about transactions. */
 export class TransactionBatches {
   readonly #batches: Buffer;
   readonly #positions: number[] = [];
   /** Offset of each producer's last marker. */
   readonly #lastMarkers = new Map<number, number>();
-  /** Producers with records behind their last marker. */
+  /** Producers with records after their last marker. */
   readonly #open = new Set<number>();
 
   constructor(batches: Buffer) {
@@ -28,21 +28,22 @@ export class TransactionBatches {
     }
   }
 
-  /** Whether a transaction reaches beyond the end, so that only the leader knows what became of it. */
+  /** Whether a transaction continues past these batches, so that only the leader knows its outcome. */
   get isOpen(): boolean {
     return this.#open.size > 0;
   }
 
   /**
-   * Returns the batches that a consumer gets, as few views: no control batches, and none of aborted transactions. `aborted` must have those that
-   * reach beyond the end, and may have others; undefined for read_uncommitted. Batches that end before `from` are left out.
+   * Returns the batches that a consumer gets, in as few views as possible: no control batches or aborted records.
+   * `aborted` must include the transactions that continue past the end, and is undefined for read_uncommitted. Omits
+   * batches that end before `from`.
    */
   visible(aborted: readonly AbortedTransaction[] | undefined, from = 0): Buffer[] {
     const batches = this.#batches;
     const aborting = new Set<number>();
     const last = this.#positions.at(-1);
     const lastOffset = last === undefined ? -1 : batchHeader.lastOffset(batches, last);
-    // Others ended before the producer's last marker, or begin behind the end, after a marker that is not here.
+    // Skip transactions that ended by the producer's last marker, or that begin after these batches.
     for (const { producerId, firstOffset } of aborted ?? []) {
       if (firstOffset > (this.#lastMarkers.get(producerId) ?? -1) && firstOffset <= lastOffset)
         aborting.add(producerId);
@@ -50,7 +51,7 @@ export class TransactionBatches {
     const views: Buffer[] = [];
     let end = -1;
     let next = batches.length;
-    // Backwards, because a marker says what the records before it are.
+    // Iterate backwards, because a marker decides the outcome of the records before it.
     for (const at of this.#positions.toReversed()) {
       if (
         this.#isVisible(at, aborted === undefined ? undefined : aborting) &&
