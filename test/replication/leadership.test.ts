@@ -147,6 +147,27 @@ test('a deposed leader reports no gap in sequence numbers for records that only 
   assert.equal(await send(1, 2), ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
+test('a batch that reaches a new leader before an earlier one is sent again, and a real gap is reported then', async () => {
+  const { NOT_ENOUGH_REPLICAS: SEND_AGAIN, OUT_OF_ORDER_SEQUENCE_NUMBER: GAP } = ErrorCode;
+  const cluster = new TestCluster(30, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  const send = async (producerId: number, ...sequences: number[]) => {
+    const errors: number[] = [];
+    for (const baseSequence of sequences) {
+      const producer = { producerId, producerEpoch: 0, baseSequence };
+      errors.push((await cluster.append(['a'], { node: cluster.leader()!, producer })).errorCode);
+    }
+    return errors;
+  };
+  assert.deepEqual(await send(8, 0, 2), [NONE, GAP], 'the first leader');
+  void cluster.partition(1)!.transferLeadership(2);
+  await cluster.until(() => cluster.leader() === 2);
+  assert.deepEqual(await send(8, 2, 1, 2), [SEND_AGAIN, NONE, NONE]);
+  assert.deepEqual(await send(8, 7, 7), [SEND_AGAIN, GAP]);
+  assert.deepEqual(await send(9, 1, 0, 1), [SEND_AGAIN, NONE, NONE], 'a new producer');
+  assert.deepEqual(await send(10, 40, 40), [SEND_AGAIN, NONE], 'a producer that the log has forgotten');
+});
+
 test('the preferred leader leads again after it has kept up for the configured delay, and not before', async () => {
   const replication = { preferredLeaderDelayMs: 2_000 };
   const cluster = new TestCluster(23, { nodes: [1, 2, 3], replication });

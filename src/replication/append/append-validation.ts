@@ -14,6 +14,7 @@ import {
 import type { Term } from '../../raft/index.ts';
 import type { AppendOptions, PartitionSettings } from '../types.ts';
 import { type AppendVerdict, refuse, refusedEarly } from './append-verdict.ts';
+import type { FirstGaps } from './first-gaps.ts';
 import { checkClientProducer, checkCoordinatorProducer } from './producer-checks.ts';
 import { faultyRecords, hasFaultyRecord } from './record-faults.ts';
 import type { TransactionGuards } from './transaction-guards.ts';
@@ -42,6 +43,7 @@ export function validateAppend(
   log: PartitionLog,
   nowMs: TimestampMs,
   guards: TransactionGuards,
+  gaps?: FirstGaps,
 ): AppendVerdict {
   // A copy of another log has the producers and transactions that were valid there.
   if (options.baseOffset !== undefined) return accept(records, -1);
@@ -70,7 +72,7 @@ export function validateAppend(
     return refuse(faults.errorCode, faults.errorMessage, faults.recordErrors);
   }
 
-  const producer = checkClientProducer(records, options, log, guards);
+  const producer = checkClientProducer(records, options, log, guards, gaps);
   if (producer !== undefined) return producer;
   // Last, so that the repetition of a stored batch is confirmed even if its schema has been deleted since.
   const invalid = options.recordsVerdict?.refusal;

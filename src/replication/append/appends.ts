@@ -8,6 +8,7 @@ import type { IsrListener, ReplicaSet } from '../members/replica-set.ts';
 import type { AppendOptions, AppendResult, GuardedProducer, Partition, TransactionGuard } from '../types.ts';
 import { stamp, validateAppend } from './append-validation.ts';
 import { refused } from './append-verdict.ts';
+import { FirstGaps } from './first-gaps.ts';
 import { linkVerdict } from './link-checks.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
 import { TransactionGuards } from './transaction-guards.ts';
@@ -19,6 +20,8 @@ import { UncommittedBytes } from './uncommitted-bytes.ts';
  * until it is connected again.
  */
 const LOST_LEADER_WAIT_MS = 500;
+/** The initial log of a group has term 1. */
+const FIRST_LEADER_TERM = 2;
 
 const NOT_LEADER: WaitEnd = {
   errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -58,6 +61,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   readonly #waits: ProducerWaits;
   readonly #uncommitted: UncommittedBytes;
   readonly #guards: TransactionGuards;
+  #gaps: FirstGaps | undefined;
   #lostLeadershipMs = 0;
   #closedWith: WaitEnd | undefined;
 
@@ -94,7 +98,9 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       if (linked !== undefined) return Promise.resolve(this.#refused(linked));
     }
 
-    const verdict = validateAppend(records, options, this.#partition.settings, log, this.#clock.wallMs(), this.#guards);
+    const { settings } = this.#partition;
+    const nowMs = this.#clock.wallMs();
+    const verdict = validateAppend(records, options, settings, log, nowMs, this.#guards, this.#gapsOfTerm());
     if (verdict.kind === 'refused') {
       const result = { logStartOffset: log.logStartOffset, ...verdict.result };
       // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has
@@ -158,6 +164,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   onRole(hasLostLeadership: boolean): void {
     if (hasLostLeadership) this.#lostLeadershipMs = this.#clock.monotonicMs();
+    this.#gaps = undefined;
     this.#uncommitted.clear();
   }
 
@@ -201,6 +208,13 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   get #isReplicated(): boolean {
     return this.#replicas.voters.length > 1;
+  }
+
+  /** Undefined if no other node can have led the partition. */
+  #gapsOfTerm(): FirstGaps | undefined {
+    if (this.#group.term <= FIRST_LEADER_TERM || !this.#isReplicated) return undefined;
+    this.#gaps ??= new FirstGaps();
+    return this.#gaps;
   }
 
   #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {

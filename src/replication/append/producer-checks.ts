@@ -2,6 +2,7 @@ import type { ActiveProducer, PartitionLog } from '../../log/index.ts';
 import { batchHeader, ControlType, ErrorCode, readControlRecord } from '../../protocol/index.ts';
 import type { AppendOptions } from '../types.ts';
 import { type AppendVerdict, refuse } from './append-verdict.ts';
+import type { FirstGaps } from './first-gaps.ts';
 import type { TransactionGuards } from './transaction-guards.ts';
 
 // Checks a producer's next batch against its state in the log (Kafka's ProducerStateManager and ProducerAppendInfo;
@@ -15,26 +16,29 @@ export function checkClientProducer(
   options: AppendOptions,
   log: PartitionLog,
   guards: TransactionGuards,
+  gaps: FirstGaps | undefined,
 ): AppendVerdict | undefined {
   const producerId = batchHeader.exactProducerId(records, 0);
   if (producerId < 0) return undefined;
-  const verdict = log.producers.checkSequence(
-    producerId,
-    batchHeader.producerEpoch(records, 0),
-    batchHeader.baseSequence(records, 0),
-    batchHeader.lastSequence(records, 0),
-  );
+  const producerEpoch = batchHeader.producerEpoch(records, 0);
+  const baseSequence = batchHeader.baseSequence(records, 0);
+  const lastSequence = batchHeader.lastSequence(records, 0);
+  const verdict = log.producers.checkSequence(producerId, producerEpoch, baseSequence, lastSequence);
   if (verdict.kind === 'duplicate') {
     const { baseOffset, lastIndex, appendTimeMs } = verdict;
     const lastOffset = baseOffset + batchHeader.lastOffsetDelta(records, 0);
     return { kind: 'duplicate', baseOffset, lastOffset, lastIndex, appendTimeMs };
   }
   if (verdict.kind === 'invalid-producer-epoch') return refuse(ErrorCode.INVALID_PRODUCER_EPOCH, verdict.message);
-  if (options.followsUnacknowledged === true) {
-    // A producer that the log does not know may begin at any sequence, so this batch would overtake the earlier one.
-    const lacksEarlier = verdict.kind === 'out-of-order-sequence' || log.producers.find(producerId) === undefined;
+  const { followsUnacknowledged = false } = options;
+  if (followsUnacknowledged || gaps !== undefined) {
+    // A producer that the log does not know may begin at any sequence, so this batch could overtake an earlier one.
+    const lacksEarlier =
+      verdict.kind === 'out-of-order-sequence' || (baseSequence > 0 && log.producers.find(producerId) === undefined);
     // All clients retry this error, and keep their sequence numbers.
-    if (lacksEarlier) return refuse(ErrorCode.NOT_ENOUGH_REPLICAS, EARLIER_FAILED);
+    if (lacksEarlier && (followsUnacknowledged || gaps?.add(producerId, producerEpoch, baseSequence) === true)) {
+      return refuse(ErrorCode.NOT_ENOUGH_REPLICAS, EARLIER_FAILED);
+    }
   }
   const isTransactional = batchHeader.isTransactional(records, 0);
   if (isTransactional) {
