@@ -168,8 +168,10 @@ test('a batch that was committed before a failover is not stored again when its 
   await cluster.until(() => cluster.leader() !== undefined);
   const again = await cluster.append(['b'], { producer: { ...producer, baseSequence: 1 } });
   assert.deepEqual([again.errorCode, again.baseOffset], [NONE, 1]);
-  const gap = await cluster.append(['x'], { producer: { ...producer, baseSequence: 7 } });
-  assert.equal(gap.errorCode, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  for (const expected of [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]) {
+    const gap = await cluster.append(['x'], { producer: { ...producer, baseSequence: 7 } });
+    assert.equal(gap.errorCode, expected);
+  }
   assert.deepEqual(await cluster.values(cluster.leader()!), ['a', 'b']);
 });
 
