@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option } from 'commander';
 
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** `--acks`, as the number that the protocol has for it. */
+/** The option `--acks`, parsed to the protocol's number. */
 export function acksOption(): Option {
   const numbers = new Map(Object.entries({ all: -1, '-1': -1, '1': 1, '0': 0 }));
   const parse = (text: string): number => {
@@ -18,7 +18,7 @@ export function compressionOption(): Option {
   return new Option('-z, --compression <codec>', 'how batches are compressed').choices(codecs).default('none');
 }
 
-/** A whole number of at least `min` and at most `max`. */
+/** Returns a parser for integers from `min` to `max`. */
 export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return (text) => {
     const number = Number(text);
@@ -30,7 +30,7 @@ export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER): (text: 
   };
 }
 
-/** `name=value`, collected over repeated options. */
+/** Parses `name=value`, and collects the values of a repeated option. */
 export function nameValue(
   text: string,
   before: readonly (readonly [string, string])[] = [],
@@ -40,7 +40,7 @@ export function nameValue(
   return [...before, [text.slice(0, at), text.slice(at + 1)]];
 }
 
-/** Partitions as `0,2,5-7`. */
+/** Parses a list of partitions such as `0,2,5-7`. */
 export function partitionList(text: string): number[] {
   const partitions: number[] = [];
   for (const part of text.split(',')) {
@@ -53,8 +53,8 @@ export function partitionList(text: string): number[] {
 }
 
 /**
- * A moment: milliseconds since 1970, an ISO date, or an age such as 90s, 15m, 2h, 7d before `nowMs`; undefined if it is neither. A
- * time without a zone is UTC, as Kafka's tools have it.
+ * Parses a time: milliseconds since 1970, an ISO date, or an age before `nowMs` such as 90s, 15m, 2h or 7d. Undefined
+ * for other text. A time without a zone is UTC, as in Kafka's tools.
  */
 export function moment(text: string, nowMs: number): number | undefined {
   const age = /^(\d+)(s|m|h|d)$/.exec(text);
@@ -65,7 +65,7 @@ export function moment(text: string, nowMs: number): number | undefined {
   );
   if (date === null) return undefined;
   const [, day, time, zone] = date;
-  // JavaScript takes the 31st of February for the 3rd of March.
+  // Reject invalid days: JavaScript would read February 31 as March 3.
   const dayMs = Date.parse(day!);
   if (Number.isNaN(dayMs) || !new Date(dayMs).toISOString().startsWith(day!)) return undefined;
   const zoneText = (zone ?? 'Z')

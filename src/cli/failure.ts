@@ -1,11 +1,11 @@
 import { BrokerUnavailableError, type ConnectionSecurity, KafkaError, tlsFailure } from '../client/index.ts';
 
-/** The command could not do what was asked; `message` is what the person reads. Exit code 1. */
+/** A command failed; `message` is shown to the user. Exit code 1. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
 }
 
-/** The words of a command line make no sense. Exit code 2. */
+/** The command line is invalid. Exit code 2. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
@@ -15,20 +15,22 @@ export class InterruptedError extends Error {
   override readonly name = 'InterruptedError';
 }
 
-/** What a shell makes of an interrupted command. */
+/** The shell's exit code for a command ended by SIGINT. */
 export const EXIT_INTERRUPTED = 130;
 
-/** Codes of the errors of the client library, which is not loaded to look at what it throws. */
+/** Error codes of the client library, repeated here so that checking errors does not load it. */
 const LIBRARY_NETWORK = 'PLT_KFK_NETWORK';
 const LIBRARY_ERROR = /^PLT_KFK_/;
 
-/** What went wrong, in a line: the broker's own words where it gave some, else the error's name, else the system's. */
+/**
+ * Describes an error in one line, preferring the broker's message, then the error's name, then the system's message.
+ */
 export function explain(error: unknown, bootstrap: string, security: ConnectionSecurity = {}): string {
   const all = leaves(error);
-  // This one follows from any other error in a fetch.
+  // Ignore INVALID_FETCH_SESSION_EPOCH, which follows from any other error in a fetch.
   const news = all.filter((cause) => !isLibraryAnswer(cause) || cause.apiId !== 'INVALID_FETCH_SESSION_EPOCH');
   const causes = news.length > 0 ? news : all;
-  // Where one broker is silent and another one answers, its words tell more.
+  // An error response from one broker says more than a timeout of another.
   const answers = causes.flatMap((cause) => brokersWords(cause) ?? []);
   // The message of a refused batch repeats that of its first record, and adds the code.
   const distinct = [...new Set(answers)].filter(
@@ -52,7 +54,7 @@ function tlsWords(error: unknown, bootstrap: string): string | undefined {
   return failure === undefined ? undefined : `${bootstrap}: ${failure}`;
 }
 
-/** A broker gives no reason when it ends a connection that lacks what its listener asks for. */
+/** Suggests causes, since a broker gives no reason when it closes a connection that lacks TLS or authentication. */
 function whyClosed({ tls, login }: ConnectionSecurity): string {
   if (tls === undefined && login === undefined)
     return 'is it the port for Kafka clients, and does it ask for a login (--command-config)?';
@@ -88,17 +90,17 @@ function codeOf(error: unknown): unknown {
   return (error as { readonly code?: unknown } | null | undefined)?.code;
 }
 
-/** Better than the library's, which are those of Apache Kafka. */
+/** Replacements for the library's error messages, which are Apache Kafka's. */
 const WORDS: Readonly<Record<string, string>> = {
   KAFKA_STORAGE_ERROR: 'the broker cannot read its disk, or the object store with older records; its log says why',
 };
 
-/** What a broker answered; undefined for an error that is none of its. */
+/** Returns the message of a broker's error response; undefined for other errors. */
 function brokersWords(error: unknown): string | undefined {
   if (error instanceof KafkaError) return error.message;
   if (!isLibraryAnswer(error)) return undefined;
   const words = error.serverErrorMessage ?? WORDS[error.apiId];
-  // Brokers explain single records without a code, which the library takes for this one.
+  // Errors of single records have no code, so the library reports them as UNKNOWN_SERVER_ERROR.
   if (words != null && error.apiId === 'UNKNOWN_SERVER_ERROR') return words;
   return `${words ?? error.message} (${error.apiId})`;
 }

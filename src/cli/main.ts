@@ -1,9 +1,9 @@
 import { runCommand } from './program.ts';
 
-/** How long a client may take to part from its brokers after a failure, milliseconds. */
+/** Time that clients have to close their connections after a failure, in milliseconds. */
 const PARTING_MS = 1_000;
 
-// A reader such as head that has seen enough is no failure.
+// A closed pipe, as with `| head`, is not a failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
   process.exit(0);
@@ -12,6 +12,6 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 const exitCode = await runCommand(process.argv.slice(2));
 if (exitCode !== 0) {
   process.exitCode = exitCode;
-  // A client that could not be closed, since its broker is gone, would keep the process alive by its other connections.
+  // Force the exit: a client whose broker is gone may fail to close, and keep the process alive.
   setTimeout(() => process.exit(), PARTING_MS).unref();
 }

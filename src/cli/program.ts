@@ -22,15 +22,15 @@ import { CommandError, EXIT_INTERRUPTED, explain, InterruptedError, UsageError }
 import { displayLines, reflow } from './output/display-text.ts';
 import { terminal } from './output/terminal.ts';
 
-/** Of what is no terminal, for --help. */
+/** Width of --help when the output is not a terminal. */
 const COLUMNS_DEFAULT = 80;
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
 const RECORDS = new Set(['produce', 'consume', 'bench']);
-/** Commands that work with records, and those that tell of all commands. */
+/** Commands that need the record libraries, or that list all commands. */
 const HEAVY = new Set([...RECORDS, 'completion', 'help']);
-/** Commands that need none of the libraries for records, which take most of the time of a start. */
+/** Commands that do not need the record libraries, whose loading takes most of the start time. */
 const LIGHT = new Set([
   'topic',
   'group',
@@ -52,7 +52,7 @@ const LIGHT = new Set([
   '-V',
 ]);
 
-/** Commands that need object stores; among the light ones, since they treat records as bytes. */
+/** Commands that need object stores. They count as light, since they treat records as bytes. */
 const BACKUP = new Set(['backup', 'restore']);
 
 const HELP = `
@@ -102,7 +102,7 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   addGroupCommands(program);
   addShareGroupCommands(program);
   addTransactionCommands(program);
-  // A topic may be named like a command: what could be a command for records has them all loaded.
+  // A topic may be named like a command, so load everything if any argument could be a heavy command.
   const isLight = args.some((arg) => LIGHT.has(arg)) && !args.some((arg) => HEAVY.has(arg));
   if (!isLight) {
     const [{ addProduceCommand }, { addConsumeCommand }] = await Promise.all([
@@ -145,7 +145,7 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   return program;
 }
 
-/** Options of the program are read wherever they are, so it has to know the formats that only one command has. */
+/** Creates --output. Global options are parsed at any position, so it must also accept the formats of `sql`. */
 function outputOption(args: readonly string[]): Option {
   const formats = args.includes('sql') ? SQL_OUTPUTS : ['table', 'json'];
   return new Option('-o, --output <format>', formats.join(', ').replace(/, (\w+)$/, ' or $1'))
@@ -153,13 +153,13 @@ function outputOption(args: readonly string[]): Option {
     .default('table');
 }
 
-/** Where `--json` is about the format of records, and where there are no facts to show. */
+/** Commands without the general `--json`: it sets their record format, or they have no result to show. */
 const OWN_JSON = new Set(['produce', 'consume', 'completion']);
 
-/** `--json` for all others. On the program itself it would take that of produce and consume. */
+/** Adds `--json` to each other command. As a global option it would shadow the `--json` of produce and consume. */
 function addJsonOptions(command: Command): void {
   for (const each of command.commands) addJsonOptions(each);
-  // One command does something itself and has others below it.
+  // `backup` has both an action of its own and subcommands.
   const isGroup = command.commands.length > 0 && command.name() !== 'backup';
   if (!isGroup && !OWN_JSON.has(command.name())) command.option('--json', 'the same as --output json');
 }
@@ -170,7 +170,7 @@ function exitByThrowing(command: Command): void {
   for (const each of command.commands) exitByThrowing(each);
 }
 
-/** Sets `bootstrap` and `nodes` of the options, which every command reads, to those of the cluster that is meant. */
+/** Sets the global options `bootstrap`, `nodes` and the security settings from the selected cluster. */
 async function nameCluster(program: Command, command: Command): Promise<void> {
   const path = pathOf(command);
   if (['context', 'completion', 'secure'].includes(path[1]!)) return;
@@ -192,7 +192,7 @@ function pathOf(command: Command): string[] {
   return [...(command.parent === null ? [] : pathOf(command.parent)), command.name()];
 }
 
-/** Runs one command and returns its exit code. Failures are told on standard error, in a line. */
+/** Runs one command and returns its exit code. Reports a failure in one line on standard error. */
 export async function runCommand(args: readonly string[]): Promise<number> {
   const program = await createProgram(args);
   try {

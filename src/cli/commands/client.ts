@@ -142,7 +142,7 @@ interface FoundClient extends ClientSummary {
   readonly node: Node;
 }
 
-/** The clients of all nodes. One that has changed its node is listed where it last sent metrics. */
+/** Lists the clients of all nodes. A client that has changed nodes is listed where it last sent metrics. */
 async function allClients(
   client: KafkaClient,
   { security }: GlobalOptions,

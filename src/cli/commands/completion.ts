@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { UsageError } from '../failure.ts';
 import { terminal } from '../output/terminal.ts';
 
-/** `chronik completion SHELL`: a script made from the commands themselves, so that it never lags behind them. */
+/** `chronik completion SHELL`: generates the script from the command definitions, so that it is never outdated. */
 export function addCompletionCommand(program: Command): void {
   program
     .command('completion <shell>')

@@ -70,7 +70,7 @@ async function getSettings(text: string, names: readonly string[], options: GetO
   await withKafka(options, async (client) => {
     const [settings] = await describeSettings(client, [resource], names.length === 0 ? null : names);
     const unknown = names.filter((name) => !settings!.some((each) => each.name === name));
-    // Of the cluster's defaults a broker tells only those that were set.
+    // For the cluster's defaults, a broker returns only the settings that were set.
     const tellsAll = resource.resourceType !== ResourceType.Broker || resource.resourceName !== '';
     if (tellsAll && unknown.length > 0)
       throw new CommandError(`there is no setting ${unknown.join(', ')} here; --all shows those that there are`);
@@ -104,7 +104,7 @@ async function setSettings(text: string, changes: readonly string[], options: Se
   const set = pairs.filter(([, value]) => value !== '');
   const remove = pairs.filter(([, value]) => value === '').map(([name]) => name);
   await withKafka(options, (client) => changeSettings(client, resource, set, remove, options.dryRun === true));
-  // Null, as brokers describe them.
+  // Show secrets as null, as brokers do.
   const shown = set.map(([name, value]) => [name, isSecretSetting(name) ? null : value]);
   const result = { resource: text, set: Object.fromEntries(shown), deleted: remove };
   if (options.dryRun === true)
@@ -112,7 +112,7 @@ async function setSettings(text: string, changes: readonly string[], options: Se
   else report(options.output, result, `changed ${text}`);
 }
 
-/** `NAME=VALUE`, or `@FILE` with a line for each. */
+/** Parses `NAME=VALUE`, or `@FILE` with one such pair on each line. */
 async function parseChange(text: string): Promise<(readonly [string, string])[]> {
   if (!text.startsWith('@')) return [parsePair(text, `"${text}"`)];
   const path = text.slice(1);

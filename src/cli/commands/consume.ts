@@ -101,7 +101,7 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
   }
   const show = await showing(options, isJson ? 'json' : options.format, render);
   const printer = new Printer(output);
-  // Elsewhere the process ends at once when the reader of its output is gone; a member must leave its group first.
+  // Other commands exit at once when their output pipe closes, but a member must leave its group first.
   if (group !== undefined) output.removeAllListeners('error').on('error', () => undefined);
   const shown = await withKafka(options, (client) => {
     const source = { client, bootstrap: options.bootstrap };
@@ -137,7 +137,7 @@ async function showing(
   return async (record) => show(await decoder.decode(record));
 }
 
-/** Confluent's framing: a zero byte, and an id, which is far below 2^24 in practice. */
+/** Detects Confluent's framing: a zero byte and a schema id, which in practice is far below 2^24. */
 function hasSchemaId(value: Buffer | null): boolean {
   return value !== null && value.length > 5 && value.readUInt16BE(0) === 0 && value.readUInt32BE(1) > 0;
 }
@@ -159,7 +159,7 @@ async function print(printer: Printer, source: Records, show: Show, count = Numb
   return shown;
 }
 
-/** Prints record by record, so that no other is committed than was printed. */
+/** Prints record by record, so that only printed records are committed. */
 async function printAsMember(
   printer: Printer,
   source: RecordSource,
@@ -232,7 +232,7 @@ async function partitionRanges(
   const partitions = chosen ?? [...all.keys()];
   const missing = partitions.find((partition) => partition >= all.length);
   if (missing !== undefined) throw noPartition(topic, all.length, missing);
-  // Read first, so that only a transaction can make it higher than the end.
+  // Read the high watermarks first, so that only an open transaction can put them above the end offsets.
   const highWatermarks = await findOffsets(client, topic, partitions, LATEST, true);
   const [firsts, ends] = await Promise.all([
     findOffsets(client, topic, partitions, EARLIEST, false),
@@ -248,7 +248,7 @@ async function partitionRanges(
   }));
 }
 
-/** The offset that `where` means in each partition, within what there is. */
+/** Resolves `where` to an offset in each partition, clamped to its range. */
 async function offsetsOf(
   option: string,
   where: string,
@@ -272,7 +272,7 @@ async function offsetsOf(
   const found = await findOffsets(client, topic, partitions, timestampMs, true);
   return ranges.map((range) => {
     const { offset } = found.get(range.partition)!;
-    // No record is so late.
+    // A negative offset means that no record is that new.
     return offset < 0 ? range.end : within(range, offset);
   });
 }

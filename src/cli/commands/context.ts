@@ -82,7 +82,7 @@ async function listContexts(options: GlobalOptions): Promise<void> {
   if (names.length === 0) note('there are none yet; make one with: chronik context set NAME --bootstrap HOST:PORT');
 }
 
-/** Not everything that a file has is for the eyes: credentials may come to stand there. */
+/** Returns only a context's addresses, because its other fields may contain credentials. */
 function addressesOf({ bootstrap, nodes }: Context): { bootstrap: readonly string[]; nodes: readonly string[] | null } {
   return { bootstrap, nodes: nodes ?? null };
 }

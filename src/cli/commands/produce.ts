@@ -175,10 +175,10 @@ async function produceAll(
     await sender?.flush();
     return sent;
   } catch (error) {
-    // What was read before the mistake is on its way already. Its own failure is the error above, or comes second.
+    // Flush the records read before the error. A failed flush is either this error or less important.
     await sender?.flush().catch(() => undefined);
     progress.end();
-    // A user who tries again must know what is there already.
+    // A user who retries must know how many records were already sent.
     if (sent > 0) note(`${sent} record${sent === 1 ? ' was' : 's were'} sent before this:`);
     throw error;
   } finally {
@@ -197,7 +197,7 @@ function createProducer(options: ProduceOptions): RecordProducer {
   });
 }
 
-/** Refuses a partition that the topic does not have, which the client library would take for another one, and what is too large. */
+/** Rejects oversized records, and nonexistent partitions, which the client library would map to other partitions. */
 function checkRecords(
   records: readonly InputRecord[],
   { topic, partitions, batchBytesMax = Number.POSITIVE_INFINITY }: Destination,
@@ -206,7 +206,7 @@ function checkRecords(
   for (const record of records) {
     const { partition = 0, place } = record;
     if (partition < 0 || partition >= partitions) throw noPartition(topic, partitions, partition);
-    // Compression may make it fit. Without acknowledgements nobody asks.
+    // Skip the size check if compression may make the record fit, or with acks=0.
     if (options.compression !== 'none' || options.acks === 0) continue;
     const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0);
     if (bytes <= batchBytesMax) continue;

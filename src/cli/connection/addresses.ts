@@ -3,7 +3,7 @@ import { UsageError } from '../failure.ts';
 
 const DEFAULT_PORT = 9092;
 
-/** The brokers that `--bootstrap` names, to be asked in turn. `label` names another origin in errors. */
+/** Parses the addresses of `--bootstrap`. `label` names their origin in error messages. */
 export function bootstrapBrokers(
   { bootstrap }: { readonly bootstrap: string },
   label = '--bootstrap',
@@ -13,7 +13,7 @@ export function bootstrapBrokers(
   return refusedAsUsage(() => addresses.map((address) => parseBootstrap(address, label, DEFAULT_PORT)));
 }
 
-/** Runs `parse`; what the configuration's parser refuses is a mistake of the command line here. */
+/** Runs `parse`, and converts a ConfigError to a UsageError. */
 export function refusedAsUsage<Value>(parse: () => Value): Value {
   try {
     return parse();

@@ -3,35 +3,34 @@ import { parseClusterPeers, parseRaftPeers, splitList, unquoted } from '../../co
 import { bootstrapBrokers, refusedAsUsage } from './addresses.ts';
 import { type Context, type Contexts, contextOf } from './contexts.ts';
 
-/** Where the commands find the cluster, if nothing says it. */
 export const DEFAULT_BOOTSTRAP = 'localhost:9092';
 export const DEFAULT_NODE = 'localhost:9093';
 
-/** One cluster for every command. */
+/** The cluster that commands connect to. */
 export interface ClusterChoice {
-  /** Kafka addresses, separated by commas. Undefined where only Raft addresses are named: the members know them. */
+  /** Kafka addresses, separated by commas. Undefined if only Raft addresses are given; the members then supply them. */
   readonly bootstrap?: string;
-  /** Raft addresses. Undefined where only brokers are named: they know them too. */
+  /** Raft addresses. Undefined if only brokers are given; the brokers then supply them. */
   readonly nodes?: readonly string[];
-  /** Settings of Kafka's clients for encryption and the login. */
+  /** Kafka client settings for TLS and authentication. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** What named the cluster. */
+  /** The option, variable or context that selected the cluster. */
   readonly source: string;
 }
 
 export interface ClusterFlags {
   readonly bootstrap?: string | undefined;
   readonly context?: string | undefined;
-  /** What the file of --command-config has as bootstrap.servers. */
+  /** The value of bootstrap.servers in the --command-config file. */
   readonly fileServers?: string | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * The cluster that is meant. The first of these says it: --bootstrap, --context, CHRONIK_BOOTSTRAP_SERVERS or CHRONIK_CLI_NODES,
- * the file of --command-config, CHRONIK_CONTEXT, the peers that also start a server (CHRONIK_CLUSTER_PEERS or CHRONIK_RAFT_PEERS), the context in use, and at last
- * this machine.
+ * Selects the cluster, in this order of precedence: --bootstrap, --context, CHRONIK_BOOTSTRAP_SERVERS or
+ * CHRONIK_CLI_NODES, the --command-config file, CHRONIK_CONTEXT, a server's peers (CHRONIK_CLUSTER_PEERS or
+ * CHRONIK_RAFT_PEERS), the current context, and localhost.
  */
 export async function chooseCluster(
   flags: ClusterFlags,
@@ -58,7 +57,9 @@ export async function chooseCluster(
   return { bootstrap: DEFAULT_BOOTSTRAP, nodes: [DEFAULT_NODE], source: 'default' };
 }
 
-/** Undefined also where a compose file sets it to nothing. `docker --env-file` keeps the quotes around a value. */
+/**
+ * Reads a variable; undefined if empty, as compose files may set it. Strips quotes, which `docker --env-file` keeps.
+ */
 function variable(environment: Environment, name: string): string | undefined {
   return unquoted(environment[name] ?? '').trim() || undefined;
 }
@@ -68,7 +69,7 @@ function ofContext({ bootstrap, nodes, settings }: Context, source: string): Clu
   return { bootstrap: bootstrap.join(','), ...more, source };
 }
 
-/** The members as a server's own variables name them, so that the shell of a node needs nothing else. */
+/** Reads the members from the server's own variables, so that commands in a node's shell need no options. */
 function peersOf(environment: Environment): ClusterChoice | undefined {
   const list = (name: string): readonly string[] => splitList(variable(environment, name) ?? '');
   const peers = refusedAsUsage(() => [
@@ -78,7 +79,7 @@ function peersOf(environment: Environment): ClusterChoice | undefined {
   if (peers.length === 0) return undefined;
   const brokers = peers.flatMap(({ host, kafkaPort }) => (kafkaPort === null ? [] : formatAddress(host, kafkaPort)));
   return {
-    // Peers with a Raft port alone say nothing of the other: it is then the usual one of each host.
+    // If the peers name only Raft ports, assume the default Kafka port on each host.
     bootstrap: (brokers.length > 0 ? brokers : peers.map(({ host }) => formatAddress(host, 9092))).join(','),
     nodes: peers.map(({ host, raftPort }) => formatAddress(host, raftPort)),
     source: list('CHRONIK_CLUSTER_PEERS').length > 0 ? 'CHRONIK_CLUSTER_PEERS' : 'CHRONIK_RAFT_PEERS',

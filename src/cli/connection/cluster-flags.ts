@@ -4,7 +4,7 @@ import { terminal } from '../output/terminal.ts';
 import type { ClusterFlags } from './cluster-choice.ts';
 import { bootstrapServersOf } from './command-config.ts';
 
-/** Other names of --bootstrap, as Kafka's tools and other clients have it. */
+/** Aliases of --bootstrap, as in Kafka's tools and other clients. */
 const ALIASES = ['--bootstrap-server', '--brokers'];
 
 export function addBootstrapAliases(program: Command): void {
@@ -16,7 +16,7 @@ export function commandConfigOf(program: Command): string | undefined {
   return program.opts()['commandConfig'] ?? terminal().environment['CHRONIK_COMMAND_CONFIG'];
 }
 
-/** What the command line itself says of the cluster, by whichever name. */
+/** Returns the flags that select a cluster, with aliases resolved. */
 export function clusterFlags(program: Command): ClusterFlags {
   const { bootstrap, bootstrapServer, brokers, context } = program.opts<Record<string, string | undefined>>();
   const own = program.getOptionValueSource('bootstrap') === 'cli' ? bootstrap : undefined;

@@ -9,7 +9,7 @@ import { CommandError, UsageError } from '../failure.ts';
 import type { GlobalOptions } from './session.ts';
 import { withKafka } from './with-kafka.ts';
 
-/** What every command has that talks to the nodes themselves. */
+/** Options of the commands that use the nodes' Raft ports. */
 export interface ClusterOptions extends GlobalOptions {
   /** Raft addresses as --node gives them, separated by commas. */
   readonly node?: string;
@@ -17,7 +17,7 @@ export interface ClusterOptions extends GlobalOptions {
   readonly nodes?: readonly string[];
 }
 
-/** Where to ask: --node, else the members of the chosen cluster, which its brokers name if nothing else does. */
+/** Returns the Raft addresses: from --node, else from the chosen cluster, else from its brokers' settings. */
 export async function nodeAddresses(options: ClusterOptions): Promise<readonly string[]> {
   if (options.node !== undefined) return checkedAddresses(splitList(options.node), '--node');
   if (options.nodes !== undefined) return checkedAddresses(options.nodes, 'a node');
@@ -59,7 +59,7 @@ function raftAddresses(options: GlobalOptions): Promise<string[]> {
         );
       const settings = new Map(results.flatMap(({ configs }) => configs.map(({ name, value }) => [name, value ?? ''])));
       const list = (name: string): readonly string[] => splitList(settings.get(name) ?? '');
-      // The broker's own name is the one that works from here; its peers' may be known only among themselves.
+      // Prefer the broker's advertised host, which works from here; peer names may resolve only inside the cluster.
       const own =
         /:(\d+)$/.exec(settings.get('raft.addr') ?? '')?.[1] ||
         settings.get('raft.port') ||
@@ -72,7 +72,7 @@ function raftAddresses(options: GlobalOptions): Promise<string[]> {
   });
 }
 
-/** Runs `work` with a connection to the first node that answers, and closes it in any case. */
+/** Runs `work` with a connection to the first node that responds, and always closes it. */
 export async function withCluster<Result>(
   options: ClusterOptions,
   work: (client: AdminClient) => Promise<Result>,
@@ -91,7 +91,7 @@ export async function withCluster<Result>(
   }
 }
 
-/** With a certificate, nodes that encrypt are tried first: whether these do is not known here. */
+/** Connects to a node. With a client certificate, tries TLS first, since it is unknown whether the nodes use it. */
 async function connect(addresses: readonly string[], { security }: ClusterOptions): Promise<AdminClient> {
   const tls = security?.tls;
   if (tls?.cert !== undefined) {
@@ -104,13 +104,16 @@ async function connect(addresses: readonly string[], { security }: ClusterOption
   return AdminClient.connect(addresses);
 }
 
-/** Kafka addresses of the members, from one that is known by its Raft address. */
+/** Requests the members' Kafka addresses through a Raft port. */
 export async function brokerAddresses(options: ClusterOptions): Promise<string> {
   const { members } = await withCluster(options, (client) => client.status());
   return members.map(({ host, port }) => formatAddress(host, port)).join(',');
 }
 
-/** gRPC does not tell a failed handshake from a node that is not there. Undefined unless the node answers in TLS. */
+/**
+ * Explains a failed connection to a TLS port; undefined for other ports. Needed because gRPC does not distinguish a
+ * failed handshake from an absent node.
+ */
 async function tlsRefusal(address: string, { security }: ClusterOptions): Promise<string | undefined> {
   const needed = `${address} encrypts (TLS), and takes this command only with a trusted certificate of a super user: check ssl.keystore.location in --command-config`;
   const { host, port } = parseHostPort(address, 'a node');
@@ -124,7 +127,7 @@ async function tlsRefusal(address: string, { security }: ClusterOptions): Promis
     return needed;
   } catch (error) {
     const failure = tlsFailure(error);
-    // Nodes need not encrypt where clients do.
+    // The Raft port may be plaintext even if the Kafka listeners use TLS.
     if (failure === undefined || failure.includes('does not speak TLS')) return undefined;
     return security?.tls === undefined ? needed : `${address}: ${failure}`;
   } finally {

@@ -15,15 +15,15 @@ import { refusedAsUsage } from './addresses.ts';
 import { type ClientSettings, resolvedSettings } from './config-providers.ts';
 
 export const REGISTRY_SETTING = /^(schema\.registry|basic\.auth|bearer\.auth)\./;
-/** Client settings that would change the result of a command, which takes only its own options. */
+/** Client settings that commands ignore in favor of their own options, although they would change the result. */
 const REPLACED_BY_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   produce: ['acks', 'compression.type', 'compression.codec', 'enable.idempotence', 'transactional.id'],
   consume: ['group.id', 'isolation.level', 'auto.offset.reset'],
 };
 
 /**
- * What a file for Kafka's clients says about encryption, the login and the schema registry. Placeholders stay, so that
- * a context does not store the secrets that they stand for.
+ * Reads the TLS, authentication and schema registry settings of a Kafka client file. Keeps placeholders unresolved, so
+ * that a context does not store the secrets behind them.
  */
 export function readConnectionSettings(path: string): ClientSettings {
   const isKept = (name: string): boolean =>
@@ -31,7 +31,7 @@ export function readConnectionSettings(path: string): ClientSettings {
   return Object.fromEntries(Object.entries(readSettings(path)).filter(([name]) => isKept(name)));
 }
 
-/** Where the file says that the cluster is. */
+/** Reads the bootstrap servers from a Kafka client file. */
 export function bootstrapServersOf(path: string): string | undefined {
   const settings = resolvedSettings(readSettings(path), /^(bootstrap\.servers|metadata\.broker\.list)$/);
   return bootstrapListOf(settings).join(',') || undefined;
@@ -47,7 +47,7 @@ function readSettings(path: string): ClientSettings {
   return Object.fromEntries(refusedAsUsage(() => readClientSettings(readFile(path), path)));
 }
 
-/** How to connect: as the file of --command-config says, else as the chosen context does. */
+/** Returns the TLS and authentication settings from the --command-config file, or else from the context. */
 export async function securityOf(
   file: string | undefined,
   ofContext: ClientSettings | undefined,
@@ -56,7 +56,7 @@ export async function securityOf(
   return securityOfSettings(resolvedSettings(settings, SECURITY_SETTING), file ?? 'the context');
 }
 
-/** Names the settings that have no effect. `origin` begins that note, and the message of a UsageError. */
+/** Parses security settings, and prints a note about unused ones. `origin` prefixes the note and any UsageError. */
 export function securityOfSettings(settings: ReadonlyMap<string, string>, origin: string): ConnectionSecurity {
   try {
     return connectionSecurity(settings, readFile, jaasFileOf(terminal().environment), (names) => {

@@ -11,8 +11,8 @@ export type ClientSettings = Readonly<Record<string, string>>;
 const PACKAGE = 'org.apache.kafka.common.config.provider';
 
 /**
- * The settings whose names match `wanted`, with the values of Kafka's config providers in place of their placeholders.
- * Kafka keeps a placeholder that has no value, and would send it as a password; here it is a UsageError.
+ * Returns the settings whose names match `wanted`, with config provider placeholders resolved. An unresolved
+ * placeholder is a UsageError; Kafka would keep it, and send it as a password.
  */
 export function resolvedSettings(settings: ClientSettings, wanted: RegExp): Map<string, string> {
   const declared = splitList(settings['config.providers'] ?? '');

@@ -4,18 +4,18 @@ import { dirname, join } from 'node:path';
 import { CommandError, UsageError } from '../failure.ts';
 import { terminal } from '../output/terminal.ts';
 
-/** A cluster under a name of the user's. */
+/** A cluster's connection settings, saved under a name. */
 export interface Context {
   /** Brokers as HOST:PORT. */
   readonly bootstrap: readonly string[];
   /** Raft addresses of members, for the commands that need them; found through the brokers if absent. */
   readonly nodes?: readonly string[];
-  /** Settings of Kafka's clients for encryption and the login, passwords included: only the user can read the file. */
+  /** Kafka client settings for TLS and authentication, including passwords; only the user can read the file. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
 export interface Contexts {
-  /** The context that is used when nothing else says which cluster is meant. */
+  /** The default context. */
   readonly current?: string;
   readonly contexts: Readonly<Record<string, Context>>;
 }
@@ -35,7 +35,7 @@ export function contextsPath(): string {
   return join(folder, 'chronik', 'contexts.json');
 }
 
-/** A container can run as a user whom the system does not know. */
+/** Returns the home folder, or / if the system does not know the user, as may happen in a container. */
 function homeFolder(): string {
   try {
     return homedir();
@@ -44,7 +44,7 @@ function homeFolder(): string {
   }
 }
 
-/** The contexts that the user has. Throws {@link CommandError} for a file that is none. */
+/** Reads the user's contexts. Throws {@link CommandError} if the file is invalid. */
 export async function readContexts(): Promise<Contexts> {
   const path = contextsPath();
   let text: string;
@@ -67,7 +67,7 @@ export async function readContexts(): Promise<Contexts> {
   }
 }
 
-/** Replaces the file as a whole; what other versions have put into it stays. Only the user can read it. */
+/** Replaces the file atomically, keeping fields written by other versions. Only the user can read it. */
 export async function writeContexts(contexts: Contexts): Promise<void> {
   const path = contextsPath();
   const unfinished = `${path}.${process.pid}`;
@@ -84,7 +84,7 @@ export function checkName(name: string): void {
   if (!NAME.test(name)) throw new UsageError(`"${name}" cannot name a context: use letters, digits, dots and dashes`);
 }
 
-/** The context of this name. */
+/** Looks up a context. Throws UsageError if there is none of this name. */
 export function contextOf(contexts: Contexts, name: string): Context {
   const context = Object.hasOwn(contexts.contexts, name) ? contexts.contexts[name] : undefined;
   if (context !== undefined) return context;

@@ -11,7 +11,7 @@ export interface MetricsPort {
   readonly isEncrypted: boolean;
 }
 
-/** Reads a page in JSON from the metrics port of a node, with the login of the command. Throws CommandError. */
+/** Reads a JSON page from a node's metrics port, with the command's credentials. Throws CommandError. */
 export async function readMetricsPage(
   { host, port, isEncrypted }: MetricsPort,
   path: string,

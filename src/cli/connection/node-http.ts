@@ -15,15 +15,15 @@ import {
 import { ErrorCode } from '../../protocol/index.ts';
 import { CommandError } from '../failure.ts';
 
-/** From the Kafka port to the others, if they are not set. */
+/** Default ports, relative to the Kafka port. */
 const DISTANCES = { 'metrics.port': 1_000, 'search.port': 2_000 } as const;
-/** The first request starts the web process of a node, which takes long on a busy machine. */
+/** Timeout for the first request, which starts the node's web process; that is slow on a busy machine. */
 const START_MS_MAX = 30_000;
 const PROTOCOLS = 'listener.security.protocol.map';
 
 /**
- * Finds an HTTP port of a node; 0 or less if it has none. For a user who may not read the settings of brokers, it is the usual one, and
- * `protocols` is undefined.
+ * Finds an HTTP port of a node; 0 or less if it has none. For a user who may not read broker settings, returns the
+ * default port without `protocols`.
  */
 export async function httpPortOf(
   client: KafkaClient,
@@ -43,7 +43,10 @@ export async function httpPortOf(
   }
 }
 
-/** Where the brokers have their console. `purpose` needs it, and `option` names another address. Throws CommandError if none has one. */
+/**
+ * Returns the console's URL. Throws CommandError if no node has a console; `purpose` and `option`, which overrides the
+ * URL, appear in the message.
+ */
 export async function consoleAddress(
   client: KafkaClient,
   { tls }: ConnectionSecurity = {},
@@ -55,7 +58,7 @@ export async function consoleAddress(
   for (const broker of brokers) {
     const { port, protocols } = await httpPortOf(client, broker, 'search.port');
     if (port <= 0) reasons.add(`node ${broker.nodeId} has no search.port`);
-    // The console follows one listener, which need not be that of this client.
+    // The console uses the protocol of one listener, which may differ from this client's.
     for (const scheme of port <= 0 ? [] : tls === undefined ? ['http'] : ['https', 'http']) {
       const url = `${scheme}://${formatAddress(broker.host, port)}`;
       try {
@@ -78,7 +81,10 @@ export interface NodeRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Like `fetch`, with the certificates and the login of the command. With `json` it is a POST. Throws CommandError without an answer. */
+/**
+ * Like `fetch`, with the command's certificates and credentials. Sends a POST if `json` is given. Throws CommandError
+ * if there is no response.
+ */
 export async function askNode(
   url: string,
   { tls, login }: ConnectionSecurity = {},
@@ -86,7 +92,7 @@ export async function askNode(
 ): Promise<Response> {
   const isEncrypted = url.startsWith('https:');
   const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
-  // A user who asks for encryption has not agreed to send a password without it.
+  // Never send credentials over plain HTTP if the user has configured TLS.
   const mayLogIn = login !== undefined && (isEncrypted || tls === undefined);
   const headers = {
     ...(mayLogIn ? { authorization: await authorizationOf(login) } : {}),

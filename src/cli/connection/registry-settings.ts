@@ -12,17 +12,17 @@ const USED = /^(url|ssl\..*|basic\.auth\.(credentials\.source|user\.info)|bearer
 
 export interface RegistryOptions extends GlobalOptions {
   readonly schemaRegistry?: string;
-  /** From --command-config or the context. */
+  /** Client settings from --command-config or the context. */
   readonly clientSettings?: ClientSettings | undefined;
 }
 
 export interface RegistryAccess {
-  /** Undefined if the brokers have to name it. */
+  /** Undefined if the URL must be discovered through the brokers. */
   readonly url: string | undefined;
   readonly security: ConnectionSecurity;
 }
 
-/** Where the registry is and how to log in there, by the settings of Confluent's clients. Throws UsageError. */
+/** Reads the registry's URL and credentials from the settings of Confluent's clients. Throws UsageError. */
 export function registryAccess(options: RegistryOptions): RegistryAccess {
   const { schemaRegistry, clientSettings = {}, security: ofBrokers = {} } = options;
   const given = [...resolvedSettings(clientSettings, REGISTRY_SETTING)];
@@ -32,7 +32,7 @@ export function registryAccess(options: RegistryOptions): RegistryAccess {
     .filter((each) => each !== '')
     .map(urlOf);
   const chosen = schemaRegistry === undefined ? named[0] : new URL(schemaRegistry);
-  // The file's login belongs to the file's registry.
+  // Send the file's registry credentials only to a registry that the file names.
   if (named.length > 0 && !named.some(({ origin }) => origin === chosen?.origin))
     return { url: chosen?.href, security: ofBrokers };
   const unused = given.map(([name]) => name).filter((name) => !USED.test(short(name)));
@@ -45,7 +45,7 @@ export function registryAccess(options: RegistryOptions): RegistryAccess {
     schemaRegistry !== undefined || chosen === undefined || isBrokerHost() ? ofBrokers : {};
   const ownLogin = loginOf(settings, ofBrokers);
   const login = ownLogin ?? inherited.login;
-  // With TLS options, a login is withheld from an http: address; here the user has asked for both.
+  // With TLS options, credentials are withheld from http: URLs; drop the options, since the user configured both.
   const tls = ownLogin !== undefined && chosen?.protocol === 'http:' ? undefined : (tlsOf(settings) ?? inherited.tls);
   return { url: chosen?.href, security: { ...(tls && { tls }), ...(login && { login }) } };
 }

@@ -16,7 +16,7 @@ export function registryOption(): Option {
   );
 }
 
-/** The registry has said no. */
+/** An error response from the registry. */
 export class RegistryRefusal extends CommandError {
   readonly status: number;
   readonly code: number | undefined;
@@ -28,7 +28,7 @@ export class RegistryRefusal extends CommandError {
   }
 }
 
-/** A schema registry with Confluent's API. It is looked for at the first request. */
+/** A client for a schema registry with Confluent's API. Discovers the URL at the first request. */
 export class Registry {
   readonly #options: RegistryOptions;
   #access: RegistryAccess | undefined;
@@ -41,7 +41,7 @@ export class Registry {
     this.#options = options;
   }
 
-  /** Resolves with the JSON of the answer. Throws CommandError. */
+  /** Sends a request, and resolves with the JSON of the response. Throws CommandError. */
   async ask<Answer>(path: string, request: NodeRequest = {}): Promise<Answer> {
     const options = this.#options;
     this.#access ??= registryAccess(options);
@@ -55,7 +55,7 @@ export class Registry {
     const url = await this.#url;
     const { origin, username } = new URL(url);
     const { login, ...withoutLogin } = access.security;
-    // An address with a user brings its own login.
+    // Credentials in the URL take precedence.
     const security: ConnectionSecurity =
       username === '' && login !== undefined ? { ...withoutLogin, login } : withoutLogin;
     const response = await askNode(url + path, security, { ...request, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
@@ -74,7 +74,7 @@ export class Registry {
     );
   }
 
-  /** Undefined where the registry does not have it. */
+  /** Like `ask`, but returns undefined if the registry responds "not found". */
   async find<Answer>(path: string, request?: NodeRequest): Promise<Answer | undefined> {
     try {
       return await this.ask<Answer>(path, request);

@@ -12,11 +12,11 @@ import { bootstrapBrokers } from './addresses.ts';
 
 export { bootstrapBrokers };
 
-/** What every command has: where the brokers are and how to show results. */
+/** Options of every command: the brokers and the output format. */
 export interface GlobalOptions {
   readonly bootstrap: string;
   readonly output: OutputFormat;
-  /** How to encrypt and log in. */
+  /** TLS and authentication settings. */
   readonly security?: ConnectionSecurity;
 }
 
@@ -33,13 +33,13 @@ export function clientOptions(options: GlobalOptions): BaseOptions {
     retryDelay: 250,
     connectTimeout: CONNECT_TIMEOUT_MS,
     timeout: REQUEST_TIMEOUT_MS,
-    // A tool that asks about a topic must not make one.
+    // A metadata request must not create the topic.
     autocreateTopics: false,
     ...librarySecurity(options.security),
   };
 }
 
-/** The same in the words of the client library. */
+/** Converts TLS and authentication settings to options of the client library. */
 function librarySecurity(security: ConnectionSecurity = {}): Pick<BaseOptions, 'tls' | 'sasl'> {
   const { tls, login } = security;
   return {
@@ -48,7 +48,7 @@ function librarySecurity(security: ConnectionSecurity = {}): Pick<BaseOptions, '
   };
 }
 
-/** With our own messages: the library's lack delegation tokens, and take a refused access token for a login. */
+/** Uses our own SASL exchange: the library's lacks delegation tokens, and treats a refused access token as success. */
 function libraryLogin(login: ClientLogin, security: ConnectionSecurity): NonNullable<BaseOptions['sasl']> {
   /** The library tries once, so a connection of our own finds out which spelling of the password is stored. */
   const accepted = async (address: BrokerAddress): Promise<ClientLogin> => {

@@ -12,7 +12,7 @@ export class Printer {
     this.#output = output;
   }
 
-  /** False once the reader is gone, as `head` is when it has seen enough. */
+  /** False once the reader has closed the pipe, as `head` does. */
   get isOpen(): boolean {
     return this.#isOpen;
   }

@@ -7,7 +7,7 @@ const NARROWEST = 16;
 
 export interface Table {
   readonly headings: readonly string[];
-  /** As many texts in each row as there are headings. */
+  /** The cells; each row has one for each heading. */
   readonly rows: readonly (readonly string[])[];
   /** For each column, whether it is right-aligned. */
   readonly rightAligned: readonly boolean[];

@@ -5,7 +5,7 @@ import { CommandError } from '../failure.ts';
 import type { Destination } from './record-sender.ts';
 
 const { NONE, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
-/** Apache Kafka calls a topic unknown while it is creating it. */
+/** Retries for an unknown topic, because Apache Kafka reports a topic as unknown while creating it. */
 const UNKNOWN_RETRIES = 3;
 /** Metadata responses have error codes but no messages. */
 const MESSAGES: Readonly<Record<number, string>> = {

@@ -9,13 +9,13 @@ export function unescapeText(text: string): string {
   );
 }
 
-/** An option that separates fields. */
+/** Parses an option that separates fields. */
 export function separator(text: string): string {
   if (text === '') throw new InvalidArgumentError('must not be empty.');
   return unescapeText(text);
 }
 
-/** An option that ends records: one byte. */
+/** Parses an option that ends records; it must be one byte. */
 export function delimiter(text: string): string {
   const given = unescapeText(text);
   if (given.length !== 1 || given > '\x7f') {

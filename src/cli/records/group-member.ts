@@ -9,20 +9,22 @@ import type { ConsumedRecord } from './record.ts';
 
 /** How often a member commits what was printed, milliseconds. */
 const COMMIT_INTERVAL_MS = 1_000;
-/** How often a member that reads nothing looks whether its topic still exists, milliseconds. */
+/** How often an idle member checks that its topic still exists, in milliseconds. */
 const TOPIC_CHECK_MS = 5_000;
 
 /** Timeout for finding a coordinator. */
 const COORDINATOR_MS = 60_000;
 const RETRY_MS = 250;
 
-/** What Java's consumers offer, so that a group with any of these takes this member; the first is their default. */
+/**
+ * The assignors of Java's consumers, so that a group with any of them accepts this member. The first is Java's default.
+ */
 const ASSIGNORS = ['range', 'cooperative-sticky', 'sticky', 'roundrobin'];
 const SUBSCRIPTION_VERSION = 3;
 
 /**
- * Assigns for every assignor, since a leader's way is its own; this one also keeps the rules of cooperative members. Topics that only
- * others have subscribed to are theirs.
+ * Used for every assignor name, since the group leader may assign as it likes; it also obeys the cooperative protocol.
+ * Topics that only other members subscribe to go to those members.
  */
 const assign: GroupPartitionsAssigner = (current, members, _ownTopics, metadata) =>
   cooperativeStickyAssigner(current, members, new Set(metadata.topics.keys()), metadata);
@@ -38,14 +40,14 @@ export class GroupMember {
   readonly #topic: string;
   readonly #from: 'earliest' | 'latest';
   #positions: readonly Position[] = [];
-  /** The assignment that the positions are of. */
+  /** The assignment that `#positions` belongs to. */
   #assignment: unknown;
-  /** The assignment that a rebalance ends; nothing is read until there is another. */
+  /** The assignment being revoked by a rebalance; nothing is read until there is a new one. */
   #ending: unknown;
   #generation = 0;
   /** By partition: the offset after the last printed record, or where reading began. */
   #reached = new Map<number, bigint>();
-  /** The same, of what was printed since the last commit. */
+  /** By partition: the offset after the last printed record, if it is not committed yet. */
   readonly #uncommitted = new Map<number, bigint>();
   #committedMs = performance.now();
   #topicSeenMs = performance.now();
@@ -65,7 +67,7 @@ export class GroupMember {
     this.#topic = topic;
     this.#from = from;
     consumer.on('error', (error: unknown) => this.#fail(error));
-    // Before the partitions go to somebody else, who continues after what is committed.
+    // Commit before the partitions move, because the next owner continues at the committed offsets.
     consumer.on('consumer:group:rebalance', () => {
       this.#ending = consumer.assignments;
       void this.#commit().catch(() => undefined);
@@ -105,7 +107,7 @@ export class GroupMember {
             }),
       });
       const stream: Subscribed = await member.#whileTopicExists(subscribing);
-      // It only keeps the membership; what it would read could not be committed record by record.
+      // The stream only keeps the membership alive; its records could not be committed one by one.
       stream.on('error', (error: unknown) => member.#fail(error));
       return member;
     } catch (error) {
@@ -132,7 +134,7 @@ export class GroupMember {
     return isSteady && !this.#isStopped && this.#positions.some((position) => position.partition === partition);
   }
 
-  /** The record was printed: it is committed soon, and with `close` at the latest. */
+  /** Marks a record as printed, so that it is committed soon, at the latest by `close`. */
   async printed({ partition, offset }: ConsumedRecord): Promise<void> {
     this.#reached.set(partition, offset + 1n);
     this.#uncommitted.set(partition, offset + 1n);
@@ -149,12 +151,12 @@ export class GroupMember {
     try {
       await this.#commit();
     } finally {
-      // Whatever failed: as a member it would keep its partitions to itself, and the process alive.
+      // Leave even after a failure: the member would otherwise keep its partitions, and keep the process alive.
       await this.#consumer.close(true);
     }
   }
 
-  /** The client library repeats questions about a deleted topic for as long as a group may be without a coordinator. */
+  /** Awaits `work`, but fails if the topic is deleted: the client library would retry until the coordinator timeout. */
   async #whileTopicExists<Result>(work: Promise<Result>): Promise<Result> {
     const deleted = Promise.withResolvers<never>();
     const timer = setInterval(() => this.#throwIfTopicDeleted().catch(deleted.reject), TOPIC_CHECK_MS);
@@ -182,7 +184,7 @@ export class GroupMember {
         ? topicId !== this.#topicId
         : errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     } catch {
-      // Without an answer the topic counts as existing: brokers may be restarting.
+      // Without a response, assume that the topic exists: brokers may be restarting.
       return false;
     }
   }
@@ -211,7 +213,7 @@ export class GroupMember {
   async #takeOver(): Promise<void> {
     const { assignments, generationId } = this.#consumer;
     const partitions = (assignments ?? []).flatMap((each) => (each.topic === this.#topic ? each.partitions : []));
-    // Nobody else can have had a partition that this member has in two generations in a row.
+    // Keep positions only between consecutive generations, when no other member can have had the partition.
     const kept = generationId - this.#generation <= 1 ? this.#reached : new Map<number, bigint>();
     const [committed, starts] = await Promise.all([
       partitions.length === 0

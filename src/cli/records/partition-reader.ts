@@ -26,7 +26,7 @@ export interface RecordSource {
 }
 
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
-/** Long enough for the election of another leader, or the restart of a node. */
+/** Retry timeout; long enough for a leader election or a node's restart. */
 const RETRY_TIMEOUT_MS = 30_000;
 /** After this time the user is told why nothing arrives. */
 const SILENT_MS_MAX = 5_000;

@@ -3,9 +3,9 @@ import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type InputOptions, type InputRecord, readRecords } from './record-input.ts';
 
-/** This much of a pipe is read before its first record is sent, so that a mistake in it is found in time. */
+/** Bytes read ahead from a pipe before the first record is sent, so that errors are found early. */
 const AHEAD_BYTES = 16 * 1024 * 1024;
-/** A pipe that has paused for this long may never end: its records are sent as they come, milliseconds. */
+/** Pause that ends the read-ahead, in milliseconds: the pipe may never end, so records are then sent as they come. */
 const PAUSE_MS = 250;
 
 /** Where `produce` reads: a file can be read again, a pipe cannot. */
@@ -28,7 +28,7 @@ export function openInput(path: string | undefined, standardInput: Readable): Pr
   return { open: () => standardInput, kind: 'pipe' };
 }
 
-/** The position in the file that standard input is; undefined if it is none, or the system does not tell. */
+/** Returns the file position if standard input is a file; undefined otherwise, or if the system does not report it. */
 function redirectedFrom(): number | undefined {
   try {
     if (process.platform !== 'linux' || !fstatSync(0).isFile()) return undefined;
@@ -39,8 +39,8 @@ function redirectedFrom(): number | undefined {
 }
 
 /**
- * The records of the input. What cannot be read is reported before the first record: in all of a file, in a pipe as far as it is read
- * ahead; after that, before the records of its chunk. `check` rejects where one of the records must not be sent.
+ * Yields the input's records. Validates before the first record: all of a file, or the read-ahead part of a pipe; later
+ * chunks are validated before their records. `check` rejects if a record must not be sent.
  */
 export async function* checkedRecords(
   { open, kind }: ProduceInput,
@@ -74,7 +74,7 @@ async function* readAhead(source: AsyncGenerator<readonly InputRecord[]>): Async
     for (const { key, value } of result.value) bytes += (key?.length ?? 0) + (value?.length ?? 0) + 100;
     next = source.next();
   }
-  // It is awaited only after these: its failure must not count as unhandled until then.
+  // `next` is awaited only after the buffered records; its rejection must not count as unhandled until then.
   next.catch(() => undefined);
   yield* ahead;
   for (let result = await next; result.done !== true; result = await source.next()) yield result.value;

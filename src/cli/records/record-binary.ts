@@ -1,9 +1,9 @@
 import type { ConsumedRecord, RecordContent } from './record.ts';
 
-/** No record is larger: a broker takes no request of this size. */
+/** Maximum record size; brokers accept no larger request. */
 export const RECORD_BYTES_MAX = 100 * 1024 * 1024;
 
-/** Why bytes are no records. */
+/** The input is not in the binary record format. */
 export class RecordBinaryError extends Error {
   override readonly name = 'RecordBinaryError';
 }

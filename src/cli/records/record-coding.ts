@@ -1,4 +1,4 @@
-// Decodes and encodes keys and values as the console does. Loaded only where that is asked for.
+// Decodes and encodes keys and values as the console does. Loaded only when needed.
 import { isUtf8 } from 'node:buffer';
 import {
   type Decoded,
@@ -23,14 +23,14 @@ const SIDES = ['key', 'value'] as const;
 export interface CodingOptions extends RegistryOptions {
   readonly keyFormat?: string;
   readonly valueFormat?: string;
-  /** An id, or a subject. */
+  /** A schema id or a subject. */
   readonly keySchema?: string;
   readonly valueSchema?: string;
   readonly keyType?: string;
   readonly valueType?: string;
 }
 
-/** For `consume --decode`. */
+/** Decodes records for `consume --decode`. */
 export class RecordDecoder {
   readonly #sides: RecordSides;
   readonly #formats: Readonly<Record<Side, Format | undefined>>;
@@ -38,7 +38,7 @@ export class RecordDecoder {
   readonly #warn: (text: string) => void;
   readonly #warned = new Set<Side>();
 
-  /** `isJson`: records get the fields of an export. `warn` is told of the first key and value that stay bytes for a reason. */
+  /** `isJson`: records get the fields of an export. `warn` is called for the first undecodable key and value. */
   constructor(options: CodingOptions, isJson: boolean, warn: (text: string) => void) {
     this.#formats = { key: formatOf(options, 'key', FORMATS), value: formatOf(options, 'value', FORMATS) };
     this.#sides = new RecordSides(new RegistrySchemas(new Registry(options)), { needsRegistry: true });
@@ -46,7 +46,7 @@ export class RecordDecoder {
     this.#warn = warn;
   }
 
-  /** The record with text in the place of what could be decoded. Rejects if the registry does not answer. */
+  /** Returns the record with its decodable key and value replaced by text. Rejects if the registry does not respond. */
   async decode(record: ConsumedRecord): Promise<ConsumedRecord> {
     const stored = { ...record, headers: headerList(record.headers) };
     const sides = this.#sides.forTopic(record.topic);
@@ -71,7 +71,7 @@ function isStoredAsShown({ format }: Decoded): boolean {
   return format === 'text' || format === 'json' || format === 'binary' || format === 'null' || format === 'empty';
 }
 
-/** For `produce`. */
+/** Encodes records for `produce`. */
 export class RecordEncoder {
   readonly #sides: RecordSides;
   readonly #options: Readonly<Record<Side, EncodeOptions>>;
@@ -81,7 +81,7 @@ export class RecordEncoder {
     this.#options = { key: encodeOptions(topic, 'key', options), value: encodeOptions(topic, 'value', options) };
   }
 
-  /** Throws CommandError, which begins with `place`. */
+  /** Encodes a record's key and value. Throws CommandError, whose message begins with `place`. */
   async encode(record: RecordContent, place: string): Promise<Pick<RecordContent, Side>> {
     const headers = headerList(record.headers);
     const encoded = { key: record.key, value: record.value };
@@ -113,7 +113,7 @@ export class RecordEncoder {
   }
 }
 
-/** An array is not split into records, because it can be a single value of an array's schema. */
+/** Returns advice for multi-line JSON or arrays. Arrays are never split, since one can be a single record's value. */
 function layoutAdvice(text: string, isSyntax: boolean): string {
   const isArray = /^\s*\[/.test(text);
   if (isSyntax && (isArray || /^\{(.*[^}])?$/.test(text.trim())))
@@ -121,7 +121,7 @@ function layoutAdvice(text: string, isSyntax: boolean): string {
   return isArray ? "; if the array has several records, each needs one line: jq -c '.[]' splits it" : '';
 }
 
-/** A text of the input as the value that it stands for in a format. */
+/** Parses input text into the value to encode in the given format. */
 function givenValue(bytes: Buffer | null, { format }: EncodeOptions): unknown {
   if (bytes === null) return null;
   if (!isUtf8(bytes)) throw new EncodeError('it is no UTF-8');

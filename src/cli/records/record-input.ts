@@ -19,26 +19,26 @@ export interface InputOptions {
   readonly keySeparator?: string | undefined;
   /** The text that stands for null. */
   readonly null?: string | undefined;
-  /** What every record has that does not say otherwise. */
+  /** Defaults for records that have no key, headers or timestamp; `partition` overrides a record's own. */
   readonly key?: Buffer | undefined;
   readonly headers?: readonly Header[] | undefined;
   readonly timestamp?: bigint | undefined;
   readonly partition?: number | undefined;
-  /** Encodes the key and value of a record, if the record says how or `isEncoded`. */
+  /** Encodes the key and value of a record, if the record names a format or `isEncoded` is set. */
   readonly encode?:
     | ((record: RecordContent, place: string) => Promise<Pick<RecordContent, 'key' | 'value'>>)
     | undefined;
   readonly isEncoded?: boolean | undefined;
-  /** Is told what was left out. */
+  /** Receives warnings, such as about skipped input. */
   readonly warn?: ((text: string) => void) | undefined;
 }
 
-/** A record and where in the input it was, for messages. */
+/** A record with its position in the input, for error messages. */
 export interface InputRecord extends RecordContent {
   readonly place: string;
 }
 
-/** Reads records, those of each chunk of input together. Throws CommandError with the place of what it cannot read. */
+/** Yields the records of each input chunk. Throws CommandError with the position of invalid input. */
 export async function* readRecords(
   input: AsyncIterable<Buffer>,
   options: InputOptions,
@@ -89,24 +89,21 @@ async function* readAsGiven(
       if (line.number === 1 && isPlainText && /^[[{]$/.test(line.bytes.toString('latin1', 0, 2)))
         options.warn?.(`the input looks like indented JSON, but ${ONE_PER_LINE}; --format file sends it as one value`);
       if (options.format === 'value') records.push(complete(place, fields(line)));
-      // Editors and people leave empty lines; no record looks so.
+      // Skip blank lines, which are never valid JSON records.
       else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line, options)));
     }
     if (records.length > 0) yield records;
   }
 }
 
-/**
- * Leaves out empty lines that stand for no record: those at the end of a text, which editors and people leave there, and all of them where
- * a key belongs in each line.
- */
+/** Drops empty lines that are not records: trailing ones, as editors leave them, and all of them if lines have keys. */
 async function* contentLines(
   source: AsyncIterable<readonly Line[]>,
   { encoding, keySeparator, warn }: InputOptions,
 ): AsyncGenerator<readonly Line[]> {
   const isExact = encoding === 'binary' || isFieldEncoding(encoding);
   let hasContent = false;
-  // Their numbers are enough: there may be many.
+  // Keep only the range of pending empty lines, since there may be many.
   let empty: { readonly first: number; readonly count: number } | undefined;
   for await (const lines of source) {
     const content: Line[] = [];
@@ -130,7 +127,7 @@ async function* contentLines(
   warn?.(`left out ${lines} at the end of the input; --encoding binary sends everything`);
 }
 
-/** An export in the format json is an array with a record in each line: leaves out its brackets and commas. */
+/** Removes the brackets and commas of a JSON export, which is an array with one record on each line. */
 async function* withoutArray(source: AsyncIterable<readonly Line[]>): AsyncGenerator<readonly Line[]> {
   let isOpen = false;
   for await (const lines of source) {
@@ -148,7 +145,7 @@ async function* withoutArray(source: AsyncIterable<readonly Line[]>): AsyncGener
   if (isOpen) throw new CommandError('the input begins with [ and ends without ]: is it complete?');
 }
 
-/** Encodings of keys and values, where lines are text in any case. */
+/** Whether an encoding applies to keys and values rather than to the input text. */
 export function isFieldEncoding(encoding: string): encoding is 'hex' | 'base64' {
   return encoding === 'hex' || encoding === 'base64';
 }
@@ -163,7 +160,7 @@ function ofJson({ number, bytes }: Line, { isEncoded }: InputOptions): RecordCon
   }
 }
 
-/** Takes a line apart at the first separator, and the fields out of their encoding. */
+/** Returns a parser that splits a line at the first separator, and decodes key and value. */
 function fieldReader(options: InputOptions): (line: Line) => RecordContent {
   const separator = options.keySeparator === undefined ? undefined : Buffer.from(options.keySeparator);
   const nothing = options.null === undefined ? undefined : Buffer.from(options.null);

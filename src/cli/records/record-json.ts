@@ -2,12 +2,12 @@ import { isUtf8 } from 'node:buffer';
 import { jsonLine } from '../output/output.ts';
 import type { ConsumedRecord, Header, RecordContent } from './record.ts';
 
-/** Why a line of JSON is no record. */
+/** A line of JSON is not a valid record. */
 export class RecordJsonError extends Error {
   override readonly name = 'RecordJsonError';
 }
 
-/** Those of an export, and of `consume --decode`, that say how to encode a key or value. */
+/** Fields of an export, and of `consume --decode`, that say how to encode a key or value. */
 const CODING_FIELDS = ['key', 'value'].flatMap((side) =>
   ['Format', 'SchemaId', 'Type', 'Original'].map((end) => side + end),
 );
@@ -24,12 +24,12 @@ const FIELDS = new Set([
   'valueBase64',
   'headerList',
 ]);
-/** One of these makes a record: without a value it is a tombstone. */
+/** A record needs at least one of these fields; without a value it is a tombstone. */
 const CONTENT_FIELDS = ['value', 'valueBase64', 'key', 'keyBase64', 'headers', 'headerList'];
 
 /**
- * A record as a line of JSON. Keys and values are text; what is no UTF-8 has its exact bytes beside it, in `keyBase64` and
- * `valueBase64`. An object cannot hold every list of headers, so one that it would change is also given as `headerList`.
+ * Formats a record as a line of JSON. Keys and values are text; if they are not UTF-8, `keyBase64` and `valueBase64`
+ * add the exact bytes. Headers that an object cannot represent exactly are also given as `headerList`.
  */
 export function recordToJson(record: ConsumedRecord): string {
   const { topic, partition, offset, timestamp, headers } = record;
@@ -106,14 +106,14 @@ function bytesOf(fields: ReadonlyMap<string, string>, name: string): Buffer | nu
   if (bytes.toString('base64').replace(/=+$/, '') !== base64.replace(/=+$/, '')) {
     throw new RecordJsonError(`: ${name}Base64 is no Base64`);
   }
-  // Somebody changed one of the two: it must not be dropped silently.
+  // One of the two fields was edited; that change must not be dropped silently.
   if (text !== null && text !== bytes.toString()) {
     throw new RecordJsonError(`: ${name} and ${name}Base64 differ; leave out the one that does not hold`);
   }
   return bytes;
 }
 
-/** The text of a string, the compact source of anything else. */
+/** Returns the content of a JSON string, or the compact source of any other value. */
 function textOf(source: string, name: string): string | null {
   if (source === 'null') return null;
   if (!source.startsWith('"')) return compact(source);
@@ -123,7 +123,7 @@ function textOf(source: string, name: string): string | null {
   return text;
 }
 
-/** Without spaces and needless escapes, so that a key does not depend on how its JSON was written. Numbers stay as they are. */
+/** Removes spaces and needless escapes, so that a key does not depend on its JSON formatting. Numbers are unchanged. */
 function compact(source: string): string {
   let text = '';
   for (let at = 0; at < source.length; ) {
@@ -178,7 +178,9 @@ function partitionOf(source = 'null'): number | undefined {
   return Number(source);
 }
 
-/** Beyond 2^53 consume writes them as text. Other programs write 1.5e12, or 1500000000000.0. */
+/**
+ * Parses a timestamp. `consume` writes values beyond 2^53 as strings; other programs write 1.5e12 or 1500000000000.0.
+ */
 function timestampOf(source = 'null'): bigint | undefined {
   if (source === 'null') return undefined;
   const digits =
@@ -193,7 +195,7 @@ function timestampOf(source = 'null'): bigint | undefined {
 
 const SPACE = ' \t\r\n';
 
-/** The names of a valid JSON object with the source of their values. */
+/** Splits a valid JSON object into its names and the source text of their values. */
 function members(source: string): [string, string][] {
   const found: [string, string][] = [];
   for (let at = afterSpace(source, 1); source[at] !== '}'; ) {

@@ -12,13 +12,13 @@ export interface OutputOptions {
   readonly encoding: string;
   readonly delimiter: string;
   readonly keySeparator?: string | undefined;
-  /** The text that stands for null; nothing if absent. */
+  /** The text written for null; empty by default. */
   readonly null?: string | undefined;
 }
 
 type Render = (record: ConsumedRecord) => Buffer;
 
-/** How records are written. Throws UsageError where the options make no sense. */
+/** Returns the formatter for records. Throws UsageError for invalid options. */
 export function recordWriter(options: OutputOptions): Render {
   const { format, encoding, delimiter } = options;
   if (encoding !== 'binary' && !isFieldEncoding(encoding)) {
@@ -60,7 +60,7 @@ function full({ topic, partition, offset, timestamp, key, value, headers }: Cons
   return `${topic}-${partition}@${offset} ${timeText(timestamp)} ${readable(key)}${extras}: ${readable(value)}\n`;
 }
 
-/** The furthest moment that a date in JavaScript can be. */
+/** The largest time that a JavaScript Date can hold. */
 const DATE_MS_MAX = 8_640_000_000_000_000n;
 
 function timeText(timestamp: bigint): string {
@@ -68,7 +68,7 @@ function timeText(timestamp: bigint): string {
   return timestamp > DATE_MS_MAX ? `${timestamp}ms` : new Date(Number(timestamp)).toISOString();
 }
 
-/** Text as it is; of other bytes those that are no ASCII as \xNN. */
+/** Returns UTF-8 as text; otherwise escapes all but printable ASCII as \xNN. */
 function readable(bytes: Buffer | null): string {
   if (bytes === null) return '-';
   if (isUtf8(bytes)) return bytes.toString();

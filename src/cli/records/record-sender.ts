@@ -7,21 +7,21 @@ import type { RecordContent } from './record.ts';
 export type RecordProducer = Producer<Buffer, Buffer, Buffer, Buffer>;
 type Message = MessageToProduce<Buffer, Buffer, Buffer, Buffer>;
 
-/** Records that are sent together, at most. */
+/** Maximum number of records in a batch. */
 const BATCH_RECORDS = 1_000;
-/** Bytes that are sent together, at most, or one record. */
+/** Maximum batch size, unless a single record is larger. */
 const BATCH_BYTES = 512 * 1024;
-/** Bytes that wait or are on their way for all partitions, at most, and one record. */
+/** Maximum bytes queued or in flight for all partitions; may be exceeded by one record. */
 const BUFFERED_BYTES = 32 * 1024 * 1024;
-/** A batch that is not full leaves after this long, milliseconds. */
+/** Delay before a partial batch is sent, in milliseconds. */
 const LINGER_MS = 10;
-/** Timeout for sending a batch again, as with Kafka's delivery.timeout.ms. */
+/** Timeout for a batch including its retries, like Kafka's delivery.timeout.ms. */
 export const DELIVERY_MS = 120_000;
 const BATCH_HEADER_BYTES = 61;
-/** Lengths, offset, timestamp and attributes of a record, at most. */
+/** Upper bound for a record's lengths, offset, timestamp and attributes. */
 const RECORD_OVERHEAD_BYTES = 36;
 const HEADER_OVERHEAD_BYTES = 10;
-/** A batch holds times relative to its first; the client library writes greater differences wrongly. */
+/** Maximum timestamp delta within a batch; the client library encodes larger ones wrongly. */
 const TIME_DIFFERENCE_MS_MAX = 2n ** 31n - 1n;
 
 export interface Destination {
@@ -32,19 +32,19 @@ export interface Destination {
   readonly acks: number;
 }
 
-/** What waits for one partition; `sending` is the batch on its way. */
+/** The queued records of one partition; `sending` is the batch in flight. */
 interface Queue {
   readonly partition: number;
   messages: Message[];
   bytes: number;
-  /** Of the first message that waits. */
+  /** Timestamp of the first queued message. */
   firstTimestamp: bigint;
   sending: Promise<void> | undefined;
 }
 
 /**
- * Sends records in batches. Each partition has one batch on its way at a time, in a request of its own: so its records keep their order
- * when a batch must be sent again, and a partition whose leader changes holds up no other.
+ * Sends records in batches. Each partition has one batch in flight, in its own request, so that retries keep the order,
+ * and a leader change in one partition does not delay the others.
  */
 export class RecordSender {
   readonly #producer: RecordProducer;
@@ -53,7 +53,7 @@ export class RecordSender {
   readonly #queues = new Map<number, Queue>();
   readonly #batchBytes: number;
   #bufferedBytes = 0;
-  /** For records without a key. Always from partition 0 on, so that a script finds its records where it did before. */
+  /** Round-robin counter for records without a key. Starts at 0, so that scripts get repeatable results. */
   #nextPartition = 0;
   #linger: NodeJS.Timeout | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -65,7 +65,7 @@ export class RecordSender {
     this.#batchBytes = Math.min(BATCH_BYTES, destination.batchBytesMax ?? BATCH_BYTES);
   }
 
-  /** Waits while too much is on its way. Throws why an earlier record could not be sent. */
+  /** Queues a record, and waits while too much is in flight. Throws if an earlier record could not be sent. */
   async add(record: RecordContent): Promise<void> {
     this.#throwFailure();
     const queue = this.#queue(record.partition ?? this.#partitionFor(record.key));
@@ -86,7 +86,7 @@ export class RecordSender {
     else this.#linger ??= setTimeout(() => void this.#sendAll(), LINGER_MS);
   }
 
-  /** Resolves when every record was acknowledged. Throws why one was not. */
+  /** Resolves when every record is acknowledged. Throws if one could not be sent. */
   async flush(): Promise<void> {
     await this.#sendAll();
     await Promise.all([...this.#queues.values()].map((queue) => queue.sending));
@@ -99,7 +99,7 @@ export class RecordSender {
     await Promise.all([...this.#queues.values()].map((queue) => this.#send(queue)));
   }
 
-  /** Resolves when the batch is on its way; the one before it has arrived then. */
+  /** Waits for the previous batch's acknowledgement, and resolves when the next batch is in flight. */
   async #send(queue: Queue): Promise<void> {
     while (queue.sending !== undefined) await queue.sending;
     const { messages, bytes } = queue;
@@ -141,7 +141,7 @@ export class RecordSender {
     return queue;
   }
 
-  /** The library counts attempts, and one that nobody answers is long. */
+  /** Sends a batch with an overall timeout: the library only counts attempts, and each can take long. */
   async #deliver(messages: Message[]): Promise<void> {
     const { acks, topic } = this.#destination;
     const late = new AbortController();
@@ -162,7 +162,7 @@ export class RecordSender {
     const message: Message = { topic: this.#destination.topic, partition, timestamp };
     if (key !== null) message.key = key;
     if (value !== null) message.value = value;
-    // Each name is a buffer of its own, so that a name may come repeatedly; the library's type knows no null, its encoder does.
+    // Separate buffers as keys allow repeated header names. The library's encoder accepts null, unlike its type.
     if (headers.length > 0) {
       message.headers = new Map(headers.map(([name, content]) => [Buffer.from(name), content as Buffer]));
     }
@@ -175,7 +175,7 @@ function isFar(a: bigint, b: bigint): boolean {
   return difference > TIME_DIFFERENCE_MS_MAX || difference < -TIME_DIFFERENCE_MS_MAX;
 }
 
-/** What a record takes in a batch, at most. */
+/** Upper bound for a record's size in a batch. */
 function recordBytes({ key, value, headers }: RecordContent): number {
   let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
   for (const [name, content] of headers) {

@@ -1,4 +1,4 @@
-/** Name and value, in the order and as often as the record has them. */
+/** A record header. Lists of headers keep their order and repeated names. */
 export type Header = readonly [name: string, value: Buffer | null];
 
 /** What a record is made of, for `produce` and `consume` alike. */
@@ -19,7 +19,7 @@ export interface ConsumedRecord extends RecordContent {
   readonly topic: string;
   readonly partition: number;
   readonly offset: bigint;
-  /** Of a decoded record: the fields of its key and value, as JSON text. */
+  /** For a decoded record: the fields of its key and value, as JSON text. */
   readonly sidesJson?: string;
   readonly timestamp: bigint;
 }

@@ -39,13 +39,13 @@ export class RegistrySchemas implements SchemaSource {
     return stored;
   }
 
-  /** The answer for a GUID need not have the id. */
+  /** Requests a schema's id, which the response for a GUID may lack. */
   async #idOf(path: string): Promise<number> {
     const ids = await this.#registry.ask<readonly { readonly id: number }[]>(`${path}/ids`);
     return ids[0]!.id;
   }
 
-  /** Each after those that it needs itself. */
+  /** Collects referenced schemas recursively, each after its own dependencies. */
   async #addReferences(
     { references = [] }: RegisteredSchema,
     all: StoredSchema['references'][number][],
@@ -62,7 +62,7 @@ export class RegistrySchemas implements SchemaSource {
   }
 }
 
-/** Asks for references with their context. */
+/** Adds the query parameter that makes the registry qualify references with their context. */
 function qualified(path: string): string {
   return `${path}${path.includes('?') ? '&' : '?'}referenceFormat=qualified`;
 }

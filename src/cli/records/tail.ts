@@ -1,12 +1,12 @@
 import { type Position, type RecordSource, readPartitions } from './partition-reader.ts';
 import type { ConsumedRecord } from './record.ts';
 
-/** More records than these are not kept in memory. */
+/** Maximum for --tail, whose records are kept in memory. */
 export const TAIL_RECORDS_MAX = 10_000;
-/** By how much further back a partition is read that gave too few records, for offsets may be empty after compaction. */
+/** Factor by which the range grows when it had too few records, since compaction leaves gaps in the offsets. */
 const WIDENING = 4;
 
-/** What there is of a partition: from its first record to its end. */
+/** The offset range of a partition. */
 export interface PartitionRange {
   readonly topic: string;
   readonly topicId: string;
@@ -16,7 +16,7 @@ export interface PartitionRange {
   readonly end: number;
 }
 
-/** The last records of all these partitions together, in the order of their times; those of one partition stay in theirs. */
+/** Returns the last records of all partitions together, merged by timestamp; each partition keeps its own order. */
 export async function lastRecords(
   source: RecordSource,
   ranges: readonly PartitionRange[],
@@ -44,7 +44,7 @@ export async function lastRecords(
   }
 }
 
-/** Takes the newest record again and again, from the ends of the lists. */
+/** Merges the lists from their ends, taking the newest record each time. */
 function newest(lists: readonly ConsumedRecord[][], count: number): ConsumedRecord[] {
   const taken: ConsumedRecord[] = [];
   const rest = lists.filter((records) => records.length > 0);

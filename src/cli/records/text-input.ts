@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { CommandError, UsageError } from '../failure.ts';
 
-/** Longer lines are refused: no record is so large. */
+/** Maximum line length; brokers accept no larger record. */
 const LINE_BYTES_MAX = 100 * 1024 * 1024;
-/** How much of the beginning tells UTF-16 without a mark from other text. */
+/** Bytes sampled to detect UTF-16 without a byte-order mark. */
 const SAMPLE_BYTES = 64;
 
 /** A line without its end; `number` counts from 1. */
@@ -13,7 +13,7 @@ export interface Line {
   readonly bytes: Buffer;
 }
 
-/** `utf-8` is checked, `binary` is taken as it is, and anything else is converted into UTF-8. */
+/** Throws UsageError for an unknown encoding. */
 export function checkEncoding(encoding: string): void {
   if (encoding === 'binary') return;
   try {
@@ -26,8 +26,8 @@ export function checkEncoding(encoding: string): void {
 }
 
 /**
- * The lines of a text, those of each chunk of input together. A byte-order mark says how the text is encoded, whatever `encoding` says,
- * and is no part of it. Lines end with `delimiter`; a carriage return before a newline belongs to the line's end, except in binary.
+ * Yields the lines of each input chunk. A byte-order mark overrides `encoding`, and is removed. Lines end with
+ * `delimiter`; a carriage return before a newline is removed, except in binary.
  */
 export async function* readLines(
   input: AsyncIterable<Buffer>,
@@ -75,7 +75,7 @@ export async function* readLines(
   yield [line(last)];
 }
 
-/** All of a text, with newlines as its line ends. */
+/** Reads a whole text, and normalizes its line ends to newlines. */
 export async function readText(input: AsyncIterable<Buffer>, encoding: string): Promise<string> {
   const texts: string[] = [];
   for await (const lines of readLines(input, encoding, '\n')) for (const { bytes } of lines) texts.push(`${bytes}\n`);
@@ -132,7 +132,7 @@ function byteOrderMark(begun: Buffer): { readonly encoding: string; readonly byt
   return found && { encoding: found.encoding, bytes: found.mark.length };
 }
 
-/** More bytes must come before it is clear how the text begins. */
+/** Whether the bytes are an incomplete byte-order mark. */
 function mayBecomeMark(begun: Buffer): boolean {
   return MARKS.some(({ mark }) => begun.length < mark.length && mark.subarray(0, begun.length).equals(begun));
 }
@@ -169,7 +169,7 @@ function firstInvalid(bytes: Buffer): number {
   return Buffer.byteLength(startOfUtf8(bytes.subarray(0, valid))!);
 }
 
-/** The text up to a character that more bytes would complete; undefined if none could. */
+/** Decodes a UTF-8 prefix, allowing an incomplete last character; undefined if it is invalid. */
 function startOfUtf8(bytes: Buffer): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true });

@@ -1,7 +1,7 @@
 import { AclOperation, AclResource } from '../../../api/index.ts';
 import { type AccessQuestion, AclPermission, type AclRule, PatternType } from '../../../security/index.ts';
 
-/** An ACL, or a question about one resource, with names instead of Kafka's codes. */
+/** Formats an ACL or an access check, with names instead of Kafka's codes. */
 export function aclRecord(rule: AccessQuestion & Partial<Pick<AclRule, 'permission' | 'patternType'>>) {
   return {
     permission: nameOf(AclPermission, rule.permission ?? AclPermission.Allow),

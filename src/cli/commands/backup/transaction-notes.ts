@@ -12,7 +12,7 @@ const EXPLANATIONS: Readonly<Record<AffectedTransaction['state'], string>> = {
     'These committed transactions are visible, but may also have written to a partition that lacks its newest records (only the last ones of each partition are known)',
 };
 
-/** A sentence for each kind of transaction that a restore does not show completely, or may not. */
+/** Returns a sentence for each kind of transaction that is, or may be, incomplete after a restore. */
 export function transactionNotes(transactions: readonly AffectedTransaction[]): string[] {
   return [...Map.groupBy(transactions, ({ state }) => state)].map(([state, all]) => {
     const named = all

@@ -25,7 +25,7 @@ export async function withProgress<Result>(
   }
 }
 
-/** `copied 45 %, 1.2 GB, 85 MB a second, 2 min left`. */
+/** Formats progress as `copied 45 %, 1.2 GB, 85 MB a second, 2 min left`. */
 export function progressText(verb: string, transfer: Transfer, elapsedMs: number): string {
   const { doneOffsets, totalOffsets, bytes } = transfer;
   const share = totalOffsets === 0 ? 1 : Math.min(1, doneOffsets / totalOffsets);

@@ -31,7 +31,7 @@ export interface Load {
 export interface Written {
   readonly records: number;
   readonly seconds: number;
-  /** From sending a batch to its acknowledgement. */
+  /** Time from sending a batch to its acknowledgement. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly max: number };
 }
 

@@ -139,7 +139,7 @@ function report(options: BenchOptions, { written, read }: Measured): void {
   );
 }
 
-/** Further digits would be noise. */
+/** Rounds to three significant digits; more would be noise. */
 function threeDigits(value: number): number {
   return Number(value.toPrecision(3));
 }

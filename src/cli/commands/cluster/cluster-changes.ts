@@ -11,7 +11,7 @@ import { StepProgress } from '../../output/progress.ts';
 const POLL_MS = 500;
 
 export interface TimeoutOptions extends ClusterOptions {
-  /** Seconds. */
+  /** Timeout in seconds. */
   readonly timeout: number;
 }
 

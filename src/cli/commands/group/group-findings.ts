@@ -3,10 +3,10 @@ import { brokerSources, DeadLetterCounts, diagnoseGroup, type Finding, LagHistor
 import { note, printLine } from '../../output/output.ts';
 
 const SIGNS = { bad: 'PROBLEM', warn: 'WARNING', plain: 'NOTE' };
-/** More than the console reads, because the next call begins anew. */
+/** Limit for reading dead letters; higher than the console's, because each run of a command starts from scratch. */
 const DEAD_LETTER_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Finds the reasons for lag as the console does. With --watch, each look builds on those before. */
+/** Finds the reasons for lag as the console does. With --watch, each refresh builds on the earlier ones. */
 export class GroupFindings {
   readonly #client: KafkaClient;
   readonly #history = new LagHistory();
@@ -17,7 +17,7 @@ export class GroupFindings {
     this.#deadLetters = new DeadLetterCounts(client, DEAD_LETTER_BYTES_MAX);
   }
 
-  /** Null, with a note, if the search fails: the offsets are worth showing without it. */
+  /** Returns the findings. On failure, prints a note and returns null, so that the offsets are still shown. */
   async of(
     group: string,
     description: GroupState,

@@ -25,7 +25,7 @@ export interface ResetOptions extends GlobalOptions {
   readonly dryRun?: boolean;
 }
 
-/** Where a group has its offsets. */
+/** Reads and writes the offsets of one type of group. */
 export interface GroupOffsets {
   readonly read: (client: KafkaClient, group: string) => Promise<readonly CommittedOffset[]>;
   readonly write: (
@@ -57,7 +57,7 @@ export async function resetOffsets(
   });
 }
 
-/** Where the partitions are to go; exactly one of the --to-… options must say it. */
+/** Parses the target of the reset; exactly one of --to-… and --shift-by must be given. */
 function parseTarget({ toEarliest, toLatest, toOffset, toTime, shiftBy }: ResetOptions): OffsetTarget {
   const given = [toEarliest, toLatest, toOffset, toTime, shiftBy].filter((each) => each !== undefined);
   if (given.length !== 1)

@@ -64,7 +64,7 @@ export function resettable(command: Command): Command {
     .option('--dry-run', 'only show what would be set');
 }
 
-/** Lists groups of some types; of all types without any. */
+/** Lists the groups of the given types; empty `types` means all. */
 export function listGroups(options: GlobalOptions & WatchOptions, types: readonly string[] = []): Promise<void> {
   return withKafka(options, (client) =>
     watch(options, async () => {
@@ -86,7 +86,7 @@ export function listGroups(options: GlobalOptions & WatchOptions, types: readonl
   );
 }
 
-/** Deletes groups. `exists` tells which may be deleted; any without it. */
+/** Deletes groups. A group for which `exists` returns false is reported as missing. */
 export async function deleteGroups(
   names: readonly string[],
   options: GlobalOptions,

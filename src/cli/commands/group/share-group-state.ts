@@ -23,7 +23,7 @@ export function describeShareGroup(name: string, options: GlobalOptions & WatchO
   });
 }
 
-/** Shows the members of a share group, and how far it is. */
+/** Shows the members and the lag of a share group. */
 export async function showShareGroup(
   client: KafkaClient,
   name: string,

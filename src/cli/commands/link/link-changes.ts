@@ -17,7 +17,7 @@ import { terminal } from '../../output/terminal.ts';
 import { confirm, type SourceOptions, settingsOf } from './link-options.ts';
 import { describeLink, linkJson, printProblems, type Topic } from './link-status.ts';
 
-/** How long `create` waits for the first topics, so that it can say what is not copied. */
+/** How long `create` waits for the first sync, so that it can report what is not mirrored. */
 const FIRST_SYNC_MS = 30_000;
 const POLL_MS = 100;
 
@@ -78,7 +78,7 @@ export function remove(
     }
     if (copies.length > 0 && !isRefused)
       await confirm(`Delete the link and ${counted(copies.length, 'topic')} with all records?`, options);
-    // Every finished move has new records here, so for these a script only gets the offsets.
+    // Every finished migration has new records here, so a script is only told their offsets, without a prompt.
     else if (!isRefused && (unfinished.length > 0 || (endOffsets.length > 0 && terminal().ask !== undefined)))
       await confirm('Delete the link all the same?', options);
     const deletedTopics = await deleteLink(client, name, options.deleteCopies === true);
@@ -87,7 +87,7 @@ export function remove(
   });
 }
 
-/** Where the copies ended, for the promoted partitions that have got records since, or may have. */
+/** Returns the offsets where mirroring ended, for promoted partitions that have, or may have, newer records. */
 async function writtenHere(client: KafkaClient, topics: readonly Topic[]) {
   const promoted = topics
     .filter(({ state }) => state === 'promoted')

@@ -29,10 +29,10 @@ import {
 } from './link-source.ts';
 import { describeLink } from './link-status.ts';
 
-/** For requests that only validate. */
+/** Name of the link or topic in validate-only requests. */
 const TRIAL_NAME = 'chronik-link-check';
 
-/** A bar on a terminal; elsewhere a line for each tenth. */
+/** Shows the progress of `work`: a bar on a terminal, otherwise a line for every ten percent. */
 async function withSteps<Result>(
   verb: string,
   work: (onProgress: (done: number, total: number) => void) => Promise<Result>,
@@ -83,14 +83,14 @@ export async function check(options: SourceOptions & FileOption): Promise<void> 
   note(`A link can copy these topics${result.findings.length > 0 ? '; mind the warnings' : ''}. Nothing was changed.`);
 }
 
-/** Why the cluster would refuse the link. */
+/** Validates the link, and returns the cluster's refusal as a finding. */
 async function refusalOf(here: KafkaClient, settings: LinkSettings): Promise<Check['findings']> {
   try {
     await createLink(here, TRIAL_NAME, settings, true);
     return [];
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
-    // The check names each of these topics itself.
+    // checkLink reports each existing topic itself.
     if (error.is(ErrorCode.TOPIC_ALREADY_EXISTS)) return [];
     return error.is(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
       ? [{ level: 'error', kind: 'rights', subject: 'this cluster', message: 'your login lacks Alter on the cluster' }]

@@ -10,7 +10,7 @@ import { terminal } from '../../output/terminal.ts';
 
 const DEFAULT_PORT = 9092;
 
-/** All are undefined unless they are given. */
+/** Options of a link; each is undefined unless given. */
 export interface SourceOptions extends GlobalOptions {
   readonly from?: string;
   readonly topics?: readonly string[];
@@ -24,7 +24,7 @@ export interface SourceOptions extends GlobalOptions {
   readonly schemasTopic?: string;
 }
 
-/** Names separated by commas, collected over repeated options. */
+/** Parses names separated by commas, and collects the values of a repeated option. */
 export function names(text: string, before: readonly string[] | boolean = []): string[] {
   const given = splitList(text);
   if (given.length === 0) throw new InvalidArgumentError('must have a name.');
@@ -61,7 +61,7 @@ export function withSourceFile(command: Command): Command {
 }
 
 export function sourceAddresses(text: string): { host: string; port: number }[] {
-  // The parser repeats what it refuses.
+  // Check this first: the parser's error message would repeat the credentials.
   if (text.includes('@'))
     throw new UsageError('--from takes no login: put it into a file, and name that with --credentials');
   const addresses = splitList(text);
@@ -69,7 +69,7 @@ export function sourceAddresses(text: string): { host: string; port: number }[] 
   return refusedAsUsage(() => addresses.map((address) => parseBootstrap(address, '--from', DEFAULT_PORT)));
 }
 
-/** The settings that are given; the server has the defaults. See `scopeOf` for `options`. */
+/** Converts the given options to link settings; the server supplies defaults. See `scopeOf` for `options`. */
 export function settingsOf(given: SourceOptions): Partial<LinkSettings> & { readonly options: Record<string, string> } {
   const { from, topics, credentials, bytesPerSecond, acceptGaps, groups, acls, quotas, schemas, schemasTopic } = given;
   const options = {
@@ -90,7 +90,7 @@ function defined<Values extends object>(values: Values): { [Name in keyof Values
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as never;
 }
 
-/** Without a terminal, only --yes confirms. */
+/** Prompts for confirmation. Without a terminal, --yes is required. */
 export async function confirm(question: string, { yes }: { readonly yes?: boolean }): Promise<void> {
   const { ask } = terminal();
   if (yes === true) return;

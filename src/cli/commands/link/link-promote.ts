@@ -20,12 +20,12 @@ import { confirm } from './link-options.ts';
 import { describeLink, known, lagText, printProblems, type Topic } from './link-status.ts';
 
 const POLL_MS = 200;
-/** Without a terminal, a reason to wait gets a line at most this often: it has offsets, which change all the time. */
+/** Minimum interval between progress lines without a terminal; they contain offsets, which change constantly. */
 const LINE_MS = 5_000;
-/** The node that is asked may learn of the promotion later than the one that began it. */
+/** Grace period for stale link state: the queried node may learn of the promotion later than the node that began it. */
 const STALE_MS = 5_000;
 const LOOK_MS = 1_000;
-/** Begins the reason to wait for a group that would skip records, which only the operator can end. */
+/** Prefix of `waitingFor` for a group that would skip records; only the operator can end that wait. */
 const DIVERGED = 'diverged ';
 
 export const PRODUCERS_PAUSE = 'Producers pause for as long as their restart takes.';
@@ -101,7 +101,7 @@ export function failOver(name: string, options: PromoteOptions): Promise<void> {
   });
 }
 
-/** The cluster goes on without the command. So a failure that is no refusal must not look as if nothing had happened. */
+/** Adds `advice` to errors other than refusals, because the cluster may continue the operation without the command. */
 function lostContact({ bootstrap, security }: GlobalOptions, advice: string): (error: unknown) => never {
   return (error) => {
     const isRefusal = error instanceof KafkaError && !isRetriable(error.code);
@@ -114,12 +114,12 @@ function lostContact({ bootstrap, security }: GlobalOptions, advice: string): (e
 class Promotion {
   readonly #client: KafkaClient;
   readonly #name: string;
-  /** Undefined for the whole link, which can get more topics meanwhile. */
+  /** The selected topics; undefined for the whole link, which can gain topics meanwhile. */
   readonly #chosen: ReadonlySet<string> | undefined;
   /** The topics that took writes, or had failed over, before this command. */
   readonly #earlier: ReadonlySet<string>;
   #link!: DescribedLink;
-  /** The topics that have failed over with records of transactions. */
+  /** Failed-over topics that contain transactional records. */
   #transactional: readonly string[] = [];
 
   constructor(client: KafkaClient, before: DescribedLink, chosen: readonly string[] | undefined) {
@@ -134,7 +134,7 @@ class Promotion {
     return this.#link.topics.filter(({ name }) => this.#chosen?.has(name) ?? true);
   }
 
-  /** Those that this command has opened. */
+  /** The topics that this command has opened for writes. */
   get #opened(): Topic[] {
     return this.#topics.filter(({ name }) => !this.#earlier.has(name));
   }
@@ -171,16 +171,16 @@ class Promotion {
     }
   }
 
-  /** Gives the cluster a moment to ask a source that still answers for its end. */
+  /** Refreshes the link after a pause, in which the cluster can get end offsets from a source that still responds. */
   async lookAgain(): Promise<void> {
     await sleep(LOOK_MS);
     this.#link = await describeLink(this.#client, this.#name).catch(() => this.#link);
     const failedOver = this.#topics.filter(({ isFailover }) => isFailover).map(({ name }) => name);
-    // Without an answer, as for a login without Read, any of them may have transactions.
+    // If the request fails, as for a user without Read, assume that every topic has transactions.
     this.#transactional = await transactionalTopics(this.#client, failedOver).catch(() => failedOver);
   }
 
-  /** Why a promotion that has ended may lack records. If it opened nothing, as after an interruption, all topics count. */
+  /** Returns why a finished promotion may lack records. If it opened no topic, as after an interruption, checks all. */
   flaw(): string | undefined {
     const opened = this.#opened;
     const topics = opened.length > 0 ? opened : this.#topics;
@@ -198,7 +198,7 @@ class Promotion {
     );
   }
 
-  /** `lagMs`: before a failover, the time since the copies were known to be complete. */
+  /** Prints the result. `lagMs`: the time from when the mirrors were last known to be complete until a failover. */
   print({ output }: GlobalOptions, lagMs: number | null = null): void {
     const [name, topics, { problems }] = [this.#name, this.#topics, this.#link];
     const opened = this.#opened;
@@ -209,7 +209,8 @@ class Promotion {
     const partitions = topics.flatMap(({ name: topic, isFailover, partitions }) =>
       partitions.map((partition) => ({ topic, isFailover, ...partition })),
     );
-    // A promotion has compared the ends, even if a new leader wrote the fence without knowing that of the source.
+    // Unknown lag counts only for a failover: a promotion has compared the end offsets, even if a new leader wrote the
+    // fence without knowing the source's end.
     const missing = partitions
       .filter(({ lagRecords, isFailover }) => (isFailover ? lagRecords !== 0 : lagRecords > 0))
       .map(({ topic, partition, endOffset, sourceEndOffset, lagRecords }) => {

@@ -8,7 +8,7 @@ export interface FileOption {
   readonly fromConfig?: string;
 }
 
-/** Runs `work` with a client of the source, once that has answered. */
+/** Runs `work` with a client of the source, after checking that the source responds. */
 export async function withSourceClient<Result>(
   from: string,
   { fromConfig }: FileOption,
@@ -34,13 +34,13 @@ export async function withSourceClient<Result>(
   }
 }
 
-/** Runs `work` with a client of the cluster that a link copies. */
+/** Runs `work` with a client of a link's source cluster. */
 export function withSourceOf<Result>(
   link: DescribedLink,
   options: FileOption,
   work: (source: KafkaClient) => Promise<Result>,
 ): Promise<Result> {
-  // The login of the file goes to the addresses that it was written for, whatever somebody has stored in the link.
+  // Send the file's credentials only to the file's addresses, regardless of the addresses stored in the link.
   const ofFile = options.fromConfig === undefined ? undefined : bootstrapServersOf(options.fromConfig);
   const from = ofFile?.replace(/\w+:\/\//g, '') ?? link.bootstrapServers.join(',');
   return withSourceClient(from, options, link.credentials, async (source) => {
@@ -57,7 +57,7 @@ export function isChosen(patterns: readonly string[] | undefined, topic: string)
   return patterns?.some((pattern) => namePattern(pattern)(topic)) ?? true;
 }
 
-/** The topics of a link that match, each with the offsets where its copy ended if it is promoted. */
+/** Returns the link's matching topics; promoted topics include the offsets where mirroring ended. */
 export function chosenTopics(link: DescribedLink, patterns: readonly string[] | undefined) {
   const unknown = patterns?.find((pattern) => !link.topics.some(({ name }) => isChosen([pattern], name)));
   if (unknown !== undefined || link.topics.length === 0)
@@ -70,7 +70,7 @@ export function chosenTopics(link: DescribedLink, patterns: readonly string[] | 
     }));
 }
 
-/** For `scopeOf`. */
+/** Converts a described link to the argument of `scopeOf`. */
 export function settingsOfLink({ topicPatterns, options }: DescribedLink) {
   return { topicPatterns, options: Object.fromEntries(options.map(({ name, value }) => [name, value])) };
 }

@@ -9,7 +9,7 @@ import { durationText } from '../backup/transfer-line.ts';
 export type Topic = DescribedLink['topics'][number];
 type Problem = DescribedLink['problems'][number];
 
-/** States of partitions that say more than that of their topic, the worst first. */
+/** Partition states that are shown beside the topic's state, the worst first. */
 const TROUBLES = ['stopped', 'offline', 'waiting', 'starting'];
 
 export async function describeLink(client: KafkaClient, name: string): Promise<DescribedLink> {
@@ -20,7 +20,7 @@ export function known(value: number): number | null {
   return value < 0 ? null : value;
 }
 
-/** The link for programs: null for what is not known, and totals for each topic. */
+/** Formats a link for JSON output: null for unknown values, and totals for each topic. */
 export function linkJson(link: DescribedLink) {
   const topics = link.topics.map((topic) => ({
     ...topic,
@@ -111,7 +111,7 @@ export function lagText(lagMs: number | null): string | null {
   return lagMs === null ? null : lagMs < 1_000 ? `${Math.round(lagMs)} ms` : durationText(lagMs);
 }
 
-/** Those of the link, after those of its partitions. Partitions with the same message have one row. */
+/** Lists the problems of a link's partitions, then of the link. Partitions with the same message share a row. */
 export function problemsOf({ topics, problems }: DescribedLink): Problem[] {
   const troubled = topics.flatMap(({ name, partitions }) =>
     partitions

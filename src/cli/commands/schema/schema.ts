@@ -26,7 +26,7 @@ Examples:
   chronik produce orders --value-format schema < orders.ndjson
   chronik consume orders --decode`;
 
-/** Subjects that are asked for at the same time. */
+/** Maximum number of concurrent requests to the registry. */
 const REQUESTS_MAX = 8;
 
 interface Options extends RegistryOptions, SchemaFileOptions {
@@ -41,7 +41,7 @@ export function addSchemaCommands(program: Command, input: Readable = process.st
   const schema = program.command('schema').description('schemas in the registry').addHelpText('after', HELP);
   const add = (usage: string, description: string): Command =>
     schema.command(usage).description(description).addOption(registryOption());
-  // --version is that of the program.
+  // The option is --schema-version because --version belongs to the program.
   const version = (meaning: string): Option =>
     new Option('-v, --schema-version <number>', meaning).argParser(wholeNumber(1));
 
@@ -86,7 +86,7 @@ async function list(subject: string | undefined, options: Options): Promise<void
   const describe = async ([name, number]: (typeof wanted)[number]) => {
     const path = `${subjectPath(name)}/versions`;
     const live = await registry.find<RegisteredSchema>(`${path}/${number ?? 'latest'}`);
-    // It was deleted meanwhile.
+    // The subject or version was deleted meanwhile.
     if (live === undefined && query === '') return [];
     // A deleted subject has no latest version.
     const found =
@@ -125,7 +125,7 @@ async function show(subject: string | undefined, options: Options): Promise<void
   for (const each of found.references) note(`it needs --reference ${each.name}=${each.subject}:${each.version}`);
 }
 
-/** Numbers keep their digits. */
+/** Indents JSON without changing the digits of numbers. */
 function indented(text: string): string {
   const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
   const exactly = (_: string, value: unknown, context?: { readonly source: string }): unknown =>
@@ -133,7 +133,7 @@ function indented(text: string): string {
   try {
     return JSON.stringify(JSON.parse(text, exactly), null, 2);
   } catch {
-    // Other registries have accepted comments.
+    // Schemas from other registries may contain comments, and are shown unchanged.
     return text;
   }
 }
@@ -158,10 +158,10 @@ async function check(subject: string, file: string, input: Readable, options: Op
     readonly messages?: readonly string[];
   }>(`/compatibility${subjectPath(subject)}/versions${version}${query}`, { json });
   if (options.output === 'json') printJson({ subject, compatible, messages });
-  // The last messages repeat the old schema and the settings.
+  // Omit the last messages, which repeat the old schema and the settings.
   const reasons = messages.filter((each) => !/^\{(oldSchema|validateFields|compatibility):/.test(each));
   if (!compatible) throw new CommandError([`the schema is not compatible with ${subject}`, ...reasons].join('\n  '));
-  // Everything is compatible with a subject whose name is mistyped.
+  // Warn about a missing subject: every schema is compatible with a mistyped name.
   if ((await registry.find(`${subjectPath(subject)}/versions`)) === undefined)
     note(`there is no subject ${subject}, so nothing was compared: the schema would be its first version`);
   else if (options.output === 'table') note(`the schema is compatible with ${subject}`);
@@ -171,7 +171,7 @@ async function remove(subject: string, options: Options): Promise<void> {
   const registry = new Registry(options);
   const { schemaVersion, permanent = false } = options;
   const path = subjectPath(subject) + (schemaVersion === undefined ? '' : `/versions/${schemaVersion}`);
-  // The registry forgets only what is deleted, which it may be already.
+  // A permanent deletion requires a soft deletion first, which may have happened already.
   if (permanent) await registry.find(path, { method: 'DELETE' });
   const deleted = await registry.ask<number | number[]>(permanent ? `${path}?permanent=true` : path, {
     method: 'DELETE',

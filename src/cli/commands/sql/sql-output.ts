@@ -70,7 +70,7 @@ async function showTable(
 }
 
 function showRows(columns: readonly SqlColumn[], rows: readonly (readonly string[])[]): void {
-  // A plan is a drawing of several lines.
+  // A query plan is a multi-line drawing, so print it without a table.
   if (columns[0]?.name === 'explain_key') terminal().stdout.write(`${rows.map((row) => row.join('\n')).join('\n')}\n`);
   else
     printTexts(

@@ -90,7 +90,7 @@ function historyPath(): string {
   return join(dirname(contextsPath()), 'sql-history');
 }
 
-/** Newest first, as readline wants it. */
+/** Reads the history, newest first, as readline expects. */
 async function readHistory(): Promise<string[]> {
   const text = await readFile(historyPath(), 'utf8').catch(() => '');
   return text.split('\n').filter((line) => line !== '');

@@ -18,7 +18,7 @@ interface ProducersOptions extends GlobalOptions, WatchOptions {
 
 interface HangingOptions extends GlobalOptions {
   readonly topic?: string;
-  /** Milliseconds. */
+  /** Minimum time since the last write, in milliseconds. */
   readonly olderThan: number;
 }
 

@@ -7,7 +7,7 @@ import { type WatchOptions, watch } from '../../output/watch.ts';
 
 interface ListOptions extends GlobalOptions, WatchOptions {
   readonly state?: string;
-  /** Milliseconds. */
+  /** Minimum age of the transaction, in milliseconds. */
   readonly olderThan?: number;
 }
 

@@ -75,7 +75,7 @@ Examples:
     });
 }
 
-/** An age such as 15m, in milliseconds. */
+/** Parses an age such as 15m to milliseconds. */
 function age(text: string): number {
   const ageMs = /^\d+[smhd]$/.test(text) ? moment(text, 0) : undefined;
   if (ageMs === undefined) throw new InvalidArgumentError('must be an age such as 90s, 15m, 2h or 7d.');
