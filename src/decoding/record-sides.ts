@@ -118,7 +118,7 @@ export class RecordSides {
   }
 }
 
-/** A file of records nests a value up to three levels deeper. */
+/** Checks the depth with a margin, because an export file nests a value up to three levels deeper. */
 function isTooDeep(text: string): boolean {
   return isDeep(`[[[${text}]]]`);
 }

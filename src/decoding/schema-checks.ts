@@ -14,7 +14,7 @@ const SMALL_JSON_BYTES = 1_000_000;
 
 /** Both functions throw an error that says what is wrong. */
 export interface SchemaChecks {
-  /** What serializers call the record's type in a subject, and how many bytes of the payload decide that. */
+  /** The names that serializers use for the record's type in a subject, and how many payload bytes determine them. */
   recordNames(mark: SchemaMark): { readonly names: readonly string[]; readonly indexBytes: number };
   /** Checks that a consumer can read the payload. */
   verify(mark: SchemaMark): void;
@@ -32,11 +32,11 @@ export function schemaChecks(schema: StoredSchema): Promise<SchemaChecks> {
  */
 export async function trySchemaChecks(schema: StoredSchema): Promise<void> {
   if (schema.type === 'JSON') (await import('./json-schema/validator.ts')).tryJsonValidator(schema);
-  // These take time in proportion to the texts, whose length the registry limits.
+  // Parsing takes time proportional to the schema texts, whose length the registry limits.
   else await (schema.type === 'AVRO' ? avroType : protobufTypes)(schema.schema, schema.references);
 }
 
-/** Java's consumers replace such bytes, but those of other languages fail. */
+/** Rejects invalid UTF-8. Java's consumers replace such bytes, but consumers in other languages fail. */
 class Utf8Reader extends ByteReader {
   override text(length: number): string {
     const text = super.text(length);

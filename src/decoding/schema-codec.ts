@@ -11,7 +11,7 @@ import { parseJson, toJson } from './values/json.ts';
 
 type Content = Pick<Decoded, 'value' | 'source' | 'type'>;
 
-/** `indexes` name a Protobuf message; other formats have none. They stand before the payload, or in a header. */
+/** `indexes` identify a Protobuf message, and precede the payload or go in a header. Other formats have none. */
 interface Encoded {
   readonly indexes?: Buffer;
   readonly payload: Buffer;
@@ -21,7 +21,7 @@ interface Encoded {
 export interface SchemaCodec {
   readonly id: number;
   readonly format: 'avro' | 'json-schema' | 'protobuf';
-  /** `indexes`: those of a header. `namesMembers`: see `readAvro`. Throws DecodeError and SyntaxError. */
+  /** `indexes` come from a header. `namesMembers`: see `readAvro`. Throws DecodeError and SyntaxError. */
   decode(payload: Buffer, indexes?: Buffer, namesMembers?: boolean): Content;
   /** `type` is the name of a Protobuf message; if absent, the one at `indexes`, or the first of the schema. Throws EncodeError. */
   encode(value: unknown, type?: string, indexes?: Buffer): Encoded | Promise<Encoded>;

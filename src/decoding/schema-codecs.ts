@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
 import { createCodec, type SchemaCodec } from './schema-codec.ts';
 
-/** Of codecs that are kept. */
+/** Maximum number of cached codecs. */
 const COUNT_MAX = 1_000;
 /** Schemas are looked up again at this interval: a missing one may be registered, and the registry may be replaced. */
 const RECHECK_MS = 2_000;
@@ -10,7 +10,7 @@ const RECHECK_MS = 2_000;
 /** Why there is no codec. */
 export interface NoCodec {
   readonly reason: string;
-  /** The registry did not answer, so the schema may well exist. */
+  /** The registry did not respond, so the schema may exist. */
   readonly isUnavailable?: true;
 }
 
@@ -31,12 +31,12 @@ export function schemaFingerprint(schema: StoredSchema | undefined): string {
     .slice(0, 16);
 }
 
-/** The codecs of the schemas that were used lately. */
+/** A cache of the codecs of recently used schemas. */
 export class SchemaCodecs {
   readonly #source: SchemaSource;
   readonly #topic: string | undefined;
   readonly #entries = new Map<number | string, Entry>();
-  /** A timer instead of a look at the clock for each record. */
+  /** A timer avoids reading the clock for each record. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(source: SchemaSource, topic?: string) {
@@ -44,7 +44,7 @@ export class SchemaCodecs {
     this.#source = source;
   }
 
-  /** By the schema's id or GUID. At once if it is known. */
+  /** Finds a codec by schema id or GUID. Returns synchronously if it is cached. */
   find(key: number | string): Found | Promise<Found> {
     const known = this.#entries.get(key);
     if (known?.isStale === false) return known.found;

@@ -17,7 +17,7 @@ export const FORMATS = [
   ...NUMBER_FORMATS,
 ] as const;
 
-/** How a key or value is encoded. The three with a schema are those of Confluent's serializers. */
+/** The encoding of a key or value. The three schema formats are those of Confluent's serializers. */
 export type Format = (typeof FORMATS)[number];
 
 export type Side = 'key' | 'value';

@@ -4,7 +4,10 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { GroupSources } from './diagnose-group.ts';
 import type { Deliveries } from './share-findings.ts';
 
-/** Asks a broker for what the console gets from its node. `timeMs` is its clock; undefined with Kafka and release 0.2, which tell nothing. */
+/**
+ * Requests from a broker the data that the console gets from its node. `timeMs` is the broker's time; it is undefined
+ * with Kafka and release 0.2, which lack this API.
+ */
 export async function brokerSources(
   client: KafkaClient,
   groupId: string,

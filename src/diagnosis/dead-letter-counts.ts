@@ -17,27 +17,27 @@ import {
 import { ErrorCode } from '../protocol/index.ts';
 
 const FETCH_BYTES = 1024 * 1024;
-/** Read in one look; the next one continues there. */
+/** Maximum bytes read per count; the next count continues from there. */
 const LOOK_BYTES_MAX = 8 * FETCH_BYTES;
 const RETRY_MS = 2_000;
-/** Partitions whose counts are remembered. */
+/** Maximum number of partitions with cached counts. */
 const KEPT_MAX = 10_000;
 
-/** The dead letters of a share group that were not sent back. */
+/** The dead letters of a share group that have not been redriven. */
 export interface WaitingLetters {
   readonly count: number;
-  /** False: there may be more. */
+  /** False if the count is a lower bound. */
   readonly isComplete: boolean;
 }
 
-/** Letters of the group in the offsets [from, next). */
+/** The group's dead letters in the offset range [from, next). */
 interface Counted {
   readonly from: number;
   readonly next: number;
   readonly count: number;
 }
 
-/** Counts by reading, because several groups can share a dead-letter topic. Later looks read only what is new. */
+/** Counts dead letters by reading them, because groups can share a topic. Later counts read only new records. */
 export class DeadLetterCounts {
   readonly #client: KafkaClient;
   readonly #bytesMax: number;
@@ -48,7 +48,7 @@ export class DeadLetterCounts {
     this.#bytesMax = bytesMax;
   }
 
-  /** Resolves with the reason, as a sentence, if they cannot be counted. */
+  /** Resolves with an explanation instead if the dead letters cannot be counted. */
   async of(group: string, topic: string): Promise<WaitingLetters | string> {
     try {
       return await this.#count(group, topic);

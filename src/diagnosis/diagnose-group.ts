@@ -17,12 +17,12 @@ import type { GroupReading } from './read-group.ts';
 import { type Deliveries, delayedRecords, examineShareGroup } from './share-findings.ts';
 import { type Finding, type GroupPartition, isSilent, type Join, SILENT_MS, type Situation } from './situation.ts';
 
-/** Members whose next records are read at the same time. */
+/** Maximum number of members whose next records are read concurrently. */
 const READS_MAX = 8;
 /** Time that a new member may need to get its partitions and their positions. Earlier records may be skipped by design. */
 const JOIN_MS = 15_000;
 
-/** What Kafka's own APIs do not tell about a group. Each list is empty where no node reports it. */
+/** Group data that Kafka's own APIs do not provide. Each list is empty if no node reports it. */
 export interface GroupSources<Delivered extends Deliveries> {
   commitTimes(): Promise<readonly (TopicPartition & { readonly committedMs: number })[]>;
   deliveries(): Promise<readonly Delivered[]>;
@@ -30,7 +30,7 @@ export interface GroupSources<Delivered extends Deliveries> {
   joins(): Promise<readonly Join[]>;
 }
 
-/** What earlier looks at groups have found. */
+/** State that is kept between diagnoses. */
 interface Memory {
   readonly history: LagHistory;
   readonly deadLetters: DeadLetterCounts;
@@ -59,7 +59,7 @@ export async function diagnoseGroup<Delivered extends Deliveries>(
       : undefined,
   ]);
   const rates = history.rates(group, description.members.length > 0);
-  // Without members and joins nobody reads, whatever the next records are.
+  // A group without members or joins has no consumers, so its next records are irrelevant.
   const examined = isShare || description.members.length + joins.length === 0 ? [] : partitions;
   const [waitingSince, transactionWrites, neverCommitted] = await Promise.all([
     waitingTimes(client, examined, nowMs, (each) => history.caughtUpAt(group, each)),
@@ -153,7 +153,7 @@ async function withoutFirstCommit(
   return new Set(unknown.map(partitionKey).filter(hasWaited));
 }
 
-/** Adds a look to the history, after what the nodes have recorded since the last one. */
+/** Adds a sample to the history, after the samples that the nodes have recorded since the previous one. */
 export async function noteLag(
   history: LagHistory,
   group: string,
@@ -164,7 +164,7 @@ export async function noteLag(
   history.note(group, takenMs, partitions, true);
 }
 
-/** Adds when each partition was committed, and where an open transaction stops consumers. */
+/** Adds each partition's commit time, and its last stable offset if a transaction is open. */
 async function withTimes(
   client: KafkaClient,
   group: string,

@@ -23,15 +23,15 @@ import {
   sumOfLags,
 } from './situation.ts';
 
-/** One partition with at least this part of the lag is the problem, not the whole group. */
+/** If one partition has at least this share of the lag, the finding names it instead of the whole group. */
 const UNEVEN_SHARE = 0.8;
 const UNEVEN_LAG_MIN = 1_000;
 /** A transaction without a write for this long is reported at once; others after `SILENT_MS`. */
 const IDLE_TRANSACTION_MS = 10_000;
-/** Consumers that left longer ago are no news. */
+/** Consumers that left longer ago than this no longer count as having just left. */
 export const LEFT_MS_MAX = 3_600_000;
 
-/** What an operator should know about a group, the worst first. Lists show the first summary, pages show all. */
+/** The findings on a group, most severe first. Lists show the first summary; a group's page shows all. */
 export function findingsOf(situation: Situation): Finding[] {
   const { group, partitions } = situation;
   if (situation.isBookkeeping === true)
@@ -69,7 +69,7 @@ function ofConsumers(situation: Situation, behind: readonly GroupPartition[]): F
     ...heldBack(situation, held),
     ...(type === 'share' ? stalledShareGroup(situation, readable) : stalledMembers(situation, stalled)),
   ];
-  // More consumers do not help one that is stuck.
+  // Adding consumers does not help if one is stuck.
   if (causes.every(({ tone }) => tone === 'plain'))
     causes.push(...tooSlow(situation, readable), ...neverCommitted(situation), ...uneven(situation, readable));
   return [...causes, ...(isMoving ? [MOVING] : []), ...unsubscribed(behind.filter((each) => !isWanted(each)))];
@@ -110,7 +110,7 @@ function withoutMembers(situation: Situation, behind: readonly GroupPartition[])
   const { nowMs, partitions, rates, membersSeenMs } = situation;
   if (behind.length === 0) return [];
   const commitMs = partitions.reduce((last, { committedMs }) => Math.max(last, committedMs ?? last), -Infinity);
-  // Whoever has joined has been a member at least until then, and probably until the last commit.
+  // The group had a member at least until the last join, and probably until the last commit.
   const joinMs = lastJoinMs(situation);
   const seenMs = membersSeenMs ?? (Number.isFinite(joinMs) ? Math.max(joinMs, commitMs) : undefined);
   const hasLeft = seenMs !== undefined && nowMs - seenMs < LEFT_MS_MAX;
@@ -134,7 +134,7 @@ function withoutMembers(situation: Situation, behind: readonly GroupPartition[])
 }
 
 function rebalancing(situation: Situation, stalled: readonly GroupPartition[]): Finding {
-  // A consumer that has just started finds offsets that have stood for long.
+  // A consumer that has just started is not to blame for offsets that were stalled before it joined.
   const isLong = stalled.length > 0 && situation.nowMs - lastJoinMs(situation) >= SILENT_MS;
   return {
     kind: 'rebalancing',
@@ -147,7 +147,7 @@ function rebalancing(situation: Situation, stalled: readonly GroupPartition[]): 
 }
 
 function unassigned({ group: { members, type } }: Situation, behind: readonly GroupPartition[]): Finding[] {
-  // Assignments in an unknown format say nothing.
+  // An assignment in an unknown format could cover any partition.
   if (members.some(({ assigned }) => assigned === null)) return [];
   const owned = new Set(members.flatMap(({ assigned }) => assigned!.map(partitionKey)));
   const missed = behind.filter((each) => !owned.has(partitionKey(each)));
@@ -190,7 +190,7 @@ function isHeldBack({ nowMs, waitingSince }: Situation, partition: GroupPartitio
   return committed === stableOffset || waitingSince?.get(partitionKey(partition)) === null;
 }
 
-/** Consumers wait for transactions all the time; only one that stays open is a finding. */
+/** Reports transactions that stay open. Short waits for a transaction are normal. */
 function heldBack({ nowMs, transactionWrites }: Situation, held: readonly GroupPartition[]): Finding[] {
   const waiting = held.filter(
     (each) =>
@@ -211,7 +211,7 @@ function heldBack({ nowMs, transactionWrites }: Situation, held: readonly GroupP
   ];
 }
 
-/** What retention removed before it was read, and offsets behind the end of a topic that was created again. */
+/** Reports records that retention deleted unread, and offsets beyond the end of a recreated topic. */
 function deleted(partitions: readonly GroupPartition[]): Finding[] {
   const lost = partitions.filter(({ committed, logStartOffset }) => (committed ?? Infinity) < (logStartOffset ?? 0));
   const beyond = partitions.filter(({ committed, endOffset }) => (committed ?? 0) > (endOffset ?? Infinity));

@@ -1,33 +1,33 @@
 import { type PartitionLag, partitionKey } from '../client/index.ts';
 
 const HOUR_MS = 3_600_000;
-/** Distance of the samples that are kept. */
+/** Interval between retained samples. */
 const SPACING_MS = 10_000;
-/** Numbers in memory, for all groups together: 12 MB. At the limit, the group that nobody has looked at for longest is forgotten. */
+/** Maximum count of stored numbers for all groups (12 MB). At the limit, the least recently viewed group is evicted. */
 const NUMBERS_MAX = 1_500_000;
-/** Partitions of a group whose lag is kept one by one; of others only the sum is. */
+/** Maximum number of a group's partitions whose lag is stored individually; the rest count only in the sum. */
 const PARTITIONS_MAX = 500;
-/** Rates are taken over this long, because consumers commit every few seconds only. */
+/** Window for rates; long enough for consumers that commit only every few seconds. */
 const RATE_MS = 60_000;
 const RATE_MS_MIN = 8_000;
-/** After this long without a sample, the history has a gap that those of the nodes can fill. */
+/** After this long without a sample, the history has a gap that the nodes' recordings can fill. */
 const GAP_MS = 60_000;
 
-/** What a node has recorded of a group and one of its topics: sums over the partitions. */
+/** A node's sample of a group in one topic, summed over the partitions. */
 export interface RecordedLag {
   readonly timeMs: number;
   readonly topic: string;
   readonly lag: number;
   readonly committed: number;
   readonly end: number;
-  /** In the newest sample: the partitions with lag, and since when they have been at their offsets. */
+  /** Only in the newest sample: the partitions with lag, and since when their offsets have not changed. */
   readonly standing?: readonly { readonly partition: number; readonly offset: number; readonly sinceMs: number }[];
 }
 
 export interface WatchedPartition extends PartitionLag {
   /**
-   * Of a share group: its start offset plus the records that it has finished beyond that. Lag and end offset come from different requests,
-   * so only bounds are known.
+   * A share group's start offset plus the records that it has finished beyond that. Lag and end offset come from
+   * different requests, so only bounds are known.
    */
   readonly progress?: Bounds;
 }
@@ -46,7 +46,7 @@ export interface LagSums {
 }
 
 interface Sample extends LagSums {
-  /** Lag by partition, at the places of `partitions`; -1 where it was not known. */
+  /** Lag by partition, indexed by `places`; -1 if unknown. */
   readonly lags: Float64Array;
 }
 
@@ -54,7 +54,7 @@ interface History {
   readonly places: Map<string, number>;
   samples: Sample[];
   lookedMs: number;
-  /** Since when the group has not moved in each partition, as far as it was watched. */
+  /** For each partition, since when the group has been observed without progress. */
   readonly still: Map<string, Bounds & { readonly committed: number | null; readonly sinceMs: number }>;
   /** When each partition was last seen without lag. */
   readonly caughtUp: Map<string, number>;
@@ -70,7 +70,7 @@ export interface LagRates {
 
 export const UNKNOWN_RATES: LagRates = { readPerSecond: null, writtenPerSecond: null, lagPerSecond: null };
 
-/** The last hour of the lag of groups that somebody has looked at. */
+/** The last hour of lag of the groups that users have viewed. */
 export class LagHistory {
   readonly #groups = new Map<string, History>();
   readonly #numbersMax: number;
@@ -97,7 +97,7 @@ export class LagHistory {
     partitions: readonly WatchedPartition[],
     recorded: readonly RecordedLag[],
   ): void {
-    // Another request may have filled it meanwhile.
+    // Another request may have filled the gap meanwhile.
     if (!this.hasGap(group, nowMs)) return;
     const history = this.#historyOf(group, nowMs);
     const visible = new Set(partitions.map(({ topic }) => topic));
@@ -131,7 +131,7 @@ export class LagHistory {
     for (const [key, { topic }] of current) if (caughtUp.has(topic)) history.caughtUp.set(key, caughtUp.get(topic)!);
   }
 
-  /** Notes a sample. `isLook`: a person is looking, so that the group stays longer. */
+  /** Records a sample. `isLook`: a user is viewing the group, which delays its eviction. */
   note(group: string, ms: number, partitions: readonly WatchedPartition[], isLook: boolean): void {
     const history = this.#historyOf(group, ms);
     if (isLook) history.lookedMs = ms;
@@ -139,7 +139,7 @@ export class LagHistory {
     if (last !== undefined && ms <= last.ms) return;
     watchOffsets(history, ms, partitions);
     const [beforeLast, sample] = [history.samples.at(-2), sampleOf(history, ms, partitions)];
-    // The newest sample moves until it is far enough from the one before it.
+    // Replace the newest sample until it is far enough from the previous one.
     if (last !== undefined && beforeLast !== undefined && last.ms - beforeLast.ms < SPACING_MS) {
       history.samples.pop();
       this.#numbers -= last.lags.length;
@@ -151,7 +151,7 @@ export class LagHistory {
     while (this.#numbers > this.#numbersMax && this.#groups.size > 1) this.#forgetOldest(group);
   }
 
-  /** Groups that somebody has looked at in the last hour, the latest first. */
+  /** The groups viewed in the last hour, most recent first. */
   followed(nowMs: number): readonly { readonly group: string; readonly sampledMs: number }[] {
     return [...this.#groups]
       .filter(([, { lookedMs }]) => nowMs - lookedMs < HOUR_MS)
@@ -164,7 +164,7 @@ export class LagHistory {
     this.#groups.delete(group);
   }
 
-  /** Since when, at least, the group has finished nothing in a partition. */
+  /** The time since which the group is known to have made no progress in a partition. */
   stillSince(group: string, partition: PartitionLag): number | undefined {
     return this.#groups.get(group)?.still.get(partitionKey(partition))?.sinceMs;
   }
@@ -266,8 +266,8 @@ function watchOffsets({ still, caughtUp }: History, ms: number, partitions: read
 }
 
 /**
- * The rates of the last minute. Without members, a single jump of the offsets is a reset, not reading; consumers that
- * assign partitions themselves are no members either, but commit again and again.
+ * The rates of the last minute. Without members, a single jump of the offsets is a reset, not progress. Consumers that
+ * assign partitions themselves are not members either, but commit repeatedly.
  */
 export function ratesOf(samples: readonly LagSums[], hasMembers: boolean): LagRates {
   const last = samples.at(-1);
@@ -283,7 +283,7 @@ function ratesBetween(first: LagSums, last: LagSums): LagRates {
   const seconds = (last.ms - first.ms) / 1_000;
   const [read, written] = [last.committed - first.committed, last.end - first.end];
   return {
-    // Offsets that were set back are no reading.
+    // Rewound offsets give no read rate.
     readPerSecond: read < 0 ? null : read / seconds,
     writtenPerSecond: written < 0 ? null : written / seconds,
     lagPerSecond: (last.lag - first.lag) / seconds,

@@ -2,9 +2,9 @@ import { Fetcher, type KafkaClient, partitionKey, type TopicPartition, visibleRe
 import { SILENT_MS } from './situation.ts';
 
 const FETCH_BYTES = 1024 * 1024;
-/** Limits the search for a record behind aborted transactions. */
+/** Maximum number of fetches to find a record after aborted transactions. */
 const FETCHES_MAX = 4;
-/** Partitions read in one call. With transactions, each of thousands of idle partitions can have a lag of 1. */
+/** Maximum partitions read per call. With transactions, thousands of idle partitions can each have a lag of 1. */
 const PARTITIONS_MAX = 5;
 const RETRY_MS = 1_000;
 
@@ -15,11 +15,10 @@ export interface Behind extends TopicPartition {
 }
 
 /**
- * Checks whether a consumer that has not committed for a while has had anything to read: many clients commit only after
- * a record. Returns, by partition key, since when the next record has waited: 0 if its time is unknown, and null if
- * there are only transaction markers and aborted or open transactions.
- *
- * Reads the partitions with the most lag. The others are left out if a record has waited, and else count as new.
+ * Checks whether a consumer without recent commits has had anything to read, since many clients commit only after a
+ * record. Returns, by partition key, since when the next record has waited: 0 if its time is unknown, and null if there
+ * are only transaction markers and aborted or open transactions. Only the partitions with the most lag are read. The
+ * others are omitted if a record has waited, and otherwise count as having new records.
  */
 export async function nextRecords(
   client: KafkaClient,
@@ -40,7 +39,7 @@ export async function nextRecords(
   return found;
 }
 
-/** Null: there is no committed record. 0: it was not found, as after retention has deleted it. */
+/** The next record's timestamp; null if no committed record follows, 0 if none was found (as after retention). */
 async function timeOfNext(fetcher: Fetcher, { topic, partition, offset }: Behind): Promise<number | null> {
   for (let fetches = 0; fetches < FETCHES_MAX; fetches++) {
     // One batch is usually enough.

@@ -15,11 +15,11 @@ import {
   sumOfLags,
 } from './situation.ts';
 
-/** Restarts are counted over this time. Kubernetes waits up to five minutes between two. */
+/** Window for counting restarts. Kubernetes waits up to five minutes between two restarts. */
 const CRASH_WINDOW_MS = 30 * 60_000;
 const CRASH_PAUSE_MS_MAX = 6 * 60_000;
 const CRASH_REJOINS_MIN = 2;
-/** Without an offset that stands, restarts must be more frequent and more recent to be reported. */
+/** Without a stalled offset, restarts must be more frequent and more recent to be reported. */
 const REJOIN_WINDOW_MS = 5 * 60_000;
 const REJOINS_MIN = 3;
 /** A member with this much work in the partitions that it reads is busy; its other partitions wait for their turn. */
@@ -41,7 +41,7 @@ function stalledFor(situation: Situation, partition: GroupPartition): string {
   return roughly(situation.nowMs - stalledSince(situation, partition));
 }
 
-/** How often a host has joined again. One join for each of its members is a normal start, or a rolling restart. */
+/** The highest number of rejoins of any host. One join per member is a normal start or a rolling restart. */
 function rejoinsSince({ joins = [], group }: Situation, sinceMs: number): number {
   const members = Map.groupBy(group.members, hostOf);
   const recent = joins.filter(({ timeMs }) => timeMs >= sinceMs);
@@ -53,7 +53,7 @@ export function lastJoinMs({ joins = [] }: Pick<Situation, 'joins'>): number {
   return Math.max(...joins.map(({ timeMs }) => timeMs));
 }
 
-/** Consumers that restart again and again. The finding is the same whether one of them is a member now or not. */
+/** Reports consumers that restart repeatedly, whether or not one of them is currently a member. */
 export function restarts(situation: Situation, stalled: readonly GroupPartition[]): Finding | undefined {
   const { nowMs } = situation;
   const pauseMs = nowMs - lastJoinMs(situation);
@@ -75,7 +75,7 @@ export function restarts(situation: Situation, stalled: readonly GroupPartition[
       advice:
         "Look for the error in the consumer's log. The cause may be a record at or after the committed offset, " +
         'or processing that exceeds max.poll.interval.ms.',
-      // With several partitions, nothing tells which of them has the record.
+      // With several stalled partitions, the one with the offending record is unknown.
       ...(isSingle && pointAt(worst)),
     };
   }
@@ -95,7 +95,7 @@ export function restarts(situation: Situation, stalled: readonly GroupPartition[
 export function stalledMembers(situation: Situation, stalled: readonly GroupPartition[]): Finding[] {
   const { nowMs, group, partitions, joins = [] } = situation;
   const [owned, waiting] = [partitions, stalled].map((all) => Map.groupBy(all, ({ member }) => member));
-  // A consumer that has just started finds offsets that have stood for long.
+  // A consumer that has just started is not to blame for offsets that were stalled before it joined.
   const newHosts = new Set(joins.filter(({ timeMs }) => nowMs - timeMs < SILENT_MS).map(hostOf));
   return group.members
     .filter((each) => waiting!.has(each.member) && !newHosts.has(hostOf(each)))

@@ -23,11 +23,11 @@ export interface GroupReading {
   readonly partitions: readonly WatchedPartition[];
 }
 
-/** A group and its offsets at one moment. Rejects if there is none of that name. */
+/** Reads a group and its offsets. Rejects if the group does not exist. */
 export async function readGroup(client: KafkaClient, group: string): Promise<GroupReading> {
   const { coordinator, description } = await client.retry(async () => {
     const connection = await client.coordinator(group);
-    // Nobody tells the type of a single group: only the right question finds it.
+    // No API returns the type of a single group, so describe it as each type.
     const asked = await Promise.all(TYPES.map((type) => describeGroups(client, connection, [{ group, type }])));
     return { coordinator: connection.address, description: asked.flatMap((found) => found.get(group) ?? [])[0] };
   });

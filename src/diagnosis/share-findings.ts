@@ -6,14 +6,14 @@ import type { Finding } from './situation.ts';
 
 /** The records of a partition that a share group has delivered most often without success. */
 export interface Deliveries extends TopicPartition {
-  /** The number of all records that wait for the end of their retry delay. */
+  /** Total number of records that are waiting out their retry delay. */
   readonly delayed: number;
   readonly worst: readonly { readonly first: number; readonly last: number; readonly deliveries: number }[];
 }
 
 export interface ShareFacts<Delivered extends Deliveries> {
   readonly deadLetterTopic: string | null;
-  /** Null without a topic for them, or if they cannot be counted. */
+  /** Null if the group has no dead-letter topic, or the dead letters cannot be counted. */
   readonly deadLetters: WaitingLetters | null;
   readonly deliveriesMax: number;
   readonly deliveries: readonly Delivered[];

@@ -11,7 +11,7 @@ export interface GroupPartition extends PartitionLag {
   readonly stableOffset: number | null;
   /** Time of the last commit; null if the coordinator did not report it. */
   readonly committedMs: number | null;
-  /** Since when, at least, the offset has been the same. */
+  /** The time since which the offset is known to be unchanged. */
   readonly stillMs: number | null;
 }
 
@@ -70,17 +70,17 @@ export type FindingKind =
   | 'retries';
 
 export interface Finding {
-  /** Names the rule, for programs. */
+  /** Machine-readable name of the rule. */
   readonly kind: FindingKind;
   /** 'bad': records are not read. 'warn': they soon may not be. 'plain': worth knowing. */
   readonly tone: 'bad' | 'warn' | 'plain';
   readonly text: string;
   /** The finding in a few words, for lists of groups. Notes have none. */
   readonly summary?: string;
-  /** The overview reports the group. False for what is common and harmless, such as a group that nobody uses. */
+  /** Whether the overview reports the group. False for common, harmless findings, such as an unused group. */
   readonly isUrgent?: boolean;
   readonly advice?: string;
-  /** Where to look. */
+  /** The partition that the finding concerns. */
   readonly partition?: TopicPartition;
   readonly member?: string;
   readonly topic?: string;
@@ -100,7 +100,7 @@ export function memberName(member: GroupMember | undefined, id: string): string 
   return `${member.client} on ${hostOf(member)}`;
 }
 
-/** Coordinators write an address as Java does, with a leading slash. */
+/** Strips the leading slash that coordinators put before an address, as Java does. */
 export function hostOf({ host }: { readonly host: string }): string {
   return host.replace(/^\//, '');
 }

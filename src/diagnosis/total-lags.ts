@@ -16,7 +16,7 @@ const REQUESTS_MAX = 32;
 /** Null: the group reads no partitions, or has not committed yet. Undefined: an offset could not be requested. */
 export type TotalLag = number | null | undefined;
 
-/** The lag of many groups, each as its description has it. The offsets of a partition are requested once for all. */
+/** The total lag of many groups, equal to that in their descriptions. Each partition's offsets are requested once. */
 export async function totalLags(client: KafkaClient, groups: readonly ListedGroup[]): Promise<Map<string, TotalLag>> {
   const totals = new Map<string, TotalLag>();
   const members = await membersOf(client, groups);
@@ -30,7 +30,7 @@ export async function totalLags(client: KafkaClient, groups: readonly ListedGrou
     } else if (mine !== undefined)
       others.push({ group, members: mine, committed: await committedOffsets(client, group) });
   };
-  // A group that is refused, or whose coordinator is away, does not hide the others.
+  // A group that is denied, or whose coordinator is unavailable, must not fail the others.
   await Promise.allSettled(groups.map((group) => limiter.run(() => read(group))));
   const lags = await lagsOfGroups(client, others).catch(() => []);
   for (const [at, partitions] of lags.entries()) totals.set(others[at]!.group, sumOf(partitions));

@@ -2,7 +2,7 @@ import { isObject } from '../values/byte-writer.ts';
 
 /** Keywords whose value is data, not a schema. */
 const WITH_DATA = new Set(['const', 'enum', 'default', 'examples']);
-/** Keywords whose value has schemas by name. */
+/** Keywords whose value maps names to schemas. */
 const WITH_NAMES = new Set([
   'properties',
   'patternProperties',
@@ -26,7 +26,7 @@ export function subschemas(node: Record<string, unknown>): Record<string, unknow
  * id, and copying a property repeats it. A `$ref` to a repeated id leads to its first use.
  */
 export class UniqueIds {
-  /** For each address that a `$ref` resolves to, the address as it is written. */
+  /** Maps the resolved URI of each `$ref` to the URI as written. */
   readonly targets = new Map<string, string>();
   readonly #keyword: string;
   readonly #resolve: (base: string, id: string) => string;
@@ -38,7 +38,7 @@ export class UniqueIds {
     this.#resolve = resolve;
   }
 
-  /** Changes a document in place. `name` is its address unless it has an id. */
+  /** Changes a document in place. `name` is its URI unless it has an id. */
   add(document: unknown, name: string): void {
     if (isObject(document)) this.#visit(document, this.#identify(document, '', document[this.#keyword] ?? name));
   }
@@ -53,7 +53,7 @@ export class UniqueIds {
     for (const part of subschemas(node)) this.#visit(part, this.#identify(part, base, part[this.#keyword]));
   }
 
-  /** Returns the base address for the ids within `node`. */
+  /** Returns the base URI for the ids within `node`. */
   #identify(node: Record<string, unknown>, outer: string, id: unknown): string {
     if (typeof id !== 'string') return outer;
     const own = id.replace(/#\/?$/, '');
@@ -63,7 +63,7 @@ export class UniqueIds {
       delete node[this.#keyword];
       return outer;
     }
-    // The copy keeps an id, so that `#/definitions/…` stays within it. A query does not affect relative addresses.
+    // The duplicate keeps an id, so that `#/definitions/…` resolves within it. A query does not affect relative URIs.
     const unique = `${own}${own.includes('?') ? '&' : '?'}copy=${this.#seen.size}`;
     node[this.#keyword] = unique;
     return this.#identify(node, outer, unique);

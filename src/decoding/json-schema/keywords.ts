@@ -1,4 +1,5 @@
-// Keywords of JSON Schema that compare numbers. Ajv has doubles only: to it, 19.99 is no multiple of 0.01, and 2^63 is 2^63 - 1.
+// Exact versions of the JSON Schema keywords that compare numbers. Ajv uses doubles, so it finds that 19.99 is not a
+// multiple of 0.01, and that 2^63 equals 2^63 - 1.
 import { isIPv4, isIPv6 } from 'node:net';
 import type { FuncKeywordDefinition, SchemaValidateFunction } from 'ajv';
 import { isNumber, isObject } from '../values/byte-writer.ts';
@@ -6,12 +7,12 @@ import { type ExactNumber, normalized } from '../values/decimal.ts';
 import { toJson } from '../values/json.ts';
 import { parseDate, parseUuid } from '../values/moments.ts';
 
-/** Of the objects and arrays that `withDoubles` has made. */
+/** Maps the objects and arrays that `withDoubles` has created to their originals. */
 const originals = new WeakMap<object, Record<string, unknown>>();
 /** Numbers further apart than this many digits are not written out to be compared. */
 const SHIFT_MAX = 2_000;
 
-/** A copy for Ajv. A number with a fraction keeps one, so that it is not taken for an integer. */
+/** Copies a value with doubles, for Ajv. A fractional number stays fractional, so it does not pass as an integer. */
 export function withDoubles(value: unknown): unknown {
   if (typeof value !== 'object' && typeof value !== 'bigint') return value;
   if (isNumber(value)) {
@@ -33,7 +34,7 @@ function partsOf(number: ExactNumber): { readonly digits: bigint; readonly expon
   return { digits: BigInt(digits.slice(0, digits.length - dropped)), exponent: Number(exponent) + dropped };
 }
 
-/** Both as integers of one scale. */
+/** Converts both numbers to integers of the same scale. */
 function aligned(a: ExactNumber, b: ExactNumber): [bigint, bigint] {
   const [first, second] = [partsOf(a), partsOf(b)];
   const shift = (by: number): bigint => 10n ** BigInt(Math.min(Math.max(by, 0), SHIFT_MAX));
@@ -43,7 +44,7 @@ function aligned(a: ExactNumber, b: ExactNumber): [bigint, bigint] {
   ];
 }
 
-/** The same text for values that JSON Schema calls equal. */
+/** Returns identical text for values that JSON Schema considers equal. */
 function canonical(value: unknown): string {
   if (isNumber(value)) return normalized(String(value));
   if (Array.isArray(value)) return `[${value.map(canonical)}]`;
@@ -54,13 +55,16 @@ function canonical(value: unknown): string {
 
 type Definition = FuncKeywordDefinition & { readonly keyword: string };
 
-/** `problem` gets the exact value and the exact schema that has the keyword, and says what the value must be if it is not. */
+/**
+ * Defines a keyword that compares exact numbers. `problem` receives the exact value and schema, and returns the
+ * violated requirement, or false.
+ */
 function exact(
   keyword: string,
   problem: (value: unknown, schema: Record<string, unknown>) => string | false,
 ): Definition {
   const validate: SchemaValidateFunction = (_, data, schema, where) => {
-    // Names of properties are checked as values too, and have no place of their own.
+    // Property names are validated as values too, but cannot be looked up in their parent.
     const value = typeof data === 'string' ? data : originals.get(where!.parentData)![where!.parentDataProperty];
     const found = problem(value, originals.get(schema!) ?? schema!);
     validate.errors = found === false ? [] : [{ keyword, message: `must ${found}`, params: {} }];
@@ -108,7 +112,7 @@ const isDate = (text: string): boolean => text.length === 10 && parseDate(text) 
 const isTime = (text: string): boolean =>
   /^([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/i.test(text);
 
-/** Other formats only describe a text. */
+/** The formats that are validated; all others are only annotations. */
 export const FORMAT_CHECKS: Record<string, (text: string) => boolean> = {
   date: isDate,
   time: isTime,

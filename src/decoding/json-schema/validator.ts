@@ -9,16 +9,16 @@ import { parseJson } from '../values/json.ts';
 import { subschemas, UniqueIds } from './ids.ts';
 import { exactKeywords, FORMAT_CHECKS, withDoubles } from './keywords.ts';
 
-/** Patterns, and references in alternatives, can take any time. */
+/** Time limit of a validation. Patterns, and references in alternatives, can take arbitrarily long. */
 const VALIDATION_MS_MAX = 2_000;
-/** Maximum time for compiling a new schema, during which the registry answers nobody else. */
+/** Maximum time for compiling a new schema, which blocks all other requests to the registry. */
 const TRIAL_MS_MAX = 5_000;
-/** Of the alternatives that failed. */
+/** Maximum number of errors reported for the alternatives that failed. */
 const PROBLEMS_MAX = 5;
-/** Keywords that Ajv gives a meaning of its own. */
+/** Nonstandard keywords that Ajv interprets. */
 const FOREIGN_KEYWORDS = ['nullable', '$async'];
 
-/** A keyword that is put into each part of a schema, to look at the clock. */
+/** A keyword that is added to each subschema to check the time limit. */
 const CLOCK = 'chronik:clock';
 
 /** When `format` is checked. From draft 2019-09 on, it only describes a value. */
@@ -105,7 +105,7 @@ function compile(
     strict: false,
     logger: false,
     validateSchema: false,
-    // The descriptions of the drafts take longer to load than most schemas.
+    // The meta-schemas take longer to load than most schemas.
     meta: [schema, ...references.map((each) => each.schema)].some((text) =>
       /"\$ref"\s*:\s*"https?:..json-schema/.test(text),
     ),
@@ -121,7 +121,7 @@ function compile(
   ajv.addKeyword({ keyword: CLOCK, validate: () => limit.check(), errors: false, before: '$ref' });
   const ids = new UniqueIds(schemaId, (outer, id) => ajv.opts.uriResolver.resolve(outer, id));
   ids.add(root, '');
-  // A name is a reference's address, also relative to that of the schema.
+  // A reference's name is its URI, which may be relative to that of the schema.
   const base = isObject(root) ? String(root['$id'] ?? root['id']) : '';
   const add = (referenced: AnySchema | undefined, address: string): void => {
     if (referenced !== undefined && ajv.schemas[address] === undefined && ajv.refs[address] === undefined)
@@ -134,21 +134,21 @@ function compile(
     if (!byName.has(name)) byName.set(name, referenced);
     for (const address of [name, URL.parse(name, base)?.href ?? name]) add(referenced, address);
   }
-  // As in the registry, a `$ref` also finds a reference by its plain name, whatever the base address is.
+  // As in the registry, a `$ref` also finds a reference by its plain name, regardless of the base URI.
   for (const [address, written] of ids.targets) add(byName.get(written), address);
   return { validate: ajv.compile(root), patterns };
 }
 
-/** Changes the schema in place where Ajv would depart from the drafts. `isOld`: up to 7. */
+/** Changes the schema in place where Ajv would depart from the drafts. `isOld`: draft 7 or earlier. */
 function adapted(node: unknown, isOld: boolean, isOtherDraft: (target: string) => boolean): unknown {
   if (!isObject(node)) return node;
   for (const keyword of FOREIGN_KEYWORDS) delete node[keyword];
-  // Ajv ignores all that stands beside a reference, except for this.
+  // Ajv ignores all siblings of a `$ref` except `type`.
   if (isOld && node['$ref'] !== undefined) delete node['type'];
-  // Ajv has only the description of its own draft. That of another one allows any value, as in the registry.
+  // Ajv has only its own draft's meta-schema. A `$ref` to another one allows any value, as in the registry.
   if (typeof node['$ref'] === 'string' && isOtherDraft(node['$ref'])) delete node['$ref'];
   node[CLOCK] = true;
-  // Ajv may pass an empty array, which contains nothing.
+  // Ajv may wrongly let an empty array satisfy `contains`.
   if (node['contains'] !== undefined && (isOld || node['minContains'] !== 0)) node['minItems'] ||= 1;
   // Draft 3 has a boolean here, which later drafts give no meaning.
   if (typeof node['required'] === 'boolean') delete node['required'];

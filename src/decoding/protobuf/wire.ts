@@ -64,7 +64,7 @@ export function readScalar(type: string, reader: ByteReader, allowsAnyBytes = fa
       return typeof value === 'number' ? value : exactInteger(BigInt.asIntN(64, value));
     }
     default: {
-      // int32 and enum: negative ones take ten bytes.
+      // Negative int32 and enum values take ten bytes.
       const value = reader.varint();
       return typeof value === 'number' && value < 0x80000000 ? value : Number(BigInt.asIntN(32, BigInt(value)));
     }

@@ -4,7 +4,7 @@ import { aclToolRoutes } from './access/acl-tools.ts';
 import { quotaRoutes } from './access/quota-routes.ts';
 import { userRoutes } from './access/user-routes.ts';
 
-/** Users, ACLs and quotas: what the console shows of them, and their changes. */
+/** Console routes that show and change users, ACLs and quotas. */
 export const accessModule: MakeWebModule = () => ({
   routes(app) {
     userRoutes(app);

@@ -3,7 +3,7 @@ import { clientRoutes } from './clients/routes.ts';
 import { groupRoutes } from './groups/routes.ts';
 import { transactionRoutes } from './transactions/routes.ts';
 
-/** Groups, transactions and clients: what the console shows of them, and their changes. */
+/** Console routes that show and change groups, transactions and clients. */
 export const groupsModule: MakeWebModule = () => ({
   routes(app) {
     groupRoutes(app);

@@ -1,7 +1,7 @@
 import type { MakeWebModule } from '../api/index.ts';
 import { linkRoutes } from './links/routes.ts';
 
-/** Links to other clusters: their state, and their changes. */
+/** Console routes that show and change links. */
 export const linksModule: MakeWebModule = () => ({
   routes: linkRoutes,
 });

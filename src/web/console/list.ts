@@ -1,14 +1,14 @@
-/** How a list is filtered, sorted and cut, as the query of its address says. */
+/** URL parameters that filter, sort and page a list. */
 export interface ListQuery {
-  /** Part of the name, in any case. Several words: all of them. */
+  /** Words that the name must all contain, ignoring case. */
   readonly filter?: string;
-  /** Columns with commas between them; `-size` is descending. */
+  /** Comma-separated columns; `-size` is descending. */
   readonly sort?: string;
   readonly offset: number;
   readonly limit: number;
 }
 
-/** Its JSON schema, for the routes of lists. */
+/** JSON schema of ListQuery. */
 export const listQuery = {
   filter: { type: 'string', maxLength: 500, description: 'part of the name; several words: all of them' },
   sort: {
@@ -53,7 +53,7 @@ export function cutList<Item>(
   return { total: matching.length, offset, items: sorted.slice(offset, offset + limit).map(({ item }) => item) };
 }
 
-/** What is not known comes before everything else. */
+/** Unknown values sort first. */
 function compare(a: SortValue, b: SortValue): number {
   const [left, right] = [a ?? Number.NEGATIVE_INFINITY, b ?? Number.NEGATIVE_INFINITY];
   if (left === right) return 0;

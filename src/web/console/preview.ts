@@ -2,17 +2,17 @@ import type { NodeFacts } from '../api/index.ts';
 
 export { bytesText as sized, counted, listed, period } from '../../base/index.ts';
 
-/** What a change would do. The answer of its route to `?dryRun=true`, and to the change itself. */
+/** The effects of a change. Its route returns this both for `?dryRun=true` and for the change itself. */
 export interface Preview {
-  /** In sentences, with numbers. Empty: there is nothing to do. */
+  /** The effects as sentences; empty if nothing would change. */
   readonly effects: readonly string[];
-  /** What may be unexpected. */
+  /** Effects that the user may not expect. */
   readonly warnings?: readonly string[];
-  /** Why it would be refused now, and what to do about it. */
+  /** Why the change would be refused now, and what to do about it. */
   readonly refusal?: string;
-  /** The same change as a command. */
+  /** The equivalent `chronik` command. */
   readonly command?: string;
-  /** The console asks to type this first, because the change can't be taken back. */
+  /** Text that the user must type first, because the change is irreversible. */
   readonly confirm?: string;
 }
 
@@ -20,7 +20,7 @@ export interface DryRunQuery {
   readonly dryRun: boolean;
 }
 
-/** Its JSON schema, for the routes of changes. */
+/** JSON schema of the `dryRun` parameter. */
 export const dryRunQuery = {
   dryRun: { type: 'boolean', default: false, description: 'only says what would happen' },
 } as const;

@@ -5,7 +5,7 @@ import { settingRoutes } from './settings/routes.ts';
 import { topicChangeRoutes } from './topics/change-routes.ts';
 import { topicRoutes } from './topics/routes.ts';
 
-/** Topics, nodes and settings: what the console shows of them, and their changes. */
+/** Console routes that show and change topics, nodes and settings. */
 export const topicsModule: MakeWebModule = () => ({
   routes(app) {
     topicRoutes(app);

@@ -21,7 +21,7 @@ export async function situationOf({ kafka, config }: WebServices): Promise<Situa
   return { acls, topics: topics.map(({ name }) => name ?? ''), allowsByDefault };
 }
 
-/** What a new ACL would change. */
+/** Previews the effects of adding an ACL. */
 export function previewOfNew(acl: AclRule, { acls, topics, allowsByDefault }: Situation): Preview {
   const before = setOf(acls);
   if (before.has(acl)) return { effects: [] };
@@ -42,7 +42,7 @@ export function previewOfNew(acl: AclRule, { acls, topics, allowsByDefault }: Si
   return { effects: [`${sentenceOf(acl)}${topicsOf(acl, topics)}`], warnings };
 }
 
-/** What the end of an ACL would change. */
+/** Previews the effects of deleting an ACL. */
 export function previewOfEnd(acl: AclRule, { acls, topics, allowsByDefault }: Situation): Preview {
   const after = setOf(acls);
   after.delete(acl);
@@ -67,7 +67,10 @@ function setOf(acls: readonly AclRule[]): AclSet {
   return set;
 }
 
-/** About the resource with the name of the pattern. `All` stands for an operation that only it contains. */
+/**
+ * Authorizes the rule's operation on the resource named like its pattern. `All` stands for an operation that only `All`
+ * grants.
+ */
 function decide(set: AclSet, { principal, host, operation, resourceType, resourceName }: AclRule) {
   return set.decide({ principal, host, operation }, resourceType, resourceName);
 }

@@ -20,7 +20,7 @@ const FLAGS: Readonly<Record<AclResource, string | undefined>> = {
   [AclResource.User]: undefined,
 };
 
-/** ACLs, and what each change would mean. */
+/** Routes that list and change ACLs, with previews. */
 export function aclRoutes(app: FastifyInstance): void {
   app.get('/_api/access/acls', { schema: { tags, summary: 'All ACLs, in sentences too' } }, async ({ services }) => {
     try {

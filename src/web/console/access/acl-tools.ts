@@ -42,7 +42,7 @@ const { principal, host, operation, resourceType, resourceName } = aclProperties
 const names = { type: 'array', items: resourceName, maxItems: 50, default: [] } as const;
 const flag = (description: string) => ({ type: 'boolean', default: false, description }) as const;
 
-/** Presets of ACLs, and whether a user may do something. */
+/** Routes for ACL presets and permission checks. */
 export function aclToolRoutes(app: FastifyInstance): void {
   app.post<{ Querystring: DryRunQuery; Body: PresetBody }>(
     '/_api/access/acls/presets',
@@ -140,7 +140,7 @@ export async function checkAcls({ kafka, config }: WebServices, query: CheckQuer
   const question = { ...asked, host: query.host };
   const problem = questionProblem(question);
   if (problem !== undefined) throw new HttpError(400, problem);
-  // Listing needs Describe on the cluster, which also guards this answer.
+  // Listing ACLs needs Describe on the cluster, which thus also protects this response.
   const acls = await listAcls(kafka).catch((error: unknown) => {
     if (error instanceof KafkaError && error.is(ErrorCode.SECURITY_DISABLED)) return [];
     throw error;

@@ -3,7 +3,7 @@ import { AclPermission, type AclRule, PatternType } from '../../../security/inde
 
 /** An ACL with names instead of Kafka's codes, as the console sends and gets it. */
 export interface NamedAcl {
-  /** As in `User:alice`, or without `User:`. */
+  /** The principal, with or without the prefix `User:`. */
   readonly principal: string;
   readonly host: string;
   readonly operation: keyof typeof AclOperation;
@@ -58,17 +58,17 @@ function nameOf<Codes extends Readonly<Record<string, number>>>(codes: Codes, co
   return Object.keys(codes).find((name) => codes[name] === code)!;
 }
 
-/** `Transactional id` for TransactionalId. */
+/** Formats a name for sentences: TransactionalId becomes `Transactional id`. */
 function spoken(name: string): string {
   return name.replaceAll(/([a-z])([A-Z])/g, '$1 $2').toLowerCase();
 }
 
-/** "alice", "everyone". */
+/** Names a principal in a sentence: "alice", "everyone". */
 export function whoIs(principal: string): string {
   return principal === 'User:*' ? 'everyone' : principal.replace(/^User:/, '');
 }
 
-/** "the topic orders", "all topics that begin with log-". */
+/** Names a resource in a sentence: "the topic orders", "all topics that begin with log-". */
 export function whatIs({ resourceType, resourceName, patternType }: AclRule): string {
   const kind = spoken(nameOf(AclResource, resourceType));
   if (resourceType === AclResource.Cluster) return 'the cluster';
@@ -76,7 +76,7 @@ export function whatIs({ resourceType, resourceName, patternType }: AclRule): st
   return resourceName === '*' ? `all ${kind}s` : `the ${kind} ${resourceName}`;
 }
 
-/** "read", "do everything with": what comes before the resource. */
+/** The verb for an operation in a sentence: "read", "do everything with". */
 export function verbOf(operation: AclOperation): string {
   const words: Partial<Record<AclOperation, string>> = {
     [AclOperation.All]: 'do everything with',

@@ -85,7 +85,7 @@ function check(entity: QuotaEntity, values: QuotaChange['values']): void {
   }
 }
 
-/** "alice with the client id app", "every user without own quotas". */
+/** Names a quota entity in a sentence: "alice with the client id app", "every user without own quotas". */
 function spokenEntity({ user, ip, 'client-id': clientId }: QuotaEntity): string {
   const every = (kind: string): string => `every ${kind} without a quota of its own`;
   if (ip !== undefined) return ip ?? every('address');

@@ -13,7 +13,7 @@ interface UserChange {
 const params = { type: 'object', properties: { user: { type: 'string', minLength: 1, maxLength: 1_000 } } } as const;
 const querystring = { type: 'object', properties: dryRunQuery } as const;
 
-/** Users with a password. No answer has one in it. */
+/** Routes for users with a password. No response contains a password. */
 export function userRoutes(app: FastifyInstance): void {
   const tags = ['access'];
 
@@ -86,7 +86,7 @@ export function userRoutes(app: FastifyInstance): void {
   );
 }
 
-/** How many ACLs name a principal. Undefined: there are none, because nobody asks for permissions. */
+/** The number of ACLs for each principal. Undefined if authorization is disabled. */
 async function aclCounts({ kafka }: WebServices): Promise<ReadonlyMap<string, number> | undefined> {
   try {
     const counts = new Map<string, number>();

@@ -9,14 +9,14 @@ interface ConnectedClient {
   readonly version: string;
   readonly connections: number;
   readonly nodes: readonly number[];
-  /** Since any of them has sent something. */
+  /** Time since any of the connections last sent data. */
   readonly idleMs: number;
   readonly groups: readonly { readonly group: string; readonly members: number }[];
-  /** Ids under which it sends metrics (KIP-714). */
+  /** Instance ids under which the client sends metrics (KIP-714). */
   readonly instances: readonly string[];
 }
 
-/** The part of the node's answer about client metrics that is used here. */
+/** The fields used from the node's response about client metrics. */
 export interface ClientsWithMetrics {
   readonly clients: readonly {
     readonly instanceId: string;
@@ -25,7 +25,7 @@ export interface ClientsWithMetrics {
   }[];
 }
 
-/** Puts together what the node knows of its connections, what groups know of their members, and who sends metrics. */
+/** Joins connections, group members and senders of metrics into a list of clients. */
 export function clientsOf(
   { connections }: ClientConnections,
   described: ReadonlyMap<string, GroupDescription>,

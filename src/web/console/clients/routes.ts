@@ -29,7 +29,7 @@ export function clientRoutes(app: FastifyInstance): void {
       const { items, ...page } = cutList(
         clients,
         query,
-        // Also found by address, software and group.
+        // The filter also matches host, software and group.
         ({ clientId, host, software, version, groups: mine }) =>
           [clientId, host, software, version, ...mine.map(({ group }) => group)].join(' '),
         {

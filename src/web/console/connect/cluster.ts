@@ -5,22 +5,22 @@ import { Slots, type WebHost } from '../../api/index.ts';
 import { exchange, NoAnswer, type WorkerAnswer, type WorkerRequest } from './exchange.ts';
 import type { ConfigKeyInfo } from './rest-types.ts';
 
-/** Pauses before a request is repeated that a rebalance has prevented. */
+/** Delays before retrying a request that was refused because of a rebalance. */
 const REBALANCE_PAUSES_MS = [200, 400, 800, 1_600];
-/** For each cluster, so that a slow one cannot use up the sockets of the process. */
+/** Maximum concurrent requests per cluster, so that a slow cluster cannot use up the process's sockets. */
 const REQUESTS_MAX = 64;
-/** Plugins change only when a worker restarts. */
+/** How long setting definitions are cached. Plugins change only when a worker restarts. */
 const DEFINITIONS_MS = 60_000;
 const DEFINITIONS_MAX = 500;
 
-/** Has a message of a worker, which can quote settings. */
+/** An error with a worker's message, which may quote settings. */
 export class WorkerError extends HttpError {}
 
 /** The workers of one Connect cluster. Any of them takes every request, and forwards it to its leader if needed. */
 export class ConnectCluster {
   readonly name: string;
   readonly addresses: readonly string[];
-  /** One that fails moves to the end. */
+  /** The workers in the order in which they are tried. A failing worker moves to the end. */
   #workers: readonly ConnectWorker[];
   readonly #config: LiveConfig;
   readonly #requests: Slots;
@@ -40,12 +40,12 @@ export class ConnectCluster {
     );
   }
 
-  /** A request without an effect. Throws HttpError. */
+  /** Sends a request without side effects. Throws HttpError. */
   read<Answer>(path: string, method: WorkerRequest['method'] = 'GET', body?: object): Promise<Answer> {
     return this.#request({ method, path, body }, false) as Promise<Answer>;
   }
 
-  /** Is never sent to a second worker if the first may have received it. */
+  /** Sends a change. Never retries on another worker if the first may have received the request. */
   async change(method: WorkerRequest['method'], path: string, body?: object): Promise<void> {
     await this.#request({ method, path, body }, true);
   }
@@ -68,7 +68,7 @@ export class ConnectCluster {
       const { status, text } = await this.#send(request, isChange);
       if (status >= 200 && status < 300) return isChange ? undefined : this.#parse(text);
       const message = messageOf(text) ?? '';
-      // A worker answers 409 for a name that is taken, and for requests that it has not carried out because of a rebalance.
+      // A worker returns 409 both for a name that is taken and for a request refused during a rebalance.
       if (status !== 409 || message.endsWith('already exists')) throw this.#refusal(status, message);
       const pauseMs = REBALANCE_PAUSES_MS[attempt];
       if (pauseMs === undefined)
@@ -134,7 +134,10 @@ function parseObject(text: string): object | undefined {
   }
 }
 
-/** Undefined for the error pages of Jetty and of proxies. Some proxies also answer in JSON, but without error_code. */
+/**
+ * Extracts a worker's error message. Undefined for the error pages of Jetty and of proxies, whose JSON lacks
+ * error_code.
+ */
 function messageOf(text: string): string | undefined {
   const { message, error_code: code } = (parseObject(text) ?? {}) as Readonly<Record<string, unknown>>;
   if (code === undefined) return undefined;
@@ -150,7 +153,7 @@ export function clustersOf(host: WebHost): ReadonlyMap<string, ConnectCluster> {
   return host.shared.get(createClusters);
 }
 
-/** A name as one segment of a worker's path. */
+/** Encodes a name as one segment of a URL path. */
 export function segment(name: string): string {
   if (name === '.' || name === '..') throw new HttpError(400, `"${name}" cannot be a name in Connect's REST API`);
   return encodeURIComponent(name);

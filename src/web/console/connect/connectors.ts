@@ -23,7 +23,7 @@ export function connectorPath(name: string): string {
 export async function listConnectors(services: WebServices, cluster: ConnectCluster) {
   const server = await cluster.read<ServerInfo>('/');
   const isOurs = server.kafka_cluster_id === services.node.facts.clusterId;
-  // In two requests, because a worker leaves out a connector if one of the expansions is missing.
+  // Use two requests, because a worker omits a connector if one of the expansions is missing.
   const [infos, statuses, lags] = await Promise.all([
     cluster.read<Record<string, { readonly info: ConnectorInfo | null }>>('/connectors?expand=info'),
     cluster.read<Record<string, { readonly status: ConnectorStateInfo }>>('/connectors?expand=status'),
@@ -74,7 +74,7 @@ export async function describeConnector(services: WebServices, cluster: ConnectC
   };
 }
 
-/** For a connector that exists. */
+/** Reads the status of a connector that is known to exist; a 404 means that it has not started. */
 export function readStatus(cluster: ConnectCluster, name: string): Promise<ConnectorStateInfo> {
   return cluster.read<ConnectorStateInfo>(`${connectorPath(name)}/status`).catch((error: unknown) => {
     if (error instanceof HttpError && error.statusCode === 404) return NOT_STARTED;
@@ -92,7 +92,10 @@ function topicsOf({ config }: ConnectorInfo): string[] {
   return (config['topics'] ?? '').split(',').flatMap((topic) => topic.trim() || []);
 }
 
-/** Looks up the lag of a group, unless the user sees only some of its topics. Text says why all lag is unknown. */
+/**
+ * Returns a lookup of a group's lag, which is null if the user cannot see all of its topics. Returns an explanation
+ * instead if no lag is available.
+ */
 async function groupLags(
   services: WebServices,
 ): Promise<((group: string, topics: string[]) => number | null) | string> {
@@ -121,7 +124,7 @@ async function sinkLag(services: WebServices, name: string, info: ConnectorInfo,
   if (server.kafka_cluster_id !== services.node.facts.clusterId) return unknown(OTHER_CLUSTER);
   try {
     const { description, partitions } = await readGroup(services.kafka, group);
-    // Brokers leave out the offsets of such topics without an error.
+    // Brokers silently omit the offsets of topics that the user may not describe.
     const { topics } = await services.kafka.metadata(topicsOf(info));
     const refused = topics.find(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     if (refused !== undefined) return unknown(`The lag needs Describe on the topic ${refused.name}.`);

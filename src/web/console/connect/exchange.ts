@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { HttpError } from '../../../base/index.ts';
 import type { ConnectWorker, LiveConfig } from '../../../config/index.ts';
 
-/** The settings and traces of all connectors come in one answer. */
+/** Maximum response size. One response holds the settings and stack traces of all connectors. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-/** A host that is down must not use the whole timeout while other workers could answer. */
+/** Connection timeout. A host that is down must not use the whole request timeout while other workers are up. */
 const CONNECT_MS_MAX = 5_000;
 
 export interface WorkerRequest {
@@ -18,7 +18,7 @@ export interface WorkerAnswer {
   readonly text: string;
 }
 
-/** A worker gave no answer. The message continues a sentence that begins with its address. */
+/** A worker did not respond. The message continues a sentence that begins with the worker's URL. */
 export class NoAnswer extends Error {
   /** The worker may have received the request. */
   readonly wasSent: boolean;
@@ -31,7 +31,9 @@ export class NoAnswer extends Error {
   }
 }
 
-/** One request to one worker. Redirects are not followed, so only configured addresses are contacted. Rejects with NoAnswer. */
+/**
+ * Sends one request to one worker. Follows no redirects, so only configured URLs are contacted. Rejects with NoAnswer.
+ */
 export async function exchange(
   { address, login }: ConnectWorker,
   { method, path, body }: WorkerRequest,
@@ -81,7 +83,7 @@ export async function exchange(
   });
 }
 
-/** Read for each request, so that renewed certificates need no restart. */
+/** Reads the TLS files for each request, so that renewed certificates need no restart. */
 async function tlsFiles(config: LiveConfig): Promise<object> {
   const { createSecureContext } = process.getBuiltinModule('node:tls');
   const read = async (setting: string, options: (pem: string) => object): Promise<object> => {

@@ -1,4 +1,4 @@
-// Answers of Connect's REST API, from org.apache.kafka.connect.runtime.rest.entities. Only the fields that are used.
+// Responses of Connect's REST API, from org.apache.kafka.connect.runtime.rest.entities. Only the fields that are used.
 
 export type ConnectorConfig = Readonly<Record<string, string>>;
 
@@ -32,7 +32,7 @@ export interface PluginInfo {
 
 export interface ConfigKeyInfo {
   readonly name: string;
-  /** In capitals, as in PASSWORD. */
+  /** The setting's type in upper case, such as PASSWORD. */
   readonly type: string;
   readonly required: boolean;
   readonly default_value: string | null;

@@ -2,8 +2,8 @@ import { HttpError } from '../../../base/index.ts';
 import type { WebServices } from '../../api/index.ts';
 
 /**
- * Kafka has no ACLs for connectors. Whoever can change one acts with the worker's login and can read the worker's files, so the
- * permissions on the cluster decide.
+ * Kafka has no ACLs for connectors. Whoever can change one acts with the worker's credentials and can read the worker's
+ * files, so the permissions on the cluster decide.
  */
 export async function requireRights({ node }: WebServices, isChange: boolean): Promise<void> {
   if (node.facts.login === undefined) return;

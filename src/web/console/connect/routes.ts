@@ -49,7 +49,7 @@ const restartQuery = {
   task: { type: 'integer', minimum: 0, description: 'only this task' },
 } as const;
 
-/** Connectors of Kafka Connect. A request names a cluster of connect.workers, never an address. */
+/** Routes for Kafka Connect. A request names a cluster of connect.workers, never a URL. */
 export function connectRoutes(app: FastifyInstance): void {
   app.addHook('onRequest', ({ services, routeOptions }) =>
     requireRights(services, routeOptions.config.access === 'change'),

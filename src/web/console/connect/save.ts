@@ -18,7 +18,7 @@ const HARMLESS =
 const PASSED_ON = /(^|\.)(override|converter|cluster|consumer|producer|admin)\.|^topic\.creation\./;
 
 export interface SavePreview extends Preview {
-  /** What the worker objects to, by setting. */
+  /** The worker's validation errors, by setting. */
   readonly errors?: Readonly<Record<string, string>>;
   /** Changed settings that could send stored secrets elsewhere. The change must repeat this list. */
   readonly keepSecretsWith?: readonly string[];
@@ -57,7 +57,7 @@ export async function planCreate(cluster: ConnectCluster, save: Save): Promise<P
   };
 }
 
-/** Replaces all settings. Those with the value HIDDEN keep their stored value. */
+/** Plans to replace all settings. A setting with the value HIDDEN keeps its stored value. */
 export async function planEdit(cluster: ConnectCluster, save: Save): Promise<Plan<SavePreview>> {
   const { name } = save;
   const { config: stored } = await cluster.read<ConnectorInfo>(connectorPath(name));
@@ -89,7 +89,7 @@ export async function planEdit(cluster: ConnectCluster, save: Save): Promise<Pla
 
   const risky = kept.length === 0 ? [] : changed.filter((each) => !HARMLESS.test(each));
   const risk = `The stored ${kept.length === 1 ? 'secret' : 'secrets'} ${kept.join(', ')} will be used with the changed ${risky.join(', ')}, and could be sent to another destination.`;
-  // Plugins log in to their destination when they validate, so the secrets must not go there before it is confirmed.
+  // Plugins authenticate with their destination when they validate, so secrets are sent only after confirmation.
   const checked = risky.length === 0 ? await validate(cluster, config, secrets) : undefined;
   const unchecked = {
     warnings: [risk, 'The settings are validated when you save.'],
@@ -119,7 +119,7 @@ function complete({ name, config }: Save): ConnectorConfig {
   return { ...config, name };
 }
 
-/** Otherwise the placeholder itself would become the password. */
+/** Refuses HIDDEN where no value is stored; the placeholder itself would become the password. */
 function refusePlaceholders(config: ConnectorConfig, stored: ReadonlySet<string>): void {
   for (const [name, value] of Object.entries(config))
     if (value.includes(HIDDEN) && (value !== HIDDEN || !stored.has(name)))
@@ -131,7 +131,7 @@ function refusePlaceholders(config: ConnectorConfig, stored: ReadonlySet<string>
 
 type Checked = Omit<SavePreview, 'effects'>;
 
-/** Passes on only the messages of the worker: its answer also has the values, with references to config providers resolved. */
+/** Returns only the worker's error messages, because its response also has values resolved from config providers. */
 async function validate(
   cluster: ConnectCluster,
   config: ConnectorConfig,
@@ -141,7 +141,7 @@ async function validate(
   const path = `/connector-plugins/${segment(plugin)}/config/validate`;
   const isProvided = (name: string): boolean => hasReference(config[name] ?? '');
   const asked = cluster.read<ConfigInfos>(path, 'PUT', config).catch((error: unknown) => {
-    // Workers answer this with status 500 and a dump of their plugins.
+    // For an unknown plugin, workers return status 500 and a dump of their plugins.
     if (!(error instanceof WorkerError && error.message.includes(UNKNOWN_PLUGIN))) throw error;
     throw new HttpError(
       400,
@@ -156,7 +156,7 @@ async function validate(
   const errors = new Map<string, string>();
   for (const { name, value, errors: messages } of values) {
     if (messages.length === 0) continue;
-    // A password, or a value that cannot be parsed, is only in the message, so it cannot be removed from there.
+    // A provided password or unparsable value appears only in the message, so scrubbing cannot recognize it.
     const text =
       isProvided(name) && (value === null || value === HIDDEN)
         ? 'The value from the config provider is invalid for this setting.'
@@ -176,7 +176,7 @@ async function validate(
   };
 }
 
-/** After a value that it cannot parse, a worker also objects to the null that it has put in its place. */
+/** Joins messages, omitting a worker's follow-up error about the null that replaces an unparsable value. */
 function joined(messages: readonly string[]): string {
   const distinct = [...new Set(messages)];
   return distinct.filter((message, at) => at === 0 || !message.startsWith('Invalid value null ')).join('; ');

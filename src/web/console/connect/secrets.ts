@@ -1,15 +1,15 @@
 import type { ConnectCluster } from './cluster.ts';
 import type { ConnectorConfig } from './rest-types.ts';
 
-/** Stands for a secret in answers, as in Kafka. In an edit it means the stored value. */
+/** Placeholder for a secret in responses, as in Kafka. In an edit it means the stored value. */
 export const HIDDEN = '[hidden]';
 
 /** Many plugins declare their secrets as strings, or pass them on to a library without declaring them. */
 const SECRET_NAME =
   /passw|pwd|passphrase|\bpass\b|secret|token|credential|jaas|authorization|webhook|licen[cs]e|\bsas\b|keyfile|user.?info|connection.?string|(api|app|access|account|auth|client|private|shared|signing|encryption|keystore|ssl|service|routing|subscription).?key|(http|request).*headers?\b|^headers$/;
-/** These only say where a secret is, or how it is used. */
+/** Suffixes of settings that only say where a secret is, or how it is used. */
 const ABOUT_SECRET = /\.(class|source|provider|location|path|type|ms|enabled?|endpoint\.url)$/;
-/** The first group is the secret: a login in a URL, a parameter of a connection string, a field of JSON, a header, a key. */
+/** Patterns whose first group is a secret: in a URL, a connection string, a JSON field, a header or a key. */
 const SECRET_PARTS = [
   /:\/\/(\S{1,1024})@/g,
   /:\/\/[^\s:@]{0,256}:(\S{1,1024})@/g,
@@ -85,7 +85,10 @@ export function secretsOf(config: ConnectorConfig, hidden: ReadonlySet<string>):
   return [...hidden].map((name) => config[name]!);
 }
 
-/** Removes secrets from a trace or a message: the given ones, their parts and usual encodings, and whatever has the form of one. */
+/**
+ * Removes secrets from a trace or message: the given ones, their parts and common encodings, and anything that looks
+ * like a secret.
+ */
 export function scrub(text: string, secrets: readonly string[]): string {
   const parts = secrets.flatMap((secret) => [
     secret,

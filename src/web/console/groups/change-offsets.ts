@@ -14,11 +14,11 @@ import { partitionRanges, roughly } from '../words.ts';
 import { type OffsetChange, planChange } from './offset-plan.ts';
 import { recordAt } from './record-preview.ts';
 
-/** Partitions in a preview, and those with the record at their new place. */
+/** Maximum partitions in a preview, and maximum records shown at their new offsets. */
 const SHOWN_MAX = 1_000;
 const RECORDS_MAX = 20;
 
-/** Says what a change would do, with the record at each new place. Changes nothing. */
+/** Previews an offset change, with the record at each new offset. */
 export async function previewChange(
   { kafka, node }: WebServices,
   decoder: Decoder,
@@ -53,7 +53,7 @@ async function firstSkipped(kafka: KafkaClient, decoder: Decoder, change: Planne
   return record !== null && record.offset < change.after ? record : null;
 }
 
-/** Sets the offsets. The coordinator refuses it while the group has members, whatever a preview has said before. */
+/** Sets the offsets. The coordinator refuses while the group has members, regardless of an earlier preview. */
 export async function changeOffsets({ kafka }: WebServices, group: string, change: OffsetChange) {
   const reading = await readGroup(kafka, group);
   const { type, members } = reading.description;
@@ -65,7 +65,7 @@ export async function changeOffsets({ kafka }: WebServices, group: string, chang
     try {
       await write(kafka, group, topic, rows);
     } catch (error) {
-      // Every topic is a request of its own.
+      // Each topic is a separate request, so earlier ones stay changed.
       if (done.length > 0 && error instanceof Error) error.message += `; ${listed(done)} is changed already`;
       throw error;
     }
@@ -122,7 +122,7 @@ export function howToStop(group: string, type: string, members: readonly GroupMe
   return `${group} has ${counted(members.length, 'member')}, which would overwrite the offsets: stop its ${kind} first (${listed(names)}). One that was killed leaves when its session is over, usually within 45 s.`;
 }
 
-/** The same with `chronik`: a line for each topic, or for each offset where they differ. */
+/** The equivalent `chronik` commands: one for each topic, or for each offset where they differ. */
 function commandsOf(
   facts: NodeFacts,
   group: string,

@@ -13,10 +13,10 @@ import { chronikCommand, counted, listed } from '../preview.ts';
 import { howToStop } from './change-offsets.ts';
 
 const { NONE, GROUP_SUBSCRIBED_TO_TOPIC, NON_EMPTY_GROUP } = ErrorCode;
-/** With this epoch, a member says that it leaves for good. */
+/** The member epoch that means leaving the group permanently. */
 const LEAVING = -1;
 
-/** Deletes a group, or says what that would do. */
+/** Deletes a group, or previews that. */
 export async function removeGroup({ kafka: client, node }: WebServices, group: string, dryRun: boolean) {
   const { description, partitions } = await readGroup(client, group);
   const { type, members } = description;
@@ -43,7 +43,7 @@ export async function removeGroup({ kafka: client, node }: WebServices, group: s
   };
 }
 
-/** Deletes the offsets of a topic, or says what that would do. Possible while the group is active, if it does not read the topic. */
+/** Deletes a group's offsets in a topic, or previews that. An active group must not be reading the topic. */
 export async function removeOffsets(client: KafkaClient, group: string, topic: string, dryRun: boolean) {
   const { description, partitions } = await readGroup(client, group);
   const committed = partitions.filter((each) => each.topic === topic && each.committed !== null);
@@ -99,7 +99,7 @@ async function deleteShareOffsets(client: KafkaClient, group: string, topic: str
   });
 }
 
-/** Takes a member out of its group, or says what that would do. */
+/** Removes a member from its group, or previews that. */
 export async function removeMember(client: KafkaClient, group: string, id: string, dryRun: boolean) {
   const { description } = await readGroup(client, group);
   const member = description.members.find((each) => each.member === id);
@@ -143,7 +143,7 @@ function leave(
       return { errorCode: answer.errorCode || (answer.members[0]?.errorCode ?? NONE) };
     };
     const { errorCode, errorMessage } = await ask();
-    // Somebody else was faster.
+    // UNKNOWN_MEMBER_ID means that the member is already gone.
     if (errorCode !== NONE && errorCode !== ErrorCode.UNKNOWN_MEMBER_ID)
       throw new KafkaError(errorCode, errorMessage, group);
   });

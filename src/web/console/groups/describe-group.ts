@@ -12,7 +12,7 @@ import { deadLettersOf, sourcesOf } from './sources.ts';
 import { topologyOf } from './streams-topology.ts';
 import type { UnreadAge } from './unread-age.ts';
 
-/** In one answer, those that are furthest behind; `partitionCount` tells how many there are. */
+/** Maximum partitions in a response, highest lag first; `partitionCount` has the total. */
 const PARTITIONS_MAX = 1_000;
 const MEMBERS_MAX = 1_000;
 
@@ -48,7 +48,7 @@ export async function describeGroup(
     /** Partitions that `totalLag` leaves out, because they have no commit or no leader. */
     unknownLagCount: partitions.filter(({ lag }) => lag === null).length,
     ...rates,
-    /** When the oldest record was written that is not read; of the partitions that are furthest behind. */
+    /** Timestamp of the oldest unread record in the partitions with the most lag. */
     oldestMs,
     // The known lag of a slow group can shrink, while it grows in partitions without a commit.
     catchUpMs: findings.some(({ kind }) => kind === 'slow') ? -1 : catchUpMs(totalLag, rates),
@@ -76,7 +76,7 @@ export async function describeGroup(
   };
 }
 
-/** The chart of a group, also at the first look. Empty for a group that does not exist, or that the user may not see. */
+/** A group's lag chart, also on the first request. Empty if the group does not exist or the user may not see it. */
 export async function lagChart(services: WebServices, history: LagHistory, group: string, linesMax: number) {
   if (history.hasGap(group, Date.now())) {
     const reading = await readGroup(services.kafka, group).catch((error: unknown) => {
@@ -89,7 +89,7 @@ export async function lagChart(services: WebServices, history: LagHistory, group
   return history.chart(group, linesMax);
 }
 
-/** Null: unknown. -1: not at the present rates. */
+/** Time until the lag is 0; null if unknown, -1 if never at the current rates. */
 function catchUpMs(lag: number | null, { lagPerSecond }: LagRates): number | null {
   if (lag === 0) return 0;
   if (lag === null || lagPerSecond === null) return null;

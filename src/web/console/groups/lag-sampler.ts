@@ -3,14 +3,14 @@ import { LagHistory, readGroup } from '../../../diagnosis/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 
-/** How often a group is sampled that nobody looks at any more. */
+/** Sampling interval for groups that nobody is viewing. */
 const INTERVAL_MS = 30_000;
-/** Groups that are sampled without anybody looking, the latest ones. */
+/** Maximum number of groups sampled in the background, most recently viewed first. */
 const GROUPS_MAX = 50;
 
 /**
- * Goes on sampling the groups that somebody has looked at in the last hour, so that whoever comes back sees what has happened. While
- * somebody looks, the page itself makes the samples.
+ * Keeps sampling the groups viewed in the last hour, so that a returning user sees the history. While a group's page is
+ * open, its requests provide the samples.
  */
 export class LagSampler {
   readonly #services: WebServices;
@@ -52,7 +52,7 @@ export class LagSampler {
         const { takenMs, partitions } = await readGroup(this.#services.kafka, group);
         this.history.note(group, takenMs, partitions, false);
       } catch (error) {
-        // Its coordinator may be away: then the chart has a gap.
+        // Errors such as an unavailable coordinator leave a gap in the chart.
         if (error instanceof KafkaError && error.is(ErrorCode.GROUP_ID_NOT_FOUND)) this.history.forget(group);
       }
     }

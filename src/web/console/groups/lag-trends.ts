@@ -1,12 +1,12 @@
 import { type LagSums, LEFT_MS_MAX, ratesOf } from '../../../diagnosis/index.ts';
 import type { GroupSummary } from './summaries.ts';
 
-/** Distance of the kept points, and their number: five minutes. */
+/** Spacing and number of the retained points, which cover five minutes. */
 const SPACING_MS = 10_000;
 const POINTS_MAX = 30;
 const GROUPS_MAX = 20_000;
 
-/** The last minutes of the total lag of all groups, noted while somebody looks at the list. */
+/** The last minutes of each group's total lag, recorded while the list is being viewed. */
 export class LagTrends {
   #points = new Map<string, readonly LagSums[]>();
   /** When each group was last seen with members. */
@@ -24,7 +24,7 @@ export class LagTrends {
       if (lag === null) continue;
       const known = (this.#points.get(group) ?? []).filter((each) => ms - each.ms <= SPACING_MS * POINTS_MAX);
       const [beforeLast, last] = [known.at(-2), known.at(-1)];
-      // The newest point moves until it is far enough from the one before it.
+      // Replace the newest point until it is far enough from the previous one.
       const isMoving = beforeLast !== undefined && last !== undefined && last.ms - beforeLast.ms < SPACING_MS;
       next.set(group, [...(isMoving ? known.slice(0, -1) : known), { ms, lag, committed, end: committed + lag }]);
     }
@@ -32,7 +32,7 @@ export class LagTrends {
     this.#members = members;
   }
 
-  /** Total lag at the last moments, oldest first. */
+  /** A group's recent total lags, oldest first. */
   lagsOf(group: string): readonly number[] {
     return this.#points.get(group)?.map(({ lag }) => lag) ?? [];
   }
@@ -42,7 +42,7 @@ export class LagTrends {
     return this.#members.get(group);
   }
 
-  /** By how many records a second the lag has grown lately; negative while the group catches up. Null: not known yet. */
+  /** Recent lag growth in records per second; negative while the group catches up, null if not yet known. */
   perSecond({ group, members }: GroupSummary): number | null {
     return ratesOf(this.#points.get(group) ?? [], members > 0).lagPerSecond;
   }

@@ -10,16 +10,16 @@ export interface GroupsQuery extends ListQuery {
   readonly state?: string;
   readonly type?: string;
   readonly topic?: string;
-  /** Only those with an urgent problem. */
+  /** Lists only groups with an urgent problem. */
   readonly problems: boolean;
 }
 
 type ListedGroup = GroupSummary & ListProblem;
 
-/** Names in a row of the list; the group's page has all. */
+/** Maximum topic names in a row of the list; the group's page has all. */
 const TOPICS_MAX = 3;
 
-/** The list of groups: filtered, sorted and cut here, from figures that everyone who looks at it shares. */
+/** Filters, sorts and pages the group list, from figures shared between requests. */
 export class GroupList {
   readonly #snapshots: ClusterSnapshots;
   readonly #problems: ListProblems;
@@ -44,7 +44,7 @@ export class GroupList {
     const { total, offset, items } = cutList(
       chosen,
       { ...query, sort: query.sort ?? '-problem' },
-      // Found by their topics as well.
+      // The filter also matches topic names.
       ({ group, topics }) => [group, ...topics].join(' '),
       this.#columns,
     );

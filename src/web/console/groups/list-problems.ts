@@ -5,7 +5,7 @@ import type { WebServices } from '../../api/index.ts';
 import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
 import { deadLettersOf, sourcesOf } from './sources.ts';
 
-/** Groups that are examined as on their page: active ones first, then those with the most lag. */
+/** Maximum number of groups that get a full diagnosis: active ones first, then those with the most lag. */
 const GROUPS_MAX = 200;
 const AT_ONCE = 16;
 /** The findings of a group are reused for this long, unless its state changes. */
@@ -13,7 +13,7 @@ const KEPT_MS = 10_000;
 /** The rules need only the last minute of samples. */
 const HISTORY_MS = 120_000;
 
-/** The first finding of a group, in a few words for whoever looks over the list. */
+/** A summary of a group's first finding, for the list. */
 export interface ListProblem {
   readonly problem: string | null;
   readonly problemKind: Finding['kind'] | null;

@@ -15,11 +15,11 @@ import {
 import type { GroupReading } from '../../../diagnosis/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 
-/** What the console asks for: some partitions, and where they go. */
+/** A requested offset change: the partitions and their target. */
 export interface OffsetChange {
-  /** Without it, all topics that the group reads. */
+  /** Default: all topics that the group reads. */
   readonly topic?: string;
-  /** Without them, all partitions of the topic. */
+  /** Default: all partitions of the topic. */
   readonly partitions?: readonly number[];
   readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift' | 'group';
   readonly offset?: number;
@@ -62,7 +62,7 @@ export async function planChange(
     throw new HttpError(400, 'partitions need a topic: say which one they belong to');
   if (chosen.length === 0) throw new HttpError(409, 'the group reads no topic yet: choose one');
   if (change.to === 'group') return copied(client, chosen, needed(change.group, 'group'), committed);
-  // Before its first commit a partition has nothing to count from; the others can move.
+  // A partition without a commit has no offset to shift; the others can still move.
   const movable =
     change.to === 'shift' && chosen.length > 1 ? chosen.filter((each) => committed.has(partitionKey(each))) : chosen;
   return planOffsets(client, movable, targetOf(change), committed);

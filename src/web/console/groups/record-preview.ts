@@ -1,7 +1,7 @@
 import { firstRecord, type KafkaClient, type TopicPartition } from '../../../client/index.ts';
 import { type Decoder, toJson } from '../../../decoding/index.ts';
 
-/** Characters of a key or value; the record's own page has all of them. */
+/** Maximum characters of a key or value; the record's own page shows all. */
 const LENGTH_MAX = 300;
 
 export interface RecordPreview {

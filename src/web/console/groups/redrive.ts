@@ -5,7 +5,7 @@ import { chronikCommand, counted, type Preview } from '../preview.ts';
 
 const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
 
-/** Sends the dead letters of a share group back to where they come from, or says what that would do. */
+/** Sends a share group's dead letters back to their original partitions, or previews that. */
 export async function redriveGroup(
   { kafka, node }: WebServices,
   group: string,
@@ -19,7 +19,7 @@ export async function redriveGroup(
     throw new HttpError(409, `${group} has no topic for dead letters: name one in its setting ${TOPIC_SETTING}`);
   const redriven = await redriveDeadLetters(kafka, {
     topic,
-    // The same memory as that of the command: each letter goes back once.
+    // Shares its progress group with the command, so that each dead letter is sent back once.
     memory: `${group}.redrive`,
     accepts: ({ source, name }) => source === 'share-group' && name === group,
     isDryRun,

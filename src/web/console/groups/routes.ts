@@ -30,7 +30,7 @@ const createSampler = (services: WebServices): LagSampler => new LagSampler(serv
 const createAges = ({ kafka }: WebServices): UnreadAge => new UnreadAge(kafka);
 const samplerOf = (services: WebServices): LagSampler => services.own.get(createSampler);
 
-/** Groups of all types: what can be read about them, and changed. */
+/** Routes that show and change groups of all types. */
 export function groupRoutes(app: FastifyInstance): void {
   const change = { access: 'change' } as const;
   /** The lists should show a change at once. */

@@ -1,7 +1,7 @@
 import { DeadLetterCounts, type GroupSources } from '../../../diagnosis/index.ts';
 import type { ShareDeliveries, WebServices } from '../../api/index.ts';
 
-/** What the nodes know about a group. Where they do not respond, the console's own samples have to do. */
+/** The nodes' data about a group. If they do not respond, only the console's own samples are used. */
 export function sourcesOf({ node }: WebServices, group: string): GroupSources<ShareDeliveries> {
   return {
     commitTimes: () => node.ask('commitTimes', group).catch(() => []),

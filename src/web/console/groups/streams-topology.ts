@@ -17,7 +17,7 @@ interface TopicOfTopology {
   readonly partitions: number;
 }
 
-/** A part of a Kafka Streams application that runs on its own, with the topics at its ends. */
+/** An independent part of a Kafka Streams application, with its input and output topics. */
 export interface SubtopologySnapshot {
   readonly id: string;
   readonly sources: readonly TopicOfTopology[];

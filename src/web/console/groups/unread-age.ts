@@ -1,25 +1,25 @@
 import { firstRecord, type KafkaClient, partitionKey } from '../../../client/index.ts';
 import type { GroupPartition } from '../../../diagnosis/index.ts';
 
-/** Partitions that are looked at, those with the largest lag. */
+/** Maximum number of partitions read, highest lag first. */
 const PARTITIONS_MAX = 3;
 const KEPT_MAX = 10_000;
 
-/** How old the records are that a group reads next: what its delay means for those who wait. */
+/** Finds the age of the records that a group reads next, which is its lag in time. */
 export class UnreadAge {
   readonly #client: KafkaClient;
-  /** By partition: the time of the record at an offset, which never changes. Null: there was none to read. */
+  /** Caches, by partition, the timestamp of the record at an offset. Null if there was no record. */
   readonly #known = new Map<string, { readonly offset: number; readonly timestampMs: number | null }>();
 
   constructor(client: KafkaClient) {
     this.#client = client;
   }
 
-  /** When the oldest of them was written, milliseconds since 1970. Null: everything is read, or nobody can tell. */
+  /** Timestamp of the oldest unread record, in epoch milliseconds. Null if all are read, or if it is unknown. */
   async oldest(partitions: readonly GroupPartition[]): Promise<number | null> {
     const behind = partitions
       .filter(({ lag, committed, stableOffset }) => {
-        // Behind an open transaction there is nothing to read.
+        // A consumer that waits for an open transaction has nothing to read.
         return (lag ?? 0) > 0 && committed !== null && (stableOffset === null || committed < stableOffset);
       })
       .sort((a, b) => b.lag! - a.lag!)

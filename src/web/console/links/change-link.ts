@@ -16,12 +16,12 @@ export interface LinkChoices {
 type Plan = Omit<Preview, 'command'> & { readonly flags?: readonly string[] };
 type Planner = (link: DescribedLink, choices: LinkChoices, hidden: HiddenTopics) => Plan;
 
-/** As in `chronik link promote`. */
+/** How long the source must be quiet before a promotion, as in `chronik link promote`. */
 const QUIET_MS = 5_000;
 const RESTART =
   'Then start the producers with the address of this cluster. They pause for as long as their restart takes.';
 
-/** Changes a whole link, or says what that would do. A promotion or failover has only begun when this resolves. */
+/** Changes a whole link, or previews that. A promotion or failover has only begun when this resolves. */
 export async function changeLink(
   services: WebServices,
   name: string,

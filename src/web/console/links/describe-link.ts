@@ -14,9 +14,9 @@ import {
   readLinks,
 } from './link-state.ts';
 
-/** Of each list but that of the topics; `chronik link status` has the rest. */
+/** Maximum entries in each list except the topics; `chronik link status` has the rest. */
 const SHOWN_MAX = 50;
-/** Kinds of problems that name something of the source which this cluster does not get. */
+/** Kinds of problems that name something at the source that is not mirrored. */
 const NOT_COPIED = ['topic', 'pattern', 'setting', 'acl', 'quota', 'user', 'schemas', 'rights'];
 
 export async function listLinks(services: WebServices) {
@@ -96,10 +96,13 @@ function cut<Item>(items: readonly Item[]) {
   return { total: items.length, items: items.slice(0, SHOWN_MAX) };
 }
 
-/** After a failover, or a write to the source at the moment of a promotion. `records` is null if the source was never seen. */
+/**
+ * The loss after a failover, or after a write to the source during a promotion. `records` is null if the source was
+ * never reached.
+ */
 function lossOf(fenced: LinkPartition, isFailover: boolean) {
   const { topic, partition, state, endOffset, lagRecords, splitOffsets, reason, stopOffset } = fenced;
-  // A promotion has compared the ends, also if the leader that ended the copy did not know that of the source.
+  // A promotion has compared the end offsets, even if the leader that fenced the mirror did not know the source's.
   const records = lagRecords >= 0 ? lagRecords : isFailover ? null : 0;
   if (state !== 'fenced' || (records === 0 && splitOffsets.length === 0 && reason === null)) return [];
   const stop = reason === null ? null : { reason, offset: stopOffset };

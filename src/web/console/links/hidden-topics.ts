@@ -8,7 +8,7 @@ type Problem = DescribedLink['problems'][number];
 const NAME = /^[\w.-]{1,249}$/;
 /** Kinds of problems whose subject can be a topic of the source. */
 const OF_TOPICS = ['topic', 'pattern', 'setting', 'late-writes', 'schemas', 'rights'];
-/** The brokers log each refusal, and a page is loaded every few seconds. */
+/** How long permission checks are cached: brokers log each denial, and the page reloads every few seconds. */
 const KEPT_MS = 60_000;
 
 const createVerdicts = () => ({ sinceMs: 0, isHidden: new Map<string, boolean>() });
@@ -24,7 +24,7 @@ export class HiddenTopics {
   static async of(services: WebServices, { topics, topicPatterns, problems }: DescribedLink): Promise<HiddenTopics> {
     const listed = (await snapshotsOf(services).latest()).topics;
     const named = new Set([...topics.map(({ name }) => name), ...topicPatterns, ...problems.flatMap(topicOf)]);
-    // Not in the user's list are also new copies, and topics that only the source has.
+    // New mirrors, and topics that only the source has, are missing from the user's list too.
     const unlisted = [...named].filter((name) => NAME.test(name) && !listed.has(name));
     const verdicts = services.own.get(createVerdicts);
     if (performance.now() - verdicts.sinceMs > KEPT_MS)
@@ -45,13 +45,13 @@ export class HiddenTopics {
     return this.#names.has(topic);
   }
 
-  /** The text, unless it names one of the topics or one of their partitions. */
+  /** Returns the text, or `otherwise` if it names a hidden topic or one of its partitions. */
   screen(text: string, otherwise = 'it concerns a topic that you may not see'): string {
     const words = this.isEmpty ? [] : (text.match(/[\w.-]+/g) ?? []);
     return words.some((word) => this.has(word) || this.has(word.replace(/(-\d+)?\.?$/, ''))) ? otherwise : text;
   }
 
-  /** Without the problems of these topics. */
+  /** Removes the problems that concern hidden topics. */
   problems(problems: readonly Problem[]): Problem[] {
     return problems
       .filter((problem) => !topicOf(problem).some((topic) => this.has(topic)))

@@ -7,7 +7,7 @@ export type LinkTopic = DescribedLink['topics'][number];
 export type LinkPartition = LinkTopic['partitions'][number] & { readonly topic: string };
 export type Action = 'pause' | 'resume' | 'promote' | 'cancel' | 'failover' | 'delete';
 
-/** All links with null. */
+/** Describes the named links, or all links if `names` is null. */
 export function readLinks({ kafka }: WebServices, names: readonly string[] | null): Promise<readonly DescribedLink[]> {
   return describeLinks(kafka, names).catch((error: unknown) => {
     const isRefused = error instanceof KafkaError && error.is(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);

@@ -22,7 +22,7 @@ const idParams = (name: string) => ({
   required: [name],
 });
 
-/** Changes of the cluster. Long ones go on in the background; /_api/operations tells how far they are. */
+/** Routes that change the cluster. Long changes run in the background; /_api/operations reports their progress. */
 export function nodeChangeRoutes(app: FastifyInstance): void {
   const onNode = (summary: string) => ({
     config,

@@ -5,7 +5,10 @@ import { nodeEncryption } from '../../../security/index.ts';
 import type { ClusterFacts, LocalNode, WebServices } from '../../api/index.ts';
 import { isAlone } from './overview.ts';
 
-/** Runs `work` with a connection to a member, this node first: the interface of the commands, for what Kafka has no API. */
+/**
+ * Runs `work` with an admin (gRPC) connection to a member, preferably this node, for operations that Kafka's protocol
+ * lacks.
+ */
 export async function withCluster<Result>(
   { node, config }: WebServices,
   work: (client: AdminClient, status: ClusterFacts) => Promise<Result>,
@@ -19,7 +22,7 @@ export async function withCluster<Result>(
   }
 }
 
-/** The same for work that reports its steps. */
+/** Like `withCluster`, for work that reports its steps. */
 export async function* followCluster<Step>(
   { node, config }: WebServices,
   work: (client: AdminClient) => AsyncIterable<Step>,
@@ -40,13 +43,13 @@ async function connect(status: ClusterFacts, node: LocalNode, config: LiveConfig
   const own = reachable.filter(({ nodeId }) => nodeId === node.facts.nodeId);
   const others = reachable.filter(({ nodeId }) => nodeId !== node.facts.nodeId);
   const addresses = [...own, ...others].map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort));
-  // Loaded here, because most users change nothing.
+  // Loaded lazily, because most users change nothing.
   const admin = await import('../../../admin/index.ts');
   const encryption = nodeEncryption(config);
   return asHttpErrors(() => admin.AdminClient.connect(addresses, encryption?.client()));
 }
 
-/** What the cluster refuses is no failure of this server. */
+/** Converts the cluster's refusals to HTTP errors, since they are not failures of this server. */
 async function asHttpErrors<Result>(work: () => Promise<Result>): Promise<Result> {
   const { AdminError } = await import('../../../admin/index.ts');
   try {

@@ -10,7 +10,7 @@ const ELECTION_MS = 20_000;
 const TRANSFER_MS = 10_000;
 const PREFERRED = 0;
 
-/** Lets the first replica of each partition lead, where it is in sync and does not. */
+/** Elects the preferred leader of each partition where it is in sync but does not lead. */
 export async function electPreferred(services: WebServices, isDryRun: boolean): Promise<Preview> {
   const { topics } = await snapshotsOf(services).latest();
   const moves = [...topics.values()].flatMap(({ name: topic, partitions }) =>

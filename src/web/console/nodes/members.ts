@@ -8,7 +8,7 @@ import type { Operations } from './operations.ts';
 /** How long a node may take to join. */
 const JOIN_MS = 600_000;
 
-/** Says how to start another node, and waits for it. */
+/** Returns the command that starts a new node, and waits for that node to join. */
 export function addNode(
   services: WebServices,
   operations: Operations,
@@ -52,7 +52,7 @@ export async function removeNode(
     if (!isDryRun)
       operations.start(`Remove node ${nodeId}`, (signal) =>
         followCluster(services, async function* (client) {
-          // A node that has left hears no more of the cluster, not even that it is removed: others tell it better.
+          // A removed node gets no more updates, not even of its removal, so ask the remaining nodes.
           const staying = members.filter((each) => each.nodeId !== nodeId && each.state === 'up');
           await client.prefer(staying.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
           yield* client.removeNode(nodeId, signal);
@@ -86,7 +86,7 @@ export async function removeNode(
   });
 }
 
-/** Lets a node stay whose removal is under way. */
+/** Cancels a node's ongoing removal. */
 export function cancelRemoval(services: WebServices, nodeId: number, isDryRun: boolean): Promise<Preview> {
   return withCluster(services, async (client, { members }) => {
     if (memberOf(members, nodeId).state !== 'draining') return { effects: [] };

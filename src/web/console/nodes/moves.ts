@@ -37,7 +37,7 @@ export const reassignBody = {
   },
 } as const;
 
-/** Places replicas by hand. */
+/** Reassigns partitions to the given replicas. */
 export async function reassign(services: WebServices, moves: readonly Move[], isDryRun: boolean): Promise<Preview> {
   const snapshot = await snapshotsOf(services).latest();
   const nodes = new Set(snapshot.brokers.map(({ nodeId }) => nodeId));
@@ -72,7 +72,7 @@ function effectOf(
   const found = snapshot.topics.get(topic)?.partitions.find((each) => each.partition === partition);
   if (found === undefined) throw new HttpError(404, `there is no partition ${name}`);
   if (replicas === null) return [`The move of ${name} is canceled; its replicas stay where they were.`];
-  // A node that is away may keep what it has.
+  // A node that is down may keep its existing replica.
   const unknown = replicas.find((id) => !nodes.has(id) && !found.replicas.includes(id));
   if (unknown !== undefined)
     throw new HttpError(400, `there is no node ${unknown} that is up; there are ${[...nodes].join(', ')}`);

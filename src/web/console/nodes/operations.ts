@@ -2,13 +2,13 @@ import { HttpError } from '../../../base/index.ts';
 import { Slots, type WebServices } from '../../api/index.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 
-/** Operations at the same time, of all users. */
+/** Maximum number of concurrent operations, across all users. */
 const RUNNING_MAX = 8;
 /** The number of finished operations that stay in the list. */
 const ENDED_MAX = 20;
 
 export interface Step {
-  /** A sentence. */
+  /** The step, described in a sentence. */
   readonly message: string;
   readonly done: number;
   readonly total: number;
@@ -26,22 +26,22 @@ interface Running {
   readonly abort: AbortController;
 }
 
-/** The operations of one user, from all logins. */
+/** The operations of one user, across all sessions. */
 interface UserOperations {
   readonly all: Map<number, Running>;
   lastId: number;
 }
 
-/** Changes that take longer than a request. They go on when nobody looks, and end with the login that has started them. */
+/** Changes that outlast a request. They run in the background, and end with the session that started them. */
 export class Operations {
   readonly #user: UserOperations;
-  /** Those that run with this login. */
+  /** The operations that this session runs. */
   readonly #own = new Set<Running>();
   readonly #slots: Slots;
   readonly #onEnd: () => void;
   readonly #onCutOff: (operation: Operation) => void;
 
-  /** `onEnd` is called after each, and `onCutOff` for each that ends early with its login. */
+  /** `onEnd` is called after each operation, and `onCutOff` for each that ends early with its session. */
   constructor(slots: Slots, user: UserOperations, onEnd: () => void, onCutOff: (operation: Operation) => void) {
     this.#onCutOff = onCutOff;
     this.#user = user;
@@ -57,7 +57,7 @@ export class Operations {
     return this.#own.size > 0;
   }
 
-  /** The latest first. */
+  /** Lists the operations, newest first. */
   list(): readonly Operation[] {
     return [...this.#user.all.values()].map(({ operation }) => operation).reverse();
   }
@@ -76,7 +76,7 @@ export class Operations {
     return running.operation;
   }
 
-  /** What has begun is completed by the cluster; a rebalance starts no further moves. */
+  /** Stops an operation. The cluster completes the moves that have begun; a rebalance starts no more. */
   stop(id: number): void {
     const running = this.#user.all.get(id);
     if (running === undefined) throw new HttpError(404, `there is no operation ${id}`);
@@ -119,7 +119,7 @@ const createSlots = (): Slots =>
 const createUsers = () => new Map<string | undefined, UserOperations>();
 
 function createOperations(services: WebServices): Operations {
-  // Lists show at once what has moved.
+  // Renews the snapshot, so that lists show moved partitions at once.
   const renew = (): void =>
     void snapshotsOf(services)
       .renew()
@@ -135,7 +135,7 @@ function createOperations(services: WebServices): Operations {
   return new Operations(services.host.shared.get(createSlots), user, renew, warn);
 }
 
-/** Users see and stop only their own. */
+/** Users see and stop only their own operations. */
 export function operationsOf(services: WebServices): Operations {
   return services.own.get(createOperations);
 }

@@ -5,7 +5,7 @@ import type { ClusterFacts, WebServices } from '../../api/index.ts';
 import { type BrokerSnapshot, snapshotsOf } from '../snapshot/index.ts';
 import { type IsVisible, lackingReplicas, visibleTo } from './impaired.ts';
 
-/** Partitions of each kind in the answer; the totals count all. */
+/** Maximum partitions of each kind in the response; the totals count all. */
 const LISTED_MAX = 500;
 const METADATA_LOG = '__cluster_metadata';
 
@@ -33,7 +33,7 @@ export async function clusterOverview(services: WebServices) {
   };
 }
 
-/** Whether the node was started without a port for others. */
+/** Whether the node was started without a Raft port. */
 export function isAlone({ members }: ClusterFacts): boolean {
   return members.every(({ raftPort }) => raftPort === 0);
 }

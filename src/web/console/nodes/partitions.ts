@@ -2,9 +2,9 @@ import { cutList, type ListQuery } from '../list.ts';
 import type { ClusterSnapshot, PartitionSnapshot } from '../snapshot/index.ts';
 
 export interface PartitionsQuery extends ListQuery {
-  /** Those that have a replica on this node. */
+  /** Lists only partitions with a replica on this node. */
   readonly node?: number;
-  /** Only those that the node leads. */
+  /** Lists only partitions that the node leads. */
   readonly led: boolean;
 }
 

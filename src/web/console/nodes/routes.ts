@@ -6,7 +6,7 @@ import { listPartitions, type PartitionsQuery } from './partitions.ts';
 
 const tags = ['cluster'];
 
-/** What can be read about the cluster and its nodes. */
+/** Read-only routes for the cluster and its nodes. */
 export function nodeRoutes(app: FastifyInstance): void {
   app.get(
     '/_api/cluster',

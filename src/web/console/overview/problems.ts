@@ -11,7 +11,7 @@ export interface Problem {
   readonly advice: string;
   /** Number of problems that this one summarizes; 1 if absent. */
   readonly count?: number;
-  /** The view that shows more about it: path and query of its address. */
+  /** Path and query of the console page with the details. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | boolean>>;
 }
@@ -19,10 +19,10 @@ export interface Problem {
 const DISK_FULL = 0.95;
 const DISK_NEARLY_FULL = 0.85;
 const BUSY = 0.9;
-/** Values of the last minute: a short burst is no problem. */
+/** Number of samples in a minute; a shorter burst is not a problem. */
 const BUSY_SAMPLES = 6;
 
-/** The most urgent first. */
+/** The cluster's problems, most urgent first. */
 export function problemsOf(
   cluster: ClusterFacts,
   brokers: readonly BrokerSnapshot[],
@@ -60,7 +60,7 @@ export function groupProblems(
   ];
 }
 
-/** At most one for each link. Names no topics, which the user may not be allowed to see. */
+/** At most one problem for each link. Names no topics, since the user may not be allowed to see them. */
 export function linkProblems(links: readonly DescribedLink[]): Problem[] {
   return links.flatMap(({ name, topics, problems }): Problem[] => {
     const states = topics.flatMap(({ partitions }) => partitions.map(({ state }) => state));
@@ -106,7 +106,7 @@ function leaderless(partitions: readonly ImpairedPartitionFacts[], isVisible: Is
 }
 
 function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {
-  // Those without a leader are named already.
+  // Partitions without a leader are reported separately.
   const impaired = partitions.filter(({ leaderId }) => leaderId !== -1);
   if (impaired.length === 0) return [];
   const missing = new Set(impaired.flatMap(({ replicas, isr }) => replicas.filter((id) => !isr.includes(id))));

@@ -9,15 +9,15 @@ import { groupProblems, linkProblems, problemsOf } from './problems.ts';
 
 const tags = ['node'];
 const DETAILS_MS_MAX = 2_000;
-/** Groups that are named as problems of their own; one more problem counts the rest. */
+/** Maximum number of groups reported individually; one more problem counts the rest. */
 const GROUPS_MAX = 5;
 
-/** The problems of the cluster are shown also while coordinators or leaders do not answer. */
+/** Gives up on a slow or failed request, so that the overview works while coordinators or leaders do not respond. */
 function ifQuick<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
   return Promise.race([asked, sleep(DETAILS_MS_MAX, undefined, { ref: false })]).catch(() => undefined);
 }
 
-/** What the first page of the console shows. */
+/** Routes for the console's overview page. */
 export function overviewRoutes(app: FastifyInstance): void {
   app.get(
     '/_api/history',
@@ -82,9 +82,9 @@ function topicTotals(snapshot: ClusterSnapshot) {
     topics: topics.length,
     partitions: sum(({ partitions }) => partitions.length),
     records: sum(({ records }) => records),
-    /** Of one replica of each partition. */
+    /** Counts one replica of each partition. */
     sizeBytes: sum(({ sizeBytes }) => sizeBytes),
-    /** In the object store, once for all replicas; null without one. */
+    /** Size in the object store, which all replicas share; null without a store. */
     remoteSizeBytes: topics.some(({ remoteSizeBytes }) => remoteSizeBytes !== null)
       ? sum(({ remoteSizeBytes }) => remoteSizeBytes ?? 0)
       : null,

@@ -7,7 +7,7 @@ import { listSettings, type ShownSetting } from './list-settings.ts';
 import { commandName, type ResourceQuery, spokenName, toResource } from './resources.ts';
 import { type Impact, topicImpact } from './topic-impact.ts';
 
-/** New values by name; null makes a setting as it would be if it were not set here. */
+/** New values by name; null restores the inherited value. */
 export type SettingChanges = Readonly<Record<string, string | null>>;
 
 /** Lets the broker check the values, and says what they would change. */
@@ -17,7 +17,7 @@ export async function previewSettings(
   changes: SettingChanges,
 ): Promise<Preview> {
   const known = new Map((await listSettings(services.kafka, query)).map((setting) => [setting.name, setting]));
-  // What the broker does not know stays in, so that it can say so.
+  // Unknown settings are kept, so that the broker can report them.
   const effective = Object.entries(changes).filter(([name, value]) => {
     const setting = known.get(name);
     return setting === undefined || (value === null ? setting.isSet : !setting.isSet || setting.value !== value);
@@ -58,7 +58,7 @@ function sentenceOf(setting: ShownSetting | undefined, name: string, value: stri
   return `${name} of ${spokenName(query)} is no longer set here${inherited === null || inherited === '' ? '' : ` and becomes ${spoken(name, inherited)}`}.${was}`;
 }
 
-/** `604800000` is "604800000 (7 d)" for a setting in milliseconds. */
+/** Adds a readable form: `604800000` becomes "604800000 (7 d)" for a setting in milliseconds. */
 function spoken(name: string, value: string): string {
   const number = Number(value);
   if (value === '') return 'empty';

@@ -6,22 +6,22 @@ import { type ResourceQuery, resourceTypes, toResource } from './resources.ts';
 const TYPES = ['unknown', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'];
 const SOURCE_STATIC = 4;
 const SOURCE_DEFAULT = 5;
-/** Set when a topic is created; brokers refuse every change. */
+/** Settings that are fixed when a topic is created; brokers refuse to change them. */
 const FIXED = ['link.source', 'remote.source'];
 
 export interface ShownSetting {
   readonly name: string;
-  /** Null where it has none, or is secret. */
+  /** Null if the setting has no value, or is secret. */
   readonly value: string | null;
-  /** What it would be if it were not set here. */
+  /** The value that would apply if this resource did not set one. */
   readonly inherited: string | null;
   readonly source: string;
-  /** It has a value of its own here, which can be removed. */
+  /** The resource sets its own value, which can be removed. */
   readonly isSet: boolean;
-  /** It is not at its built-in default. */
+  /** The setting is not at its built-in default. */
   readonly isChanged: boolean;
   readonly isReadOnly: boolean;
-  /** The topic is the copy of a link, and has this setting from its source. */
+  /** The topic is a mirror, and takes this setting from its source. */
   readonly isCopied: boolean;
   readonly isSecret: boolean;
   readonly type: string;
@@ -39,7 +39,7 @@ export async function listSettings(client: KafkaClient, query: ResourceQuery): P
   const [described] = await describeSettings(client, [resource], null, true);
   const isCopy = described!.some(({ name, value }) => name === 'link.source' && Boolean(value));
   const shown = described!.map((setting) => present(setting, query, isCopy));
-  // Of these a broker tells only what was set.
+  // For these resources, a broker returns only the settings that were set.
   if ((query.type === 'broker' && query.name === '') || query.type === 'client-metrics') {
     const known = new Set(shown.map(({ name }) => name));
     const { resourceType } = resource;
@@ -83,7 +83,7 @@ function inMilliseconds(source: string, value: string | null, name: string): str
   return Number(value) < 0 ? '-1' : String(Number(value) * unitMs);
 }
 
-/** The number of the source that means "set for this resource". */
+/** Kafka's ConfigSource code for a value set on this resource. */
 function ownSource(type: ResourceQuery['type'], name: string): number {
   if (type === 'broker') return name === '' ? 3 : 2;
   return { topic: 1, group: 8, logger: 6, 'client-metrics': 7 }[type];

@@ -2,7 +2,7 @@ import { HttpError } from '../../../base/index.ts';
 import { type KafkaClient, type Resource, ResourceType } from '../../../client/index.ts';
 import { listConfigResourcesApi } from '../../../protocol/generated/list-config-resources.ts';
 
-/** What has settings, as addresses name it: the words of `chronik config`. */
+/** The resource types that have settings, named in URLs as in `chronik config`. */
 export const resourceTypes = {
   topic: ResourceType.Topic,
   broker: ResourceType.Broker,
@@ -17,7 +17,7 @@ export interface ResourceQuery {
   readonly name: string;
 }
 
-/** Its JSON schema. */
+/** JSON schema of ResourceQuery. */
 export const resourceQuery = {
   type: { type: 'string', enum: Object.keys(resourceTypes) },
   name: {
@@ -33,12 +33,12 @@ export function toResource({ type, name }: ResourceQuery): Resource {
   return { resourceType: resourceTypes[type], resourceName: name };
 }
 
-/** As `chronik config` has it. */
+/** The resource's name in `chronik config`. */
 export function commandName({ type, name }: ResourceQuery): string {
   return `${type}:${name}`;
 }
 
-/** As a sentence has it. */
+/** The resource's name in a sentence. */
 export function spokenName({ type, name }: ResourceQuery): string {
   if (type === 'broker') return name === '' ? 'all brokers' : `node ${name}`;
   if (type === 'logger') return `the log of node ${name}`;

@@ -11,7 +11,7 @@ export interface Values {
 export interface Impact {
   readonly effects: readonly string[];
   readonly warnings: readonly string[];
-  /** Records will be deleted for good. */
+  /** Whether records will be deleted permanently. */
   readonly losesRecords: boolean;
 }
 

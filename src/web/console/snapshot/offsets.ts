@@ -6,7 +6,7 @@ import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import type { MetadataResponse, MetadataResponseBroker } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 
-/** Offsets by topic, at the place of their partition; undefined where nobody told. */
+/** Offsets by topic, indexed by partition; undefined if no broker reported one. */
 export type ByPartition = ReadonlyMap<string, readonly (number | undefined)[]>;
 
 /** Start and end of all partitions: two requests to each leader, for all of its partitions. */
@@ -56,9 +56,9 @@ export async function startsAndEnds(
 }
 
 export interface Disks {
-  /** Of each partition on its leader. */
+  /** The size of each partition on its leader. */
   readonly sizes: ByPartition;
-  /** What the object store has of each partition, as its leader knows. */
+  /** The part of each partition in the object store, as its leader reports it. */
   readonly remote: ReadonlyMap<string, readonly (RemotePart | undefined)[]>;
   readonly byNode: ReadonlyMap<number, Disk>;
   /** Ids of the brokers that did not respond. */
@@ -76,7 +76,7 @@ interface Disk {
   readonly logBytes: number;
 }
 
-/** What the logs take on the disks: two requests to each broker. */
+/** Reads the disk usage of the logs, with two requests to each broker. */
 export async function diskUse(client: KafkaClient, { brokers, topics }: MetadataResponse): Promise<Disks> {
   const sizes = new Map<string, number[]>();
   const remote = new Map<string, RemotePart[]>();
@@ -90,7 +90,7 @@ export async function diskUse(client: KafkaClient, { brokers, topics }: Metadata
   );
   const silent = await eachBroker(brokers, async (broker) => {
     const connection = await client.broker(broker);
-    // A refusal would be a line in the audit log at each refresh of a page.
+    // Check the permission first: a denial would add a line to the audit log at each page refresh.
     const rights = await connection.ask(describeClusterApi, { includeClusterAuthorizedOperations: true });
     if ((rights.clusterAuthorizedOperations & (1 << AclOperation.Describe)) === 0) return;
     const { results } = await connection.ask(describeLogDirsApi, { topics: null });

@@ -3,22 +3,19 @@ import type { WebServices } from '../../api/index.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import type { ClusterSnapshot } from './types.ts';
 
-/** A snapshot is used for this long without looking again. */
+/** Age up to which a snapshot is reused without a refresh. */
 const FRESH_MS = 2_000;
 const FRESH_MS_MAX = 15_000;
-/** After that the caller waits for the next one, if the last look took no longer. */
+/** If the last refresh took no longer than this, callers wait for the next one. */
 const QUICK_MS = 300;
-/** Otherwise an older one is returned while the next one is taken, for this long. */
+/** After a slower refresh, a snapshot up to this age is returned while the next one is taken. */
 const STALE_MS = 15_000;
-/** Rates need two snapshots: the second one follows the first after this time, or later if looking takes long. */
+/** Delay before the second snapshot, which rates need; longer if snapshots are slow. */
 const SECOND_MS = 1_000;
-/** Looking takes at most this part of the time, unless a node that does not answer makes it long. */
+/** Maximum share of time spent taking snapshots, unless an unresponsive node delays them. */
 const SHARE_MAX = 0.05;
 
-/**
- * The latest snapshot of the cluster. Refreshed only on request, when the last one is too old. A large
- * cluster is looked at less often.
- */
+/** The latest snapshot of the cluster. Refreshed only on request, when it is too old; less often in a large cluster. */
 export class ClusterSnapshots {
   readonly #client: KafkaClient;
   readonly #schemasTopic: string | undefined;
@@ -31,7 +28,7 @@ export class ClusterSnapshots {
     this.#schemasTopic = schemasTopic;
   }
 
-  /** How many changes there were: what depends on them is known anew after each. */
+  /** Counts the changes to the cluster, so that dependent caches know when to reload. */
   get changes(): number {
     return this.#changes;
   }
@@ -44,12 +41,12 @@ export class ClusterSnapshots {
     if (ageMs < freshMs) return latest;
     const next = this.#take();
     if (latest.costMs <= QUICK_MS || ageMs > freshMs + STALE_MS) return next;
-    // The next request sees whether it failed.
+    // The next request sees whether the refresh failed.
     next.catch(() => {});
     return latest;
   }
 
-  /** After a change of the cluster: the next snapshot shows it. */
+  /** Takes a new snapshot after a change to the cluster. */
   async renew(): Promise<ClusterSnapshot> {
     this.#changes++;
     await this.#next?.catch(() => {});
@@ -76,7 +73,7 @@ export class ClusterSnapshots {
 const createSnapshots = ({ kafka, config }: WebServices): ClusterSnapshots =>
   new ClusterSnapshots(kafka, config.string('kafkastore.topic'));
 
-/** Each user has their own, because they show what the ACLs allow. */
+/** Each user has separate snapshots, because their content depends on the ACLs. */
 export function snapshotsOf(services: WebServices): ClusterSnapshots {
   return services.own.get(createSnapshots);
 }

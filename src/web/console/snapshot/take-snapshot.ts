@@ -12,7 +12,7 @@ import type {
   TopicSnapshot,
 } from './types.ts';
 
-/** A rate over a longer time says little of now. */
+/** Maximum interval for a rate; a longer one says little about the current traffic. */
 const RATE_MS_MAX = 120_000;
 
 /** Asks the cluster about everything at once: one request for the metadata, and about eight to each broker. */
@@ -27,7 +27,7 @@ export async function takeSnapshot(
   const takenMs = Date.now();
   const topics = new Map<string, TopicSnapshot>();
   for (const topic of metadata.topics) {
-    // For brokers, the topic of the schema registry is one like any other.
+    // Brokers do not mark the schema registry's topic as internal.
     const isInternal = topic.isInternal || topic.name === schemasTopic;
     if (topic.name !== null) topics.set(topic.name, topicSnapshot({ ...topic, isInternal }, starts, ends, disks));
   }
@@ -118,7 +118,7 @@ function rates(
   before: ClusterSnapshot | undefined,
 ): ClusterSnapshot['rateOf'] {
   const elapsedMs = before === undefined ? 0 : takenMs - before.takenMs;
-  // Keeps the offsets and not the snapshot, which has the one before it.
+  // Retain only the offsets; retaining the previous snapshot would keep all earlier ones alive.
   const ends = new Map<string, readonly (number | null)[]>();
   if (before !== undefined && elapsedMs > 0 && elapsedMs <= RATE_MS_MAX)
     for (const topic of before.topics.values())
@@ -139,7 +139,7 @@ function rates(
   };
 }
 
-/** A topic that was deleted and created again is another one; internal ones have no id. */
+/** Distinguishes a recreated topic by its id. Internal topics have no id. */
 function identityOf({ id, name }: TopicSnapshot): string {
   return `${id} ${name}`;
 }

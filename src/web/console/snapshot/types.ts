@@ -3,7 +3,7 @@ import type { GroupDescription, PartitionLag } from '../../../client/index.ts';
 /** A replica set and its log, as the leader knows them. */
 export interface PartitionSnapshot {
   readonly partition: number;
-  /** -1 if it has none. */
+  /** -1 if the partition has no leader. */
   readonly leader: number;
   /** The Raft term in which the leader was elected. */
   readonly leaderEpoch: number;
@@ -12,9 +12,9 @@ export interface PartitionSnapshot {
   /** Offsets are null while the partition has no leader. */
   readonly startOffset: number | null;
   readonly endOffset: number | null;
-  /** On the disk of the leader; null where no broker tells. */
+  /** Size on the leader's disk; null if no broker reports it. */
   readonly sizeBytes: number | null;
-  /** In the object store; null without one. */
+  /** Size in the object store; null without a store. */
   readonly remoteSizeBytes: number | null;
   /** The first offset on the disk of the leader; null without an object store. */
   readonly localStartOffset: number | null;
@@ -25,10 +25,10 @@ export interface TopicSnapshot {
   readonly id: string;
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionSnapshot[];
-  /** Distance from the first offsets to the ends. A compacted topic has fewer records. */
+  /** Sum of end offset minus start offset. A compacted topic has fewer records. */
   readonly records: number;
   readonly sizeBytes: number;
-  /** In the object store; null if it has nothing of the topic. */
+  /** Size in the object store; null if the store has none of the topic. */
   readonly remoteSizeBytes: number | null;
   readonly underReplicated: number;
   readonly leaderless: number;
@@ -47,17 +47,17 @@ export interface BrokerSnapshot {
   readonly host: string;
   readonly port: number;
   readonly rack: string | null;
-  /** Of its disk; null where it does not tell. */
+  /** Size of the broker's disk; null if not reported. */
   readonly diskBytes: number | null;
   readonly diskFreeBytes: number | null;
-  /** Of all replicas that it has. */
+  /** Total size of the broker's replicas. */
   readonly logBytes: number | null;
 }
 
 /** A cluster at one moment. */
 export interface ClusterSnapshot {
   readonly takenMs: number;
-  /** How long the brokers and this process worked on it. */
+  /** Time that the brokers and this process spent on the snapshot. */
   readonly costMs: number;
   readonly clusterId: string;
   readonly controllerId: number;

@@ -4,7 +4,7 @@ import type { TopicSnapshot } from '../snapshot/index.ts';
 const PERIOD_MS = 3_600_000;
 const INTERVALS_MAX = 60;
 const INTERVALS_MIN = 12;
-/** Look-ups in the time indexes of the log, for one chart. */
+/** Maximum time index lookups for one chart. */
 const LOOKUPS_MAX = 1_200;
 const PARTITIONS_MAX = LOOKUPS_MAX / INTERVALS_MIN;
 const KEPT_MS = 30_000;
@@ -13,13 +13,13 @@ const KEPT_MAX = 200;
 export interface Activity {
   /** Beginnings of the intervals. */
   readonly times: readonly number[];
-  /** Written in each of them. */
+  /** Records written in each interval. */
   readonly messages: readonly number[];
 }
 
 const NOTHING: Activity = { times: [], messages: [] };
 
-/** How much was written to a topic during the last hour. The log knows it: nobody had to measure. */
+/** A topic's writes during the last hour, derived from the log's time index without sampling. */
 export class Activities {
   readonly #client: KafkaClient;
   readonly #known = new Map<string, { readonly atMs: number; readonly activity: Promise<Activity> }>();
@@ -42,7 +42,7 @@ export class Activities {
   async #look({ name, partitions }: TopicSnapshot): Promise<Activity> {
     const intervals = Math.max(INTERVALS_MIN, Math.min(INTERVALS_MAX, Math.floor(LOOKUPS_MAX / partitions.length)));
     const intervalMs = PERIOD_MS / intervals;
-    // Whole intervals, so that the bars of two looks have the same height, except for the last one, which is not over.
+    // Align the intervals, so that bars keep their height between requests, except the last, unfinished one.
     const endMs = Math.ceil(Date.now() / intervalMs) * intervalMs;
     const times = Array.from({ length: intervals + 1 }, (_, at) => endMs - (intervals - at) * intervalMs);
     const asked = partitions.map(({ partition }) => ({ topic: name, partition }));
@@ -50,7 +50,7 @@ export class Activities {
     const positions = offsets.map((found) =>
       partitions.reduce((sum, { partition, endOffset }) => {
         const offset = found.get(partitionKey({ topic: name, partition }));
-        // Without a record as new as that, the end is there.
+        // If no record is that new, use the end offset.
         return sum + (typeof offset === 'number' && offset >= 0 ? offset : (endOffset ?? 0));
       }, 0),
     );

@@ -9,7 +9,7 @@ import { topicParams } from './routes.ts';
 
 const querystring = { type: 'object', properties: dryRunQuery } as const;
 
-/** What can be changed about topics. Settings are elsewhere. */
+/** Routes that change topics, other than their settings. */
 export function topicChangeRoutes(app: FastifyInstance): void {
   const find = (services: WebServices, name: string): Promise<FoundTopic> =>
     findTopic(services.kafka, snapshotsOf(services), name);

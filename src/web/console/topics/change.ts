@@ -13,7 +13,7 @@ import { chronikCommand, counted, listed, type Preview, sized } from '../preview
 import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { type FoundTopic, linksOfTopics } from './find-topic.ts';
 
-/** Deletes a topic, or says what would go with it. */
+/** Deletes a topic, or previews what would be deleted with it. */
 export async function deleteTopic(services: WebServices, found: FoundTopic, isDryRun: boolean): Promise<Preview> {
   const { topic, snapshot } = found;
   const link = (await linksOfTopics(services, [topic.name])).get(topic.name);
@@ -49,7 +49,7 @@ function readersSentence(snapshot: ClusterSnapshot, topic: string): string {
   return `${counted(readers.length, 'group')} ${readers.length === 1 ? 'reads' : 'read'} it: ${listed(readers)}.`;
 }
 
-/** Gives a topic more partitions. `count` is the new number of them. */
+/** Adds partitions to a topic. `count` is the new total. */
 export async function growTopic(
   services: WebServices,
   { topic }: FoundTopic,

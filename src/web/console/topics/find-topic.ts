@@ -13,7 +13,7 @@ export async function findTopic(client: KafkaClient, snapshots: ClusterSnapshots
   const snapshot = await snapshots.latest();
   const topic = snapshot.topics.get(name);
   if (topic !== undefined) return { topic, snapshot };
-  // Asks about this one first: many requests for a topic that does not exist must not make many snapshots.
+  // Check that the topic exists first, so that requests for a missing topic do not each trigger a snapshot.
   await existingTopics(client, [name]);
   const next = await snapshots.renew();
   const found = next.topics.get(name);
@@ -21,7 +21,7 @@ export async function findTopic(client: KafkaClient, snapshots: ClusterSnapshots
   return { topic: found, snapshot: next };
 }
 
-/** The link of each topic that is a copy. Its setting `link.source` has that too, but needs DescribeConfigs. */
+/** The link of each mirror topic. The setting `link.source` has it too, but needs DescribeConfigs. */
 export async function linksOfTopics({ host }: WebServices, topics: readonly string[]): Promise<Map<string, string>> {
   return new Map(await host.ownNode.ask('linksOfTopics', topics));
 }

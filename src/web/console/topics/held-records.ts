@@ -1,10 +1,13 @@
 import { type KafkaClient, LATEST, offsetsAt, partitionKey } from '../../../client/index.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
-/** The partitions in which an open transaction hides records from consumers of committed ones: from `offset` on, this many. */
+/**
+ * The partitions in which an open transaction hides records from `read_committed` consumers, with the first hidden
+ * offset and the count.
+ */
 export async function heldRecords(client: KafkaClient, { name: topic, partitions }: TopicSnapshot) {
   const asked = partitions.map(({ partition }) => ({ topic, partition }));
-  // The ends first, or records that come in between would count.
+  // Read the end offsets first, or records that arrive in between would count as hidden.
   const ends = await offsetsAt(client, asked, LATEST);
   const stable = await offsetsAt(client, asked, LATEST, { isStable: true });
   return asked.flatMap((each) => {

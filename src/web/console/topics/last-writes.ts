@@ -12,8 +12,8 @@ interface Known {
 }
 
 /**
- * When topics were last written. The time of their newest record is asked once; from then on growing offsets tell it, to the time between
- * two snapshots.
+ * Tracks when topics were last written. The newest record's timestamp is requested once; later writes are inferred from
+ * growing offsets, with the precision of the snapshot interval.
  */
 export class LastWrites {
   readonly #client: KafkaClient;
@@ -23,7 +23,7 @@ export class LastWrites {
     this.#client = client;
   }
 
-  /** By name. A topic whose leaders don't answer is missing. */
+  /** Returns the times by topic name, omitting topics whose leaders do not respond. */
   async of(topics: readonly TopicSnapshot[], snapshot: ClusterSnapshot): Promise<ReadonlyMap<string, number | null>> {
     if (this.#known.size > KEPT_MAX) this.#known.clear();
     const missing: TopicSnapshot[] = [];

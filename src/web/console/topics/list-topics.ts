@@ -4,17 +4,17 @@ import type { LastWrites } from './last-writes.ts';
 import { type Retentions, UNKNOWN_RETENTION } from './retention.ts';
 
 export interface TopicsQuery extends ListQuery {
-  /** Internal topics too. */
+  /** Includes internal topics. */
   readonly internal: boolean;
-  /** Only those with a partition that lacks a leader or a replica. */
+  /** Lists only topics with a partition that lacks a leader or a replica. */
   readonly problems: boolean;
 }
 
-/** What the snapshot does not have, and is only asked about topics that are shown. */
+/** Data that the snapshot lacks, requested only for the topics shown. */
 export interface TopicSources {
   readonly retentions: Retentions;
   readonly lastWrites: LastWrites;
-  /** The link of each topic that is a copy. */
+  /** The link of each mirror topic. */
   readonly linksOf: (topics: readonly string[]) => Promise<ReadonlyMap<string, string>>;
 }
 
@@ -28,7 +28,7 @@ export async function listTopics(
     (topic) =>
       (query.internal || !topic.isInternal) && (!query.problems || topic.underReplicated + topic.leaderless > 0),
   );
-  // To sort by it, all have to be known.
+  // Sorting by last write needs that time for all topics.
   const isByWrite = /(^|,)-?lastWriteMs$/.test(query.sort ?? '');
   const allWrites = isByWrite ? await lastWrites.of(chosen, snapshot) : undefined;
   const columns = { ...columnsOf(snapshot), lastWriteMs: ({ name }: TopicSnapshot) => allWrites?.get(name) };
@@ -45,9 +45,9 @@ export async function listTopics(
     takenMs: snapshot.takenMs,
     topics: items.map((topic) => ({
       ...summaryOf(topic, snapshot),
-      /** Null if it is empty, or its leaders don't answer. */
+      /** Null if the topic is empty, or its leaders do not respond. */
       lastWriteMs: writes.get(topic.name) ?? null,
-      /** Null unless it is a read-only copy. */
+      /** Null unless the topic is a mirror. */
       link: links.get(topic.name) ?? null,
       ...(kept.get(topic.name) ?? UNKNOWN_RETENTION),
     })),
@@ -69,7 +69,7 @@ export function summaryOf(topic: TopicSnapshot, snapshot: ClusterSnapshot) {
     records: topic.records,
     groups: readers.length,
     lagMax: readers[0]?.lag ?? null,
-    /** The one that is furthest behind. */
+    /** The group with the highest lag. */
     lagGroup: readers[0]?.group ?? null,
     underReplicated: topic.underReplicated,
     leaderless: topic.leaderless,
@@ -85,11 +85,11 @@ function replicasOf({ partitions }: TopicSnapshot): number {
   return partitions.reduce((most, { replicas }) => Math.max(most, replicas.length), 0);
 }
 
-/** As stored by the leader: from the rate and the average size of the records that are there. */
+/** Estimates stored bytes per second from the record rate and the average record size on the leader. */
 function bytesPerSecond(topic: TopicSnapshot, snapshot: ClusterSnapshot): number | undefined {
   const rate = snapshot.rateOf(topic.name);
   if (rate === undefined || rate === 0) return rate;
-  // The larger part has most records: the two may overlap, or have no more than their edge in common.
+  // Use the larger of the local and remote sizes, because the two parts may overlap by any amount.
   const sizeBytes = Math.max(topic.sizeBytes, topic.remoteSizeBytes ?? 0);
   return topic.records === 0 || !hasSize(topic) ? undefined : (rate * sizeBytes) / topic.records;
 }

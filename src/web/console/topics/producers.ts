@@ -2,7 +2,7 @@ import { groupByLeader, type KafkaClient } from '../../../client/index.ts';
 import { describeProducersApi } from '../../../protocol/generated/describe-producers.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
-/** A broker may remember a producer for a week: a topic can have many. */
+/** Maximum producers shown. A broker may remember a producer for a week, so a topic can have many. */
 const SHOWN_MAX = 2_000;
 
 /** The idempotent and transactional producers that the leaders of a topic remember, the latest first. */
@@ -20,12 +20,12 @@ export async function producersOf(client: KafkaClient, { name, partitions }: Top
     .flatMap(({ partitionIndex, activeProducers }) =>
       activeProducers.map((producer) => ({
         partition: partitionIndex,
-        // Beyond 2^53 as text.
+        // A string, because ids can exceed 2^53.
         producerId: String(producer.producerId),
         epoch: producer.producerEpoch,
         lastSequence: producer.lastSequence,
         lastTimestampMs: producer.lastTimestamp,
-        /** Of its open transaction; null if it has none. */
+        /** First offset of the producer's open transaction; null without one. */
         transactionStartOffset: producer.currentTxnStartOffset < 0 ? null : producer.currentTxnStartOffset,
       })),
     )

@@ -4,16 +4,16 @@ import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { ClusterSnapshot, PartitionSnapshot, TopicSnapshot } from '../snapshot/index.ts';
 
-/** A replica id with which every replica tells its own offsets, and not only the leader. */
+/** The replica id that makes followers, and not only the leader, return their own offsets. */
 const DEBUGGING_REPLICA = -2;
 const LATEST = -1;
 
 export interface ReplicaState {
   readonly nodeId: number;
-  /** "away": the node does not answer. */
+  /** "away": the node does not respond. */
   readonly role: 'leader' | 'follower' | 'away';
   readonly isInSync: boolean;
-  /** Committed records that it does not know to be committed yet; null if it does not answer. */
+  /** Committed records that the replica does not yet know to be committed; null if it does not respond. */
   readonly behind: number | null;
   readonly sizeBytes: number | null;
 }
@@ -23,7 +23,7 @@ interface Told {
   readonly sizes: ReadonlyMap<number, number>;
 }
 
-/** Asks each node about its own copies of a topic: two requests to each. */
+/** Asks each node about its replicas of a topic, with two requests to each. */
 export async function partitionsWithReplicas(client: KafkaClient, topic: TopicSnapshot, snapshot: ClusterSnapshot) {
   const nodes = new Set(topic.partitions.flatMap(({ replicas }) => replicas));
   const told = new Map<number, Told>();
@@ -37,7 +37,7 @@ export async function partitionsWithReplicas(client: KafkaClient, topic: TopicSn
   );
   return topic.partitions.map((partition) => {
     const ends = partition.replicas.map((nodeId) => told.get(nodeId)?.ends.get(partition.partition));
-    // All are asked at the same time, so that a follower may know more than the leader's answer says.
+    // The requests run concurrently, so a follower may report a later offset than the leader.
     const end = Math.max(partition.endOffset ?? 0, ...ends.map((each) => each ?? 0));
     const replicas = partition.replicas.map((nodeId, at): ReplicaState => {
       const own = ends[at];

@@ -5,14 +5,14 @@ import { ErrorCode } from '../../../protocol/index.ts';
 export interface Retention {
   /** Milliseconds; -1 means forever. */
   readonly retentionMs: number;
-  /** Of a partition; -1 means unlimited. */
+  /** Limit per partition; -1 means unlimited. */
   readonly retentionBytes: number;
   readonly cleanupPolicy: string;
-  /** It is copied to the object store. */
+  /** Whether the topic is uploaded to the object store. */
   readonly isTiered: boolean;
 }
 
-/** For a user without DescribeConfigs. */
+/** The retention shown to a user without DescribeConfigs. */
 export const UNKNOWN_RETENTION = { retentionMs: null, retentionBytes: null, cleanupPolicy: null, isTiered: null };
 
 const NAMES = ['retention.ms', 'retention.bytes', 'cleanup.policy', 'remote.storage.enable'];
@@ -28,7 +28,7 @@ export class Retentions {
   readonly #changes: () => number;
   #changesSeen = 0;
 
-  /** `changes` counts the changes that the console makes: after each, all is asked again. */
+  /** `changes` counts the console's changes; each invalidates the cache. */
   constructor(client: KafkaClient, changes: () => number) {
     this.#client = client;
     this.#changes = changes;

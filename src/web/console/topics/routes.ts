@@ -37,7 +37,7 @@ function createCaches(services: WebServices) {
 const cachesOf = (services: WebServices) => services.own.get(createCaches);
 const find = (services: WebServices, name: string) => findTopic(services.kafka, snapshotsOf(services), name);
 
-/** What can be read about topics. */
+/** Read-only routes for topics. */
 export function topicRoutes(app: FastifyInstance): void {
   app.get<{ Querystring: TopicsQuery }>(
     '/_api/topics',
@@ -98,7 +98,7 @@ export function topicRoutes(app: FastifyInstance): void {
         throw new HttpError(403, `sending a record needs Write on the topic ${topic.name}`);
       const sample = async (side: string): Promise<string | undefined> => {
         const schema = await services.schemas.latest?.(`${topic.name}-${side}`);
-        // Loaded here, with the parsers of schemas.
+        // Loaded lazily, because it imports the schema parsers.
         return schema && JSON.stringify(await (await import('./sample-value.ts')).sampleValue(schema), null, 2);
       };
       return { key: await sample('key'), value: await sample('value') };

@@ -1,7 +1,7 @@
 import type { StoredSchema } from '../../../schemas/index.ts';
 import { type AvroType, avroType, type MessageField, type MessageType, protobufTypes } from '../../../schemas/index.ts';
 
-/** Schemas can be recursive, and use a type many times. */
+/** Maximum depth of a sample. Schemas can be recursive, and can use a type many times. */
 const DEPTH_MAX = 6;
 const VALUES_MAX = 500;
 const TIME = '2026-01-31T12:00:00Z';
@@ -20,7 +20,7 @@ const FORMATS: Readonly<Record<string, string>> = { 'date-time': TIME, date: LOG
 // biome-ignore lint/suspicious/noExplicitAny: any JSON
 type JsonSchema = any;
 
-/** A value with the fields of a schema, as the beginning of a record that somebody types. Constraints such as patterns are not considered. */
+/** A sample value for a schema, as a template for a new record. Ignores constraints such as patterns. */
 export async function sampleValue({ type, schema, references }: StoredSchema): Promise<unknown> {
   if (type === 'AVRO') return new Sample().avro(await avroType(schema, references), 0);
   if (type === 'JSON') return new Sample().json(JSON.parse(schema), JSON.parse(schema), 0);

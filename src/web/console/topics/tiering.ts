@@ -3,9 +3,9 @@ import type { TopicSnapshot } from '../snapshot/index.ts';
 
 const HIDDEN = 'Seeing the reason needs Describe on the cluster.';
 
-/** How far a topic is copied to the object store. The totals are null unless all leaders have answered. */
+/** A topic's upload progress. The totals are null unless all leaders have responded. */
 export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: readonly CopyState[]) {
-  // Errors name the store's address. Only users with Describe on the cluster get sizes.
+  // Errors name the store's URL. Only users with Describe on the cluster get sizes.
   const seesCluster = topic.partitions.some(({ sizeBytes }) => sizeBytes !== null);
   const known = new Map(facts.map((each) => [each.partition, each]));
   const partitions = [...known.values()]
@@ -29,7 +29,7 @@ export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: reado
     /** Timestamp of the oldest record that the store lacks; null if it has all, or if that is not known. */
     recoveryPointMs: hasPoint ? times.reduce((oldest, ms) => Math.min(oldest, ms)) : null,
     lastError,
-    /** Partitions without a leader that answers and has an object store. */
+    /** Partitions whose leader did not respond or has no object store. */
     missing,
     partitions,
   };

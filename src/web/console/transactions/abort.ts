@@ -20,7 +20,7 @@ export interface HangingPlace {
   readonly startOffset: number;
 }
 
-/** Aborts the open transaction of a transactional id, or says what that would do. */
+/** Aborts the open transaction of a transactional id, or previews that. */
 export async function abortById(
   { kafka: client, node }: WebServices,
   snapshot: ClusterSnapshot,
@@ -55,7 +55,7 @@ async function partitionEffects(
   return effectsOn(open.filter((each) => each.producerId === producerId));
 }
 
-/** Aborts a transaction in one partition, where its coordinator does not, or says what that would do. */
+/** Aborts a hanging transaction in one partition, or previews that. */
 export async function abortHanging(
   { kafka: client, node }: WebServices,
   snapshot: ClusterSnapshot,

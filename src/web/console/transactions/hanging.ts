@@ -9,8 +9,8 @@ interface HangingTransaction extends OpenPartition {
 }
 
 /**
- * Looks for hanging transactions in all partitions: one request to each leader. `olderThanMs`: without a write for this long, since a
- * coordinator and the partitions agree only after a moment.
+ * Finds hanging transactions, with one request to each leader. `olderThanMs` is the minimum time since the last write,
+ * because a coordinator and its partitions can disagree briefly.
  */
 export async function findHanging(
   client: KafkaClient,

@@ -14,11 +14,11 @@ import type { ClusterSnapshot } from '../snapshot/index.ts';
 export interface OpenPartition extends TopicPartition {
   readonly startOffset: number;
   readonly lastWriteMs: number;
-  /** It is the oldest one: consumers of committed records get nothing from its start on. */
+  /** Whether this is the partition's oldest open transaction, at whose start `read_committed` consumers stop. */
   readonly isHoldingBack: boolean;
-  /** Records from its start to the end of the partition. */
+  /** Records from the transaction's start to the end of the partition. */
   readonly records: number | null;
-  /** Groups that have read up to there. Those that read only committed records wait. */
+  /** Groups that have reached the transaction's start, where `read_committed` consumers wait. */
   readonly waitingGroups: readonly string[];
 }
 
@@ -29,9 +29,9 @@ interface OpenTransaction extends Omit<DescribedTransaction, 'partitions'> {
 
 export interface Transactions {
   readonly open: readonly OpenTransaction[];
-  /** Of transactional ids without an open transaction, only these facts. */
+  /** Transactional ids without an open transaction. */
   readonly idle: readonly { readonly transactionalId: string; readonly state: string; readonly producerId: number }[];
-  /** Nodes that did not answer. */
+  /** Nodes that did not respond. */
   readonly silent: readonly string[];
 }
 
@@ -52,7 +52,7 @@ export async function readTransactions(client: KafkaClient, snapshot: ClusterSna
       return states.map((each) => ({ ...each, coordinator: node }));
     }),
   );
-  // One may have ended in between.
+  // A transaction may have ended between the requests.
   const open = described.flat().filter(({ openMs }) => openMs !== null);
   const partitions = new Map(open.flatMap((each) => each.partitions).map((each) => [partitionKey(each), each]));
   const producers = partitions.size === 0 ? [] : await openProducers(client, [...partitions.values()]);
@@ -71,7 +71,7 @@ export async function readTransactions(client: KafkaClient, snapshot: ClusterSna
   };
 }
 
-/** What the open transactions of partitions mean for their readers. `producers`: all of each partition, the oldest first. */
+/** The effect of open transactions on each partition's consumers. `producers`: all of each partition, oldest first. */
 export function openPartitions(
   producers: readonly OpenProducer[],
   snapshot: ClusterSnapshot,

@@ -14,10 +14,10 @@ const dryRunQuery = {
   type: 'object',
   properties: { dryRun: { type: 'boolean', default: false, description: 'only tell what would happen' } },
 } as const;
-/** As long as Apache Kafka lets a transaction be open. */
+/** Apache Kafka's default maximum transaction timeout. */
 const HANGING_AFTER_MS = 900_000;
 
-/** Transactions: what is open, what it holds back, and how to end it. */
+/** Routes that list and abort transactions. */
 export function transactionRoutes(app: FastifyInstance): void {
   const change = { access: 'change' } as const;
 
@@ -79,7 +79,7 @@ export function transactionRoutes(app: FastifyInstance): void {
     async ({ query, services }) => {
       const snapshot = await snapshotsOf(services).latest();
       const transactions = await readTransactions(services.kafka, snapshot);
-      // Those of a silent coordinator would look as if nobody cared for them.
+      // The transactions of a coordinator that did not respond would appear to be hanging.
       const isComplete = transactions.silent.length === 0;
       const hanging = isComplete ? await findHanging(services.kafka, snapshot, transactions, query.olderThanMs) : [];
       return { hanging, silent: transactions.silent, olderThanMs: query.olderThanMs };
