@@ -16,13 +16,13 @@ import { refuseTakenNames, refuseUncopied } from './uncopied.ts';
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 const ADDRESS = /^([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):(\d{1,5})$/;
 const PATTERN = /^[A-Za-z0-9._*-]{1,249}$/;
-/** Each link has connections and buffers on every node. */
+/** Maximum number of links; each has connections and buffers on every node. */
 const LINKS_MAX = 32;
 const LINK_BYTES_MAX = 256 * 1024;
 const QUIET_MS = 5_000;
 const PROBE_TIMEOUT_MS = 20_000;
 
-/** The requests that manage links. Any node answers them. All reject with ApiError. */
+/** Handles the requests that manage links, on any node. All handlers reject with ApiError. */
 export class LinkAdmin {
   readonly #services: LinkServices;
   readonly #store: LinkStore;
@@ -101,7 +101,7 @@ export class LinkAdmin {
     if (action === 'promote' && request.topics !== null)
       await refuseUncopied(this.#services, link, topics, request.topics);
     if (action === 'promote') {
-      // Before the operator stops the producers for a promotion that cannot end.
+      // Check the schemas now, before the operator stops the producers for a promotion that cannot finish.
       const schemas = await neededSchemas(this.#services, link, topics, chosenTopics(link, topics, request.topics));
       if (schemas?.obstacle !== undefined) throw invalid(`Cannot promote: ${schemas.obstacle}.`);
     }
@@ -120,7 +120,7 @@ export class LinkAdmin {
     const { controller, logger } = this.#services;
     await controller.catchUp();
     let copies: readonly LinkedTopic[] = [];
-    // The pause keeps the sync from copying the deleted topics again.
+    // Pause first, so that the sync does not mirror the deleted topics again.
     await this.#store.update(name, (link, topics) => {
       copies = topics.filter(({ state }) => state !== 'promoted');
       const opening = copies.find(({ state }) => state === 'stopping' || (state === 'promoting' && !deletesCopies));
@@ -153,7 +153,7 @@ export class LinkAdmin {
       .some((link) => link.ending !== 'ended' && anyPattern(link.topicPatterns)(topic) && !isPromoted(link));
   }
 
-  /** Any node may lead a partition, so each must reach the source. Returns its cluster id. */
+  /** Checks that every node reaches the source, since any may lead a partition. Returns the source's cluster id. */
   async #probe({ bootstrapServers, credentials }: Link): Promise<string> {
     const { metadata, calls } = this.#services;
     const call: LinkCall = { kind: 'probe', source: { bootstrapServers, credentials } };
@@ -188,7 +188,7 @@ function changed(link: Link, request: AlterLinkRequest): Link {
   });
 }
 
-/** All promoting topics wait together, so a promotion must not shorten the quiet time of others that still wait. */
+/** Returns the quiet time of a promotion. Promoting topics wait together, so it must not shorten that of the others. */
 function quietMsOf(
   link: Link,
   topics: readonly LinkedTopic[],
@@ -199,7 +199,7 @@ function quietMsOf(
   return Math.max(askedMs < 0 ? QUIET_MS : askedMs, othersWait ? link.quietMs : 0);
 }
 
-/** Does not repeat addresses and names of credentials: a mistaken one may contain a password. */
+/** Validates a link. Messages omit addresses and credential names, since a mistaken one may contain a password. */
 function validate(link: Link): Link {
   const { name, bootstrapServers, topicPatterns, credentials } = link;
   const rule = 'up to 100 letters, digits, dots, dashes and underscores';

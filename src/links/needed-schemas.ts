@@ -1,15 +1,16 @@
-// A topic that validates schemas would refuse valid records after its promotion, unless the registry's topic was copied too.
+// A topic that validates schemas would refuse valid records after its promotion, unless the registry's topic is
+// mirrored too.
 import { schemaRulesOf } from '../config/index.ts';
 import { scopeOf } from './source/scope.ts';
 import { linkStatus } from './status.ts';
 import type { Link, LinkedTopic, LinkServices } from './types.ts';
 
-/** `needs` begins a sentence about the copy of the schemas. */
+/** The state of the mirrored schemas topic. `needs` is the beginning of a sentence about it. */
 export type NeededSchemas =
   | { readonly obstacle: string }
   | { readonly obstacle?: undefined; readonly needs: string; readonly state: string; readonly endOffset: number };
 
-/** Undefined if the promotion of `chosen` does not depend on a copy of the schemas. An obstacle stays until somebody acts. */
+/** Checks the schemas that promoting `chosen` needs; undefined if it needs none. An obstacle requires an operator. */
 export async function neededSchemas(
   services: LinkServices,
   link: Link,

@@ -13,7 +13,7 @@ import { startSync } from './sync/link-sync.ts';
 import { NodeGates } from './sync/node-gates.ts';
 import type { Link, LinkServices, LinkSync, LinkTotals, SourceAddress } from './types.ts';
 
-/** Changes of the metadata are followed at once. This interval finds the rest, such as a replica that was opened. */
+/** Reconcile interval for changes outside the metadata, such as an opened replica. Metadata changes apply at once. */
 const INTERVAL_MS = 250;
 
 /** The tasks of a link on the node of the controller. */

@@ -12,7 +12,7 @@ const INTERVAL_MS = 200;
 /** Topics whose promotion is recorded in one change of the metadata. */
 const TOPICS_AT_ONCE = 100;
 
-/** Takes the topics of a link from `promoting` to `promoted`. Runs on the node of the controller, and keeps no state that matters. */
+/** Moves a link's topics from `promoting` to `promoted`. Runs on the controller, and keeps no essential state. */
 export class Promoter {
   readonly #context: SyncContext;
   readonly #sync: LinkSync;
@@ -20,7 +20,7 @@ export class Promoter {
   /** The result of the last step, and the link as that step found it. */
   #waiting: { readonly link: Link; readonly reason: string | undefined } | undefined;
   #source: KafkaClient | undefined;
-  /** The end offsets at the source, and since when they are the same. */
+  /** The source's end offsets, and since when they are unchanged. */
   #quiet = { ends: '', sinceMs: 0 };
 
   constructor(context: SyncContext, sync: LinkSync) {
@@ -33,12 +33,12 @@ export class Promoter {
     });
   }
 
-  /** Why the promotion does not continue now. The reason of a cancelled one does not count for the next. */
+  /** Why the promotion is waiting. Reasons from a cancelled promotion are ignored. */
   get waitingFor(): string | null {
     return this.#waiting?.link === this.#context.link ? (this.#waiting.reason ?? null) : null;
   }
 
-  /** Does not wait for the present step: its changes are conditional, and its requests may take long. */
+  /** Stops without waiting for the current step, whose changes are conditional and whose requests may take long. */
   close(): void {
     void this.#task.close();
     this.#closeSource();
@@ -105,7 +105,7 @@ export class Promoter {
     );
   }
 
-  /** Ends the wait of the promoting topics when their source is quiet and copied. Returns the reason to wait. */
+  /** Moves promoting topics to `stopping` when their source is quiet and fully mirrored. Returns the reason to wait. */
   async #drain(signal: AbortSignal): Promise<string | undefined> {
     const { store, link } = this.#context;
     const topics = this.#topics().filter(({ state }) => state === 'promoting');
@@ -113,7 +113,7 @@ export class Promoter {
       this.#closeSource();
       return undefined;
     }
-    // Syncing groups takes time, in which the source may get records or partitions.
+    // Check the lag again at the end: the source may get records or partitions while the groups are synced.
     const reason =
       (await this.#lag(topics)) ??
       (await this.#startLag(topics)) ??
@@ -143,7 +143,7 @@ export class Promoter {
     return endOffset < end ? `${needs} ends at offset ${endOffset} and the source at ${end}` : undefined;
   }
 
-  /** Asks the source itself: the leader of a copy may have an old view of it. */
+  /** Returns a reason to wait while there is lag. Queries the source directly, since a leader's view may be stale. */
   async #lag(topics: readonly LinkedTopic[]): Promise<string | undefined> {
     const { services, link } = this.#context;
     const partitions = partitionsOf(topics);
@@ -166,7 +166,10 @@ export class Promoter {
     return isQuiet ? undefined : `the source must get no records for ${link.quietMs / 1000} s; stop its producers`;
   }
 
-  /** After the fence, the log start no longer follows: records that the source has deleted would be back for good. */
+  /**
+   * Returns a reason to wait while a mirror starts before its source. After the fence the log start no longer follows,
+   * so records that the source has deleted would stay for good.
+   */
   async #startLag(topics: readonly LinkedTopic[]): Promise<string | undefined> {
     const { services, link } = this.#context;
     this.#source ??= openSource(link, services);

@@ -1,6 +1,6 @@
 import { AssertionError } from '../base/index.ts';
 
-/** The message of an error from the source or the controller, for the status of a link. A broken invariant is thrown again. */
+/** Formats an error from the source or the controller for a link's status. Rethrows assertion errors. */
 export function reasonOf(error: unknown): string {
   if (error instanceof AssertionError) throw error;
   if (error instanceof AggregateError && error.errors.length > 0)

@@ -39,7 +39,7 @@ export const NO_REPORT: PartitionReport = {
   message: null,
 };
 
-/** Asks all nodes. The partitions of a node that does not answer are `offline`. */
+/** Collects a link's status from all nodes. The partitions of a node that does not respond are `offline`. */
 export async function linkStatus(
   { metadata, calls }: LinkServices,
   link: string,

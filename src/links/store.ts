@@ -8,9 +8,9 @@ const LINK_KEY = 'link';
 const TOPIC_PREFIX = 'topic:';
 const ATTEMPTS_MAX = 10;
 
-/** The state of a topic that differs from that of its link. */
+/** The stored state of a topic, if it differs from its link's. */
 interface TopicRecord {
-  /** Of the copy. The record does not count for another topic of the name. */
+  /** Id of the mirror topic; the record does not apply to another topic of the same name. */
   readonly topicId: Uuid;
   readonly sourceTopicId: Uuid;
   readonly state: Exclude<TopicState, 'copying' | 'promoted'>;
@@ -18,7 +18,7 @@ interface TopicRecord {
   readonly promotion?: Promotion | undefined;
 }
 
-/** One atomic change of a link. The state `copying` gives a topic that of its link. */
+/** One atomic change of a link. A topic set to `copying` follows the state of its link. */
 export interface LinkUpdate {
   readonly link?: Link;
   readonly topics?: readonly LinkedTopic[];
@@ -36,7 +36,7 @@ type Values = ReadonlyMap<string, string>;
 /** Reads and changes links in the metadata. Changes reject with ApiError. */
 export class LinkStore {
   readonly #services: Pick<LinkServices, 'metadata' | 'controller'>;
-  /** The metadata replaces its objects when they change, so they are the keys of what was derived from them. */
+  /** Caches of parsed values. The metadata replaces its objects on each change, so they can serve as keys. */
   readonly #links = new WeakMap<Values, Link>();
   readonly #records = new WeakMap<Values, ReadonlyMap<string, TopicRecord>>();
 
@@ -66,7 +66,7 @@ export class LinkStore {
     return link;
   }
 
-  /** The copies of a link and the topics that it has promoted, sorted by name. */
+  /** A link's mirror topics and promoted topics, sorted by name. */
   topics(link: Link): LinkedTopic[] {
     const { metadata } = this.#services;
     const records = this.#recordsOf(link.name);
@@ -97,17 +97,17 @@ export class LinkStore {
     return topics.sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** Returns false if a link of this name exists. */
+  /** Stores a new link. Returns false if a link of this name exists. */
   async create(link: Link): Promise<boolean> {
     const text = JSON.stringify(link);
-    // The request is repeated if its answer is lost, and then finds its own link.
+    // The request is retried if its response is lost, and then finds its own link.
     return (
       (await this.#write(link.name, new Map([[LINK_KEY, text]]), new Map([[LINK_KEY, null]]))) ||
       this.value(link.name, LINK_KEY) === text
     );
   }
 
-  /** Calls `plan` with the current state, and again if the link or one of its topics has changed before the result was written. */
+  /** Writes the change that `plan` derives from the current state. Retries if that state has changed meanwhile. */
   async update(name: string, plan: (link: Link, topics: readonly LinkedTopic[]) => LinkUpdate): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const current = this.existing(name);
@@ -133,8 +133,8 @@ export class LinkStore {
   }
 
   /**
-   * Creates the copy of a topic, unless the link has promoted a topic of this name or has ended. Rejects with TOPIC_ALREADY_EXISTS
-   * if the name is taken.
+   * Creates a mirror topic, unless the link has promoted a topic of this name or has ended. Rejects with
+   * TOPIC_ALREADY_EXISTS if the name is taken.
    */
   async addTopic(
     { name: linkName }: Pick<Link, 'name'>,
@@ -156,13 +156,13 @@ export class LinkStore {
       await controller.createTopic(topic, { validateOnly: false });
     } catch (error) {
       if (!(error instanceof ApiError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS)) throw error;
-      // The sync of the previous controller may have created the same copy meanwhile.
+      // The previous controller's sync may have created the same mirror topic meanwhile.
       await controller.catchUp();
       if (metadata.topic(name)?.configs.get(LINK_SOURCE) !== source) throw error;
     }
   }
 
-  /** Makes a copy an ordinary topic. All its partitions must be fenced. */
+  /** Makes a mirror topic an ordinary topic. All its partitions must be fenced. */
   async open({ name, configs }: TopicImage): Promise<void> {
     const basis = new Map([[LINK_SOURCE, configs.get(LINK_SOURCE) ?? null]]);
     await this.#services.controller.alterConfigs(ResourceType.Topic, name, new Map([[LINK_SOURCE, null]]), {
@@ -171,14 +171,14 @@ export class LinkStore {
     });
   }
 
-  /** A value of the sync, which a change of controller must not lose. */
+  /** Reads a stored value of the sync, which survives a change of controller. */
   value(name: string, key: string): string | undefined {
     return this.values(name).get(key);
   }
 
   /**
-   * Null removes the value. Does nothing and returns false if the link has changed meanwhile, or if `before` is given
-   * and is not the value any more.
+   * Stores a value; null removes it. Does nothing and returns false if the link has changed meanwhile, or if `before`
+   * is given and is no longer the value.
    */
   async setValue(name: string, key: string, value: string | null, before?: string | null): Promise<boolean> {
     const text = this.value(name, LINK_KEY);
@@ -188,7 +188,7 @@ export class LinkStore {
     return this.#write(name, new Map([[key, value]]), basis);
   }
 
-  /** All that is stored for a link. A later change does not alter the result. */
+  /** Returns an immutable snapshot of all values stored for a link. */
   values(name: string): Values {
     return this.#services.metadata.dynamicConfigs(LINK_RESOURCE, name);
   }
@@ -214,7 +214,7 @@ export class LinkStore {
   }
 }
 
-/** Undefined unless the topic is the copy of a link. */
+/** Returns the link and source topic id of a mirror topic; undefined for other topics. */
 export function sourceOf({ configs }: TopicImage): { readonly link: string; readonly topicId: Uuid } | undefined {
   const [link, topicId] = configs.get(LINK_SOURCE)?.split(':') ?? [];
   return link === undefined || topicId === undefined ? undefined : { link, topicId };

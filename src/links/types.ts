@@ -29,31 +29,31 @@ export interface LinkServices {
 export interface SourceAddress {
   /** Each as `host:port`. */
   readonly bootstrapServers: readonly string[];
-  /** The name of a file with the login, which each node has; '' for none. */
+  /** Name of a credentials file that each node has; '' for none. */
   readonly credentials: string;
 }
 
-/** A link as `__meta` has it. It has no secrets. */
+/** A link as stored in `__meta`. Contains no secrets. */
 export interface Link extends SourceAddress {
   readonly name: string;
   readonly topicPatterns: readonly string[];
-  /** For the whole cluster; 0: no limit. */
+  /** Rate limit for the whole cluster; 0: no limit. */
   readonly bytesPerSecond: number;
   /** Copying continues after records or tombstones that the source deleted before they were copied. */
   readonly acceptsGaps: boolean;
   /** What is synced besides records (`scopeOf`), and single topics that accept gaps (`gaps.ts`). */
   readonly options: Readonly<Record<string, string>>;
-  /** '' if the source has none. */
+  /** The source's cluster id; '' if it has none. */
   readonly sourceClusterId: string;
   readonly createdMs: number;
-  /** The link has stored the departure of every group that has moved. Missing if release 0.3.0 has created it. */
+  /** Whether the link has stored the departure of every group that has moved. Missing if created by release 0.3.0. */
   readonly hasDepartures?: boolean;
   readonly isPaused: boolean;
-  /** For all topics without a state of their own. A link that has `ended` copies no new topics. */
+  /** Promotion state of all topics without a state of their own. A link that has `ended` mirrors no new topics. */
   readonly ending: 'none' | 'promoting' | 'ended';
   /** The link ended by a failover. */
   readonly isFailover: boolean;
-  /** How long the source must not get records before the promotion that waits now. */
+  /** How long the source must have received no records before the pending promotion. */
   readonly quietMs: number;
 }
 
@@ -67,14 +67,14 @@ export interface PartitionEnd {
   readonly splitOffsets: readonly number[];
   /** The leader epoch at the source of the last copied batch; missing if that is not known. */
   readonly lastEpoch?: SourceEpoch | undefined;
-  /** Of a partition that was stopped at its failover; see {@link PartitionReport}. */
+  /** Set if the partition was stopped at its failover; see {@link PartitionReport}. */
   readonly reason?: StopReason | null;
   readonly stopOffset?: number;
 }
 
 export interface Promotion {
   readonly promotedMs: number;
-  /** By partition. */
+  /** Indexed by partition. */
   readonly partitions: readonly PartitionEnd[];
 }
 
@@ -85,16 +85,16 @@ export interface LinkedTopic {
   readonly image: TopicImage | undefined;
   /** ZERO_UUID if the source has no topic ids. */
   readonly sourceTopicId: Uuid;
-  /** Stopping or promoted by a failover. */
+  /** Whether a failover made the topic `stopping` or `promoted`. */
   readonly isFailover: boolean;
   /** Set once all partitions are fenced, a moment before the state is `promoted`. */
   readonly promotion: Promotion | undefined;
 }
 
 /**
- * - `waiting`: for something that passes, such as an unreachable source;
- * - `stopped`: the copy would differ from the source;
- * - `offline`: no leader has answered.
+ * - `waiting`: for a transient problem to end, such as an unreachable source;
+ * - `stopped`: the mirror would differ from the source;
+ * - `offline`: no leader has responded.
  */
 export type PartitionState = 'starting' | 'copying' | 'waiting' | 'paused' | 'stopped' | 'fenced' | 'offline';
 
@@ -113,24 +113,24 @@ export interface PartitionReport extends PartitionEnd {
   readonly state: PartitionState;
   readonly leaderId: number;
   readonly leaderEpoch: number;
-  /** The log start of the copy. `endOffset` is its committed end, and `sourceEndOffset` the high watermark there. */
+  /** The mirror's log start. `endOffset` is its committed end, and `sourceEndOffset` the source's high watermark. */
   readonly startOffset: number;
   readonly lagRecords: number;
-  /** Time since the copy had everything that the source had; 0 while it does. */
+  /** Time since the mirror last had all records of the source; 0 while it does. */
   readonly lagMs: number;
   readonly reason: StopReason | null;
-  /** With a reason: the first offset that it concerns. */
+  /** The first offset that `reason` applies to. */
   readonly stopOffset: number;
-  /** Why it waits or is stopped, and what to do. */
+  /** Why the partition waits or is stopped, and what to do. */
   readonly message: string | null;
 }
 
 export interface TopicStatus extends LinkedTopic {
-  /** By partition. */
+  /** Indexed by partition. */
   readonly partitions: readonly PartitionReport[];
 }
 
-/** Of the partitions of one link that a node leads. */
+/** Totals for the partitions of one link that a node leads. */
 export interface LinkTotals {
   readonly copiedBytes: number;
   readonly acceptedGaps: number;

@@ -10,8 +10,8 @@ import type { Link, LinkedTopic, LinkServices } from './types.ts';
 const NAMES_SHOWN = 5;
 
 /**
- * Rejects with ApiError if the link selects a topic of the source whose name is taken here. `before`: the link and its topics before a
- * change, of which only the added names count.
+ * Rejects with ApiError if the link selects a source topic whose name is taken here. With `before`, the link and its
+ * topics before a change, only newly selected names are checked.
  */
 export async function refuseTakenNames(
   services: LinkServices,
@@ -34,7 +34,7 @@ export async function refuseTakenNames(
   );
 }
 
-/** Rejects with ApiError if the patterns of a promotion also stand for topics of the link that have no copy. */
+/** Rejects with ApiError if a promotion's patterns also match selected source topics that are not mirrored yet. */
 export async function refuseUncopied(
   services: LinkServices,
   link: Link,

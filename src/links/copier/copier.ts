@@ -12,27 +12,27 @@ import { Lane, type LaneContext } from './lane.ts';
 import { type CopyContext, PartitionCopy, type Route } from './partition-copy.ts';
 import { recreated } from './stop.ts';
 
-/** For the responses of all sources on one event loop. A larger batch is fetched all the same. */
+/** Memory for the fetch responses of all sources on one event loop. A larger batch is still fetched. */
 const RESPONSES_BYTES = 32 * 1024 * 1024;
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 const RESPONSE_BYTES_MIN = 256 * 1024;
 const ROUTING_INTERVAL_MS = 100;
-/** A leader that was deposed may go on answering, so the metadata are read this often without any error. */
+/** Metadata refresh interval. Needed even without errors, because a deposed leader may keep responding. */
 const METADATA_MS = 5_000;
-/** A broker's metadata can be old for a moment, so another topic id counts only after this time. */
+/** Time before a different topic id counts, because a broker's metadata can be stale for a moment. */
 const OTHER_ID_MS = 2_000;
 const STALLED_MS = 1_000;
 
-/** Copies the partitions of one link that this node leads: finds their leaders at the source, and has a lane for each. */
+/** Mirrors the partitions of one link that this node leads: finds their source leaders, and runs a lane for each. */
 export class Copier {
   readonly #services: LinkServices;
   readonly #context: CopyContext & { link: Link };
   readonly #laneContext: LaneContext;
   readonly #routing: IntervalTask;
-  /** By `host:port`. */
+  /** Lanes by the source broker's `host:port`. */
   readonly #lanes = new Map<string, Lane>();
   #copies = new Map<RaftPartition, PartitionCopy>();
-  /** For metadata. A lane has a client of its own, since its fetches wait. */
+  /** Client for metadata requests. Each lane has its own client, since its fetches block. */
   #source: KafkaClient | undefined;
   #clients = 0;
   #metadataMs = 0;
@@ -64,7 +64,7 @@ export class Copier {
     return this.#lanes.size;
   }
 
-  /** Called regularly, and when the metadata change. */
+  /** Applies the state of the link and its topics. Called regularly, and when the metadata changes. */
   follow(link: Link, topics: readonly LinkedTopic[]): void {
     const before = this.#context.link;
     const isChanged = link !== before && JSON.stringify(link) !== JSON.stringify(before);
@@ -129,10 +129,10 @@ export class Copier {
     this.#source = undefined;
   }
 
-  /** Reads the metadata of the source for the partitions that need a route, and now and then for all. */
+  /** Requests source metadata for partitions that need a route, and periodically for all. */
   async #route(signal: AbortSignal): Promise<void> {
     const nowMs = this.#services.clock.monotonicMs();
-    // A new lane reads the credentials again.
+    // Close idle lanes, so that a new one reads the credentials again.
     for (const [broker, lane] of this.#lanes) {
       if (!lane.isIdle) continue;
       lane.close();
@@ -147,7 +147,7 @@ export class Copier {
     const byTopic = Map.groupBy(due, ({ topic }) => topic);
     try {
       const { link } = this.#context;
-      // Each client begins with another broker: one that is cut off from its cluster has old metadata.
+      // Start each client with another broker, because one that is cut off from its cluster has stale metadata.
       const first = this.#source === undefined ? this.#clients++ % link.bootstrapServers.length : 0;
       const bootstrapServers = [...link.bootstrapServers.slice(first), ...link.bootstrapServers.slice(0, first)];
       this.#source ??= openSource({ ...link, bootstrapServers }, this.#services);
@@ -205,7 +205,7 @@ export class Copier {
     lane.add(copy, copy.route);
   }
 
-  /** Fetcher tells offsets without records from records that the source still has to load. One partition at a time. */
+  /** Probes stalled partitions one at a time, to tell gaps from records that the source still has to load. */
   async #probeGaps(): Promise<void> {
     this.#isProbing = true;
     let client: KafkaClient | undefined;

@@ -7,7 +7,7 @@ import { ABORTED_SEQUENCE } from './source-batches.ts';
 
 const APPEND: AppendOptions = { acks: -1, origin: 'coordinator', timeoutMs: 30_000, apiVersion: -1 };
 
-/** Writes to the log of a copy, during one term of its leader. The log itself is the position, so nothing is cached. */
+/** Writes to a mirror partition's log during one leader term. The log's end is the position, so nothing is cached. */
 export class CopyLog {
   readonly partition: RaftPartition;
   readonly leaderEpoch: number;
@@ -36,13 +36,13 @@ export class CopyLog {
     return this.partition.log.linkNote;
   }
 
-  /** The fence is committed, and so are the markers of all copied transactions. */
+  /** Whether the fence and the markers of all mirrored transactions are committed. */
   get isFenced(): boolean {
     const { committedLinkNote, lastStableOffset } = this.partition.log;
     return committedLinkNote?.fence !== undefined && lastStableOffset >= committedLinkNote.fence.endOffset;
   }
 
-  /** Returns whether the log has the note now. */
+  /** Appends a link note. Returns whether the log has it now. */
   write(note: LinkNote): boolean {
     return this.isLeading && this.partition.proposeLinkNote(note);
   }
@@ -55,7 +55,7 @@ export class CopyLog {
     return this.endOffset === nextOffset;
   }
 
-  /** At the end of the log, oldest first. */
+  /** Returns the transactions that are open at the end of the log, oldest first. */
   openTransactions(): OpenTransaction[] {
     if (this.partition.log.lastStableOffset >= this.endOffset) return [];
     return this.#open().map((open) => ({
@@ -100,7 +100,7 @@ export class CopyLog {
     this.appending = appending;
   }
 
-  /** Oldest first. */
+  /** Returns the producers with an open transaction, oldest transaction first. */
   #open(): ActiveProducer[] {
     const open = this.partition.log.producers
       .list()

@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/index.ts';
 
-/** Unused time that may be made up for. */
+/** Maximum burst: how much unused time may be made up for. */
 const BURST_MS = 250;
 
 /** Spaces out fetches, so that their bytes stay below a rate on average. */
 export class FetchRate {
-  /** 0: no limit. */
+  /** The rate limit; 0: none. */
   bytesPerSecond = 0;
   readonly #clock: Clock;
   /** Bytes that were fetched ahead of the rate; negative after a pause. */

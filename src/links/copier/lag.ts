@@ -1,9 +1,9 @@
 const MARKS_MAX = 32;
 
-/** Finds the last time at which a copy had everything that its source had. */
+/** Tracks the last time at which a mirror had all records of its source. */
 export class Lag {
   completeMs: number;
-  /** End offsets of the source that the copy has not reached, with the last time at which they were seen; ascending. */
+  /** Source end offsets that the mirror has not reached, each with the last time it was seen; ascending. */
   #marks: { readonly endOffset: number; seenMs: number }[] = [];
 
   constructor(completeMs: number) {

@@ -19,7 +19,7 @@ import type { FetchRate } from './fetch-rate.ts';
 import type { PartitionCopy, Route } from './partition-copy.ts';
 
 const FETCH_WAIT_MS = 500;
-/** Fetches wait less while a partition is left out, so that it returns soon. */
+/** Shorter fetch wait while a partition is left out, so that it is included again soon. */
 const SHORT_WAIT_MS = 20;
 /** A partition whose appends take longer is left out of fetches, so that it does not delay the others. */
 const COMMIT_WAIT_MS = 100;
@@ -29,7 +29,7 @@ const SLEEP_MS_MAX = 500;
 const REFRESH_MS_MAX = 5_000;
 
 const { NONE, OFFSET_OUT_OF_RANGE } = ErrorCode;
-/** The next metadata of the source explain these. */
+/** Errors of a leader change, which the next metadata request resolves. */
 const MOVED: readonly number[] = [
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -40,11 +40,11 @@ const MOVED: readonly number[] = [
 export interface LaneContext {
   readonly services: LinkServices;
   readonly rate: FetchRate;
-  /** The share of the memory for responses. */
+  /** This lane's share of the memory for responses. */
   responseBytesMax(): number;
-  /** A partition needs a new route. */
+  /** Called when a partition needs a new route. */
   onUnrouted(): void;
-  /** The source does not return records that it seems to have. */
+  /** Called when the source does not return records that it seems to have. */
   onStalled(copy: PartitionCopy, route: Route): void;
 }
 
@@ -55,21 +55,21 @@ interface Asked {
   readonly offset: number;
 }
 
-/** Copies the partitions that one broker of the source leads, with one connection and one fetch at a time. */
+/** Mirrors the partitions that one source broker leads, with one connection and one fetch at a time. */
 export class Lane {
   readonly #client: KafkaClient;
   readonly #address: BrokerAddress;
   readonly #context: LaneContext;
   readonly #session: FetchSession;
   readonly #routes = new Map<PartitionCopy, Route>();
-  /** The appends of the response before the last one. A partition has at most two responses that are not committed. */
+  /** Appends of the second-last response. A partition has at most two uncommitted responses. */
   readonly #earlier = new Map<PartitionCopy, Promise<void>>();
   readonly #slow = new Set<PartitionCopy>();
   #refreshedMs = 0;
   #isRunning = false;
   #isClosed = false;
 
-  /** Closes `client` at its end. */
+  /** The lane owns `client`, and closes it. */
   constructor(client: KafkaClient, address: BrokerAddress, context: LaneContext) {
     this.#client = client;
     this.#session = new FetchSession(client);
@@ -94,7 +94,7 @@ export class Lane {
   }
 
   async #run(): Promise<void> {
-    // The other partitions of the same metadata are added first.
+    // Yield once, so that the other partitions of the same metadata response are added first.
     await Promise.resolve();
     while (!this.#isClosed && this.#asked().length > 0) {
       try {
@@ -108,7 +108,7 @@ export class Lane {
     this.#isRunning = false;
   }
 
-  /** Also forgets the partitions that have left this lane. */
+  /** Returns the partitions to fetch, and forgets those that have left this lane. */
   #asked(): Asked[] {
     const asked: Asked[] = [];
     for (const [copy, route] of this.#routes) {
@@ -136,7 +136,7 @@ export class Lane {
     const positions = asked.map(({ copy: { topic, partition, sourceTopicId }, route, offset }) => {
       return { topic, partition, topicId: sourceTopicId, offset, leaderEpoch: route.leaderEpoch };
     });
-    // A session leaves out end offsets that it has told before, perhaps to the copy of an earlier term.
+    // A session omits end offsets that it has sent before, perhaps to the mirror of an earlier term.
     if (asked.some(({ route }) => route.isNew)) this.#session.reset();
     for (const { route } of asked) route.isNew = false;
     await this.#refreshIfDue(broker, asked);
@@ -170,8 +170,8 @@ export class Lane {
   }
 
   /**
-   * A session may not tell that the log start of a partition without new records has moved, and a promotion waits for
-   * the log start also if no fetch tells it.
+   * Periodically refreshes log start offsets. A fetch session may not report a new start for an idle partition, and a
+   * promotion waits for the start even if no fetch reports it.
    */
   async #refreshIfDue(broker: KafkaConnection, asked: readonly Asked[]): Promise<void> {
     const { clock, config } = this.#context.services;
@@ -187,14 +187,14 @@ export class Lane {
     }
   }
 
-  /** False if the answer is of no use any more. After a failed write, the log ends earlier, and its epoch is checked again. */
+  /** Whether a response still applies. After a failed write the log ends earlier, and its epoch is checked again. */
   #isCurrent({ copy, route, offset }: Asked): boolean {
     if (this.#isClosed || copy.route !== route || !copy.isActive) return false;
     if (copy.position !== offset) copy.wait(undefined);
     return copy.route === route;
   }
 
-  /** Waits briefly for the appends of the response before the last one, and adds those that take longer to `#slow`. */
+  /** Waits briefly for the appends of the second-last response, and adds slower partitions to `#slow`. */
   async #awaitCommits(): Promise<void> {
     const slow = this.#slow;
     const commits = Array.from(this.#earlier, ([copy, appending]) => {
@@ -246,7 +246,7 @@ export class Lane {
     this.#context.onUnrouted();
   }
 
-  /** Ends early when `until` resolves. */
+  /** Sleeps, but ends early when `until` resolves. */
   #sleep(delayMs: number, until?: Promise<unknown>): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#context.services.clock.setTimer(delayMs, resolve);
@@ -258,7 +258,7 @@ export class Lane {
   }
 }
 
-/** By `partitionKey`. */
+/** Sends ListOffsets, and returns the results by `partitionKey`. */
 async function listOffsets(broker: KafkaConnection, asked: readonly Asked[], timestamp: number) {
   const topics = byTopic(asked, ({ copy, route }) => ({
     partitionIndex: copy.partition,

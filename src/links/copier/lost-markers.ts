@@ -1,19 +1,20 @@
 import { batchHeader, buildEmptyBatch, ControlType, readControlRecord } from '../../protocol/index.ts';
 import { ABORTED_SEQUENCE } from './source-batches.ts';
 
-/** A transaction that is open at the end of the copy. */
+/** A transaction that is open at the end of the mirror. */
 export interface OpenTransaction {
   readonly producerId: number;
-  /** Its outcome at the source. */
+  /** Whether the source aborted the transaction. */
   readonly isAborted: boolean;
-  /** Ends it with that outcome. */
+  /** A marker that ends the transaction with the source's outcome. */
   readonly marker: Buffer;
 }
 
 /**
- * Adds markers to the adopted batches that follow offset `from`, for the open transactions whose own may have been removed. Such a
- * transaction would stay open, or get the outcome of its producer's next one. A marker takes an offset without a record, so the result
- * is undefined if there are too few of those. A transaction that continues after its added marker has the same outcome in both parts.
+ * Adds markers to the batches after offset `from`, for open transactions whose own marker may have been removed. Such a
+ * transaction would stay open, or get the outcome of its producer's next one. Each marker needs an offset without a
+ * record; returns undefined if there are too few. A transaction that continues after its added marker has the same
+ * outcome in both parts.
  */
 export function withLostMarkers(
   batches: readonly Buffer[],
@@ -56,7 +57,7 @@ function firstUnusedOffset(batches: readonly Buffer[], from: number): number | u
   return undefined;
 }
 
-/** Kafka's compaction can leave such a batch of a marker. */
+/** Whether a batch has no records; Kafka's compaction can leave a marker's batch empty. */
 function isEmpty(batch: Buffer): boolean {
   return batchHeader.recordsCount(batch, 0) === 0;
 }

@@ -16,14 +16,14 @@ import { deleted, lostMarkers, missedTombstones, type Stop, truncated, withheld 
 const STOPPED_RETRY_MS = 5_000;
 const RETRY_MS = 100;
 const RETRY_MS_MAX = 2_000;
-/** A change of the source's leader causes fewer failures in a row. */
+/** Consecutive failures that count as failing; a leader change at the source causes fewer. */
 const FAILURES_USUAL_MAX = 4;
-/** A partition counts as waiting when it has had no answer for this long, even without an error. */
+/** Time without a response after which a partition counts as waiting, even without an error. */
 const SILENT_MS = 10_000;
-/** Notes of `completeMs` are at least this far apart, since all notes stay in memory as long as their segments. */
+/** Minimum interval between notes of `completeMs`, since notes stay in memory as long as their segments. */
 const NOTE_INTERVAL_MS_MIN = 60_000;
 
-/** What the copies of one link share. */
+/** State shared by the partition mirrors of one link. */
 export interface CopyContext {
   readonly link: Link;
   readonly clock: Clock;
@@ -33,30 +33,30 @@ export interface CopyContext {
 
 /** The leader of a partition at the source. */
 export interface Route {
-  /** `host:port`. */
+  /** The leader's `host:port`. */
   readonly broker: string;
   readonly leaderEpoch: number;
-  /** This leader was asked whether it has the copied records. */
+  /** Whether this leader was checked for having the mirrored records. */
   isChecked: boolean;
-  /** Nothing was fetched on it yet. */
+  /** Whether nothing was fetched on this route yet. */
   isNew: boolean;
-  /** The source has no records from the end of the copy up to here. */
+  /** End of a gap: the source has no records from the mirror's end up to this offset. */
   gapEnd?: number | undefined;
   /** The source returns the next records only to a fetch that waits longer. */
   isLoading?: boolean | undefined;
-  /** The log start, as ListOffsets told it. That names no topic id, so it counts only after the next fetch. */
+  /** The log start from ListOffsets. That response has no topic id, so it counts only after the next fetch. */
   startOffset?: number;
 }
 
-/** The copy of one partition, during one term of its leader. Decides what the answers of the source mean for it. */
+/** Mirrors one partition during one leader term, and interprets the source's responses for it. */
 export class PartitionCopy {
   readonly topic: string;
   readonly partition: number;
   readonly sourceTopicId: Uuid;
   readonly log: CopyLog;
-  /** Replaced when the source's leader or its epoch changes: an answer counts only for the route that it was asked on. */
+  /** Replaced when the source's leader or epoch changes; a response counts only for the route of its request. */
   route: Route | undefined;
-  /** Not routed again before this time. */
+  /** Earliest time at which the partition is routed again. */
   retryAtMs = 0;
   /** Since when the source shows another topic id. */
   otherIdSinceMs: number | undefined;
@@ -67,8 +67,8 @@ export class PartitionCopy {
   #state: TopicState = 'copying';
   #stop: Stop | undefined;
   /**
-   * A truncation that the next fetch confirms. Only a fetch names the topic by its id: the other answers may be about one that was
-   * created again.
+   * Offset of a suspected truncation, which the next fetch confirms. Only a fetch names the topic by id; other
+   * responses may be about a recreated topic.
    */
   #lostFrom: number | undefined;
   #waiting: string | undefined;
@@ -77,7 +77,7 @@ export class PartitionCopy {
   #notedOffset = 0;
   #contactMs: number | undefined;
   #source = { startOffset: 0, stableOffset: -1, endOffset: -1 };
-  /** From a pause until the next answer, `#source` says nothing about the present end. */
+  /** True from a pause until the next response, while `#source` may have an outdated end offset. */
   #isSourceStale = false;
 
   constructor(partition: RaftPartition, sourceTopicId: Uuid, context: CopyContext) {
@@ -89,7 +89,7 @@ export class PartitionCopy {
     this.#lag = new Lag(this.log.note?.completeMs ?? context.clock.wallMs());
   }
 
-  /** Whether to ask the source for records. */
+  /** Whether to fetch from the source. */
   get isActive(): boolean {
     const { note, isLeading } = this.log;
     const isWanted = this.#state === 'copying' || this.#state === 'promoting';
@@ -114,13 +114,13 @@ export class PartitionCopy {
     return last !== undefined && last[0] >= 0 ? last : undefined;
   }
 
-  /** Called regularly, and when the state of the topic changes. */
+  /** Applies the topic's state. Called regularly, and when the state changes. */
   follow(state: TopicState): void {
     const { log } = this;
     this.#state = state;
     if (log.isLeading) log.partition.setPromoting(state === 'promoting' || state === 'stopping');
     if (!this.isActive) this.route = undefined;
-    // After a pause, a promotion must wait until the source was asked again.
+    // After a pause, a promotion must wait for a new response from the source.
     if (state === 'paused') {
       this.#contactMs = undefined;
       this.#isSourceStale = true;
@@ -128,18 +128,18 @@ export class PartitionCopy {
     const { note } = log;
     if (state === 'stopping') log.fence(note ?? this.#firstNote(0), this.#comparableEnd());
     if (note === undefined || log.note?.fence !== undefined) return;
-    // After a stop, the copy may have the only records that are left.
+    // Do not delete after a stop: the mirror may have the only remaining records.
     if (this.route?.isChecked === true && this.#stop === undefined && this.#lostFrom === undefined)
       log.deleteBefore(Math.max(note.startOffset, this.#source.startOffset));
     const { cleanupCompact, deleteRetentionMs } = log.partition.settings;
     const { completeMs } = this.#lag;
     const isDue = completeMs - note.completeMs > Math.max(NOTE_INTERVAL_MS_MIN, deleteRetentionMs / 4);
-    // Without new records, notes would fill a segment.
+    // Write the note only after new records; otherwise notes alone would fill a segment.
     if (cleanupCompact && isDue && log.endOffset > this.#notedOffset && log.write({ ...note, completeMs }))
       this.#notedOffset = log.endOffset;
   }
 
-  /** After an error that passes. `message` undefined: the leader has moved, which is worth no report. */
+  /** Schedules a retry after a transient error. `message` is undefined for a leader change, which is not reported. */
   wait(message: string | undefined): void {
     this.route = undefined;
     this.retryAtMs = this.#context.clock.monotonicMs() + Math.min(RETRY_MS_MAX, RETRY_MS * this.#failures++);
@@ -158,18 +158,18 @@ export class PartitionCopy {
     this.#stop = stop;
     this.route = undefined;
     this.retryAtMs = clock.monotonicMs() + STOPPED_RETRY_MS;
-    // The source may grow beyond the offset again, and the loss would not show then.
+    // Persist the truncation: the source may grow past the offset again, which would hide the loss.
     if (stop.reason === 'truncated') log.write({ ...(log.note ?? this.#firstNote(0)), truncatedAt: stop.offset });
   }
 
-  /** The answer to OffsetForLeaderEpoch for {@link lastEpoch}. */
+  /** Applies the OffsetForLeaderEpoch response for {@link lastEpoch}. */
   checkEpoch(route: Route, answer: { readonly leaderEpoch: number; readonly endOffset: number }): void {
     const last = this.lastEpoch;
     this.#lostFrom ??= last && truncationOf(last, this.log.endOffset, answer);
     route.isChecked = true;
   }
 
-  /** The source has refused the position, and has the offsets [startOffset, endOffset). */
+  /** Handles OFFSET_OUT_OF_RANGE from a source that has the offsets [startOffset, endOffset). */
   outOfRange(startOffset: number, endOffset: number): void {
     const { log, position } = this;
     const { note } = log;
@@ -184,7 +184,10 @@ export class PartitionCopy {
     } else this.stop(deleted(position, startOffset));
   }
 
-  /** Appends the records of an answer without an error; undefined: the source has no news. `askedMs`: on the wall clock. */
+  /**
+   * Appends the records of a successful response; undefined means no change at the source. `askedMs` is the wall time
+   * of the request.
+   */
   async take(
     route: Route,
     answer: FetchResponsePartitionData | undefined,
@@ -200,7 +203,7 @@ export class PartitionCopy {
     }
     this.#source.startOffset = Math.max(this.#source.startOffset, route.startOffset ?? 0);
     if (this.#lostFrom !== undefined) return this.stop(truncated(this.#lostFrom));
-    // Without records, the copy cannot have a key whose tombstone it misses.
+    // An empty mirror cannot have a key whose tombstone it misses.
     if (log.endOffset === 0) this.#lag.completeMs = askedMs;
     if (log.note === undefined && !log.write(this.#firstNote(0))) return this.wait(undefined);
     const { endOffset } = log;
@@ -262,7 +265,7 @@ export class PartitionCopy {
     };
   }
 
-  /** The end of the source; -1 if it is not known, or says nothing about the copy because the logs differ. */
+  /** The source's end offset; -1 if it is unknown, or not comparable because the logs differ. */
   #comparableEnd(): number {
     const hasLost = (this.log.note?.truncatedAt ?? this.#lostFrom) !== undefined;
     return hasLost || this.#isSourceStale || this.otherIdSinceMs !== undefined ? -1 : this.#source.endOffset;
@@ -281,12 +284,12 @@ export class PartitionCopy {
   }
 
   /**
-   * An empty batch moves the log end to that of a source whose last offsets have no records. Only compaction explains
-   * such offsets; elsewhere the source may just withhold them.
+   * Adds an empty batch that advances the log to the source's end if its last offsets have no records. Only compaction
+   * explains such a gap; otherwise the source may just be withholding records.
    */
   #fillGap(route: Route, found: SourceBatches): void {
     const { position } = this;
-    // Otherwise the first batch may begin below the log start of the source.
+    // Advance an empty log too; otherwise the first batch may begin below the source's log start.
     const isEmpty = this.#source.endOffset === position && position > this.log.endOffset;
     const to = isEmpty ? position : (route.gapEnd ?? 0);
     route.gapEnd = undefined;
@@ -300,7 +303,7 @@ export class PartitionCopy {
     found.epochs.push([route.leaderEpoch, to - 1, true]);
   }
 
-  /** Stops at the first batch that the log does not take; the next fetch begins at the log end in any case. */
+  /** Appends batches until the log refuses one; the next fetch begins at the log end in any case. */
   async #append(route: Route, found: SourceBatches, from: number, steps: Steps): Promise<void> {
     const { log } = this;
     const { clock, counts } = this.#context;
@@ -342,7 +345,7 @@ export class PartitionCopy {
     }
   }
 
-  /** Whether to continue after a loss. */
+  /** Whether to continue after a loss; if so, counts and logs the gap. */
   #accepts(loss: Stop): boolean {
     const { link, logger, counts } = this.#context;
     const { topic, partition } = this;
@@ -361,7 +364,7 @@ export class PartitionCopy {
     const { position } = this;
     const { stableOffset, endOffset } = this.#source;
     this.stalledSinceMs = hasRecords || position >= stableOffset ? undefined : (this.stalledSinceMs ?? nowMs);
-    // A response that was full has not looked at this partition.
+    // A stalled partition stays stopped: a full response may have skipped it.
     if (this.stalledSinceMs === undefined) this.#stop = undefined;
     this.#waiting = undefined;
     // An append that timed out may have been committed since.

@@ -4,19 +4,20 @@ import type { SourceEpoch } from './source-epochs.ts';
 import { invalidBatch, oldFormat, type Stop, truncated } from './stop.ts';
 
 /**
- * The sequence number of the copied batches of an aborted transaction. No producer continues a copied sequence, so the field is
- * free, and every replica knows how an open transaction ended at the source, even if the copy stops before its marker.
+ * Sequence number that marks the mirrored batches of an aborted transaction. No producer continues a mirrored sequence,
+ * so the field is free. Every replica thus knows how an open transaction ended at the source, even if mirroring stops
+ * before its marker.
  */
 export const ABORTED_SEQUENCE = -1;
 
-/** Offset, length, leader epoch and magic: the same in all message formats. */
+/** Size of offset, length, leader epoch and magic, which all message formats share. */
 const COMMON_HEADER_BYTES = 17;
 
 export interface SourceBatches {
-  /** As they are appended. */
+  /** The batches, ready to append. */
   readonly batches: Buffer[];
   readonly epochs: SourceEpoch[];
-  /** Why no more can be copied after `batches`. */
+  /** Why mirroring must stop after `batches`. */
   stop?: Stop;
 }
 
@@ -49,7 +50,7 @@ export function* readBatches(
     const lastOffset = batchHeader.lastOffset(batch, 0);
     if (lastOffset < endOffset) continue;
     if (baseOffset < next) {
-      // Batches keep their bounds, even in compaction, so this is not the log that was copied.
+      // Batches keep their bounds, even in compaction, so this is not the log that was mirrored.
       result.stop = next === endOffset ? truncated(baseOffset) : invalidBatch(baseOffset, 'its offsets do not ascend');
       return;
     }

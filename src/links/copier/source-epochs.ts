@@ -3,12 +3,12 @@ import type { LinkNote } from '../../log/index.ts';
 type Epochs = LinkNote['epochs'];
 export type SourceEpoch = Epochs[number];
 
-/** The source's epoch of the last copied offset. Later entries belong to batches that this log has lost. */
+/** The source's epoch of the last mirrored offset. Later entries belong to batches that this log has lost. */
 export function lastEpoch(epochs: Epochs, endOffset: number): SourceEpoch | undefined {
   return epochs.findLast(([, from]) => from < endOffset);
 }
 
-/** The epochs for a note before batches with the epochs `next`; the same list if no note is needed. */
+/** Returns the epochs to note before appending batches with the epochs `next`; `epochs` itself if nothing changes. */
 export function withEpochs(epochs: Epochs, endOffset: number, next: Epochs): Epochs {
   const last = lastEpoch(epochs, endOffset);
   const result = last === undefined ? [] : [last];
@@ -21,8 +21,8 @@ export function withEpochs(epochs: Epochs, endOffset: number, next: Epochs): Epo
 }
 
 /**
- * The first copied offset that the source no longer has, from its answer to OffsetForLeaderEpoch for `last` (KIP-320); undefined
- * if it has them all, or does not know.
+ * Returns the first mirrored offset that the source has lost, from its OffsetForLeaderEpoch response for the last epoch
+ * (KIP-320); undefined if it has lost none, or does not know.
  */
 export function truncationOf(
   [epoch, from, isGap]: SourceEpoch,

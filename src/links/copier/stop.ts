@@ -1,6 +1,6 @@
 import type { StopReason } from '../types.ts';
 
-/** Why a partition is not copied beyond an offset. */
+/** Why a partition is not mirrored beyond an offset. */
 export interface Stop {
   readonly reason: StopReason;
   readonly offset: number;

@@ -5,11 +5,11 @@ const FETCH_BYTES = 4 * 1024 * 1024;
 
 /** Reads the batches that a consumer of committed records gets from one partition, and checks their checksums. */
 export class BatchCursor {
-  /** As the last fetch reported it. */
+  /** The log start offset of the last fetch. */
   logStartOffset = 0;
-  /** The first offset that was passed on empty responses alone, without a batch behind it. */
+  /** The first offset that was skipped only because of empty responses, with no later batch. */
   unreadFrom: number | undefined;
-  /** The records in all batches that were fetched, with markers and aborted ones. */
+  /** Number of records in all fetched batches, including markers and aborted records. */
   stored = 0;
   readonly #fetcher: Fetcher;
   readonly #position: ReadPosition;

@@ -39,34 +39,34 @@ export interface CheckOptions {
   readonly here: KafkaClient;
   readonly scope: Scope;
   readonly acceptsGaps: boolean;
-  /** The login at the source is PLAIN, whose users no API lists. */
+  /** Whether the source uses SASL/PLAIN, whose users no API lists. */
   readonly usesPlain: boolean;
-  /** Of a new topic in this cluster. */
+  /** Default replication factor of this cluster. */
   readonly replicationFactor: number;
   readonly onProgress: (done: number, total: number) => void;
 }
 
 export interface CheckFinding extends Finding {
-  /** An error keeps records or group offsets from being copied; with a warning the link works. */
+  /** An error prevents mirroring records or group offsets; with a warning the link works. */
   readonly level: 'error' | 'warning';
 }
 
 export interface CheckedTopic {
   readonly topic: string;
   readonly partitions: number;
-  /** From the start to the end of each partition; more than the records if it is compacted. */
+  /** Sum of the partitions' offset ranges; more than the number of records in a compacted topic. */
   readonly offsets: number;
-  /** Of one replica; null if the source does not tell. */
+  /** Size of one replica; null if the source does not report it. */
   readonly sizeBytes: number | null;
 }
 
 export interface Check {
   readonly topics: readonly CheckedTopic[];
-  /** How many the link would copy; null if the source does not tell. */
+  /** Numbers of groups, ACLs and quotas that the link would copy; null if the source does not report them. */
   readonly groups: number | null;
   readonly acls: number | null;
   readonly quotas: number | null;
-  /** For all replicas together; null if it is not known. */
+  /** Disk space for all replicas; null if unknown. */
   readonly neededBytes: number | null;
   readonly freeBytes: number | null;
   readonly findings: readonly CheckFinding[];
@@ -82,7 +82,7 @@ class LinkCheck {
   readonly #findings: CheckFinding[] = [];
   /** The topics with records in an object store of the source. */
   readonly #tiered = new Set<string>();
-  /** Those of them whose size there the source does not tell, as Kafka does not. */
+  /** Tiered topics whose remote size the source does not report; Kafka never does. */
   readonly #unmeasured = new Set<string>();
 
   constructor(options: CheckOptions) {
@@ -147,7 +147,7 @@ class LinkCheck {
     this.#add(level, [{ kind, subject, message }]);
   }
 
-  /** A part that cannot be checked is a finding, and does not keep the others from being checked. */
+  /** Runs one part of the check. A failure becomes a finding, so that the other parts still run. */
   async #part<Result>(
     level: CheckFinding['level'],
     kind: string,
@@ -209,7 +209,7 @@ class LinkCheck {
   async #records(topics: readonly SourceTopic[]): Promise<CheckedTopic[]> {
     const { source, onProgress } = this.#options;
     const partitions = partitionsOfTopics(topics);
-    // In this order, a stable offset below the end was held back by a transaction, and not just read earlier.
+    // Read stable offsets after the ends, so that only an open transaction can make them lower.
     const starts = await offsetsAt(source, partitions, EARLIEST);
     const ends = await offsetsAt(source, partitions, LATEST);
     const stable = await offsetsAt(source, partitions, LATEST, { isStable: true });
@@ -337,7 +337,7 @@ function isAboutTopic({ resourceType, resourceName, patternType }: AclRule, topi
   return patternType === PatternType.Prefixed ? topic.startsWith(resourceName) : [topic, '*'].includes(resourceName);
 }
 
-/** Of all nodes together; null if one does not know, as when it keeps its data in memory. */
+/** Free disk space of all nodes; null if one does not know it, as with data in memory. */
 async function freeBytesOf(client: KafkaClient): Promise<number | null> {
   const { brokers } = await client.metadata([]);
   const free = new Map<string, number>();

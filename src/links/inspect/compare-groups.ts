@@ -17,12 +17,12 @@ const POLL_MS = 500;
 export interface GroupComparisonOptions {
   readonly clients: Readonly<Record<Side, KafkaClient>>;
   readonly patterns: readonly string[];
-  /** Those whose offsets the link copies. */
+  /** The partitions whose group offsets the link copies. */
   readonly partitions: readonly TopicPartition[];
   /** How long the link may take to copy an offset that is missing. */
   readonly waitMs: number;
   readonly signal: AbortSignal | undefined;
-  /** The groups that the link reports as diverged: only it knows from where a higher offset has come. */
+  /** The groups that the link reports as diverged; only the link knows where a higher offset came from. */
   diverged(): Promise<ReadonlySet<string>>;
 }
 
@@ -36,7 +36,7 @@ export interface ComparedOffset extends TopicPartition {
 
 export interface GroupComparison {
   readonly offsets: readonly ComparedOffset[];
-  /** The groups that the logins may not describe. */
+  /** Groups for which the user lacks Describe on either cluster. */
   readonly hidden: readonly string[];
 }
 

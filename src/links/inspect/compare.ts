@@ -4,9 +4,9 @@ import { EARLIEST, findOffsets, type KafkaClient, LATEST, type TopicPartition } 
 import { batchHeader, type KafkaRecord } from '../../protocol/index.ts';
 import { BatchCursor, recordsOf } from './batch-cursor.ts';
 
-/** About 200 MB of memory. */
+/** Limit for unmatched keys; about 200 MB of memory. */
 const UNMATCHED_KEYS_MAX = 2_000_000;
-/** The bytes of a batch header from the attributes to the timestamps, and from the number of records on. */
+/** Positions in a batch header. Batches are compared from the attributes to the producer id, and from the count on. */
 const [ATTRIBUTES_AT, PRODUCER_AT, COUNT_AT] = [21, 43, 57];
 
 export type Side = 'source' | 'copy';
@@ -17,7 +17,7 @@ export interface Comparison extends TopicPartition {
   readonly from: number;
   readonly to: number;
   readonly isCompacted: boolean;
-  /** A promoted topic has its own retention; a copy deletes only what the source has deleted. */
+  /** A promoted topic has its own retention; a mirror deletes only what the source has deleted. */
   readonly isPromoted: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (offsets: number) => void;
@@ -33,11 +33,11 @@ export interface Difference {
  * side only, if it is a tombstone or a later record has its key.
  */
 export class PartitionComparison {
-  /** Equal on both sides. */
+  /** Number of records that are equal on both sides. */
   records = 0;
-  /** Removed from one side by compaction. */
+  /** Number of records that compaction has removed from one side. */
   compacted = 0;
-  /** Only at the source, and perhaps deleted here after the promotion by a tombstone that is gone too. */
+  /** Number of records only at the source, which a since-removed tombstone may have deleted after the promotion. */
   uncomparable = 0;
   readonly #task: Comparison;
   readonly #cursors: Readonly<Record<Side, BatchCursor>>;
@@ -49,12 +49,12 @@ export class PartitionComparison {
     this.#cursors = { source: this.#cursor('source', task.from), copy: this.#cursor('copy', task.from) };
   }
 
-  /** From here on, the source returned nothing although it ends later. */
+  /** The offset from which the source returned no records, although it ends later. */
   get unreadFrom(): number | undefined {
     return this.#cursors.source.unreadFrom;
   }
 
-  /** The first difference. Rejects if the comparison cannot be completed. */
+  /** Returns the first difference. Rejects if the comparison cannot be completed. */
   async run(): Promise<Difference | undefined> {
     const { from, to, signal, onProgress } = this.#task;
     const { source, copy } = this.#cursors;
@@ -128,7 +128,7 @@ export class PartitionComparison {
     if (key !== null && this.#unmatched.size > 0) this.#unmatched.delete(digestOf(key));
   }
 
-  /** Looks for the replacing records behind the range, and then whether the record has gone meanwhile on its side too. */
+  /** Searches after the range for records that replace the unmatched ones, then checks whether the rest still exist. */
   async #checkUnmatched(): Promise<Difference | undefined> {
     const { to, isPromoted, signal } = this.#task;
     let removedHere = 0;
@@ -146,7 +146,7 @@ export class PartitionComparison {
     const cursors = { source: this.#cursor('source', 0), copy: this.#cursor('copy', 0) };
     for (const { offset, side } of this.#unmatched.values()) {
       if (recordsOf(await cursors[side].batch(offset, offset + 1), offset, offset + 1).length === 0) continue;
-      // Each record that compaction has removed behind the promotion may have been the tombstone of one key.
+      // Each record that compaction has removed after the promotion may have been the tombstone of one key.
       if (side === 'copy' || this.uncomparable >= removedHere)
         return { offset, message: `${onlyAt(side)}, and no later record has its key` };
       this.uncomparable++;
@@ -165,7 +165,9 @@ export class PartitionComparison {
   }
 }
 
-/** Whether the batches are the same but for leader epoch and producer, which a link replaces, and lie within the range. */
+/**
+ * Whether the batches lie within the range, and are equal except for leader epoch and producer, which links replace.
+ */
 function isSameWithin(a: Buffer, b: Buffer, from: number, to: number): boolean {
   const base = batchHeader.baseOffset(a, 0);
   if (base !== batchHeader.baseOffset(b, 0) || base < from || batchHeader.lastOffset(a, 0) >= to) return false;

@@ -9,7 +9,7 @@ import {
 import { fetchApi } from '../../protocol/generated/fetch.ts';
 import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 
-/** The last version that the leader answers itself, without naming a preferred replica. */
+/** The last Fetch version in which the leader never redirects to a preferred replica. */
 const FETCH_VERSION = 10;
 
 /**

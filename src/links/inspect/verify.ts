@@ -22,16 +22,16 @@ const PLACES = { source: 'at the source', copy: 'here' } as const;
 export interface VerifiedTopic {
   readonly name: string;
   readonly sourceTopicId: string;
-  /** Of a promoted topic: where the copy of each partition ended. */
+  /** For a promoted topic: the offset where mirroring ended in each partition. */
   readonly endOffsets: readonly number[] | undefined;
 }
 
 export interface VerifyOptions {
   readonly clients: Readonly<Record<Side, KafkaClient>>;
   readonly topics: readonly VerifiedTopic[];
-  /** Topics of the source that the link selects, but has no copy of. */
+  /** Source topics that the link selects, but does not mirror. */
   readonly uncopied: readonly string[];
-  /** How long a copy may take to get what the source had when the comparison of its topic began. */
+  /** How long a mirror may take to reach the end that the source had when the comparison of its topic began. */
   readonly waitMs: number;
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (done: number, total: number) => void;
@@ -49,11 +49,11 @@ export interface Verified extends TopicPartition {
 }
 
 type Plan = Omit<Comparison, 'signal' | 'onProgress'> & {
-  /** The high watermark of the source at the start: committed records may lie behind an open transaction. */
+  /** The source's high watermark when the comparison began; committed records may follow an open transaction. */
   readonly sourceEnd: number;
   readonly sourceStart: number;
   readonly copyStart: number;
-  /** Set if the copy has offsets that the source does not. */
+  /** Set if the mirror has offsets that the source does not. */
   readonly excess: string | undefined;
 };
 
@@ -98,9 +98,9 @@ async function planTopic({ clients }: VerifyOptions, topic: VerifiedTopic): Prom
     throw new Error('the source has fewer partitions than the copy');
   const count = Math.min(theirs!.partitions.length, endOffsets?.length ?? ours!.partitions.length);
   const indexes = [...theirs!.partitions.keys()];
-  // A copy deletes only after its source, so in this order its start is never the later one.
+  // A mirror deletes only after its source, so reading its start first ensures that it is never the later one.
   const ourStarts = await findOffsets(clients.copy, name, indexes.slice(0, count), EARLIEST, false);
-  // It also gets records only after its source, so its end is never the later one.
+  // A mirror also gets records only after its source, so read its end first too.
   const ourEnds = await findOffsets(clients.copy, name, indexes.slice(0, count), LATEST, true);
   const highWatermarks = await findOffsets(clients.source, name, indexes, LATEST, true);
   const starts = await findOffsets(clients.source, name, indexes, EARLIEST, false);
@@ -208,7 +208,7 @@ async function whyBehind({ clients, topic, partition, to }: Comparison, compared
     : `the copy has not reached offset ${to} of the source`;
 }
 
-/** Waits until the copy has its committed records up to `to`, or the time is over. */
+/** Waits until the mirror's last stable offset reaches `to`, or until the deadline. Returns that offset. */
 async function endOfCopy({ clients, topic, partition, to, signal }: Comparison, deadlineMs: number): Promise<number> {
   const clock: Clock = clients.copy.clock;
   for (;;) {

@@ -5,10 +5,10 @@ import { aclText } from './source-access.ts';
 
 /** The topics of this cluster. */
 export interface TopicsHere {
-  /** Those of the link. */
+  /** The link's topics. */
   readonly copies: readonly string[];
   readonly others: readonly string[];
-  /** Those of the link whose rights no longer follow the source. */
+  /** The link's promoted topics, whose ACLs no longer follow the source. */
   readonly promoted?: readonly string[];
 }
 
@@ -18,7 +18,7 @@ interface Names extends TopicsHere {
 }
 
 export interface AclChoice {
-  /** What to add here. Denials come first. */
+  /** The ACLs to add to this cluster, denials first. */
   readonly copied: readonly AclRule[];
   /** The ACLs that concern the link, but are left out or narrowed. */
   readonly findings: readonly Finding[];
@@ -30,8 +30,8 @@ const NARROWED =
 const PROMOTED = 'which is promoted: add it with "chronik acl add" if it should apply there';
 
 /**
- * Limits the ACLs of the source to the link's topics and groups. Rights on the cluster are never copied: the administrators of the source
- * would become those of this cluster. An ACL that is among `ours` needs nothing.
+ * Limits the source's ACLs to the link's topics and groups. Cluster ACLs are never copied, since the source's
+ * administrators would then administer this cluster. ACLs that are already in `ours` are skipped.
  */
 export function chooseAcls(
   theirs: readonly AclRule[],
@@ -39,7 +39,7 @@ export function chooseAcls(
   scope: Scope,
   topics: TopicsHere,
 ): AclChoice {
-  // The topics of brokers mean the same in both clusters.
+  // Ignore internal topics, which have the same meaning in both clusters.
   const others = topics.others.filter((name) => !name.startsWith('__'));
   const byType = new Map<number, Names>([
     [AclResource.Topic, { ...topics, patterns: scope.topics, others }],
@@ -78,7 +78,7 @@ function isDenial({ permission }: AclRule): boolean {
   return permission === AclPermission.Deny;
 }
 
-/** Undefined for an ACL of a single name. */
+/** Returns the prefix that an ACL matches; undefined for an ACL of a single name. */
 function prefixOf({ patternType, resourceName }: AclRule): string | undefined {
   if (patternType === PatternType.Prefixed) return resourceName;
   return resourceName === '*' ? '' : undefined;
@@ -104,8 +104,9 @@ function overlaps(acl: AclRule, { patterns, copies }: Names): boolean {
 }
 
 /**
- * The ACL itself if it stays within the link, else ACLs for prefixes and names that do. A permission never covers one of `others`. A
- * denial covers all that a pattern can match, and more if no prefix expresses that, so that no copied permission gets past it.
+ * Returns the ACL itself if it stays within the link, else narrower ACLs for prefixes and names. A permission never
+ * covers one of `others`. A denial covers all that a pattern can match, and more if no prefix expresses that, so that
+ * no copied permission bypasses it.
  */
 function narrowed(acl: AclRule, { patterns, copies, others }: Names): AclRule[] {
   const avoided = isDenial(acl) ? [] : others;

@@ -3,10 +3,13 @@ import type { Link, LinkServices, TopicStatus } from '../types.ts';
 import { openSource } from './open-source.ts';
 import { isOtherTopic } from './source-topics.ts';
 
-/** A failover must not wait long for a source that is lost. */
+/** Short timeout, because a failover must not wait long for a lost source. */
 const TIMEOUT_MS = 2_000;
 
-/** Asks the source for the ends that the leaders did not know at a failover, as after a pause. Without an answer they stay unknown. */
+/**
+ * Requests the source's end offsets that the leaders did not know at a failover, as after a pause. Without a response
+ * they stay unknown.
+ */
 export async function withPresentEnds(
   services: LinkServices,
   link: Link,
@@ -38,7 +41,7 @@ export async function withPresentEnds(
     ...topic,
     partitions: topic.partitions.map((report) => {
       const end = ends?.get(partitionKey({ topic: topic.name, partition: report.partition }));
-      // A shorter source has lost records, so its end says nothing about the copy.
+      // A shorter source has lost records, so its end offset is not comparable.
       return typeof end === 'number' && end >= report.endOffset ? { ...report, sourceEndOffset: end } : report;
     }),
   }));

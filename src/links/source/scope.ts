@@ -15,19 +15,19 @@ export interface Scope {
 const SCHEMAS_TOPIC = '_schemas';
 
 /**
- * Its kind is source, topic, pattern, setting, group, held, diverged, acl, quota, user, schemas, rights, late-writes
- * or more.
+ * A problem of a link. Kinds include source, topic, pattern, setting, group, held, diverged, acl, quota, user, schemas,
+ * rights, late-writes and more (for omitted problems).
  */
 export type Finding = LinkProblem;
 
-/** Stands for all problems until a node has compared both clusters once. */
+/** Placeholder for all problems until the controller has compared both clusters once. */
 export const NOT_SYNCED: Finding = {
   kind: 'starting',
   subject: 'link',
   message: 'the controller has not compared both clusters yet',
 };
 
-/** An option that is missing has its default: everything is copied. */
+/** Reads the scope from a link's options. By default, everything is copied. */
 export function scopeOf(link: {
   readonly topicPatterns: readonly string[];
   readonly options: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export function anyPattern(patterns: readonly string[]): NameTest {
   return (name) => tests.some((matches) => matches(name));
 }
 
-/** A star at the start matches neither the topics of brokers, which begin with `__`, nor that of a registry. */
+/** Returns a matcher for the link's topics. A leading `*` matches neither internal topics (`__…`) nor `_schemas`. */
 export function topicTest({ topics, schemasTopic }: Scope): NameTest {
   const [matches, isNamed] = [anyPattern(topics), anyPattern(topics.filter((each) => each.startsWith('_')))];
   return (name) => name === schemasTopic || (name.startsWith('__') || name === SCHEMAS_TOPIC ? isNamed : matches)(name);

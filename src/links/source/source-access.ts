@@ -7,12 +7,12 @@ import type { Finding } from './scope.ts';
 
 const { SECURITY_DISABLED, UNSUPPORTED_VERSION } = ErrorCode;
 
-/** Undefined for a cluster that has no authorizer. */
+/** Lists the ACLs; undefined if the cluster has no authorizer. */
 export function aclsOf(client: KafkaClient): Promise<AclRule[] | undefined> {
   return unlessMissing(listAcls(client));
 }
 
-/** Undefined if the cluster does not have the feature. */
+/** Awaits a request; undefined if the cluster does not have the feature. */
 export function unlessMissing<Result>(asked: Promise<Result>): Promise<Result | undefined> {
   return asked.catch((error: unknown) => {
     if (error instanceof KafkaError && error.is(SECURITY_DISABLED, UNSUPPORTED_VERSION)) return undefined;
@@ -32,7 +32,7 @@ export function aclsWithoutAuthorizer(count: number): Finding {
   return { kind: 'acl', subject: 'ACLs', message };
 }
 
-/** As in `Allow User:ann Read on Topic shop.*`. */
+/** Formats an ACL, such as `Allow User:ann Read on Topic shop.*`. */
 export function aclText(acl: AclRule): string {
   const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
     Object.keys(codes).find((name) => codes[name] === code) ?? String(code);

@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../client/index.ts';
 import type { LinkServices, SourceAddress } from '../types.ts';
 import { openSource } from './open-source.ts';
 
-/** Keeps a client of the source for as long as the address is the same and the client works. */
+/** Caches a client of the source until the address or credentials change, or `reset` is called. */
 export class SourceClient {
   readonly #services: LinkServices;
   #open: { readonly key: string; readonly client: KafkaClient } | undefined;
@@ -12,7 +12,7 @@ export class SourceClient {
     this.#services = services;
   }
 
-  /** Throws as `openSource` does. */
+  /** Returns the client. Throws as `openSource` does. */
   of(address: SourceAddress): KafkaClient {
     if (this.#isClosed) throw new Error('the link has stopped on this node');
     const key = `${address.credentials} ${address.bootstrapServers}`;
@@ -21,7 +21,7 @@ export class SourceClient {
     return this.#open.client;
   }
 
-  /** The next client reads the credentials again. */
+  /** Closes the client, so that the next one reads the credentials again. */
   reset(): void {
     this.#open?.client.close();
     this.#open = undefined;

@@ -15,7 +15,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { anyPattern } from './scope.ts';
 import { unlessMissing } from './source-access.ts';
 
-/** The last version that asks for one group. */
+/** The last OffsetFetch version that names a single group. */
 const OFFSET_FETCH_VERSION = 7;
 const RETRY_MS = 3_000;
 
@@ -26,13 +26,13 @@ export interface GroupName {
 
 export interface SelectedGroup extends GroupName {
   readonly isClassic: boolean;
-  /** Undefined for a group that is not listed. */
+  /** Whether the group has members; undefined if it is not listed. */
   readonly isActive: boolean | undefined;
 }
 
 /**
- * The groups that match the patterns, and the brokers that do not list theirs. Event Hubs lists only groups with
- * members, so those that a pattern names, and the `known` ones, count also if they are not listed.
+ * Returns the groups that match the patterns, and the brokers that did not respond. Event Hubs lists only groups with
+ * members, so explicitly named groups and `known` ones are included even if not listed.
  */
 export async function selectedGroups(
   client: KafkaClient,
@@ -50,7 +50,7 @@ export async function selectedGroups(
   return { groups: [...groups.values()].filter(({ group }) => isSelected(group)), silent };
 }
 
-/** For a state as `stateName` gives it. */
+/** Whether a state, as formatted by `stateName`, implies members. */
 function isActive(state: string | undefined): boolean {
   return state !== undefined && state !== 'EMPTY' && state !== 'DEAD';
 }
@@ -61,8 +61,8 @@ export async function hasMembers(client: KafkaClient, { group, isShare }: GroupN
 }
 
 /**
- * All offsets of a group; of a share group, the start offsets. With `isFinal` it rejects while an open transaction may
- * replace one of them.
+ * Returns a group's committed offsets, or a share group's start offsets. With `isFinal`, rejects while an open
+ * transaction may replace one.
  */
 export async function offsetsOf(
   client: KafkaClient,
@@ -91,8 +91,8 @@ export async function offsetsOf(
 }
 
 /**
- * Kafka stores a start offset with the acknowledgements that will advance it, so it reports one from before the last of them. Without
- * lag, the group has finished all records up to an end that was read earlier.
+ * Returns a share group's start offsets. Kafka stores a start offset with the acknowledgements that will advance it, so
+ * the reported one can be behind. With no lag, the group has finished all records up to an end read earlier.
  */
 async function shareStarts(client: KafkaClient, group: string): Promise<CommittedOffset[]> {
   const before = await shareProgress(client, group);

@@ -14,7 +14,7 @@ import type { Finding, Scope } from './scope.ts';
 const RESOURCES_PER_REQUEST = 200;
 const UNLIMITED = '9223372036854775807';
 
-/** These decide which records a topic takes and keeps, so a default of the source's brokers must not be lost. */
+/** Settings that decide which records a topic accepts and retains; copied even if they are the source's defaults. */
 const ESSENTIAL: ReadonlySet<string> = new Set([
   'cleanup.policy',
   'compression.type',
@@ -51,7 +51,10 @@ export async function settingsOf(
   return found;
 }
 
-/** Before Kafka 3.6, one setting limits timestamps in both directions. Up to 3.9, it stands in for an unlimited new one. */
+/**
+ * Converts the single timestamp limit of Kafka before 3.6 to the two newer settings. Up to 3.9, the old setting applies
+ * where a new one is unlimited.
+ */
 export function withTimestampLimits(settings: readonly Setting[]): readonly Setting[] {
   const old = settings.find(({ name }) => name === 'message.timestamp.difference.max.ms');
   if (old === undefined) return settings;
@@ -63,7 +66,7 @@ export function withTimestampLimits(settings: readonly Setting[]): readonly Sett
   return [...settings.filter((each) => each !== old && !names.includes(each.name)), ...limits];
 }
 
-/** The settings that the copy of a topic gets, and those that it does not. `defaults` are those of the copy's cluster. */
+/** Returns the settings for a mirror topic, and findings for those not copied. `defaults` are this cluster's. */
 export function copiedSettings(
   topic: string,
   settings: readonly Setting[],
@@ -91,7 +94,7 @@ export function copiedSettings(
   return { configs, findings };
 }
 
-/** For a topic that validates schemas, in a link that copies none. */
+/** Warns of a topic that validates schemas, in a link that copies none. */
 export function schemasLeftOut(topic: string, configs: ReadonlyMap<string, string>, scope: Scope): Finding[] {
   if (scope.schemasTopic !== '' || schemaRulesOf(configs) === undefined) return [];
   const message =
@@ -103,7 +106,7 @@ function isSame(value: string, other: string | null | undefined): boolean {
   return value === other || (typeof other === 'string' && Number(value) === Number(other));
 }
 
-/** Without its settings a topic is not copied: it could lose records to another retention, or to compaction. */
+/** Reports a topic whose settings are unreadable. It is not mirrored: other retention or compaction could lose data. */
 export function unreadableSettings(topic: string, error: KafkaError): Finding {
   return error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     ? { kind: 'rights', subject: topic, message: 'the login at the source lacks DescribeConfigs on the topic' }

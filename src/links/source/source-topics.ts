@@ -33,7 +33,7 @@ export async function sourceTopics(
     const matches = topicTest({ ...scope, topics: [pattern], schemasTopic: '' });
     return !selected.some(({ name }) => matches(name));
   });
-  // The list leaves out topics that the login may not describe. Only a request by name tells.
+  // The full list omits topics that the user may not describe; only a request by name shows the error.
   const named = unmatched.filter((pattern) => !pattern.includes('*'));
   const answers = named.length === 0 ? [] : (await source.metadata(named)).topics;
   for (const subject of unmatched) {
@@ -49,7 +49,9 @@ export async function sourceTopics(
   return { topics, findings };
 }
 
-/** Whether the source has created a topic again. Without an id it may be the same: topics get theirs with the upgrade to Kafka 2.8. */
+/**
+ * Whether the source has recreated a topic. A missing id is no evidence: topics get ids with the upgrade to Kafka 2.8.
+ */
 export function isOtherTopic(copiedId: string, presentId: string): boolean {
   return copiedId !== presentId && copiedId !== ZERO_UUID && presentId !== ZERO_UUID;
 }

@@ -12,7 +12,7 @@ import type { Sides } from './sides.ts';
 const ACLS_PER_REQUEST = 500;
 const ENDED = 'the link is promoted';
 
-/** Adds the ACLs of the source that are missing here. Never removes one. After the promotion it only names them. */
+/** Adds the source's ACLs that are missing here; never removes one. After the promotion, only reports them. */
 export async function syncAcls(sides: Sides): Promise<Finding[]> {
   const { source, here, scope, services } = sides;
   const theirs = scope.acls ? ((await aclsOf(source)) ?? []) : [];
@@ -147,7 +147,7 @@ export class ValueSync {
     return findings;
   }
 
-  /** Resolves with the reason why the value is not the source's here. */
+  /** Copies one value if allowed. Resolves with the reason if this cluster's value stays different. */
   async #follow<Value>(
     name: string,
     value: Value,
@@ -166,7 +166,7 @@ export class ValueSync {
   }
 }
 
-/** Throws an error again that may pass, so that a promotion waits for the next attempt. */
+/** Returns the message of a permanent error. Rethrows transient ones, so that a promotion waits for a retry. */
 function refusalOf(error: unknown): string {
   if (error instanceof KafkaError && errorInfo.get(error.code)?.retriable !== true) return error.message;
   throw error;

@@ -2,7 +2,7 @@
 import { shareGroupSettings } from '../../coordinator/index.ts';
 import type { Sides } from './sides.ts';
 
-/** Why the group must not run here yet. */
+/** Returns a reason to hold a share group while its dead-letter topic is a read-only mirror. */
 export function deadLettersToCopy(sides: Sides, group: string): string | undefined {
   const { deadLetterTopic } = shareGroupSettings(sides.services.config, sides.services.metadata, group);
   const copy = sides.topics().get(deadLetterTopic);
@@ -10,7 +10,9 @@ export function deadLettersToCopy(sides: Sides, group: string): string | undefin
   return `its dead-letter topic ${deadLetterTopic} takes no writes until it is promoted`;
 }
 
-/** `topic`: the group's dead-letter topic at the source, which may not have been copied into its settings yet. */
+/**
+ * Warns if a group's dead-letter topic does not exist here. `topic` is the source's setting, perhaps not copied yet.
+ */
 export function deadLettersWithoutTopic({ services }: Sides, group: string, topic: string): string | undefined {
   const { deadLetterTopic, createsDeadLetterTopic } = shareGroupSettings(services.config, services.metadata, group);
   const name = deadLetterTopic || topic;

@@ -10,9 +10,9 @@ const KEY_PREFIX = 'group:';
 export const NO_BASE = -1;
 
 interface LeftTopic {
-  /** The id of the copy. */
+  /** The id of the mirror topic. */
   readonly topicId: string;
-  /** By partition: the offset at the source from which the group went on here. */
+  /** By partition: the source offset from which the group continued here. */
   readonly bases: Readonly<Record<number, number>>;
   readonly isDiverged: boolean;
 }
@@ -22,12 +22,12 @@ export interface BasedOffset extends WrittenOffset {
   readonly base: number | undefined;
 }
 
-/** Among the values of a link. */
+/** Whether a key among a link's stored values holds a group's departure. */
 export function isDepartureKey(key: string): boolean {
   return key.startsWith(KEY_PREFIX);
 }
 
-/** Where a group has left the source, as the metadata had it when this object was made. */
+/** The offsets at which a group left the source, as stored in the metadata when this object was created. */
 export class Departure {
   readonly #sides: Sides;
   readonly #key: string;
@@ -48,17 +48,23 @@ export class Departure {
     return left?.topicId === topicId ? left.bases[partition] : undefined;
   }
 
-  /** The start offset that Kafka reports for a share group also goes back when the topic gets new records. */
+  /**
+   * Whether the source's offset is still at `base`. A share group's may be lower: the start offset that Kafka reports
+   * can go back when the topic gets new records.
+   */
   restsAt(base: number | undefined, { committed }: WrittenOffset): boolean {
     return base !== undefined && (this.#isShare ? committed <= base : committed === base);
   }
 
-  /** The records between the two offsets were read here, but perhaps not by the application that reads at the source. */
+  /**
+   * Whether the group's offset here is ahead without continuing the source's. The records in between were read here,
+   * but perhaps not by the application at the source.
+   */
   isDiverged(offset: BasedOffset): boolean {
     return offset.isAhead && offset.base !== undefined && !this.restsAt(offset.base, offset);
   }
 
-  /** The group has taken over this copy, and was not seen at the source since. */
+  /** Whether the group has taken over this mirror topic, and was not seen at the source since. */
   hasMoved({ name, image }: PresentTopic): boolean {
     const left = this.#topics.get(name);
     return left?.topicId === image.id && !left.isDiverged;
@@ -69,14 +75,14 @@ export class Departure {
     return left?.topicId === image.id && left.isDiverged;
   }
 
-  /** The group had moved to an earlier copy of the topic, and has lost its offsets with that. */
+  /** Whether the group had moved to an earlier mirror of the topic, and lost its offsets when that was deleted. */
   isCopiedAgain({ topic, topicId }: { readonly topic: string; readonly topicId: string }): boolean {
     return (this.#topics.get(topic)?.topicId ?? topicId) !== topicId;
   }
 
   /**
-   * `taken`: topics that the group takes over, also without an offset at the source. Resolves with false if somebody
-   * else has stored something meanwhile: the offsets may then be older than what they have seen.
+   * Stores the bases. `taken`: topics that the group takes over, even without a source offset. Resolves with false
+   * after a concurrent change, since these offsets may then be outdated.
    */
   async store(offsets: readonly BasedOffset[], taken: readonly PresentTopic[] = []): Promise<boolean> {
     const topics = new Map(this.#topics);
@@ -102,8 +108,8 @@ export class Departure {
 }
 
 /**
- * Whether an own offset without a stored base counts as diverged. Groups of an older link have moved without storing
- * one, and after a promotion they also move while the source does not answer.
+ * Whether a local offset without a stored base counts as diverged. Groups of an older link moved without storing one,
+ * and after a promotion groups also move while the source is unreachable.
  */
 export function needsDeparture({ link }: Sides, { isPromoted }: WrittenOffset): boolean {
   return link.hasDepartures === true && !isPromoted;

@@ -18,21 +18,21 @@ import {
 } from './offset-copy.ts';
 import type { PresentTopic, Sides } from './sides.ts';
 
-/** A join is answered after this time at the latest; the client's next one finds the decision. */
+/** Maximum delay of a join's response; the client's retry finds the decision. */
 const ANSWER_MS = 2_000;
-/** Members that repeat their request within this time share one look at the source. */
+/** How long a decision is reused, so that repeated requests share one query to the source. */
 const DECISION_MS = 500;
-/** Groups that can do without the source do not wait for it again for this long. */
+/** How long groups that can do without an unreachable source skip waiting for it. */
 const SOURCE_GONE_MS = 30_000;
 /** A group that nobody has tried to join for this long is not waiting any more. */
 const FORGET_MS = 30_000;
 const GROUPS_MAX = 10_000;
 
-/** What a client waits for. */
+/** A join or offset read that the gate holds. */
 interface Request extends GroupName {
-  /** It may go on with the offsets that are here if the source does not answer. */
+  /** Whether the client may continue with the local offsets if the source does not respond. */
   isIndependent(): boolean;
-  /** Resolves with the reason to wait. */
+  /** Copies the group's offsets from the source. Resolves with the reason to wait, if any. */
   takeOver(waiting: Waiting): Promise<string | undefined>;
   /** A reason to wait that does not depend on the source. */
   obstacle?(): string | undefined;
@@ -45,14 +45,14 @@ interface Waiting {
   validUntilMs: number;
   reason: string | undefined;
   hadMembers: boolean;
-  /** The partitions in which the decision has given the group an offset of the source. */
+  /** The partitions in which the decision copied a source offset to the group. */
   copied: readonly TopicPartition[];
 }
 
 /**
- * Decides, on the coordinator of a group, whether its first member may join: when the group has no members at the
- * source any more, and its last offsets from there are committed here. Any client that finds no offset in a copy also
- * waits for that of the source.
+ * Decides, on a group's coordinator, whether its first member may join: once the group has no members at the source,
+ * and its last source offsets are committed here. A client that finds no offset in a mirror topic also waits for the
+ * source's offset.
  */
 export class GroupGate {
   readonly #sides: Sides;
@@ -75,7 +75,7 @@ export class GroupGate {
     const { groups, nodeId } = this.#sides.services;
     const held = [...this.#waiting.values()].filter(({ reason }) => reason !== undefined);
     const findings: Finding[] = [];
-    // A former coordinator does not learn that the group has joined, and its advice may be to delete the group.
+    // Skip groups that have moved: a former coordinator does not see them join, and might advise deleting them.
     for (const [group, reason] of new Map(held.map(({ group, reason }) => [group, reason])))
       if (((await groups.findNode(group)) ?? nodeId) === nodeId)
         findings.push({ kind: 'held', subject: group, message: `its members here wait: ${reason}` });
@@ -97,14 +97,14 @@ export class GroupGate {
     });
   }
 
-  /** A promotion has copied all offsets, so only the other topics count. */
+  /** Holds an offset read until the source's offsets are copied. Promoted topics are skipped: they have all offsets. */
   holdRead(read: FirstRead): Promise<string | undefined> | undefined {
     const sides = this.#sides;
     if (!anyPattern(sides.scope.groups)(read.group)) return undefined;
     const name = { group: read.group, isShare: false };
     const names = [...new Set(read.partitions.map(({ topic }) => topic))];
     const topics = this.#topicsOf({ ...name, topics: names }).filter(({ promotion }) => promotion === undefined);
-    // The client may have heard of a new copy before this node.
+    // The client may know of a new mirror topic before this node does.
     const { metadata, controller } = sides.services;
     const isNew =
       sides.link.ending !== 'ended' &&
@@ -113,7 +113,7 @@ export class GroupGate {
     const keys = new Set(read.partitions.map(partitionKey));
     return this.#hold(JSON.stringify([read.group, read.hasMembers, ...keys]), {
       ...name,
-      // Tools that show the lag of groups ask in the same way, and are needed most while the source is down.
+      // Lag monitoring tools send the same request, and are needed most while the source is down.
       isIndependent: () => !read.hasMembers || (!isNew && this.#haveMoved(name, topics)),
       takeOver: async (waiting) => {
         if (isNew) await controller.catchUp();
@@ -158,21 +158,27 @@ export class GroupGate {
     return waiting.decision;
   }
 
-  /** Copied offsets are deleted with their group or topic. A client would then begin at its auto.offset.reset. */
+  /**
+   * Checks that copied offsets still exist. They are deleted with their group or topic, and a client would then begin
+   * at its auto.offset.reset.
+   */
   async #hasOffsets(name: GroupName, partitions: readonly TopicPartition[]): Promise<boolean> {
     if (partitions.length === 0) return true;
     const present = await offsetsHere(this.#sides, name).catch(() => undefined);
     return partitions.every((each) => present?.has(partitionKey(each)));
   }
 
-  /** After a failover nobody waits for the source. */
+  /** Returns the linked topics that a join reads, except failed-over ones, which never wait for the source. */
   #topicsOf({ topics }: FirstJoin): PresentTopic[] {
     const linked = this.#sides.topics();
     const read = topics === null ? [...linked.values()] : topics.flatMap((name) => linked.get(name) ?? []);
     return read.filter(({ isFailover }) => !isFailover);
   }
 
-  /** A member that joined before the copy of its topic appeared would not wait for those at the source. */
+  /**
+   * Whether a join needs a mirror topic that does not exist yet. A member admitted now would not wait for the members
+   * at the source.
+   */
   #awaitsCopy({ topics }: FirstJoin): boolean {
     const sides = this.#sides;
     return topics === null ? sides.link.ending !== 'ended' && sides.topics().size === 0 : topics.some(sides.awaited());
@@ -233,7 +239,7 @@ export class GroupGate {
     return reason;
   }
 
-  /** Commits offsets of the source, and stores that the group goes on from them. Resolves with the reason to wait. */
+  /** Commits the source's offsets here, and stores the group's departure. Resolves with the reason to wait, if any. */
   async #copyOffsets(
     name: GroupName,
     committed: readonly CommittedOffset[],
@@ -270,7 +276,7 @@ export class GroupGate {
     waiting.copied = changes;
     const refused = written.offsets.find(({ isRefused }) => isRefused);
     if (refused !== undefined) return `its offset in ${refused.topic}-${refused.partition} is not copied yet`;
-    // Without members that have just left the source, a lower offset here may be a deliberate reset.
+    // Unless members have just left the source, a lower offset here may be a deliberate reset.
     const kept = hadMembers ? written.offsets.find(({ isKept }) => isKept) : undefined;
     if (kept !== undefined) return keptText(kept);
     const based = written.offsets.map((each) => {
@@ -289,7 +295,7 @@ export class GroupGate {
     return isStored ? undefined : 'its move is being recorded';
   }
 
-  /** The first of these partitions that the link has still to create. A member would begin there without its offset. */
+  /** Returns the first partition that the link has yet to create. A member would begin there without its offset. */
   async #withoutCopy(partitions: readonly TopicPartition[]): Promise<TopicPartition | undefined> {
     const sides = this.#sides;
     const [isAwaited, copies] = [sides.awaited(), sides.topics()];

@@ -24,7 +24,7 @@ interface SourceGroup extends GroupName {
   readonly isActive: boolean;
   readonly isClassic: boolean;
   readonly offsets: readonly CommittedOffset[];
-  /** From before the offsets were read. */
+  /** The departure as stored before the offsets were read. */
   readonly departure: Departure;
 }
 
@@ -32,17 +32,17 @@ interface SourceGroup extends GroupName {
 interface Synced {
   readonly topicId: string;
   readonly committed: number;
-  /** A consumer here would have begun at this offset or before it. */
+  /** Whether a consumer here would have begun at or before this offset. */
   readonly isFollowed: boolean;
   /** The offset here after the round that first saw the group, if that was active; else -1. */
   readonly found: number;
-  /** The group keeps a lower offset, and would repeat records that it has read at the source. */
+  /** Whether the group keeps a lower offset here, and would repeat records that it has read at the source. */
   readonly isBehind: boolean;
 }
 
 export interface GroupRound {
   readonly findings: readonly Finding[];
-  /** The groups with offsets in topics of the link that can have settings: all but classic ones. */
+  /** The non-classic groups with offsets in the link's topics; only these can have settings. */
   readonly groups: readonly string[];
   /** Why a group may lack an offset here, or skip records; undefined if none does. */
   readonly failure: Finding | undefined;
@@ -52,18 +52,21 @@ export interface GroupRound {
 export class GroupSync {
   readonly #sides: Sides;
   readonly #limiter = new Limiter(GROUPS_AT_ONCE);
-  /** By group, and by `partitionKey`. */
+  /** The last round's offsets, by group and `partitionKey`. */
   #synced = new Map<string, ReadonlyMap<string, Synced>>();
 
   constructor(sides: Sides) {
     this.#sides = sides;
   }
 
-  /** `finalTopics`: only these, and fail while a transaction may still change an offset of a group without members. */
+  /**
+   * Runs one round. `finalTopics` limits it to these topics, and makes it fail while a transaction may still change an
+   * offset of a group without members.
+   */
   async run(finalTopics?: readonly string[]): Promise<GroupRound> {
     const sides = this.#sides;
     const patterns = sides.scope.groups;
-    // A paused copy does not notice if its source loses records.
+    // Skip paused mirrors, which do not notice if their source loses records.
     const followed = [...sides.topics().values()].filter(({ state, isFailover }) => state !== 'paused' && !isFailover);
     const topics = await sides.topicsAtSource(patterns.length === 0 ? [] : followed.map(({ name }) => name));
     if (topics.size === 0) return { findings: [], groups: [], failure: undefined };
@@ -130,8 +133,8 @@ export class GroupSync {
       const known = before?.get(partitionKey(each));
       const last = known?.topicId === each.topicId ? known : undefined;
       const hasMoved = last !== undefined && each.committed !== last.committed;
-      // It may have been set back before this node began to sync. The gate may also have just copied a later offset of an active
-      // group, which the next round tells apart.
+      // The offset may have been reset before this node began to sync. The gate may also have just copied a later
+      // offset of an active group, which the next round tells apart.
       const isSetBack =
         last === undefined
           ? !isActive && each.offset === each.committed
@@ -141,7 +144,7 @@ export class GroupSync {
     });
     const written = await writeOffsets(sides, group, changes);
     const offsets = written.offsets.map((each) => {
-      // After a promotion, a lower offset of a group that rests at the source is a deliberate reset.
+      // After a promotion, a lower offset of a group that is idle at the source is a deliberate reset.
       const isBehind = each.isKept && (!each.isPromoted || each.hasMoved || isActive || each.last?.isBehind === true);
       return { ...each, isBehind, base: this.#baseOf(group, each, each.last, written.hasMembers) };
     });
@@ -173,7 +176,7 @@ export class GroupSync {
     return { offsets, findings: obstacle === undefined ? finding : [obstacle, ...finding] };
   }
 
-  /** The offset of the source that the group's own one continues, or will continue. */
+  /** Returns the source offset from which the group's local offset continues, or will continue. */
   #baseOf(group: SourceGroup, each: WrittenOffset, last: Synced | undefined, runsHere: boolean): number | undefined {
     const { departure, isActive } = group;
     const stored = departure.baseOf(each);
@@ -202,7 +205,7 @@ function obstacleOf({ group, departure }: SourceGroup, offsets: readonly BasedOf
   return { kind: 'group', subject: group, message };
 }
 
-/** The offsets that a group has committed here are deleted with their topic. */
+/** Warns of group offsets that were, or would be, deleted with their mirror topic. */
 function lossText(departure: Departure, offsets: readonly BasedOffset[]): string | undefined {
   const lost = offsets.find((each) => departure.isCopiedAgain(each) && each.own < 0);
   if (lost !== undefined)

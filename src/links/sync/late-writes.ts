@@ -14,7 +14,7 @@ import { isOtherTopic } from '../source/source-topics.ts';
 import type { PartitionEnd } from '../types.ts';
 import type { Sides } from './sides.ts';
 
-/** The promoted topics that have got records at the source which are not here. */
+/** Reports promoted topics whose source has received records that are not here. */
 export async function lateWrites(sides: Sides): Promise<Finding[]> {
   const promoted = new Map([...sides.topics()].filter(([, { promotion }]) => promotion !== undefined));
   if (promoted.size === 0) return [];
@@ -48,7 +48,9 @@ export async function lateWrites(sides: Sides): Promise<Finding[]> {
   });
 }
 
-/** The offsets from which the source has lost copied records, by `partitionKey`. What it has there now was written later. */
+/**
+ * Returns the offsets from which the source has lost mirrored records, by `partitionKey`. Its records there are newer.
+ */
 async function lostSince(
   source: KafkaClient,
   partitions: readonly TopicPartition[],

@@ -15,17 +15,17 @@ import { lateWrites } from './late-writes.ts';
 import { Sides } from './sides.ts';
 import { TopicSync } from './topic-sync.ts';
 
-/** Settings, ACLs and quotas are read in one of this many rounds. */
+/** Settings, ACLs and quotas are read once in this many rounds. */
 const FULL_EVERY = 6;
-/** Of each part; the rest is counted. */
+/** Maximum number of problems listed for each part; the rest are only counted. */
 const PROBLEMS_MAX = 1_000;
 
 export interface SyncContext {
-  /** As it is now. */
+  /** The current state of the link. */
   readonly link: Link;
   readonly store: LinkStore;
   readonly services: LinkServices;
-  /** Asks the leaders of all partitions of the link. */
+  /** Requests the status of all the link's partitions from their leaders. */
   describe(): Promise<readonly TopicStatus[]>;
 }
 
@@ -33,7 +33,10 @@ export function startSync(context: SyncContext): LinkSync {
   return new Sync(context);
 }
 
-/** Every step compares both clusters and can be repeated, so another node can go on at any point. */
+/**
+ * Syncs topics, groups, ACLs and quotas. Each step compares both clusters and is idempotent, so another node can take
+ * over at any point.
+ */
 class Sync implements LinkSync {
   readonly #sides: Sides;
   readonly #topics: TopicSync;
@@ -42,7 +45,7 @@ class Sync implements LinkSync {
   readonly #task: IntervalTask;
   readonly #stopListening: () => void;
   readonly #oneAtATime = new Limiter(1);
-  /** By part, in the order in which they are shown. */
+  /** Findings by part, in display order. */
   readonly #findings = new Map<string, readonly Finding[]>([
     ['source', [NOT_SYNCED]],
     ['late writes', []],
@@ -59,7 +62,7 @@ class Sync implements LinkSync {
     this.#values = new ValueSync(this.#sides);
     const intervalMs = (): number => config.number('link.sync.interval.ms');
     this.#task = new IntervalTask({ clock, intervalMs, run: () => this.#oneAtATime.run(() => this.#round()) });
-    // Groups that move are no reason for a full round.
+    // Ignore departures: a group that moves does not require a full round.
     const settings = (): string => [...store.values(link.name)].filter(([key]) => !isDepartureKey(key)).join();
     let known = { link, settings: settings() };
     this.#stopListening = metadata.onChange(() => {
@@ -92,12 +95,12 @@ class Sync implements LinkSync {
       const uncopied = missing.find(({ subject }) => isWhole || needed.includes(subject));
       if (uncopied !== undefined) return text(uncopied);
       const { failure, groups } = await this.#groups.run(names);
-      // What is not copied now never is.
+      // Copy ACLs, quotas and group settings now, because they are not copied after the promotion.
       return failure === undefined ? this.#access(groups) : text(failure);
     });
   }
 
-  /** Does not wait for the present round, whose requests may take long and then fail. */
+  /** Stops without waiting for the current round, whose requests may take long and then fail. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#stopListening();
@@ -122,13 +125,13 @@ class Sync implements LinkSync {
     await this.#part('late writes', () => lateWrites(sides));
     const copies = sides.topics().size;
     if (!link.isPaused) await this.#part('topics', async () => (await this.#topics.run(isFull)).findings);
-    // A new copy may be covered by a permission that is here already, and need a denial of its own.
+    // A new mirror topic may be covered by an existing permission, and need a denial of its own.
     if (!isFull && sides.topics().size > copies) await this.#part('ACLs', () => syncAcls(sides));
     let groups: readonly string[] = [];
     await this.#part('groups', async () => {
       const round = await this.#groups.run();
       groups = round.groups;
-      // A round that a pause has overtaken leaves out the paused topics, and must not clear what was found in them.
+      // A round interrupted by a pause omits the paused topics, and must not clear their findings.
       if (!sides.link.isPaused || hasPromoted) this.#groupFindings = round.findings;
       return this.#groupFindings;
     });
@@ -137,7 +140,7 @@ class Sync implements LinkSync {
     this.#report('source', []);
   }
 
-  /** Resolves with the first failure, and how to do without that part. */
+  /** Syncs group settings, ACLs and quotas. Resolves with the first failure, and the option that skips that part. */
   async #access(groups: readonly string[]): Promise<string | undefined> {
     const sides = this.#sides;
     await this.#part('rights', async () =>
@@ -154,7 +157,10 @@ class Sync implements LinkSync {
     return failure && `${failure}; "chronik link update ${option}" can leave them out`;
   }
 
-  /** A part that fails does not keep the others from running. Resolves with its failure, unless that is a missing right. */
+  /**
+   * Runs one part, so that its failure does not stop the others. Resolves with the failure, unless it is a missing
+   * right.
+   */
   async #part(part: string, work: () => Promise<readonly Finding[]>): Promise<string | undefined> {
     if (this.#isClosed) return 'the sync has ended';
     try {
@@ -168,7 +174,7 @@ class Sync implements LinkSync {
     }
   }
 
-  /** Logs when a subject begins to have a problem; its message may change with every round. */
+  /** Stores a part's findings. Logs only newly affected subjects, since messages may change with every round. */
   #report(part: string, findings: readonly Finding[]): void {
     if (this.#isClosed) return;
     const more = {

@@ -16,26 +16,26 @@ import type { PresentTopics, Sides } from './sides.ts';
 /** An offset of the source, as it can be committed here. */
 export interface PlacedOffset extends CommittedOffset {
   readonly topicId: string;
-  /** `committed`, or the end of the copy if that is lower. */
+  /** `committed`, or the mirror's end offset if that is lower. */
   readonly offset: number;
   readonly isPromoted: boolean;
-  /** The source has lost the copied records from `offset` on, so `committed` may be about others. */
+  /** The source has lost the mirrored records from `offset` on, so `committed` may refer to other records. */
   readonly isAfterLoss: boolean;
-  /** The copy is paused or has no contact with its source, and would not notice such a loss. */
+  /** The mirror is paused or cannot reach its source, and would not notice such a loss. */
   readonly isUnchecked: boolean;
   /** A partition of the topic is stopped. */
   readonly isStopped: boolean;
 }
 
 export interface OffsetChange extends PlacedOffset {
-  /** The group was seen reading on at the source. Only share groups need to know. */
+  /** Whether the group's offset has changed at the source. Only share groups need this. */
   readonly hasMoved: boolean;
   readonly goesBack: boolean;
-  /** The copy will still get the records up to `committed`. */
+  /** Whether the mirror has yet to receive the records up to `committed`. */
   readonly isShort: boolean;
 }
 
-/** What has become of an offset of the source. */
+/** The result of copying a source offset. */
 export interface WrittenOffset extends PlacedOffset {
   /** The offset that the group has reached here; -1 if it has only a copied one, or none. */
   readonly own: number;
@@ -43,7 +43,7 @@ export interface WrittenOffset extends PlacedOffset {
   readonly isAhead: boolean;
   /** `own` is lower, and stays. */
   readonly isKept: boolean;
-  /** The group has members here, and so may have got no offset. */
+  /** Whether the offset may not have been copied, because the group has members here. */
   readonly isRefused: boolean;
 }
 
@@ -52,7 +52,9 @@ export interface Written<Change> {
   readonly offsets: readonly (Change & WrittenOffset)[];
 }
 
-/** Up to where the copies have the records of the source, by `partitionKey`, with an error for a partition that has no leader. */
+/**
+ * The offsets up to which the mirrors match the source, by `partitionKey`; an error for a partition without a leader.
+ */
 export type CopyEnds = ReadonlyMap<string, CopyEnd | KafkaError>;
 
 interface CopyEnd {
@@ -62,7 +64,7 @@ interface CopyEnd {
   readonly isStopped?: boolean;
 }
 
-/** Those offsets that are about partitions of the link. After a failover, groups at the source no longer count. */
+/** Keeps the offsets of the link's partitions. After a failover, groups at the source no longer count. */
 export function linkedOffsets(offsets: readonly CommittedOffset[], topics: PresentTopics): CommittedOffset[] {
   return offsets.filter(({ topic, partition }) => {
     const linked = topics.get(topic);
@@ -70,7 +72,10 @@ export function linkedOffsets(offsets: readonly CommittedOffset[], topics: Prese
   });
 }
 
-/** No offset of the source may skip the own records of a promoted topic, or those that the source has lost. */
+/**
+ * Returns the upper limits for copied offsets, which must not skip a promoted topic's own records, or records that the
+ * source has lost.
+ */
 export async function copyEnds(
   { here, services, link }: Sides,
   topics: PresentTopics,
@@ -80,7 +85,7 @@ export async function copyEnds(
   if (unique.length === 0) return new Map();
   const copying = unique.filter(({ topic }) => topics.get(topic)!.promotion === undefined);
   const latest = await offsetsAt(here, copying, LATEST);
-  // Asked second: a topic that has taken own records meanwhile shows its fence.
+  // Request the status second, so that a topic that has accepted writes meanwhile shows its fence.
   const concerned = Array.from(new Set(copying.map(({ topic }) => topic)), (topic) => topics.get(topic)!);
   const status = concerned.length === 0 ? [] : (await linkStatus(services, link.name, concerned)).topics;
   const reports = new Map(status.map(({ name, partitions }) => [name, partitions]));
@@ -104,7 +109,7 @@ export async function copyEnds(
   return new Map(unique.map((each) => [partitionKey(each), endOf(each)]));
 }
 
-/** Throws KafkaError if the end of a copy is not known. */
+/** Clamps source offsets to the mirrors' ends. Throws KafkaError if an end is unknown. */
 export function placeOffsets(
   offsets: readonly CommittedOffset[],
   topics: PresentTopics,
@@ -123,14 +128,14 @@ export function placeOffsets(
       isUnchecked: end.isUnchecked === true,
       isStopped: end.isStopped === true,
     };
-    // The metadata describes the position at the source.
+    // Drop the metadata of a clamped offset, since it describes the position at the source.
     return end.offset < each.committed ? { ...placed, metadata: '' } : placed;
   });
 }
 
 /**
- * A group that had moved to an earlier copy falls back to its old offsets of the source, whose records may be deleted
- * by now. It begins at the log start then, since auto.offset.reset might skip the records that are left.
+ * Raises offsets to the log start for a group that had moved to an earlier mirror. It falls back to its old source
+ * offsets, whose records may be deleted, and auto.offset.reset might then skip the remaining records.
  */
 export async function withinLog(
   { source }: Sides,
@@ -155,7 +160,7 @@ export async function offsetsHere(
   return new Map((await offsetsOf(here, name, false)).map((each) => [partitionKey(each), each.committed]));
 }
 
-/** For an offset that `isKept`. */
+/** The message for an offset with `isKept`. */
 export function keptText({ topic, partition, committed }: PlacedOffset): string {
   return `it keeps an offset that was committed here, although the source has ${committed} in ${topic}-${partition}: delete the group here to get those of the source`;
 }
@@ -184,7 +189,7 @@ export async function writeOffsets<Change extends OffsetChange>(
   return { hasMembers, offsets };
 }
 
-/** Share groups do not tell copied start offsets from their own, so these only advance. */
+/** Writes a share group's start offsets. They only advance, because copied ones cannot be told from its own. */
 async function writeShareStarts<Change extends OffsetChange>(
   { here }: Sides,
   name: GroupName,
@@ -204,7 +209,10 @@ async function writeShareStarts<Change extends OffsetChange>(
   return asFound(changes, present, isRunning);
 }
 
-/** Where the coordinator does not tell which offsets are copied, all count as own that differ from those of the source. */
+/**
+ * Fallback if the coordinator does not report which offsets were copied: any that differ from the source's count as the
+ * group's own.
+ */
 function asFound<Change extends OffsetChange>(
   changes: readonly Change[],
   present: ReadonlyMap<string, number>,
@@ -219,6 +227,6 @@ function asFound<Change extends OffsetChange>(
 
 function written<Change extends OffsetChange>(each: Change, own: number, isRefused: boolean): Change & WrittenOffset {
   const { offset, committed } = each;
-  // A group that has passed the end of the copy at the source has read all records that both sides have.
+  // A group whose source offset is past the mirror's end has read all records that both sides have.
   return { ...each, own, isAhead: own > offset && offset >= committed, isKept: own >= 0 && own < offset, isRefused };
 }

@@ -15,7 +15,7 @@ const CALL_TIMEOUT_MS = 15_000;
 
 /** A topic of the link that this cluster has. */
 export type PresentTopic = LinkedTopic & { readonly image: TopicImage };
-/** By name. */
+/** Topics by name. */
 export type PresentTopics = ReadonlyMap<string, PresentTopic>;
 
 /** The two clusters of a link, as the sync and the gate for groups see them. */
@@ -34,7 +34,7 @@ export class Sides {
     this.#source = new SourceClient(services);
   }
 
-  /** As it is now. */
+  /** The current state of the link. */
   get link(): Link {
     this.#link = this.store.link(this.#link.name) ?? this.#link;
     return this.#link;
@@ -44,12 +44,12 @@ export class Sides {
     return scopeOf(this.link);
   }
 
-  /** Throws if the credentials cannot be read. */
+  /** A client of the source. Throws if the credentials cannot be read. */
   get source(): KafkaClient {
     return this.#source.of(this.link);
   }
 
-  /** Rejects unless the source answers. Another cluster at its address must not get its topics and ACLs copied. */
+  /** Rejects unless the source responds with its cluster id, so that no other cluster's topics and ACLs are copied. */
   async reach(): Promise<void> {
     try {
       const { clusterId } = await this.source.metadata([]);
@@ -57,7 +57,7 @@ export class Sides {
       if ((clusterId ?? '') !== sourceClusterId)
         throw new Error(`the address leads to the cluster ${clusterId}, not to ${sourceClusterId}`);
     } catch (error) {
-      // New credentials may help.
+      // Reset the client, since the credentials may have changed.
       this.#source.reset();
       throw error;
     }
@@ -68,7 +68,7 @@ export class Sides {
     return new Map(present.map((topic) => [topic.name, topic]));
   }
 
-  /** Tells the names that the link would copy, and that this cluster has no topic of yet. */
+  /** Returns a matcher for topics that the link would mirror, but that do not exist here yet. */
   awaited(): NameTest {
     const { link, services } = this;
     const [isInScope, known] = [topicTest(this.scope), new Set(this.store.topics(link).map(({ name }) => name))];
@@ -76,7 +76,7 @@ export class Sides {
       link.ending !== 'ended' && isInScope(name) && !known.has(name) && services.metadata.topic(name) === undefined;
   }
 
-  /** Those of the named topics that the source still has. Offsets in a new topic of the same name mean other records. */
+  /** Returns the named topics that the source still has, except recreated ones, whose offsets mean other records. */
   async topicsAtSource(names: Iterable<string>): Promise<PresentTopics> {
     const topics = this.topics();
     const asked = [...new Set(names)].filter((name) => topics.has(name));

@@ -9,21 +9,21 @@ import type { PresentTopic, Sides } from './sides.ts';
 
 export interface TopicRound {
   readonly findings: readonly Finding[];
-  /** Those that are about a topic or partitions without a copy. */
+  /** The findings about topics or partitions that are not mirrored. */
   readonly missing: readonly Finding[];
 }
 
-/** Creates the copies of new topics and partitions, and keeps their settings those of the source. */
+/** Creates mirrors of new topics and partitions, and keeps their settings equal to the source's. */
 export class TopicSync {
   readonly #sides: Sides;
-  /** By topic, from the last time that its settings were read. */
+  /** Findings by topic, from the last time that its settings were read. */
   readonly #settingFindings = new Map<string, readonly Finding[]>();
 
   constructor(sides: Sides) {
     this.#sides = sides;
   }
 
-  /** `isFull` also reads the settings of the topics that have a copy. */
+  /** Runs one round. `isFull` also reads the settings of topics that are already mirrored. */
   async run(isFull: boolean): Promise<TopicRound> {
     const { source, scope, link, services } = this.#sides;
     const { topics, findings } = await sourceTopics(source, scope, { copies: new Set(this.#sides.topics().keys()) });
@@ -79,7 +79,7 @@ export class TopicSync {
     return { findings: all, missing };
   }
 
-  /** Creates the copy if there is none. */
+  /** Copies a topic's settings, and creates the mirror topic if there is none. */
   async #applySettings(
     topic: SourceTopic,
     copy: PresentTopic | undefined,
@@ -93,14 +93,14 @@ export class TopicSync {
     const findings = [...uncopied, ...schemasLeftOut(name, configs, this.#sides.scope)];
     this.#settingFindings.set(name, findings);
     if (copy === undefined) {
-      // Deleting a link pauses it, and then deletes the copies that it has.
+      // Create nothing while paused: deleting a link pauses it, and then deletes its mirror topics.
       if (link.isPaused) return;
       await store.addTopic(link, { name, sourceTopicId, partitions: partitions.length, configs });
       logger.info({ link: link.name, topic: name }, `began to copy ${name}`);
       return;
     }
     const own = copy.image.configs;
-    // Settings that the source does not know are this cluster's business.
+    // Keep settings that are specific to this cluster, or that the source does not know.
     const kept = [...own].filter(([key]) => isSettingOfCluster(key) || !settings.some((each) => each.name === key));
     const wanted = new Map([...kept, ...configs]);
     const keys = [...new Set([...own.keys(), ...wanted.keys()])].filter((key) => own.get(key) !== wanted.get(key));

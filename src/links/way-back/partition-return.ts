@@ -4,7 +4,7 @@ import { batchHeader, type KafkaRecord } from '../../protocol/index.ts';
 import { BatchCursor, recordsOf } from '../inspect/batch-cursor.ts';
 import type { Side } from '../inspect/compare.ts';
 
-/** Well below the usual max.message.bytes, since the batches are not compressed. */
+/** Batch size; well below the usual max.message.bytes, since the batches are not compressed. */
 const BATCH_BYTES = 256 * 1024;
 /** An upper bound for the lengths, the offset and the timestamp of a record, or for the lengths of a header. */
 const FIELD_BYTES = 32;
@@ -12,9 +12,9 @@ const FIELD_BYTES = 32;
 export interface ReturnedPartition extends TopicPartition {
   readonly clients: Readonly<Record<Side, KafkaClient>>;
   readonly topicIds: Readonly<Record<Side, string>>;
-  /** Where the copy ended. Both sides have the same records below it. */
+  /** The offset where mirroring ended. Both sides have the same records below it. */
   readonly from: number;
-  /** The end here. */
+  /** The end offset in this cluster. */
   readonly to: number;
   /** False if the source gives each record the time of its arrival. */
   readonly keepsTimestamps: boolean;
@@ -26,19 +26,19 @@ export interface ReturnedPartition extends TopicPartition {
 /** Where the source has the records that were written here. */
 export interface Matching {
   readonly found: number;
-  /** The offset here of the first record that the source lacks. */
+  /** The local offset of the first record that the source lacks. */
   readonly lacking: number | undefined;
-  /** The records that only the source has. */
+  /** Number of records that only the source has. */
   readonly others: number;
-  /** The offset at the source for one of the offsets here that were asked for. */
+  /** Translates one of the requested local offsets to the source's offset. */
   offsetAtSource(offset: number): number;
   /** The first record at or after an offset of the source that only the source has. */
   otherFrom(offset: number): number | undefined;
 }
 
 /**
- * Looks for the records of this cluster at the source, in their order. So the way back stores nothing, and can be
- * repeated at any point. `asked`: offsets here that are to be translated.
+ * Searches the source for this cluster's records, in order; so a return stores no state, and can be repeated at any
+ * point. `asked`: local offsets to translate.
  */
 export async function match(task: ReturnedPartition, sourceEnd: number, asked: readonly number[]): Promise<Matching> {
   const ours = recordsBetween(task, 'copy', task.from, task.to);
@@ -92,7 +92,7 @@ export async function send(task: ReturnedPartition, from: number): Promise<numbe
   return sent;
 }
 
-/** Whether committed records follow the range of the task, up to `end`. The marker of a transaction that timed out is none. */
+/** Whether committed records follow the task's range, up to `end`. Transaction markers do not count. */
 export async function hasLaterRecords(task: ReturnedPartition, end: number): Promise<boolean> {
   return (await recordsBetween(task, 'copy', task.to, end).next()).done !== true;
 }

@@ -42,9 +42,9 @@ export interface ReturnedRecords extends TopicPartition {
   /** The range of offsets that were written here. */
   readonly from: number;
   readonly to: number;
-  /** Those of them that were found at the source in the end. */
+  /** Number of these records that the source has in the end. */
   readonly records: number;
-  /** By this call. */
+  /** Number of records that this call sent. */
   readonly sent: number;
   readonly result: 'returned' | 'failed';
   readonly message: string | null;
@@ -53,7 +53,7 @@ export interface ReturnedRecords extends TopicPartition {
 export interface ReturnedOffset extends TopicPartition {
   readonly group: string;
   readonly here: number;
-  /** At the source, before and after. */
+  /** The source's offset before and after the return. */
   readonly before: number | null;
   readonly after: number | null;
   readonly result: 'set' | 'unchanged' | 'failed';
@@ -71,8 +71,8 @@ interface GroupHere extends GroupName {
 }
 
 /**
- * Sends the records that promoted topics have got here to the source, reads them there, and moves the progress of the
- * groups there. What is known to prevent that makes it reject before it has changed anything.
+ * Sends the new records of promoted topics to the source, verifies them there, and moves the group offsets. Checks for
+ * known obstacles first, and then rejects before changing anything.
  */
 export async function goBack(options: WayBackOptions): Promise<WayBack> {
   const { clients, scope } = options;
@@ -115,7 +115,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       return { ...row, result: 'failed', message: reasonOf(error) };
     }
   };
-  // A source that validates schemas needs them first.
+  // Send the schemas first, because a source that validates records needs them.
   const rows = await each(schemas, returnOne);
   if (rows.every(({ result }) => result === 'returned'))
     rows.push(
@@ -170,7 +170,7 @@ async function planTopic(
     topic,
     topicIds: { source: theirs!.topicId, copy: ours!.topicId },
     keepsTimestamps: !settings.some(({ name, value }) => name === 'message.timestamp.type' && value !== 'CreateTime'),
-    // Registries write these for their own order, also when no schema changes.
+    // Ignore NOOP records, which registries write for ordering even when no schema changes.
     counts: ({ key }: KafkaRecord) => topic !== scope.schemasTopic || key?.includes('"keytype":"NOOP"') !== true,
     signal,
   };
@@ -213,7 +213,7 @@ async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartitio
   return (await findOffsets(client, topic, [partition], timestamp, true)).get(partition)!.offset;
 }
 
-/** Offsets at the source only advance, and never beyond a record that only the source has. */
+/** Moves a group's offsets to the source. They only advance, and never past a record that only the source has. */
 async function returnGroup(
   { clients: { source }, diverged }: WayBackOptions,
   name: GroupHere,
@@ -234,7 +234,7 @@ async function returnGroup(
       const same = matching?.offsetAtSource(each.committed) ?? each.committed;
       const known = before.get(partitionKey(each));
       const after = Math.min(same, matching?.otherFrom(known ?? 0) ?? same);
-      // The metadata describes the position here.
+      // Keep the metadata only for an unchanged offset, since it describes the position in this cluster.
       const metadata = after === each.committed ? (each.metadata ?? '') : '';
       return { ...each, after, metadata, isHeldBack: after < same, advances: after > (known ?? -1) };
     });
