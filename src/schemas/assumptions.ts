@@ -1,6 +1,7 @@
 /**
- * Pairs that were found compatible, or are being compared: recursive schemas contain themselves, so a pair counts as compatible while
- * its parts are compared. If it is not, everything found since then may have relied on it, and is forgotten.
+ * Pairs of schemas that are known or assumed to be compatible. Recursive schemas contain themselves, so a pair counts
+ * as compatible while its parts are compared. If it turns out not to be, all later results are dropped, since they may
+ * have relied on it.
  */
 export class Assumptions {
   readonly #pairs = new Set<string>();
@@ -16,7 +17,7 @@ export class Assumptions {
   }
 }
 
-/** Numbers for objects, to name pairs of them. */
+/** Assigns numbers to objects, to build keys for pairs of them. */
 export class Numbering {
   readonly #numbers = new WeakMap<object, number>();
   #next = 0;

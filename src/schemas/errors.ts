@@ -1,6 +1,6 @@
 import { HttpError } from '../base/index.ts';
 
-/** An answer with one of Confluent's error codes, whose first three digits are the HTTP status. */
+/** An error response with one of Confluent's error codes, whose first three digits are the HTTP status. */
 export class RegistryError extends HttpError {
   readonly errorCode: number;
   constructor(errorCode: number, message: string) {
@@ -9,7 +9,7 @@ export class RegistryError extends HttpError {
   }
 }
 
-/** The text is no schema of its type, or names others that are not there. */
+/** The text is not a valid schema of its type, or refers to missing schemas. */
 export class InvalidSchemaError extends RegistryError {
   constructor(message: string) {
     super(42201, `Invalid schema: ${message}`);

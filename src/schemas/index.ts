@@ -20,14 +20,14 @@ export {
 export type { NamedText, ParsedSchema, Policy, Problem, Tagged } from './types.ts';
 
 export const SCHEMA_TYPES: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
-/** Of a schema's text; a record of the topic must hold it. */
+/** Maximum length of a schema's text, which must fit into one record of the schemas topic. */
 const CHARACTERS_MAX = 1_000_000;
 
 interface Engine {
   parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema;
 }
 
-/** Each brings its own library, which is loaded at the first schema of its type. */
+/** Parsers by schema type. Each needs its own library, so it is loaded at first use. */
 const engines: Readonly<Record<SchemaType, () => Promise<Engine>>> = {
   AVRO: () => import('./avro/index.ts'),
   JSON: () => import('./json/index.ts'),
@@ -35,8 +35,8 @@ const engines: Readonly<Record<SchemaType, () => Promise<Engine>>> = {
 };
 
 /**
- * Reads the text of a schema. `references` are all schemas that it needs, each after those that it needs itself. A new schema is checked
- * more strictly than one that a registry has accepted before. Throws InvalidSchemaError.
+ * Parses a schema. `references` are all schemas that it needs, in dependency order. A new schema is checked more
+ * strictly than one that a registry has already accepted. Throws InvalidSchemaError.
  */
 export async function parseSchema(
   type: SchemaType,

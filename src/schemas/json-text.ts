@@ -12,25 +12,25 @@ const exact = JSON as unknown as ExactJson;
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** Editors on Windows begin files with a byte order mark. */
+/** Parses JSON, keeping the digits of numbers. Ignores a byte-order mark, which editors on Windows add. */
 export function parseExact(text: string): unknown {
   return exact.parse(text.replace(/^\uFEFF/, ''), (_, value, { source }) =>
     typeof value === 'number' && source !== undefined && String(value) !== source ? exact.rawJSON(source) : value,
   );
 }
 
-/** The number of a value that `parseExact` returned; undefined if it is none. */
+/** Converts a value from `parseExact` to a number; undefined if it is not a number. */
 export function numberOf(value: unknown): number | undefined {
   if (typeof value === 'number') return value;
   return exact.isRawJSON(value) ? Number((value as { readonly rawJSON: string }).rawJSON) : undefined;
 }
 
-/** An object of JSON: no list, no number. */
+/** Whether a value is a JSON object, and not an array or a raw number. */
 export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !exact.isRawJSON(value);
 }
 
-/** The same value with the names of all objects in order. */
+/** Returns a copy of a value with the keys of all objects sorted. */
 export function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isObject(value)) return value;

@@ -1,7 +1,7 @@
 import { InvalidSchemaError } from './errors.ts';
 import type { Tagged } from './types.ts';
 
-/** Where Avro and JSON Schema have the tags of a record or field. */
+/** The attribute that holds the tags of a record or field in Avro and JSON Schema. */
 const TAGS = 'confluent:tags';
 
 export type Taggable = Record<string, unknown>;
@@ -11,7 +11,10 @@ export function tagsIn(node: Readonly<Taggable>): readonly string[] {
   return Array.isArray(tags) ? tags.map(String) : [];
 }
 
-/** For each place that `find` returns, what becomes of its tags. Throws InvalidSchemaError if it finds none. */
+/**
+ * Returns a function that updates the tags, for each target that `find` returns. Throws InvalidSchemaError if a path
+ * has no target.
+ */
 export function tagChanges<Place>(
   added: readonly Tagged[],
   removed: readonly Tagged[],
@@ -34,7 +37,7 @@ export function tagChanges<Place>(
   return new Map(changes);
 }
 
-/** Changes the tags in objects of JSON. */
+/** Updates the tags of JSON objects in place. */
 export function retag(
   added: readonly Tagged[],
   removed: readonly Tagged[],

@@ -2,31 +2,31 @@ import type { SchemaType } from './source.ts';
 
 /** A reason why data that was written with one schema cannot be read with another. */
 export interface Problem {
-  /** A name for programs, as Confluent's documentation lists them. */
+  /** Machine-readable name, as in Confluent's documentation. */
   readonly errorType: string;
   /** What breaks which rule, in a sentence. */
   readonly description: string;
-  /** Where in the schema that reads. */
+  /** Location in the reading schema. */
   readonly path: string;
 }
 
 export interface ParsedSchema {
   readonly type: SchemaType;
-  /** The text that is stored. Texts that differ only in spaces, and the like, have the same one. */
+  /** The canonical text that is stored; independent of whitespace and similar formatting. */
   readonly text: string;
   /** The text with everything in a fixed order, so that equal schemas are found to be equal. */
   normalized(): string;
-  /** Equal for schemas that are the same, however a client has written them. */
+  /** A key that is equal for equivalent schemas, however a client has written them. */
   identity(): string;
   /** Whether the outermost record, object or messages have a field of this name. */
   hasField(name: string): boolean;
-  /** The further checks of the setting `validateFields`. Throws InvalidSchemaError. */
+  /** Runs the additional checks of the setting `validateFields`. Throws InvalidSchemaError. */
   checkFields?(): void;
   /** The records and fields that have tags in the text of the schema. */
   tags(): readonly Tagged[];
-  /** The text with tags added, and others removed after that. Throws InvalidSchemaError if a path leads nowhere. */
+  /** Returns the text with tags added, and then others removed. Throws InvalidSchemaError if a path does not exist. */
   withTags(added: readonly Tagged[], removed: readonly Tagged[]): string;
-  /** The schema in another form that clients may ask for; undefined if there is no such form. */
+  /** The schema in another format that clients can request; undefined for an unknown format. */
   inFormat?(format: string): string | undefined;
   /** Why data that was written with `writer`, of the same type, cannot be read with this schema; nothing if it can. */
   problemsReading(writer: ParsedSchema, policy?: Policy): readonly Problem[];
@@ -34,13 +34,13 @@ export interface ParsedSchema {
 
 /** Tags of a record or a field, such as PII. Rules apply to the fields that have their tags. */
 export interface Tagged {
-  /** Names with dots between them; each format has its own way. */
+  /** Dot-separated names; the syntax depends on the schema type. */
   readonly path: string;
   readonly isField: boolean;
   readonly tags: readonly string[];
 }
 
-/** LENIENT allows to add and remove optional properties in JSON Schema, whatever the content model says. */
+/** LENIENT allows adding and removing optional properties in JSON Schema, regardless of the content model. */
 export type Policy = 'STRICT' | 'LENIENT';
 
 /** A schema that another one references, directly or not, under the name that it has there. */
@@ -49,15 +49,15 @@ export interface NamedText {
   readonly schema: string;
 }
 
-/** Problems that are listed; more would not help anybody. */
+/** Maximum number of problems listed. */
 const PROBLEMS_MAX = 50;
-/** Comparisons of parts for one pair of schemas. Hostile ones could otherwise need minutes. */
+/** Maximum number of comparison steps for one pair of schemas; hostile schemas could otherwise take minutes. */
 const COMPARISONS_MAX = 25_000;
 
 /** Collects problems, and ends comparisons that take too long. */
 export class Comparison {
   readonly problems: Problem[] = [];
-  /** Of problems, also those that are not listed. */
+  /** Number of problems, including those that are not listed. */
   count = 0;
   readonly policy: Policy;
   readonly #steps: { count: number };
@@ -67,7 +67,7 @@ export class Comparison {
     this.#steps = steps;
   }
 
-  /** Must be called for each pair of parts. */
+  /** Counts a step against the limit. Must be called for each pair of parts. */
   step(path: string): void {
     if (++this.#steps.count <= COMPARISONS_MAX) return;
     throw new TooComplexError(path);
@@ -78,7 +78,7 @@ export class Comparison {
     if (this.problems.length < PROBLEMS_MAX) this.problems.push({ errorType, description, path });
   }
 
-  /** For a part of which only the outcome matters, such as one of several alternatives. */
+  /** Starts a separate comparison with the same step limit, for a trial such as one of several alternatives. */
   nested(): Comparison {
     return new Comparison(this.policy, this.#steps);
   }

@@ -2,7 +2,7 @@ import { Assumptions, Numbering } from '../assumptions.ts';
 import type { Comparison } from '../types.ts';
 import { type AvroType, type EnumType, type FixedType, nameOf, type RecordType, shortName } from './types.ts';
 
-/** Types that each type is read as, besides itself (Avro specification, schema resolution). */
+/** The other types that each type can be read as (Avro specification, schema resolution). */
 const PROMOTIONS: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>>> = {
   int: ['long', 'float', 'double'],
   long: ['float', 'double'],

@@ -21,7 +21,7 @@ class AvroSchema implements ParsedSchema {
     return writeAvro(this.root, { known: this.#known, isNormalized: true });
   }
 
-  /** A class that was generated from a schema has the referenced types written out. */
+  /** Inlines referenced types, as a class generated from the schema does. */
   identity(): string {
     return writeAvro(this.root, { isNormalized: true });
   }
@@ -38,7 +38,7 @@ class AvroSchema implements ParsedSchema {
     return withAvroTags(this.text, added, removed);
   }
 
-  /** `resolved`: with the types of all references. */
+  /** The format `resolved` inlines the types of all references. */
   inFormat(format: string): string | undefined {
     return format === 'resolved' ? writeAvro(this.root) : undefined;
   }
@@ -48,7 +48,7 @@ class AvroSchema implements ParsedSchema {
   }
 }
 
-/** `references` must come after those that they reference themselves. */
+/** Parses an Avro schema. `references` must be in dependency order. */
 export function parse(text: string, references: readonly NamedText[], isNewSchema: boolean): ParsedSchema {
   const { root, known } = parseWithReferences(text, references, { isLenient: !isNewSchema });
   return new AvroSchema(root, known);

@@ -1,18 +1,18 @@
 import { type JsonObject, numberOf } from '../json-text.ts';
 
-/** What an Avro type's bytes mean beyond the type itself. `units` is that of times, per second. */
+/** An Avro logical type. `units` is the number of time units per second. */
 export interface Logical {
   readonly kind: 'date' | 'time' | 'timestamp' | 'local-timestamp' | 'decimal' | 'big-decimal' | 'uuid' | 'duration';
   readonly units: number;
   readonly scale: number;
-  /** How many digits a decimal has at most. */
+  /** Maximum number of digits of a decimal. */
   readonly precision?: number;
 }
 
 const UNITS: Readonly<Record<string, number>> = { millis: 1_000, micros: 1_000_000, nanos: 1_000_000_000 };
 const SCALE_MAX = 1_000;
 
-/** Unknown and invalid logical types, and those on a type where they mean nothing, are ignored, as Avro's specification asks. */
+/** Parses a logical type. Unknown, invalid and misplaced ones are ignored, as Avro's specification requires. */
 export function logicalOf(json: JsonObject): Logical | undefined {
   const name = String(json['logicalType']);
   const type = json['type'];

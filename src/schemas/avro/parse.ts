@@ -26,13 +26,13 @@ const FIELD_ATTRIBUTES = ['name', 'type', 'doc', 'default', 'order', 'aliases'];
 export type Names = Map<string, AvroType>;
 
 interface ParseOptions {
-  /** Types of other schemas that this one references. Those of this schema are added. */
+  /** Named types of referenced schemas. Parsing adds this schema's types. */
   readonly names?: Names;
   /** Accept illegal and repeated names, and defaults that don't fit their type, as older registries did. */
   readonly isLenient?: boolean;
 }
 
-/** Throws InvalidSchemaError. */
+/** Parses an Avro schema. Throws InvalidSchemaError. */
 export function parseAvro(text: string, options: ParseOptions = {}): AvroType {
   let json: unknown;
   try {
@@ -46,14 +46,14 @@ export function parseAvro(text: string, options: ParseOptions = {}): AvroType {
   return new Parser(options).type(json, '', 0);
 }
 
-/** Parses a schema with its references, each of which comes after those that it needs. `known`: the names that these define. */
+/** Parses a schema with its references, which must be in dependency order. `known` lists the names that they define. */
 export function parseWithReferences(
   text: string,
   references: readonly NamedText[],
   options: Omit<ParseOptions, 'names'>,
 ): { readonly root: AvroType; readonly known: readonly string[] } {
   const names: Names = new Map();
-  // The same one may be referenced under several names.
+  // One schema may be referenced under several names.
   for (const schema of new Set(references.map((each) => each.schema))) parseAvro(schema, { names, isLenient: true });
   const known = [...names.keys()];
   return { root: parseAvro(text, { ...options, names }), known };
@@ -125,7 +125,7 @@ class Parser {
     };
     if (kind === 'enum') return this.#enum(json, shared);
     if (kind === 'fixed') return this.#fixed(json, shared);
-    // Its fields may name the record itself.
+    // Register the record first, because its fields may refer to it.
     const fields: Field[] = [];
     const properties = propertiesOf(json, [...TYPE_ATTRIBUTES, 'fields']);
     const record: RecordType = { kind: 'record', ...shared, isError: kind === 'error', fields, properties };

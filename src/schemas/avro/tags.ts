@@ -5,13 +5,13 @@ import type { Tagged } from '../types.ts';
 interface Place {
   /** `namespace.Record` or `namespace.Record.field`. */
   readonly path: string;
-  /** The same without the namespace. */
+  /** `path` without the namespace. */
   readonly shortPath: string;
   readonly isField: boolean;
   readonly node: Taggable;
 }
 
-/** `text` is that of `writeAvro`, here and below. */
+/** Lists the tags of a schema. Here and below, `text` is the output of `writeAvro`. */
 export function avroTags(text: string): Tagged[] {
   return placesIn(parseExact(text), '')
     .map(({ path, isField, node }) => ({ path, isField, tags: tagsIn(node) }))

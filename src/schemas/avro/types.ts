@@ -12,10 +12,10 @@ export interface Primitive {
 }
 
 export interface Named {
-  /** With its namespace. */
+  /** The name with its namespace. */
   readonly fullName: string;
   readonly doc: string | undefined;
-  /** Full names. */
+  /** Aliases as full names. */
   readonly aliases: readonly string[];
   readonly properties: Properties;
 }
@@ -24,7 +24,7 @@ export interface Field {
   readonly name: string;
   readonly type: AvroType;
   readonly doc: string | undefined;
-  /** JSON; undefined: none. */
+  /** The default as a JSON value; undefined if there is none. */
   readonly defaultValue: unknown;
   readonly order: string | undefined;
   readonly aliases: readonly string[];
@@ -73,12 +73,12 @@ export function shortName(fullName: string): string {
   return fullName.slice(fullName.lastIndexOf('.') + 1);
 }
 
-/** Empty if there is none. */
+/** The namespace of a full name; empty if there is none. */
 export function namespaceOf(fullName: string): string {
   return fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')));
 }
 
-/** How messages call a type: its full name, or its kind. */
+/** A type's name in error messages: its full name, or its kind. */
 export function nameOf(type: AvroType): string {
   return 'fullName' in type ? type.fullName : type.kind;
 }

@@ -11,7 +11,7 @@ import {
 } from './types.ts';
 
 interface WriteOptions {
-  /** Attributes without a meaning in the order of their names. */
+  /** Sorts properties, aliases and the keys of default values. */
   readonly isNormalized?: boolean;
   /** Full names of types that are defined elsewhere. */
   readonly known?: Iterable<string>;
@@ -108,7 +108,7 @@ class AvroWriter {
   }
 }
 
-/** By name, but a logical type and its parameters first. */
+/** Sorts properties by name, with a logical type and its parameters first. */
 function inOrder(properties: Properties): Properties {
   const all = Object.entries(sorted(Object.fromEntries(properties)) as object);
   const isDecimal = all.some(([name, value]) => name === 'logicalType' && value === 'decimal');
@@ -117,7 +117,7 @@ function inOrder(properties: Properties): Properties {
   return [...all.filter((each) => isFirst(...each)), ...all.filter((each) => !isFirst(...each))];
 }
 
-/** Aliases of the same namespace without it. */
+/** Shortens the aliases that are in `namespace`. */
 function relative(aliases: readonly string[], namespace: string): readonly string[] {
   return aliases.map((alias) => (namespaceOf(alias) === namespace ? shortName(alias) : alias));
 }

@@ -104,10 +104,10 @@ export class JsonInclusion implements Inclusion {
     if (kinds.has('object')) compareProperties(this, reader, writer, path, found);
   }
 
-  /** One of the alternatives must accept everything. Otherwise, the problems with the most similar one are told. */
+  /** Requires one alternative to accept everything. Otherwise reports the problems of the closest alternative. */
   #choose(branches: readonly Node[], writer: readonly JsonObject[], path: string, found: Comparison): void {
     let closest: Comparison | undefined;
-    // Alternatives mostly keep their order, so a long list needs few attempts after the last one that fitted.
+    // Alternatives mostly keep their order, so start after the last match; long lists then need few attempts.
     const start = this.#nextBranches.get(branches) ?? 0;
     for (let step = 0; step < branches.length; step++) {
       const index = (start + step) % branches.length;
@@ -136,7 +136,7 @@ export class JsonInclusion implements Inclusion {
     const possible = kindsOfAll(writer);
     const common = new Set(possible.filter((kind) => allowed.has(kind)));
     const missing = possible.filter((kind) => !allowed.has(kind));
-    // Named values are compared one by one.
+    // Values of `enum` and `const` are compared one by one, in compareValues.
     if (missing.length === 0 || valuesOf(reader) !== undefined) return common;
     const names = missing.map((kind) => (kind === 'fraction' ? 'number' : kind)).join(', ');
     found.add(

@@ -6,17 +6,17 @@ export type Conjunction = readonly JsonObject[] | null;
 
 const ALTERNATIVES = ['anyOf', 'oneOf'] as const;
 
-/** Takes schemas apart into what holds in any case, and alternatives. */
+/** Splits schemas into unconditional parts and alternatives. */
 export class Conjunctions {
   readonly #documents: Documents;
-  /** Schemas without their alternatives. The same object each time, so that comparisons of recursive schemas end. */
+  /** Cache of schemas without their alternatives. Stable object identity lets comparisons of recursive schemas end. */
   readonly #plain = new WeakMap<JsonObject, JsonObject>();
 
   constructor(documents: Documents) {
     this.#documents = documents;
   }
 
-  /** Follows references and `allOf`. */
+  /** Builds the conjunction of schemas, following references and `allOf`. */
   of(nodes: readonly Node[]): Conjunction {
     const found = new Set<JsonObject>();
     const visit = (node: Node): boolean => {
@@ -30,12 +30,12 @@ export class Conjunctions {
     return nodes.every(visit) ? [...found] : null;
   }
 
-  /** The conjunctions of which one holds, if there is an `anyOf` or `oneOf`. */
+  /** Expands the first `anyOf` or `oneOf` into one conjunction for each branch; undefined if there is none. */
   alternatives(all: readonly JsonObject[]): readonly Conjunction[] | undefined {
     for (const node of all) {
       const keyword = ALTERNATIVES.find((each) => Array.isArray(node[each]));
       if (keyword === undefined) continue;
-      // The others are not taken apart again: one of them may have led to this node.
+      // Do not expand the other schemas again: one of them may have led to this node.
       const rest = [...all.filter((each) => each !== node), this.#without(node, keyword)];
       return (node[keyword] as Node[]).map((branch) => both(rest, this.of([branch])));
     }

@@ -39,7 +39,7 @@ function kindOf(value: unknown): Kind {
   return isObject(value) ? 'object' : (typeof value as Kind);
 }
 
-/** The values that a schema names; undefined if it names none. */
+/** The values of a schema's `enum` and `const`; undefined if it has neither. */
 export function valuesOf(node: JsonObject): readonly unknown[] | undefined {
   const listed = Array.isArray(node['enum']) ? node['enum'] : undefined;
   const only = node['const'];
@@ -53,12 +53,15 @@ export interface Bound {
   readonly isExclusive: boolean;
 }
 
-/** The `minimum` (sign 1) or `maximum` (sign -1) of a schema, in all spellings. For a writer, the values that it names are a bound as well. */
+/**
+ * The `minimum` (sign 1) or `maximum` (sign -1) of a schema, in the syntax of any draft. For a writer, `enum` and
+ * `const` also give a bound.
+ */
 export function boundOf(node: JsonObject, sign: 1 | -1, isWritten = false): Bound | undefined {
   const [keyword, exclusive] = sign === 1 ? ['minimum', 'exclusiveMinimum'] : ['maximum', 'exclusiveMaximum'];
   const value = numberOf(node[keyword]);
   const other = node[exclusive];
-  // A flag in draft 4, a number since draft 6.
+  // The exclusive keyword is a boolean in draft 4, and a number since draft 6.
   const strict = numberOf(other);
   if (strict !== undefined && (value === undefined || strict * sign >= value * sign))
     return { value: strict, isExclusive: true };
@@ -78,7 +81,7 @@ export function isWithin(inner: Bound, outer: Bound, sign: 1 | -1): boolean {
   return inner.value * sign > outer.value * sign;
 }
 
-/** A limit such as `maxLength`; for strings also that of the values that the schema names. */
+/** Reads a limit such as `maxLength`. String lengths are otherwise derived from `enum` and `const`. */
 export function limitOf(node: JsonObject, keyword: string): number | undefined {
   const given = numberOf(node[keyword]);
   if (given !== undefined || !keyword.endsWith('Length')) return given;
@@ -94,7 +97,7 @@ export function isMultiple(value: number, factor: number): boolean {
   return Math.abs(quotient - Math.round(quotient)) < 1e-9 && Math.round(quotient) !== 0;
 }
 
-/** Equal for equal values. */
+/** Returns a canonical text, which is equal for equal values. */
 export function textOf(value: unknown): string {
   const number = numberOf(value);
   return number === undefined ? JSON.stringify(sorted(value)) : String(number);

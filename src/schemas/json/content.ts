@@ -2,18 +2,18 @@ import { RE2JS } from 're2js';
 import { isObject, type JsonObject } from '../json-text.ts';
 import type { Node } from './document.ts';
 
-/** What a schema says about properties that it does not name; true: anything is allowed. */
+/** The schema for additional properties; true allows anything. */
 export function restOf(node: JsonObject): Node {
   return (node['additionalProperties'] ?? node['unevaluatedProperties'] ?? true) as Node;
 }
 
-/** Schemas by name, such as `properties`. */
+/** Reads a keyword that maps names to schemas, such as `properties`. */
 export function named(node: JsonObject, keyword: string): Readonly<Record<string, Node>> {
   const value = node[keyword];
   return isObject(value) ? (value as Readonly<Record<string, Node>>) : {};
 }
 
-/** What a schema says about one property: under its name, by patterns, or else as for all others. */
+/** The schemas that apply to a property: by its name, by patterns, or else the one for additional properties. */
 export function schemasFor(node: JsonObject, name: string, patterns: Patterns): readonly Node[] {
   const properties = named(node, 'properties');
   const found = Object.entries(named(node, 'patternProperties'))
@@ -24,8 +24,8 @@ export function schemasFor(node: JsonObject, name: string, patterns: Patterns): 
 }
 
 /**
- * Finds patterns in names. RE2 takes time in proportion to the text, whatever the pattern. What it does not support, such as look-ahead,
- * matches nothing.
+ * Matches property names against patterns with RE2, which takes linear time for any pattern. Unsupported patterns, such
+ * as look-ahead, match nothing.
  */
 export class Patterns {
   readonly #compiled = new Map<string, RE2JS | undefined>();
@@ -36,7 +36,7 @@ export class Patterns {
   }
 }
 
-/** False if two patterns ask for different letters at the beginning. */
+/** Whether two patterns may match the same name; false if they require different prefixes. */
 export function mayOverlap(left: string, right: string): boolean {
   const [a = '', b = ''] = [left, right].map((each) =>
     each.includes('|') ? '' : /^\^([\w-]*)(?![*?{])/.exec(each)?.[1],
@@ -52,7 +52,7 @@ function compiled(pattern: string): RE2JS | undefined {
   }
 }
 
-/** Items of an array: those with a schema of their own at the beginning, and the rest. */
+/** The item schemas of an array: those for the first positions, and the one for the rest. */
 export function itemsOf(node: JsonObject): { readonly first: readonly Node[]; readonly rest: Node } {
   const { items, prefixItems, additionalItems, unevaluatedItems = true } = node;
   if (Array.isArray(items)) return { first: items as Node[], rest: (additionalItems ?? unevaluatedItems) as Node };
@@ -63,7 +63,7 @@ export function requiredOf(node: JsonObject): readonly string[] {
   return Array.isArray(node['required']) ? (node['required'] as string[]) : [];
 }
 
-/** Names that must be there if another one is. */
+/** For each property, the other properties that it requires. */
 export function dependenciesOf(node: JsonObject): ReadonlyMap<string, readonly string[]> {
   const all = [...Object.entries(named(node, 'dependencies')), ...Object.entries(named(node, 'dependentRequired'))];
   return new Map(all.filter(([, names]) => Array.isArray(names)) as unknown as [string, readonly string[]][]);

@@ -9,17 +9,17 @@ export type Node = JsonObject | boolean;
 
 const DEPTH_MAX = 200;
 const NODES_MAX = 100_000;
-/** The descriptions of the drafts themselves. Schemas that refer to them accept any schema. */
+/** URLs of the meta-schemas. A reference to one accepts any value. */
 const META_SCHEMA = /^https?:\/\/json-schema\.org\//;
 
-/** A part with an address of its own, to which references in it are relative. */
+/** A schema or subschema with its own URI, to which its references are relative. */
 interface Resource {
   readonly uri: string;
   readonly root: Node;
   readonly anchors: Map<string, Node>;
 }
 
-/** All schemas that one needs, and where its references lead. */
+/** A schema with all referenced schemas; resolves their references. */
 export class Documents {
   readonly #resources = new Map<string, Resource>();
   readonly #resourceOf = new WeakMap<object, Resource>();
@@ -27,7 +27,7 @@ export class Documents {
   readonly #isStrict: boolean;
   #nodesCount = 0;
 
-  /** Unless it is strict, keywords with values that make no sense are accepted: other registries have stored them. */
+  /** Without `isStrict`, invalid keyword values are accepted, since other registries have stored such schemas. */
   constructor(isStrict: boolean) {
     this.#isStrict = isStrict;
   }
@@ -46,7 +46,7 @@ export class Documents {
     return json as Node;
   }
 
-  /** Throws if a reference leads nowhere. */
+  /** Throws if a reference cannot be resolved. */
   checkReferences(): void {
     for (const { from, target } of this.#references) this.resolve(from, target);
   }
@@ -59,13 +59,13 @@ export class Documents {
     const resource =
       address === '' ? own : (this.#resources.get(absolute(address, own.uri)) ?? this.#resources.get(address));
     const found = resource === undefined ? undefined : findIn(resource, fragment);
-    // A pointer may lead to a place that no keyword has, such as `components/schemas`.
+    // A pointer may lead outside the known keywords, such as to `components/schemas`.
     if (typeof found === 'object' && !this.#resourceOf.has(found)) this.#visit(found, resource!, target, 0);
     if (found !== undefined) return found;
     throw new InvalidSchemaError(`$ref "${target}" leads nowhere. Is a reference missing?`);
   }
 
-  /** Checks a part of a schema and those within it, and notes their resource. */
+  /** Validates a subschema recursively, and records the resource of each part. */
   #visit(json: unknown, outer: Resource, path: string, depth: number): void {
     if (typeof json === 'boolean') return;
     if (!isObject(json)) throw new InvalidSchemaError(`${path} is neither an object nor true or false`);
@@ -91,7 +91,7 @@ export class Documents {
       setFirst(this.#resources, uri, inner);
       return inner;
     }
-    // The whole document has the name by which it is referenced as well.
+    // Register the root both under its id and under the name by which it is referenced.
     const resource = { ...outer, uri };
     this.#resources.set(uri, resource);
     this.#resources.set(outer.uri, resource);
@@ -104,7 +104,7 @@ function setFirst<Value>(map: Map<string, Value>, key: string, value: Value): vo
   if (!map.has(key)) map.set(key, value);
 }
 
-/** Schemas within one, with their paths. */
+/** Yields the direct subschemas, with their paths. */
 function* partsOf(json: JsonObject, path: string): Generator<readonly [unknown, string]> {
   for (const keyword of WITH_SCHEMA) {
     const value = json[keyword];

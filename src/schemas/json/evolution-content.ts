@@ -114,7 +114,7 @@ function checkDependencies(rules: Rules, reader: Shape, writer: Shape, path: str
     else refuse('DEPENDENCY_SCHEMA_ADDED', name);
 }
 
-/** The schema for all items, or those for the first ones and the rest. */
+/** Reads the item schemas of an array: one for all items, or those for the first positions and the rest. */
 function itemsIn({ items, prefixItems, additionalItems, unevaluatedItems }: JsonObject) {
   const first: readonly unknown[] = [prefixItems, items].find(Array.isArray) ?? [];
   const isTuple = Array.isArray(prefixItems);

@@ -10,7 +10,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
   object: ['maxProperties', 'minProperties'],
 };
 
-/** A limit of two schemas of one kind may be loosened or removed, but not added, even if another one implies it. */
+/** Checks the limits of two schemas of one kind: they may be loosened or removed, but not added, even if implied. */
 export function checkLimits({ kind, node: own }: Shape, { node: other }: Shape, path: string, found: Comparison): void {
   const refuse = (keyword: string, change: string): void =>
     found.add(

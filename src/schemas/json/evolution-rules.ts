@@ -108,13 +108,13 @@ export class EvolutionRules implements Rules {
 
 function distinct(shape: Shape): readonly Shape[] {
   const parts = shape.parts();
-  // Those of a list of types, and of a schema with several kinds, share their keywords.
+  // Deduplicate only explicit lists: the parts of a type list, or of a schema with several kinds, share their keywords.
   const listed = shape.node[shape.kind];
   if (!Array.isArray(listed) || !parts.every((part, index) => part === shape.of(listed[index]))) return parts;
   return [...new Map(parts.map((part, index) => [textOf(listed[index]), part])).values()];
 }
 
-/** The most pairs that fit with each part in one of them only (Kuhn's algorithm). */
+/** Size of the maximum matching between compatible readers and writers (Kuhn's algorithm). */
 function pairsOf(
   readers: readonly Shape[],
   writers: readonly Shape[],
@@ -123,7 +123,7 @@ function pairsOf(
   const partners = new Map<number, Shape>();
   const place = (writer: Shape, start: number, tried: Set<number>): boolean => {
     for (let step = 0; step < readers.length; step++) {
-      // Parts mostly keep their place, so long lists need few comparisons.
+      // Parts mostly keep their position, so start there; long lists then need few comparisons.
       const index = (start + step) % readers.length;
       if (tried.has(index) || !fits(readers[index]!, writer)) continue;
       tried.add(index);

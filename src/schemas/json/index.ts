@@ -24,7 +24,7 @@ class JsonSchema implements ParsedSchema {
     return JSON.stringify(sorted(this.#root));
   }
 
-  /** The order of properties counts: Kafka Connect makes the order of its fields from it. */
+  /** The order of properties matters, because Kafka Connect derives the order of its fields from it. */
   identity(): string {
     return this.text;
   }
@@ -47,7 +47,10 @@ class JsonSchema implements ParsedSchema {
     return withJsonTags(this.text, added, removed);
   }
 
-  /** A change must follow Confluent's rules, and unless the policy is lenient, keep every value valid: the rules alone do not. */
+  /**
+   * A change must follow Confluent's rules and, unless the policy is lenient, keep every value valid, which those rules
+   * alone do not ensure.
+   */
   problemsReading(writer: ParsedSchema, policy?: Policy): ReturnType<ParsedSchema['problemsReading']> {
     const other = writer as JsonSchema;
     if (policy !== 'LENIENT') {

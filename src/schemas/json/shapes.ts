@@ -3,14 +3,14 @@ import { referenceIn } from './conjunction.ts';
 import type { Documents, Node } from './document.ts';
 
 /**
- * A schema as Confluent's rules see it: each has one kind. One with several, such as a type and an enum, is `allOf` them, and a list
- * of types is `anyOf` them.
+ * A schema as Confluent's rules see it, with exactly one kind. A schema with several, such as a type and an enum,
+ * becomes `allOf`; a list of types becomes `anyOf`.
  */
 export interface Shape {
   readonly kind: string;
-  /** Has the keywords of the kind. */
+  /** The schema object with the keywords of this kind. */
   readonly node: JsonObject;
-  /** Of `allOf`, `anyOf` and `oneOf`. */
+  /** The subschemas of `allOf`, `anyOf` or `oneOf`. */
   readonly parts: () => readonly Shape[];
   /** The shape of a schema in `node`. */
   readonly of: (node: unknown) => Shape;
@@ -35,7 +35,7 @@ const KEYWORDS: Readonly<Record<string, readonly string[]>> = {
   string: ['minLength', 'maxLength', 'pattern', 'format'],
   conditional: ['if', 'then', 'else'],
 };
-/** The same from draft 2019-09 on. */
+/** Additional such keywords from draft 2019-09 on. */
 const NEWER_KEYWORDS: Readonly<Record<string, readonly string[]>> = {
   array: ['prefixItems', 'unevaluatedItems'],
   object: ['dependentRequired', 'dependentSchemas', 'unevaluatedProperties'],
@@ -44,7 +44,7 @@ const NEWER_KEYWORDS: Readonly<Record<string, readonly string[]>> = {
 export class Shapes {
   readonly #documents: Documents;
   readonly #isNewer: boolean;
-  /** The same object each time, so that comparisons of recursive schemas end. */
+  /** Cache of shapes. Stable object identity lets comparisons of recursive schemas end. */
   readonly #known = new Map<unknown, Shape>();
 
   constructor(documents: Documents, root: Node) {
@@ -55,7 +55,7 @@ export class Shapes {
   readonly of = (node: unknown): Shape => {
     const known = this.#known.get(node);
     if (known !== undefined) return known;
-    // For references that lead in a circle.
+    // Store a placeholder first, for circular references.
     this.#known.set(node, this.#shape('empty', {}));
     const shape = isObject(node) ? this.#read(node) : this.#shape(node === false ? 'false' : 'empty', {});
     this.#known.set(node, shape);

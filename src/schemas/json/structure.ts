@@ -7,9 +7,9 @@ import type { Node } from './document.ts';
 /** Compares whole schemas. */
 export interface Inclusion {
   check(reader: Node, writer: Conjunction, path: string, found: Comparison): void;
-  /** What schemas of the writer allow if all of them hold. */
+  /** Builds the conjunction of the writer's subschemas. */
   written(nodes: readonly Node[]): Conjunction;
-  /** With reader and writer swapped. */
+  /** The comparison with reader and writer swapped. */
   readonly reverse: Inclusion;
 }
 

@@ -6,7 +6,7 @@ import type { Node } from './document.ts';
 import { COMBINATIONS } from './shapes.ts';
 
 interface Place {
-  /** Such as `object.address.oneof.1.object.street`. */
+  /** A path such as `object.address.oneof.1.object.street`. */
   readonly path: string;
   readonly isField: boolean;
   readonly node: JsonObject;

@@ -132,7 +132,7 @@ export class ProtobufCompatibility {
     } else if (own.message !== undefined && other.message !== undefined) this.#imported(own, other);
   }
 
-  /** Messages of this file are compared anyway, those of imported files only where they are used. */
+  /** Compares imported messages where they are used; this file's own messages are compared anyway. */
   #imported(reader: FieldType, writer: FieldType): void {
     if (this.#own.has(reader.message!) && this.#own.has(writer.message!)) return;
     const place = { path: `import/${reader.name}`, reader: reader.scope, writer: writer.scope };
@@ -191,8 +191,7 @@ function changeOf(
   if (own.kind === 'message' && own.name !== other.name) return ['FIELD_NAMED_TYPE_CHANGED', from, to];
   if ((reader.isGroup === true) !== (writer.isGroup === true)) return ['FIELD_KIND_CHANGED', from, to];
   if (reader.label === writer.label || REPEATABLE.has(own.kind)) return undefined;
-  // Confluent only compares labels that are written. But a reader of a single number does not understand a packed list
-  // either.
+  // Confluent compares only explicit labels. But a reader of a single number cannot read a packed list either.
   const isRefused = wasPacked || (reader.label !== '' && writer.label !== '');
   return isRefused ? ['FIELD_NUMERIC_LABEL_CHANGED', from, to] : undefined;
 }

@@ -34,10 +34,7 @@ class ProtobufSchema implements ParsedSchema {
     return printProto(normalize(withMaps(this.#side.file, 'drop'), this.#side.names));
   }
 
-  /**
-   * A text and the descriptor that a compiler makes of it are the same schema, unless their messages have different
-   * indexes.
-   */
+  /** A source text and its compiled descriptor have the same identity, unless their messages have different indexes. */
   identity(): string {
     return printProto(inOneSpelling(withMaps(this.#side.file, 'drop last'), this.#side.names));
   }
@@ -46,7 +43,7 @@ class ProtobufSchema implements ParsedSchema {
     return this.#side.file.messages.some(({ fields }) => fields.some((field) => field.name === name));
   }
 
-  /** As for a compiler, a type must come from a file that is imported, not only referenced. */
+  /** Like a compiler, requires each type to come from an imported file, not just a referenced one. */
   checkFields(): void {
     const { file } = this.#side;
     const visible = new Set([file]);
@@ -66,7 +63,7 @@ class ProtobufSchema implements ParsedSchema {
     return printProto(withProtobufTags(this.#side.file, added, removed));
   }
 
-  /** `serialized`: a FileDescriptorProto in Base64, which some clients also send instead of a text. */
+  /** The format `serialized` is a FileDescriptorProto in Base64, which some clients also send instead of text. */
   inFormat(format: string): string | undefined {
     if (format === 'ignore_extensions') return printProto(withoutExtensions(this.#side.file));
     return format === 'serialized' ? writeDescriptor(this.#side) : undefined;
@@ -92,7 +89,7 @@ export function parse(text: string, references: readonly NamedText[], isNewSchem
     throw new InvalidSchemaError(
       `the import "${missing.path}" is no reference: give name, subject and version of its schema`,
     );
-  // Finds types that are not defined.
+  // Called for its check: throws if a type is not defined.
   schema.identity();
   return schema;
 }

@@ -20,7 +20,7 @@ export interface MessageField {
   readonly name: string;
   /** The name in Protobuf's JSON mapping. */
   readonly jsonName: string;
-  /** A scalar type of Protobuf, `message` or `enum`. A message whose schema is not there is `bytes`. */
+  /** A Protobuf scalar type, `message` or `enum`. A message whose schema is missing is `bytes`. */
   readonly type: string;
   readonly message: () => MessageType;
   readonly symbols: ReadonlyMap<number, string>;

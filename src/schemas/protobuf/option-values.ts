@@ -20,7 +20,7 @@ export function mergeOptions(options: readonly Option[], isRepeated = (_name: st
   );
 }
 
-/** A field that is given several times is a list, unless it is a message. */
+/** Merges the values of a repeated field: into one message if all are messages, otherwise into a list. */
 function merged(values: readonly OptionValue[]): OptionValue {
   if (values.length === 1) return values[0]!;
   if (!values.every((each) => each.kind === 'message')) return listOf(values);

@@ -5,7 +5,7 @@ import type { Option, OptionValue } from './types.ts';
 export const DEPTH_MAX = 100;
 export const TYPE_NAME = /^\.?[A-Za-z_][\w.]*$/;
 
-/** Options in brackets. */
+/** Parses a list of options in brackets. */
 export function options(tokens: Tokens): Option[] {
   const found: Option[] = [];
   tokens.expect('[');

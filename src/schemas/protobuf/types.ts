@@ -20,7 +20,7 @@ export interface Field {
   readonly keyType?: string | undefined;
   readonly name: string;
   readonly number: number;
-  /** Name of the oneof that it belongs to. */
+  /** Name of the oneof that the field belongs to. */
   readonly oneof?: string | undefined;
   /** The field is a proto2 group, whose message type is defined inline. */
   readonly isGroup?: boolean;

@@ -115,7 +115,7 @@ function named(line: string): [string, WellKnownFile] {
   return [`${scope.replaceAll('.', '/')}/${file}`, { messages, enums }];
 }
 
-/** By path, such as google/protobuf/timestamp.proto. */
+/** The well-known files by import path, such as google/protobuf/timestamp.proto. */
 export const wellKnownFiles: ReadonlyMap<string, WellKnownFile> = new Map([
   ...Object.entries(DEFINITIONS).map(([path, definitions]) => defined(path, definitions)),
   ...NAMES_ONLY.trim().split('\n').map(named),
