@@ -22,8 +22,8 @@ export function chosenTopics(
 }
 
 /**
- * The change for an action on the whole link, or on some topics. Repeating an action changes nothing, and no action takes back
- * `stopping`: a leader may have written the fence. Throws ApiError.
+ * The change for an action on the whole link, or on some topics. Repeating an action changes nothing, and no action
+ * takes back `stopping`: a leader may have written the fence. Throws ApiError.
  */
 export function transition(action: Action, link: Link, topics: readonly LinkedTopic[], isWhole: boolean): LinkUpdate {
   const inState = (...states: TopicState[]): LinkedTopic[] => topics.filter(({ state }) => states.includes(state));

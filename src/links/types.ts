@@ -152,8 +152,8 @@ export interface LinkProblem {
 export interface LinkSync {
   readonly problems: readonly LinkProblem[];
   /**
-   * Called before the fence of a promotion, when the source of these topics is quiet and all records are copied. Resolves with
-   * undefined to go on, or with the reason to wait.
+   * Called before the fence of a promotion, when the source of these topics is quiet and all records are copied.
+   * Resolves with undefined to go on, or with the reason to wait.
    */
   prepare(topics: readonly LinkedTopic[]): Promise<string | undefined>;
   close(): Promise<void>;

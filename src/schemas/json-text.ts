@@ -1,4 +1,7 @@
-/** JSON.parse and JSON.stringify that keep the digits of numbers, such as 1.0 and integers beyond 2^53 (ECMAScript 2026). */
+/**
+ * JSON.parse and JSON.stringify that keep the digits of numbers, such as 1.0 and integers beyond 2^53 (ECMAScript
+ * 2026).
+ */
 
 interface ExactJson {
   parse(

@@ -14,7 +14,9 @@ export function addCompletionCommand(program: Command): void {
     });
 }
 
-/** All words that may follow each command path; `inherited` are the options of the commands above, which it takes too. */
+/**
+ * All words that may follow each command path; `inherited` are the options of the commands above, which it takes too.
+ */
 function wordsByPath(
   command: Command,
   path: string,

@@ -2,7 +2,10 @@ import { InvalidArgumentError } from 'commander';
 
 const NAMED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
 
-/** Text with the escapes that kcat knows: \n, \r, \t, \0, \\ and \xNN. A backslash before anything else stands for itself. */
+/**
+ * Text with the escapes that kcat knows: \n, \r, \t, \0, \\ and \xNN. A backslash before anything else stands for
+ * itself.
+ */
 export function unescapeText(text: string): string {
   return text.replace(/\\(?:x([0-9a-f]{2})|([nrt0\\]))/gi, (whole, hex?: string, name?: string) =>
     hex !== undefined ? String.fromCharCode(Number.parseInt(hex, 16)) : (NAMED[name!] ?? whole),

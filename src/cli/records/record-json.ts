@@ -64,8 +64,9 @@ function fitsObject(headers: readonly Header[], texts: { readonly [name: string]
 }
 
 /**
- * Reads what `recordToJson` writes. A key or value may also be JSON of any other type: it is sent without spaces, and its numbers keep
- * their digits. `isEncoded`: keys and values are encoded even if the line names no format. Throws RecordJsonError.
+ * Reads what `recordToJson` writes. A key or value may also be JSON of any other type: it is sent without spaces, and
+ * its numbers keep their digits. `isEncoded`: keys and values are encoded even if the line names no format. Throws
+ * RecordJsonError.
  */
 export function recordFromJson(line: string, isEncoded = false): RecordContent {
   let parsed: unknown;

@@ -1,7 +1,9 @@
 import type { SchemaSource, StoredSchema } from '../../decoding/index.ts';
 import { type RegisteredSchema, type Registry, subjectPath } from '../connection/registry.ts';
 
-/** The schemas of a registry, for decoding and encoding. Results are cached, so that one run uses one latest version. */
+/**
+ * The schemas of a registry, for decoding and encoding. Results are cached, so that one run uses one latest version.
+ */
 export class RegistrySchemas implements SchemaSource {
   readonly #registry: Registry;
   readonly #known = new Map<string, StoredSchema>();

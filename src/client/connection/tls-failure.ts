@@ -13,7 +13,9 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Says why there is no encrypted connection with a server, and what to do; undefined for errors that are not about TLS. */
+/**
+ * Says why there is no encrypted connection with a server, and what to do; undefined for errors that are not about TLS.
+ */
 export function tlsFailure(error: unknown): string | undefined {
   const { code, reason, message } = (error ?? {}) as { code?: unknown; reason?: string; message?: string };
   const advice = REASONS.find(([pattern]) => pattern.test(String(code)))?.[1];

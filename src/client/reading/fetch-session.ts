@@ -10,8 +10,8 @@ import { ReadReplicas, type ReplicaAnswers } from './read-replicas.ts';
 const EPOCH_MAX = 2 ** 31 - 1;
 
 /**
- * Committed reads of many partitions from one broker, in which requests and responses name only the partitions that have changed
- * (KIP-227). Unlike Fetcher, it leaves leaders and errors to its caller.
+ * Committed reads of many partitions from one broker, in which requests and responses name only the partitions that
+ * have changed (KIP-227). Unlike Fetcher, it leaves leaders and errors to its caller.
  */
 export class FetchSession {
   readonly #replicas: ReadReplicas;

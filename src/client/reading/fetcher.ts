@@ -97,8 +97,8 @@ export class Fetcher {
   }
 
   /**
-   * Sends one request to each leader; one call at a time. A partition that cannot be read now is missing from the result
-   * and does not delay the others. Throws as `read` does, and when a partition reaches the retry timeout.
+   * Sends one request to each leader; one call at a time. A partition that cannot be read now is missing from the
+   * result and does not delay the others. Throws as `read` does, and when a partition reaches the retry timeout.
    */
   poll<Position extends ReadPosition>(
     positions: readonly Position[],

@@ -65,7 +65,9 @@ export class CopyLog {
     }));
   }
 
-  /** Writes the fence, and then ends the open transactions as the source did. Completes what an earlier leader began. */
+  /**
+   * Writes the fence, and then ends the open transactions as the source did. Completes what an earlier leader began.
+   */
   fence(note: LinkNote, sourceEndOffset: number): void {
     if (this.isFenced || !this.isLeading) return;
     if (note.fence === undefined) {

@@ -331,7 +331,9 @@ export class PartitionCopy {
     if (this.route === route) this.wait(undefined);
   }
 
-  /** Ends `found` before the first offset from `startOffset` on that may have had a tombstone, unless gaps are accepted. */
+  /**
+   * Ends `found` before the first offset from `startOffset` on that may have had a tombstone, unless gaps are accepted.
+   */
   #checkHoles(found: SourceBatches, from: number, startOffset: number): void {
     let next = from;
     for (const [at, batch] of found.batches.entries()) {

@@ -22,8 +22,8 @@ export interface SourceBatches {
 }
 
 /**
- * Checks and adopts the batches of a fetch response, in place, for a log that ends at `endOffset`. As a follower does, it checks
- * the checksums and leaves the records compressed. Yields after each batch.
+ * Checks and adopts the batches of a fetch response, in place, for a log that ends at `endOffset`. As a follower does,
+ * it checks the checksums and leaves the records compressed. Yields after each batch.
  */
 export function* readBatches(
   result: SourceBatches,
@@ -83,7 +83,9 @@ function faultOf(records: Buffer, at: number, offset: number, batchBytesMax: num
   }
 }
 
-/** The first offset from `from` on that the batch, or the gap before it, has no record for; undefined if there is none. */
+/**
+ * The first offset from `from` on that the batch, or the gap before it, has no record for; undefined if there is none.
+ */
 export function firstHole(batch: Buffer, from: number): number | undefined {
   const baseOffset = batchHeader.baseOffset(batch, 0);
   if (baseOffset > from) return from;

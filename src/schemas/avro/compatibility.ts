@@ -11,7 +11,10 @@ const PROMOTIONS: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['k
   bytes: ['string'],
 };
 
-/** Whether a reader with one schema understands what a writer with another one has written, by the rules of schema resolution. */
+/**
+ * Whether a reader with one schema understands what a writer with another one has written, by the rules of schema
+ * resolution.
+ */
 export class AvroResolution {
   readonly #assumptions = new Assumptions();
   readonly #numbers = new Numbering();

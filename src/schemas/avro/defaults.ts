@@ -4,7 +4,9 @@ import type { AvroType } from './types.ts';
 const INT_MAX = 2 ** 31;
 const LONG_MAX = 2 ** 63;
 
-/** Why a JSON value cannot be the default of a field of this type; undefined if it can. In a union, any branch may fit. */
+/**
+ * Why a JSON value cannot be the default of a field of this type; undefined if it can. In a union, any branch may fit.
+ */
 export function defaultProblem(type: AvroType, value: unknown): string | undefined {
   return fits(type, value)
     ? undefined

@@ -18,8 +18,8 @@ interface WriteOptions {
 }
 
 /**
- * The text of a schema as Avro's Java library writes it, which is what registries store: attributes in a fixed order, names as short as
- * possible, each type defined where it is first used.
+ * The text of a schema as Avro's Java library writes it, which is what registries store: attributes in a fixed order,
+ * names as short as possible, each type defined where it is first used.
  */
 export function writeAvro(type: AvroType, options: WriteOptions = {}): string {
   return JSON.stringify(new AvroWriter(options).type(type, ''));

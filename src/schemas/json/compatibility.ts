@@ -38,8 +38,8 @@ const LIMITS: readonly (readonly [Kind, string, string])[] = [
 ];
 
 /**
- * Whether a reading schema accepts every value that a writing schema allows. By Confluent's rules, a required property with a default
- * counts as optional, and `oneOf` as `anyOf`.
+ * Whether a reading schema accepts every value that a writing schema allows. By Confluent's rules, a required property
+ * with a default counts as optional, and `oneOf` as `anyOf`.
  */
 export class JsonInclusion implements Inclusion {
   readonly #reading: Conjunctions;

@@ -6,8 +6,8 @@ import { checkLimits } from './evolution-limits.ts';
 import { COMBINATIONS, type Shape } from './shapes.ts';
 
 /**
- * Which changes Confluent's registry allows. It compares keyword by keyword, so it refuses some that keep all values valid, such as an
- * enum that becomes a string, and overlooks some that do not.
+ * Which changes Confluent's registry allows. It compares keyword by keyword, so it refuses some that keep all values
+ * valid, such as an enum that becomes a string, and overlooks some that do not.
  */
 export class EvolutionRules implements Rules {
   readonly #assumptions = new Assumptions();

@@ -36,8 +36,8 @@ interface Sources {
 }
 
 /**
- * The last hour of a node's most important figures, so that the console has charts without Prometheus. Takes 22 KB, and a fraction of
- * a millisecond every ten seconds.
+ * The last hour of a node's most important figures, so that the console has charts without Prometheus. Takes 22 KB, and
+ * a fraction of a millisecond every ten seconds.
  */
 export class HistoryRecorder {
   readonly #sources: Sources;

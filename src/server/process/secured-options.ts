@@ -22,7 +22,9 @@ export async function securedOptions(
   );
 }
 
-/** Calls `use` with the options that a start would have, and leaves the folder of `secure` as it is. Throws ConfigError. */
+/**
+ * Calls `use` with the options that a start would have, and leaves the folder of `secure` as it is. Throws ConfigError.
+ */
 export async function withTrialOptions<Result>(
   given: ServerOptions,
   resolve: ResolveOptions,

@@ -35,8 +35,8 @@ export interface WebProcessOptions {
   /** See the message `start`. */
   readonly idleMs: number;
   /**
-   * Called when the process takes no more connections. `failure` says why, in a sentence, if it ended by itself. Returns after how many
-   * milliseconds the next process may start.
+   * Called when the process takes no more connections. `failure` says why, in a sentence, if it ended by itself.
+   * Returns after how many milliseconds the next process may start.
    */
   readonly onEnd: (failure: string | undefined) => number;
 }

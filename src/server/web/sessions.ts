@@ -19,7 +19,10 @@ export interface SessionSources {
 
 export type SessionAnswers = Pick<WebAnswers, keyof SessionQuestions>;
 
-/** Decides who may have a session in the console, and for how long. `listener` names the one whose passwords the console takes. */
+/**
+ * Decides who may have a session in the console, and for how long. `listener` names the one whose passwords the console
+ * takes.
+ */
 export function sessionAnswers(sources: SessionSources, listener: () => string): SessionAnswers {
   const { broker, config, clock, auditLogger } = sources;
   let refusals: LogThrottle | undefined;
@@ -44,7 +47,10 @@ export function sessionAnswers(sources: SessionSources, listener: () => string):
   };
 }
 
-/** Ends the sessions that this node's settings refuse. Otherwise they would work again if the settings were changed back. */
+/**
+ * Ends the sessions that this node's settings refuse. Otherwise they would work again if the settings were changed
+ * back.
+ */
 export function endOutdatedSessions(sources: SessionSources, listener: string): Promise<void> {
   return sources.broker.logins().sessions.endOutdated((owner) => basisOf(sources, listener, owner).basis);
 }
