@@ -9,7 +9,7 @@ import { isOtherTopic } from '../source/source-topics.ts';
 import type { Link, LinkedTopic, LinkServices, LinkTotals, PartitionReport } from '../types.ts';
 import { FetchRate } from './fetch-rate.ts';
 import { Lane, type LaneContext } from './lane.ts';
-import { type CopyContext, PartitionCopy, type Route } from './partition-copy.ts';
+import { type CopyContext, PartitionMirror, type Route } from './partition-mirror.ts';
 import { recreated } from './stop.ts';
 
 /** Memory for the fetch responses of all sources on one event loop. A larger batch is still fetched. */
@@ -31,12 +31,12 @@ export class Copier {
   readonly #routing: IntervalTask;
   /** Lanes by the source broker's `host:port`. */
   readonly #lanes = new Map<string, Lane>();
-  #copies = new Map<RaftPartition, PartitionCopy>();
+  #copies = new Map<RaftPartition, PartitionMirror>();
   /** Client for metadata requests. Each lane has its own client, since its fetches block. */
   #source: KafkaClient | undefined;
   #clients = 0;
   #metadataMs = 0;
-  readonly #stalled = new Map<PartitionCopy, Route>();
+  readonly #stalled = new Map<PartitionMirror, Route>();
   #isProbing = false;
 
   /** `allLanes`: the number of lanes of all links on this event loop. */
@@ -69,7 +69,7 @@ export class Copier {
     const before = this.#context.link;
     const isChanged = link !== before && JSON.stringify(link) !== JSON.stringify(before);
     this.#context.link = link;
-    const copies = new Map<RaftPartition, PartitionCopy>();
+    const copies = new Map<RaftPartition, PartitionMirror>();
     let [all, own] = [0, 0];
     for (const { name, state, image, sourceTopicId } of topics) {
       if (state === 'promoted' || image === undefined) continue;
@@ -78,7 +78,8 @@ export class Copier {
         const partition = this.#services.partitions.get(name, index);
         if (partition?.topicId !== image.id || !partition.isLeader) continue;
         const known = this.#copies.get(partition);
-        const copy = known?.log.isLeading === true ? known : new PartitionCopy(partition, sourceTopicId, this.#context);
+        const copy =
+          known?.log.isLeading === true ? known : new PartitionMirror(partition, sourceTopicId, this.#context);
         if (copy !== known) this.#routing.hurry();
         if (isChanged) copy.retryAtMs = 0;
         if (state !== 'paused') own++;
@@ -167,7 +168,7 @@ export class Copier {
   }
 
   #routeTopic(
-    copies: readonly PartitionCopy[],
+    copies: readonly PartitionMirror[],
     topic: MetadataResponseTopic | undefined,
     brokers: ReadonlyMap<number, BrokerAddress>,
   ): void {
@@ -195,7 +196,7 @@ export class Copier {
     }
   }
 
-  #assign(copy: PartitionCopy, address: BrokerAddress, leaderEpoch: number): void {
+  #assign(copy: PartitionMirror, address: BrokerAddress, leaderEpoch: number): void {
     const broker = formatAddress(address.host, address.port);
     if (copy.route?.broker === broker && copy.route.leaderEpoch === leaderEpoch) return;
     const lane =

@@ -16,7 +16,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { reasonOf } from '../reason.ts';
 import type { LinkServices } from '../types.ts';
 import type { FetchRate } from './fetch-rate.ts';
-import type { PartitionCopy, Route } from './partition-copy.ts';
+import type { PartitionMirror, Route } from './partition-mirror.ts';
 
 const FETCH_WAIT_MS = 500;
 /** Shorter fetch wait while a partition is left out, so that it is included again soon. */
@@ -45,12 +45,12 @@ export interface LaneContext {
   /** Called when a partition needs a new route. */
   onUnrouted(): void;
   /** Called when the source does not return records that it seems to have. */
-  onStalled(copy: PartitionCopy, route: Route): void;
+  onStalled(copy: PartitionMirror, route: Route): void;
 }
 
 /** A partition with the route and position that a request is made for. */
 interface Asked {
-  readonly copy: PartitionCopy;
+  readonly copy: PartitionMirror;
   readonly route: Route;
   readonly offset: number;
 }
@@ -61,10 +61,10 @@ export class Lane {
   readonly #address: BrokerAddress;
   readonly #context: LaneContext;
   readonly #session: FetchSession;
-  readonly #routes = new Map<PartitionCopy, Route>();
+  readonly #routes = new Map<PartitionMirror, Route>();
   /** Appends of the second-last response. A partition has at most two uncommitted responses. */
-  readonly #earlier = new Map<PartitionCopy, Promise<void>>();
-  readonly #slow = new Set<PartitionCopy>();
+  readonly #earlier = new Map<PartitionMirror, Promise<void>>();
+  readonly #slow = new Set<PartitionMirror>();
   #refreshedMs = 0;
   #isRunning = false;
   #isClosed = false;
@@ -81,7 +81,7 @@ export class Lane {
     return !this.#isRunning;
   }
 
-  add(copy: PartitionCopy, route: Route): void {
+  add(copy: PartitionMirror, route: Route): void {
     this.#routes.set(copy, route);
     if (this.#isRunning) return;
     this.#isRunning = true;
@@ -241,7 +241,7 @@ export class Lane {
     }
   }
 
-  #fail(copy: PartitionCopy, errorCode: number): void {
+  #fail(copy: PartitionMirror, errorCode: number): void {
     copy.wait(MOVED.includes(errorCode) ? undefined : `the source answers ${new KafkaError(errorCode).message}`);
     this.#context.onUnrouted();
   }

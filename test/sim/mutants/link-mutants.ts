@@ -1,7 +1,7 @@
 import type { LinkPlan } from '../../../sim/links/index.ts';
 import { TransactionTracker } from '../../../src/copies/index.ts';
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
-import { PartitionCopy } from '../../../src/links/copier/partition-copy.ts';
+import { PartitionMirror } from '../../../src/links/copier/partition-mirror.ts';
 import { Departure } from '../../../src/links/sync/departure.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../../src/protocol/index.ts';
@@ -56,10 +56,10 @@ export const linkMutants: readonly LinkMutant[] = [
     name: 'skip a batch after a pause',
     invariant: 'a copy is a prefix of its source',
     action: 'pause',
-    sabotage: method(PartitionCopy.prototype, 'take', (original) => {
+    sabotage: method(PartitionMirror.prototype, 'take', (original) => {
       const known = new WeakSet<object>();
       return function (
-        this: PartitionCopy,
+        this: PartitionMirror,
         route: object,
         answer: { records?: Buffer | null } | undefined,
         ...rest: unknown[]
@@ -113,13 +113,13 @@ export const linkMutants: readonly LinkMutant[] = [
     invariant: 'nothing is copied after a promotion',
     action: 'failover',
     sabotage: all(
-      method(PartitionCopy.prototype, 'follow', (original) => {
-        return function (this: PartitionCopy, state: string) {
+      method(PartitionMirror.prototype, 'follow', (original) => {
+        return function (this: PartitionMirror, state: string) {
           Reflect.apply(original, this, [state === 'stopping' || state === 'promoted' ? 'promoting' : state]);
         };
       }),
-      method(PartitionCopy.prototype, 'report', (original) => {
-        return function (this: PartitionCopy) {
+      method(PartitionMirror.prototype, 'report', (original) => {
+        return function (this: PartitionMirror) {
           return { ...(Reflect.apply(original, this, []) as object), state: 'fenced' };
         };
       }),

@@ -49,7 +49,7 @@ export interface Route {
 }
 
 /** Mirrors one partition during one leader term, and interprets the source's responses for it. */
-export class PartitionCopy {
+export class PartitionMirror {
   readonly topic: string;
   readonly partition: number;
   readonly sourceTopicId: Uuid;

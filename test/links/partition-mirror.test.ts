@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Steps, silentLogger, systemClock } from '../../src/base/index.ts';
-import { PartitionCopy, type Route } from '../../src/links/copier/partition-copy.ts';
+import { PartitionMirror, type Route } from '../../src/links/copier/partition-mirror.ts';
 import type { Link } from '../../src/links/types.ts';
 import type { LinkNote } from '../../src/log/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
@@ -25,7 +25,7 @@ function copyOfTen() {
   };
   const counts = { copiedBytes: 0, acceptedGaps: 0 };
   const context = { link: { name: 'move' } as Link, clock: systemClock, logger: silentLogger, counts };
-  const copy = new PartitionCopy(partition as unknown as RaftPartition, 'id', context);
+  const copy = new PartitionMirror(partition as unknown as RaftPartition, 'id', context);
   const route: Route = { broker: 'source:1', leaderEpoch: 3, isChecked: false, isNew: true };
   copy.route = route;
   return { copy, route, log, fetch: () => copy.take(route, undefined, 0, new Steps(systemClock)) };
