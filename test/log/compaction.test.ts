@@ -393,6 +393,41 @@ test('a restart does not repeat compactions that the checkpoint contains', async
   await fixture.manager.close();
 });
 
+test('a segment that is begun during a compaction is left out of it', async () => {
+  const fixture = new Fixture({ segmentMsMax: 1_000, segmentBytesMax: 1 << 20 });
+  const mounted = fixture.disk.mount();
+  const reached = Promise.withResolvers<void>();
+  const released = Promise.withResolvers<void>();
+  const disk = overridden(mounted, {
+    open: async (path, options) => {
+      const file = await mounted.open(path, options);
+      if (!path.endsWith('.log')) return file;
+      const read: typeof file.read = async (...args) => {
+        if ((fixture.log as UnifiedLog).segments.isBeingCleaned) {
+          reached.resolve();
+          await released.promise;
+        }
+        return file.read(...args);
+      };
+      return overridden(file, { read });
+    },
+  });
+  await fixture.open(disk);
+  for (let at = 0; at < 10; at++) await fixture.put('old', `${at}`.padEnd(300));
+  fixture.clock.advance(5_000);
+  const turn = fixture.turn();
+  await reached.promise;
+  const { segments } = fixture.log as UnifiedLog;
+  for (let at = 0; !segments.open?.sizeBytes; at++) await fixture.put(`new ${at}`, `${at}`.padEnd(300));
+  released.resolve();
+  await turn;
+  const expected = describe(await fixture.records());
+  fixture.disk.crash();
+  await fixture.open();
+  assert.deepEqual(describe(await fixture.records()), expected);
+  assert.equal((fixture.log as UnifiedLog).segments.cleanOffset, 10);
+});
+
 test('a topic that is created again while its old log is compacted keeps all its records', async () => {
   for (const held of ['.log.1.cleaned', '.log.2.cleaned']) {
     const fixture = new Fixture();

@@ -80,7 +80,7 @@ export class SegmentSet {
   readonly #state: DerivedState;
   readonly #blockBytes: number;
   readonly #epochAt = (offset: Offset): LeaderEpoch => this.#state.terms.epochAt(offset);
-  #all: Segment[];
+  #all: readonly Segment[];
   /** Size of all segments but the last. */
   #earlierBytes = 0;
   #firstIndex: Index;
@@ -115,7 +115,7 @@ export class SegmentSet {
     this.forgetCleanedTransactions();
   }
 
-  /** Oldest first. Only the last one can be open. */
+  /** Oldest first. Only the last one can be open. The array never changes, so callers can keep it while they wait. */
   get all(): readonly Segment[] {
     return this.#all;
   }
@@ -160,8 +160,7 @@ export class SegmentSet {
   /** Adds a new segment, to which entries are flushed from now on. */
   add(segment: Segment): void {
     this.#earlierBytes = this.sizeBytes;
-    if (this.#all.length === 0) this.#all = [segment];
-    else this.#all.push(segment);
+    this.#all = this.#all.concat(segment);
   }
 
   // --- log start ---
