@@ -70,6 +70,15 @@ export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
   return true;
 }
 
+/**
+ * For a learner that has forgotten its leader, which may have quiesced without noticing. A voter's pre-vote would wake
+ * that leader; a learner sends a response that acknowledges nothing.
+ */
+export function wakeVoters(core: Core): void {
+  if (core.settings.quiesceAfterTicks === 0) return;
+  for (const peer of core.tracker.peers) if (!peer.isLearner) core.sendAppendResponse(peer.id, 0);
+}
+
 /** Ends quiescence. Restarts the timers, because no peer could be heard meanwhile. */
 export function wake(core: Core): void {
   core.idleTicks = 0;

@@ -3,7 +3,7 @@ import type { Core } from './core.ts';
 import { campaign } from './election.ts';
 import { broadcastHeartbeat } from './heartbeats.ts';
 import { maybeLeaveJoint } from './membership.ts';
-import { maybeQuiesceAsLeader } from './quiescence.ts';
+import { maybeQuiesceAsLeader, wakeVoters } from './quiescence.ts';
 import { majorityVote } from './quorum.ts';
 import { becomeFollower } from './roles.ts';
 import { recentlyActiveOf } from './tracker.ts';
@@ -28,9 +28,10 @@ function tickFollower(core: Core): void {
   if (core.worksOutstanding > 0) waitForDisks(core);
   if (core.electionElapsed < core.randomizedElectionTicks) return;
   const { self } = core;
-  if (self === undefined || self.isLearner) return;
+  if (self === undefined || (self.isLearner && core.leader !== NO_NODE)) return;
   core.electionElapsed = 0;
-  campaign(core, false);
+  if (self.isLearner) wakeVoters(core);
+  else campaign(core, false);
 }
 
 /**

@@ -114,6 +114,21 @@ test('an unreachable learner keeps the group active, since it never requests vot
   assert.deepEqual(quiesced(cluster), [1, 2]);
 });
 
+test('a learner that has forgotten its quiesced leader finds it again', () => {
+  const cluster = new Cluster(2, OPTIONS);
+  cluster.elect(1);
+  cluster.node(1).proposeConfChange({ transition: 0, changes: [{ op: 2, id: 2 }], context: Buffer.alloc(0) });
+  cluster.settle();
+  cluster.tick(10);
+  assert.deepEqual(quiesced(cluster), [1, 2]);
+  const { term } = cluster.node(1);
+  cluster.node(2).forgetLeader();
+  cluster.tick(40);
+  assert.equal(cluster.node(2).leader, 1);
+  assert.equal(cluster.node(1).term, term);
+  assert.deepEqual(quiesced(cluster), [1, 2]);
+});
+
 test('a follower that misses the last heartbeat ends the quiescence once, and the group quiesces again', () => {
   const cluster = new Cluster(3, OPTIONS);
   cluster.elect(1);
