@@ -17,12 +17,12 @@ export interface DeletedTopicsSource {
 const LATE_UPLOADS_MS = 3_600_000;
 const BATCH_MAX = 1_000;
 
-/** Deletes the objects of deleted topics: at once, and again when no late upload can follow. */
+/** Deletes the objects of deleted topics: at once, at each search for orphans, and when no late upload can follow. */
 export class DeletedTopics {
   readonly #source: DeletedTopicsSource;
   readonly #services: CopyServices;
-  /** When the objects of a topic were deleted for the first time. */
-  readonly #emptiedMs = new Map<string, number>();
+  /** When the objects of a topic were deleted for the first and for the last time. */
+  readonly #emptied = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   #isRunning = false;
   #isClosed = false;
 
@@ -61,19 +61,21 @@ export class DeletedTopics {
     const { clock, logger, settings } = this.#services;
     const { topicId } = topic;
     const nowMs = clock.monotonicMs();
-    const emptiedMs = this.#emptiedMs.get(topicId);
-    if (emptiedMs !== undefined && nowMs - emptiedMs < Math.min(LATE_UPLOADS_MS, settings().orphanSearchMs)) return;
+    const emptied = this.#emptied.get(topicId);
+    const firstMs = emptied?.firstMs ?? nowMs;
+    const isFinal = nowMs - firstMs >= LATE_UPLOADS_MS;
+    if (emptied !== undefined && !isFinal && nowMs - emptied.lastMs < settings().orphanSearchMs) return;
     const count = await this.#deleteObjects(topic);
-    if (emptiedMs === undefined) {
-      this.#emptiedMs.set(topicId, nowMs);
+    this.#emptied.set(topicId, { firstMs, lastMs: nowMs });
+    if (emptied === undefined) {
       logger.info(
         { topic: topic.topic },
         `deleted ${count} objects of the deleted topic ${topic.topic} from the object store`,
       );
-      return;
     }
+    if (!isFinal) return;
     await this.#source.forget(topicId);
-    this.#emptiedMs.delete(topicId);
+    this.#emptied.delete(topicId);
   }
 
   async #deleteObjects(topic: Topic): Promise<number> {

@@ -180,6 +180,30 @@ test('the objects of a deleted topic are removed, and once more after late uploa
   assert.equal(deleted.size, 0);
 });
 
+test('frequent searches for orphans do not shorten the wait for late uploads of a deleted topic', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SEPARATE);
+  partition.fill(2);
+  const deleted = new Map<string, { topic: string; topicId: string }>();
+  const { store, run } = newCopier(clock, [partition], {
+    settings: () => ({ intervalMs: 30_000, partitionsMax: 10, bytesPerSecondMax: 2 ** 63, orphanSearchMs: 1_000 }),
+    deletedTopics: { list: () => deleted.values(), forget: async (id) => void deleted.delete(id) },
+  });
+  await run();
+  const late = partition.remoteHead!.manifest;
+  partition.setLeader(false);
+  deleted.set(partition.topicId, partition);
+  await run();
+  for (const afterMs of [2_000, 2_000, 3_600_000]) {
+    assert.equal(deleted.size, 1);
+    await store.put(late, Buffer.from('late'));
+    clock.advance(afterMs);
+    await run();
+    assert.deepEqual(await keysOf(store), []);
+  }
+  assert.equal(deleted.size, 0);
+});
+
 test('a compacted log is copied again after compaction, all at once', async () => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, { ...SEPARATE, cleanupCompact: true, cleanupDelete: false });
