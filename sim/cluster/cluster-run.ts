@@ -167,9 +167,10 @@ class ClusterRun {
     );
     this.history = new ClusterHistory(trace, () => this.world.scheduler.nowUs, {
       minInsyncReplicas: leastInsyncReplicas(plan),
+      // A replica may be on any event loop, and the loops of a node stop one after the other.
       nodesUpSince: (sinceUs) =>
         this.nodes.filter(
-          (node) => node.owner === undefined && [node, ...node.further].every((loop) => loop.hasRunSince(sinceUs)),
+          (node) => node.owner === undefined && [node, ...node.further].some((loop) => loop.hasRunSince(sinceUs)),
         ).length,
     });
     this.terms = {
