@@ -27,6 +27,8 @@ export class TopicKeeper {
   private readonly wanted: readonly WantedTopic[];
   /** Ids of topics whose deletion was requested. */
   readonly doomed = new Set<string>();
+  /** Those of `doomed` that may still exist. */
+  private readonly undecided = new Set<string>();
   /** Ids of topics whose deletion was confirmed. */
   private readonly deleted = new Set<string>();
   /** Becomes one less than planned when too few nodes are left, since one may leave for good. */
@@ -98,6 +100,11 @@ export class TopicKeeper {
       if (this.isDeleting) await this.delete(client, client.topic(ROUNDS)!.topicId);
       else if (!(await client.refresh(ROUNDS))) await this.make(client, topic);
     }
+    // A request without an answer leaves open whether the topic stays, and so whether its objects must.
+    while (this.undecided.size > 0) {
+      await client.sleep(RETRY_MS);
+      await this.delete(client, [...this.undecided][0]!);
+    }
     await this.create(client);
     // A node that was cut off may list a deleted topic for a while; `verifyTopics` asks each node until none does.
     while (this.deleted.has(client.topic(ROUNDS)?.topicId ?? '')) {
@@ -143,6 +150,7 @@ export class TopicKeeper {
   private async delete(client: KafkaClient, topicId: string): Promise<void> {
     this.created = undefined;
     this.doomed.add(topicId);
+    this.undecided.add(topicId);
     await this.administrator.ask(async (nodeId) => {
       const request = { topics: [{ topicId, name: null }], timeoutMs: TIMEOUT_MS };
       const options = { purpose: 'admin', timeoutMs: TIMEOUT_MS + 1_000 };
@@ -151,6 +159,7 @@ export class TopicKeeper {
       const isGone = errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
       if (errorCode === ErrorCode.NONE) this.deleted.add(topicId);
       if (isGone) this.isDeleting = false;
+      if (isGone) this.undecided.delete(topicId);
       return isGone;
     });
   }
