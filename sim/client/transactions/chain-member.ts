@@ -19,6 +19,7 @@ import { TransactionalWriter } from './transactional-writer.ts';
 const OFFSET_FETCH_VERSION = 7;
 const OFFSET_COMMIT_VERSIONS = { 1: 3, 2: 5 } as const;
 const BYTES_MAX = 1_000;
+const FINAL_POLL_MS = 20;
 const PURPOSE = 'group';
 /** Chance per thousand transactions that the member aborts one whose offsets it has sent already. */
 const ABORT_PERMILLE = 150;
@@ -109,9 +110,10 @@ export class ChainMember extends GroupMember {
       this.isFenced = outcome === 'restart';
       if (outcome !== 'done' && session.producerId >= 0 && this.generation >= 0) await this.rewind();
     }
-    if (random.permille(plan.stallPermille)) await client.sleep(plan.sessionTimeoutMs * 1.5);
+    // A stall is a fault: after healing, it would keep the chain from working off its backlog in time.
+    if (random.permille(plan.stallPermille) && !client.isStopping) await client.sleep(plan.sessionTimeoutMs * 1.5);
     if (this.generation >= 0 && this.coordinator >= 0) await this.heartbeat();
-    await client.sleep(plan.pollMs);
+    await client.sleep(client.isStopping ? Math.min(plan.pollMs, FINAL_POLL_MS) : plan.pollMs);
   }
 
   /** Returns to the committed offsets. If they are not known yet, the member joins again. */
