@@ -6,7 +6,7 @@ import { check } from '../violation.ts';
 import { compare, type Restored } from './compare.ts';
 import type { FaultyStore } from './faulty-store.ts';
 import { GROUP, type History } from './history.ts';
-import type { Bounds, ModelPartition, ModelTopic } from './model.ts';
+import { type Bounds, isCommitted, type ModelPartition, type ModelTopic } from './model.ts';
 import type { Action, RestorePlan } from './restore-plan.ts';
 import type { SimClient } from './sim-client.ts';
 import type { SimCluster } from './sim-cluster.ts';
@@ -33,6 +33,17 @@ async function reportOf(steps: AsyncIterable<RestoreStep>): Promise<RestoreRepor
 /** The end that the store must have reached after a quiet time. */
 function promisedEnd({ copiesBy }: RestorePlan, { stableOffset, highWatermark }: Bounds): number {
   return copiesBy === 'interval' || (copiesBy === 'age' && stableOffset === highWatermark) ? stableOffset : 0;
+}
+
+/**
+ * Whether compaction may have left nothing between the end of a copy and an open transaction: all there is aborted, or
+ * belongs to keys that are deleted on both sides. The store cannot reach further then.
+ */
+function isRestCompacted({ model, endOffset, seen }: Restored, { stableOffset, highWatermark }: Bounds): boolean {
+  if (!model.topic.wasCompacted || stableOffset === highWatermark) return false;
+  const rest = model.records.filter((each) => each.offset >= endOffset && each.offset < stableOffset);
+  const newest = new Map(rest.filter(isCommitted).map(({ key, value }) => [key, value]));
+  return [...newest].every(([key, value]) => value === null && !seen.some((each) => each.key === key));
 }
 
 /** `chronik topic restore` */
@@ -174,7 +185,8 @@ export async function checkClusterRestore(
       check(startOffset >= bounds.startOffset, 'deleted records stay deleted', explain);
       check(startOffset === bounds.startOffset, 'the report says what is missing', explain);
       check(lastKnownEnd === bounds.highWatermark, 'the report says what is missing', explain);
-      check(endOffset >= promisedEnd(plan, bounds), 'the store has what was promised', explain);
+      const isComplete = endOffset >= promisedEnd(plan, bounds) || isRestCompacted(restored.at(-1)!, bounds);
+      check(isComplete, 'the store has what was promised', explain);
       const found = offsets.find((each) => each.topic === topic && each.partition === partition)?.committed;
       check(
         found === model.committed,
