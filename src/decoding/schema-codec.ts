@@ -23,7 +23,10 @@ export interface SchemaCodec {
   readonly format: 'avro' | 'json-schema' | 'protobuf';
   /** `indexes` come from a header. `namesMembers`: see `readAvro`. Throws DecodeError and SyntaxError. */
   decode(payload: Buffer, indexes?: Buffer, namesMembers?: boolean): Content;
-  /** `type` is the name of a Protobuf message; if absent, the one at `indexes`, or the first of the schema. Throws EncodeError. */
+  /**
+   * `type` is the name of a Protobuf message; if absent, the one at `indexes`, or the first of the schema. Throws
+   * EncodeError.
+   */
   encode(value: unknown, type?: string, indexes?: Buffer): Encoded | Promise<Encoded>;
 }
 

@@ -19,7 +19,9 @@ import { type Finding, type GroupPartition, isSilent, type Join, SILENT_MS, type
 
 /** Maximum number of members whose next records are read concurrently. */
 const READS_MAX = 8;
-/** Time that a new member may need to get its partitions and their positions. Earlier records may be skipped by design. */
+/**
+ * Time that a new member may need to get its partitions and their positions. Earlier records may be skipped by design.
+ */
 const JOIN_MS = 15_000;
 
 /** Group data that Kafka's own APIs do not provide. Each list is empty if no node reports it. */

@@ -61,7 +61,9 @@ interface History {
 }
 
 export interface LagRates {
-  /** Records per second that the group has finished, and that producers have added; null before there are two samples. */
+  /**
+   * Records per second that the group has finished, and that producers have added; null before there are two samples.
+   */
   readonly readPerSecond: number | null;
   readonly writtenPerSecond: number | null;
   /** Growth of the lag. */
@@ -88,8 +90,8 @@ export class LagHistory {
   }
 
   /**
-   * Fills the time since the last sample with what the nodes have recorded; to be followed by `note`. Only the topics of `partitions`
-   * count, which are those that the user may see.
+   * Fills the time since the last sample with what the nodes have recorded; to be followed by `note`. Only the topics
+   * of `partitions` count, which are those that the user may see.
    */
   fillGap(
     group: string,

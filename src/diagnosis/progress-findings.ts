@@ -200,7 +200,9 @@ export function tooSlow({ group, partitions, rates }: Situation, behind: readonl
   ];
 }
 
-/** A consumer that is stuck on its first record looks like one that does not commit by design, so this is not urgent. */
+/**
+ * A consumer that is stuck on its first record looks like one that does not commit by design, so this is not urgent.
+ */
 export function neverCommitted(situation: Situation): Finding[] {
   const { partitions, neverCommitted: keys } = situation;
   const found = partitions.filter((each) => keys?.has(partitionKey(each)) === true);

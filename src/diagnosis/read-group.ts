@@ -39,7 +39,10 @@ export async function readGroup(client: KafkaClient, group: string): Promise<Gro
   return { takenMs: Date.now(), coordinator, description, partitions };
 }
 
-/** The progress of a share group, in the form that other groups have. Several members can share a partition: `member` is null. */
+/**
+ * The progress of a share group, in the form that other groups have. Several members can share a partition: `member` is
+ * null.
+ */
 export async function sharePartitions(
   client: KafkaClient,
   group: string,
@@ -51,7 +54,8 @@ export async function sharePartitions(
     if (!known.has(partitionKey(each))) known.set(partitionKey(each), { ...each, start: null, lag: null });
   const all = [...known.values()].sort(byTopicAndPartition);
   const [starts, ends] = await Promise.all([offsetsAt(client, all, EARLIEST), offsetsAt(client, all, LATEST)]);
-  // Records that arrive between two requests would count as finished. The lags before and after the end offsets bound the true value.
+  // Records that arrive between two requests would count as finished. The lags before and after the end offsets bound
+  // the true value.
   const again = all.some(({ lag }) => (lag ?? 0) > 0) ? await shareProgress(client, group) : [];
   const lagsAfter = new Map(again.map((each) => [partitionKey(each), each.lag]));
   return all.map(({ topic, partition, start, lag }) => {

@@ -4,26 +4,26 @@ import { type Place, place } from './navigation.ts';
 import { request, withQuery } from './request.ts';
 
 type Operation = 'Read' | 'Write' | 'Create' | 'Delete' | 'Alter' | 'Describe' | 'DescribeConfigs' | 'AlterConfigs';
-/** `topic` and `group` are those of the address; `schemas` is the topic of the schema registry. */
+/** `topic` and `group` are those in the URL; `schemas` is the schema registry's topic. */
 type Scope = 'cluster' | 'schemas' | 'topic' | 'group' | 'any topic' | 'any group' | 'any transactional id';
 export type Permission = `${Operation} ${Scope}`;
-/** All of them. */
+/** The required permissions; the user needs all of them. */
 export type Needs = Permission | readonly Permission[];
 
 interface Access {
   /** False if `console.changes` refuses changes, whatever the ACLs say. */
   readonly mayChange: boolean;
-  /** Why not. */
+  /** Why changes are refused. */
   readonly reason?: string;
-  /** Undefined without logins: everything is allowed. */
+  /** Undefined without authentication, when everything is allowed. */
   readonly permissions?: Readonly<Partial<Record<Scope, readonly Operation[]>>>;
-  /** `chronik acl add` for this user. */
+  /** The start of the `chronik acl add` command for this user. */
   readonly grant?: string;
   readonly schemasTopic?: string;
   readonly hasConnect?: boolean;
 }
 
-/** The rights of this visitor; undefined until the server has answered. `path` is the request that it answered. */
+/** The user's permissions; undefined until the server has responded. `path` is the request that they came from. */
 export const access = signal<(Access & { readonly path: string }) | undefined>(undefined);
 
 /** The topic or group that a view is about. */
@@ -33,7 +33,9 @@ export function resourcesOf({ path: [page, name], query }: Place): { topic?: str
   return kind === 'topics' ? { topic: named } : kind === 'groups' ? { group: named } : {};
 }
 
-/** Asks for the rights again with each page, because ACLs change. Returns whether those for the current view are known. */
+/**
+ * Reloads the permissions with each page, because ACLs change. Returns whether those for the current view are known.
+ */
 export function useAccess(): boolean {
   const path = withQuery('_api/access', resourcesOf(place.value));
   useEffect(() => {
@@ -41,7 +43,7 @@ export function useAccess(): boolean {
     request<Access>(path, { signal: controller.signal }).then(
       (answer) => (access.value = { ...answer, path }),
       () => {
-        // The page itself tells when the server does not answer.
+        // The page itself reports an unreachable server.
         if (!controller.signal.aborted) access.value = { mayChange: true, path };
       },
     );
@@ -56,7 +58,7 @@ export function partsOf(permission: Permission): readonly [Operation, Scope] {
   return [permission.slice(0, at) as Operation, permission.slice(at + 1) as Scope];
 }
 
-/** The first of them that the user lacks. */
+/** The first required permission that the user lacks. */
 export function lacking(needs: Needs = []): Permission | undefined {
   const permissions = access.value?.permissions;
   if (permissions === undefined) return undefined;
@@ -66,19 +68,19 @@ export function lacking(needs: Needs = []): Permission | undefined {
   });
 }
 
-/** For reading. */
+/** Whether the user has these permissions, for reading. */
 export function may(needs: Needs | undefined): boolean {
   return lacking(needs) === undefined;
 }
 
-/** For a change, which the console can also be set to refuse. Undefined: it is no change. */
+/** Like `may`, but also false if the console refuses changes. Undefined `needs` means that nothing is changed. */
 export function mayChange(needs: Needs | undefined): boolean {
   return needs === undefined || (access.value?.mayChange !== false && may(needs));
 }
 
-/** A page that is not here is for operators, so that a new one is not offered to users whom it refuses. */
+/** A page that is not listed is for operators, so that a new page is not offered to users whom it would refuse. */
 const PAGE_NEEDS: Readonly<Record<string, Needs>> = {
-  // The first page of everyone who has no other.
+  // The fallback page, open to every user.
   topics: [],
   groups: 'Describe any group',
   search: 'Read any topic',
@@ -93,7 +95,7 @@ export function needsOfPage(page: string): Needs {
   return Object.hasOwn(PAGE_NEEDS, page) ? PAGE_NEEDS[page]! : 'Describe cluster';
 }
 
-/** The same address, or undefined if its page would refuse the user: for links, which then are plain text. */
+/** Returns the URL, or undefined if its page would refuse the user. Links are then shown as plain text. */
 export function ifAllowed(address: string | undefined): string | undefined {
   const page = /^#\/([^/?]+)/.exec(address ?? '')?.[1];
   return page === undefined || may(needsOfPage(page)) ? address : undefined;

@@ -1,7 +1,7 @@
 import { Icon } from './icons.tsx';
 import { session, signOut, signOutProblem } from './session.ts';
 
-/** Shows the signed-in user; empty on a server without logins. */
+/** Shows the signed-in user; empty on a server without authentication. */
 export function Account() {
   const user = session.value?.user;
   if (user === undefined) return null;

@@ -21,10 +21,10 @@ const NEXT_THEME = { system: 'light', light: 'dark', dark: 'system' } as const;
 
 const views = new Map(pages.map((page) => [page.path, lazy(page.load)]));
 
-/** The first part of the address of the view. Users begin at the first page that they may see. */
+/** The first segment of the view's URL. Users begin at the first page that they may see. */
 const currentPage = (): string => place.value.path[0] ?? offeredPages()[0]!.path;
 
-// Loads while the frame is drawn. A failure is shown when the page is.
+// Preloads the current page while the frame renders. A failure is reported when the page is shown.
 pages
   .find(({ path }) => path === currentPage())
   ?.load()
@@ -107,7 +107,7 @@ function Permitted({ page, children }: { page: string; children: ComponentChildr
   );
 }
 
-/** A page that fails while it is drawn would fail again with each answer of the server. */
+/** An error boundary. A page that fails to render would fail again with each response. */
 function Guarded({ children }: { children: ComponentChildren }) {
   const [error, retry] = useErrorBoundary((failure) => reportError(failure));
   useEffect(() => retry(), [place.value]);
@@ -126,7 +126,7 @@ function useNewViews(): void {
   }, [view]);
 }
 
-/** Beside the page; on narrow screens behind the menu button. */
+/** The navigation, beside the page or, on narrow screens, behind the menu button. */
 function Navigation({ current }: { current: string }) {
   const element = useRef<HTMLDivElement>(null);
   const address = place.value;

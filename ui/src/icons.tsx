@@ -1,4 +1,4 @@
-/** Drawn in a square of 16, as lines. By the path of the page. */
+/** Icons by page path, as strokes in a 16 by 16 square. */
 const PATHS: Readonly<Record<string, string>> = {
   overview: 'M2.5 13.5V9M6.2 13.5V3M9.8 13.5V6.5M13.5 13.5v-3',
   topics: 'M2.5 4h11M2.5 8h11M2.5 12h7',

@@ -23,8 +23,8 @@ interface List<Row, Answer> extends Loaded<Answer> {
 }
 
 /**
- * A list that the server filters, sorts and cuts: loads the rows that are visible. `key` is the property of the answer that has them.
- * Sorting and filter come from the address, as `sort` and `filter`.
+ * Loads the visible rows of a list that the server filters, sorts and pages. `key` is the response property with the
+ * rows. The URL parameters `sort` and `filter` apply.
  */
 export function useList<Row, Answer extends ListAnswer = ListAnswer>(
   path: string,
@@ -33,7 +33,7 @@ export function useList<Row, Answer extends ListAnswer = ListAnswer>(
   everyMs?: number,
 ): List<Row, Answer> {
   const { sort, filter } = Object.fromEntries(place.value.query);
-  /** What the list is about; with another one it begins at its top. */
+  /** Identifies the list's content; when it changes, the list starts at the top. */
   const view = withQuery(path, { ...query, sort, filter });
   const [range, setRange] = useState({ view, first: 0, last: STEP });
   const { first, last } = range.view === view ? range : { first: 0, last: STEP };
@@ -47,7 +47,7 @@ export function useList<Row, Answer extends ListAnswer = ListAnswer>(
     },
     [view],
   );
-  // A list that became short does not scroll: its table no longer tells which rows are visible.
+  // A list that has become short does not scroll, so its table no longer reports the visible rows.
   const isPastEnd = data !== undefined && data.offset > 0 && data.total <= STEP;
   useEffect(() => {
     if (isPastEnd) setRange({ view, first: 0, last: STEP });
@@ -58,7 +58,7 @@ export function useList<Row, Answer extends ListAnswer = ListAnswer>(
   };
 }
 
-/** The text of a filter that is kept in the address, a moment after it was typed. For `SearchBox`. */
+/** Filter text for a `SearchBox`, written to the URL shortly after it is typed. */
 export function useFilter(name = 'filter'): { readonly value: string; readonly onInput: (value: string) => void } {
   const inAddress = place.value.query.get(name) ?? '';
   const [value, setValue] = useState(inAddress);
@@ -69,7 +69,7 @@ export function useFilter(name = 'filter'): { readonly value: string; readonly o
     written.current = settled;
     setQuery({ [name]: settled });
   }, [name, settled]);
-  // A link to the same page with another filter, or the way back; what is being typed stays.
+  // Follows URL changes from links or the back button, without overwriting text that is being typed.
   useEffect(() => {
     if (inAddress === written.current) return;
     written.current = inAddress;

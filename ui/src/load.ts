@@ -2,7 +2,7 @@ import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { request } from './request.ts';
 
 export interface Loaded<Data> {
-  /** Of the last answer; stays while the next one is awaited, or fails. */
+  /** The last response's data; kept while the next request is pending, or if it fails. */
   readonly data: Data | undefined;
   readonly error: Error | undefined;
   readonly isLoading: boolean;
@@ -14,7 +14,7 @@ interface LoadOptions {
   readonly everyMs?: number;
 }
 
-/** Loads JSON from the server, again when `path` changes. `undefined`: nothing yet. */
+/** Loads JSON from the server, and reloads when `path` changes. An undefined path loads nothing. */
 export function useLoad<Data>(path: string | undefined, { everyMs }: LoadOptions = {}): Loaded<Data> {
   const [state, setState] = useState<{ path?: string; data?: Data; error?: Error }>({});
   const [round, setRound] = useState(0);
@@ -58,7 +58,7 @@ export function useLoad<Data>(path: string | undefined, { everyMs }: LoadOptions
   return { data: state.data, error: state.error, isLoading, reload };
 }
 
-/** `value`, after it has not changed for a moment: for text that is being typed. */
+/** Debounces `value`, for text that is being typed. */
 export function useSettled<Value>(value: Value, delayMs = 250): Value {
   const [settled, setSettled] = useState(value);
   useEffect(() => {

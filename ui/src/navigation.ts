@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** An address in the console: `#/topics/orders?partition=0` has the path `['topics', 'orders']`. */
+/** A parsed console URL: `#/topics/orders?partition=0` has the path `['topics', 'orders']`. */
 export interface Place {
   readonly path: readonly string[];
   readonly query: URLSearchParams;
@@ -21,13 +21,13 @@ function decoded(text: string): string {
   }
 }
 
-/** Where the user is. Everything that a view shows follows from it, so that an address can be shared. */
+/** The current location. It determines everything that a view shows, so that URLs can be shared. */
 export const place = signal<Place>(read());
 addEventListener('hashchange', () => {
   place.value = read();
 });
 
-/** The address of a view, for links. Leaves out what is empty. */
+/** The URL of a view, for links. Omits empty parameters. */
 export function href(path: readonly (string | number)[], query: Query = {}): string {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) {

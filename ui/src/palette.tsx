@@ -13,7 +13,7 @@ interface Destination {
 
 const EACH_MAX = 8;
 
-/** Topics and groups whose name has the words. A kind that can't be asked has none. */
+/** Finds topics and groups whose names contain the words. A failed request gives no results of its kind. */
 async function find(filter: string, signal: AbortSignal): Promise<readonly Destination[]> {
   const ask = async (kind: 'topics' | 'groups', nameOf: string): Promise<readonly Destination[]> => {
     const path = withQuery(`_api/${kind}`, { filter, limit: EACH_MAX, internal: kind === 'topics' ? true : undefined });
@@ -51,7 +51,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
   }, [settled]);
 
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  // What was found may belong to an earlier text: whoever types fast must not land there.
+  // Results may belong to earlier input, and a fast typist must not land on them.
   const matches = ({ title }: { readonly title: string }): boolean =>
     words.every((word) => title.toLowerCase().includes(word));
   const matching = offeredPages()

@@ -18,7 +18,7 @@ export function permissionText({ operation, kind, name }: NamedPermission): stri
   return name === undefined ? `${operation} on a ${kind}` : `${operation} on the ${kind} ${name}`;
 }
 
-/** `grant` is the command up to the user. */
+/** `grant` is the start of the command, up to and including the user. */
 export function grantCommand(grant: string, { operation, kind, name = 'NAME' }: NamedPermission): string {
   const word = /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", `'\\''`)}'`;
   // The option takes several names, and would take one that begins with a dash for the next option.

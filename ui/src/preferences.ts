@@ -19,7 +19,7 @@ export function store(key: string, value: string): void {
 
 export const theme = signal<Theme>(stored('chronik.theme', 'system'));
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');
-/** For what is drawn on a canvas, which does not follow the style sheet. */
+/** Whether the system theme is dark, for canvases, which do not follow the style sheet. */
 export const isSystemDark = signal(darkScheme.matches);
 darkScheme.addEventListener('change', ({ matches }) => (isSystemDark.value = matches));
 /** How times are shown: in the browser's zone or in UTC. The other one is in the tooltip. */

@@ -1,12 +1,12 @@
 import { signal } from '@preact/signals';
 
-/** Requests that are not answered yet, and parts of the console that are being loaded. */
+/** Number of pending requests and of console parts being loaded. */
 export const pending = signal(0);
 
-/** Counts the answers that ask for a login. */
+/** Counts the responses that demand authentication. */
 export const unauthorized = signal(0);
 
-/** An answer with an error status, or none at all (status 0). */
+/** A response with an error status, or no response (status 0). */
 export class RequestError extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
@@ -36,7 +36,7 @@ export async function request<Answer>(path: string, options: RequestOptions = {}
   }
 }
 
-/** The answer itself, for those that come in pieces or are no JSON. Throws RequestError. */
+/** Returns the raw response, for streams and bodies that are not JSON. Throws RequestError. */
 export async function send(path: string, options: RequestOptions = {}): Promise<Response> {
   const { method = 'GET', body, signal: abort, headers } = options;
   const content = body === undefined ? options.content : { type: 'application/json', data: JSON.stringify(body) };
@@ -67,7 +67,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
   );
 }
 
-/** Calls `onLine` for each line of an answer that comes in pieces, one JSON value a line. Resolves at its end. */
+/** Calls `onLine` for each line of a streamed NDJSON response. Resolves at its end. */
 export async function requestLines<Line>(
   path: string,
   options: RequestOptions,
@@ -85,7 +85,7 @@ export async function requestLines<Line>(
   }
 }
 
-/** Path of an address with its query, or more of it. Leaves out what is undefined or empty. */
+/** Appends query parameters to a path, which may already have some. Omits undefined and empty values. */
 export function withQuery(path: string, query: Readonly<Record<string, unknown>>): string {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query))

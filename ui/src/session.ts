@@ -7,7 +7,7 @@ export interface Session {
     readonly principal: string;
     readonly displayName: string;
     readonly groups: readonly string[];
-    /** Missing if the browser or a proxy sends the login with each request. */
+    /** Missing if the browser or a proxy sends the credentials with each request. */
     readonly expiresMs?: number;
   };
   readonly hasPasswords?: boolean;
@@ -17,7 +17,7 @@ export interface Session {
   readonly problem?: string;
 }
 
-/** Undefined until the server has answered. */
+/** Undefined until the server has responded. */
 export const session = signal<Session | undefined>(undefined);
 /** What went wrong while the user signed out. */
 export const signOutProblem = signal<string | undefined>(undefined);
@@ -26,7 +26,7 @@ export const signOutProblem = signal<string | undefined>(undefined);
 let shown: string | undefined;
 
 async function load(): Promise<void> {
-  // The pages tell when the server does not answer.
+  // The pages themselves report an unreachable server.
   const next = await request<Session>('_session').catch((): Session => session.value ?? { needsLogin: false });
   // Another tab has signed in.
   if (next.user !== undefined && session.value !== undefined && next.user.principal !== shown) return location.reload();
@@ -34,7 +34,7 @@ async function load(): Promise<void> {
   session.value = next;
 }
 
-/** Asks now, whenever the server asks for a login, and when the user returns to this tab. */
+/** Loads the session now, whenever the server demands authentication, and when the user returns to this tab. */
 export function watchSession(): void {
   unauthorized.subscribe(() => {
     if (session.value?.needsLogin !== true) void load();

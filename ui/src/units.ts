@@ -1,7 +1,7 @@
 /** The unit in which the server takes a number. */
 export type Unit = 'ms' | 'seconds' | 'minutes' | 'hours' | 'bytes';
 
-/** The number for the server, as text so that large ones keep their digits, or why there is none. */
+/** The number for the server, as a string so that large ones keep their digits, or a parse error. */
 export type Amount =
   | { readonly value: string; readonly error?: undefined }
   | { readonly value?: undefined; readonly error: string };

@@ -25,8 +25,8 @@ const CLOCK = 'chronik:clock';
 type Formats = 'always' | 'by draft';
 
 /**
- * Returns a function that throws EncodeError, with the path of the field, for a value that the schema does not allow. `$schema` chooses
- * the draft; it is 7 without one, as in Confluent's serializers.
+ * Returns a function that throws EncodeError, with the path of the field, for a value that the schema does not allow.
+ * `$schema` chooses the draft; it is 7 without one, as in Confluent's serializers.
  */
 export function jsonValidator(stored: StoredSchema, formats: Formats = 'always'): (value: unknown) => void {
   const limit = new TimeLimit(VALIDATION_MS_MAX);

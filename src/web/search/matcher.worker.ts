@@ -1,5 +1,5 @@
-// Looks for documents beside the data, in the threads of src/web/scan/. Counts, sorts and aggregates there, and reports what it has found as the
-// summary of the scan: no record is a hit for the scan itself.
+// Matcher for the scan threads of src/web/scan/. Counts, sorts and aggregates documents there, and reports the results
+// as the scan's summary, so the scan itself has no hits.
 
 import { Decoder } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';

@@ -21,7 +21,7 @@ interface QueryMatcher extends Matcher {
   match(record: KafkaRecord, partition: number): boolean | Promise<boolean>;
 }
 
-/** For a scan, with a QueryFilter as its parameter. */
+/** The worker program for a scan, which takes a QueryFilter as its parameter. */
 export function queryProgram(): URL {
   return workerFile('web/search/record-query');
 }

@@ -1,4 +1,5 @@
-// Counts words for the scores of a search, in the threads of src/web/scan/, and reports them as the summary of the scan.
+// Counts words for the scores of a search, in the threads of src/web/scan/, and reports them as the summary of the
+// scan.
 
 import { Decoder } from '../../decoding/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';

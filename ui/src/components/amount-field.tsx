@@ -8,12 +8,12 @@ interface AmountProps {
   readonly value: string;
   readonly onInput: (value: string) => void;
   readonly placeholder?: string;
-  /** Follows what was understood. */
+  /** Text shown after the parsed amount. */
   readonly hint?: string | undefined;
   readonly error?: string | undefined;
 }
 
-/** A field for a duration or a size, which says what it has understood. Its form sends `readAmount(value, unit)`. */
+/** A field for a duration or size that shows how it was parsed. Its form sends `readAmount(value, unit)`. */
 export function AmountField({ unit, hint, ...field }: AmountProps) {
   const { value = '', error } = readAmount(field.value, unit);
   return <Field {...field} error={error ?? field.error} hint={`${understood(value, unit)} ${hint ?? ''}`} />;

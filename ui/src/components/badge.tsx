@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 
-/** A state in a word. The word says it, the colour only helps to find it. */
+/** A state in one word. The colour only adds emphasis. */
 export function Badge({
   tone = 'plain',
   children,

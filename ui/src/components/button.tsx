@@ -7,7 +7,7 @@ interface ButtonProps {
   readonly kind?: 'primary' | 'plain' | 'quiet' | 'danger';
   readonly type?: 'button' | 'submit';
   readonly disabled?: boolean | undefined;
-  /** The work that it started is not done. */
+  /** Whether the button's action is still running. */
   readonly isBusy?: boolean | undefined;
   /** For a button whose content is a symbol. */
   readonly label?: string;

@@ -9,15 +9,15 @@ import { Field } from './field.tsx';
 import { ErrorNotice, Notice } from './notice.tsx';
 import { toast } from './toast.tsx';
 
-/** What a route answers with `?dryRun=true`: what the change would do, without doing it. */
+/** A route's response to `?dryRun=true`: what the change would do. */
 export interface ChangePreview {
-  /** In sentences, with numbers. Empty: there is nothing to do. */
+  /** The effects as sentences; empty if nothing would change. */
   readonly effects: readonly string[];
-  /** What may be unexpected. */
+  /** Effects that the user may not expect. */
   readonly warnings?: readonly string[];
-  /** Why it would be refused now, and what to do about it. */
+  /** Why the change would be refused now, and what to do about it. */
   readonly refusal?: string;
-  /** The same change as a `chronik` command. */
+  /** The equivalent `chronik` command. */
   readonly command?: string;
   /** A name that must be typed first, because the change can't be taken back. */
   readonly confirm?: string;
@@ -28,25 +28,25 @@ interface ChangeDialogProps<Answer> {
   readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly body?: unknown;
-  /** More of the body, sent only with the change itself: passwords. */
+  /** Body fields, such as passwords, that are sent with the change but not with its preview. */
   readonly secret?: Readonly<Record<string, string>>;
-  /** False while the form lacks something: then nothing is asked. */
+  /** False while the form is incomplete; no preview is requested then. */
   readonly isComplete?: boolean;
-  /** On the button, such as "Delete topic". */
+  /** The button's label, such as "Delete topic". */
   readonly action: string;
   readonly isDangerous?: boolean;
-  /** For the message that it is done. */
+  /** The success message. */
   readonly done: string;
   readonly onDone?: (answer: Answer) => void;
   readonly onClose: () => void;
-  /** Shown below the effects: more of what the server answers. */
+  /** Renders more of the preview below the effects. */
   readonly more?: (preview: ChangePreview) => ComponentChildren;
   /** The fields of the form. */
   readonly children?: ComponentChildren;
   readonly isWide?: boolean;
 }
 
-/** A form for a change: shows what it will do while it is filled in, and does it when that is confirmed. */
+/** A form that previews a change while it is filled in, and applies it on confirmation. */
 export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>) {
   const { title, method, path, body, isComplete = true, action, isDangerous, done, onDone, onClose, secret } = props;
   const asked = useSettled(JSON.stringify({ method, path, body, isComplete }), 200);

@@ -16,7 +16,7 @@ interface ChartProps {
   readonly series: readonly Series[];
   readonly format: (value: number) => string;
   readonly height?: number;
-  /** The time that is shown at least, milliseconds: a chart with few values has room for more. */
+  /** Minimum time span in milliseconds, so that a chart with few values has room for more. */
   readonly spanMs?: number;
 }
 
@@ -25,7 +25,7 @@ const AXIS_WIDTH = 58;
 const SPAN_MS = 600_000;
 const DAY_SECONDS = 86_400;
 
-/** Lines over time from zero on. Its legend has the latest values, or those under the mouse. */
+/** A line chart over time, starting at zero. The legend shows the latest values, or those under the mouse. */
 export function Chart({ label, times, series, format, height = 160, spanMs = SPAN_MS }: ChartProps) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(undefined);
@@ -121,13 +121,13 @@ export function Chart({ label, times, series, format, height = 160, spanMs = SPA
   );
 }
 
-/** Values that no line shows, because there are none beside them, or too few. */
+/** Indexes of the values that a line would not show, because they are isolated or too few. */
 function lonely(values: ArrayLike<number | null | undefined>): number[] {
   const known = Array.from(values).flatMap((value, index) => (value == null ? [] : [index]));
   return known.length < 3 ? known : known.filter((index) => values[index - 1] == null && values[index + 1] == null);
 }
 
-/** A canvas does not know the functions of CSS: the browser has to compute colours such as light-dark(). */
+/** A canvas does not support CSS functions such as light-dark(), so the browser has to compute the colours. */
 function colourReader(element: HTMLElement): (name: string) => string {
   return (name) => {
     element.style.color = `var(${name})`;
@@ -137,7 +137,7 @@ function colourReader(element: HTMLElement): (name: string) => string {
   };
 }
 
-/** As much of a time as tells the marks of an axis apart. `step`: seconds between them. */
+/** Formats an axis tick just precisely enough to tell it from its neighbours, which are `step` seconds away. */
 function tick(ms: number, zone: 'local' | 'utc', step: number, { scales }: uPlot): string {
   const text = moment(ms, zone);
   if (step >= 28 * DAY_SECONDS) return text.slice(0, 7);

@@ -14,7 +14,7 @@ export function Dialog({ title, onClose, children, isWide = false }: DialogProps
   const heading = useId();
   useEffect(() => {
     element.current!.showModal();
-    // The browser would begin with the button that closes it.
+    // The browser would focus the close button first.
     element.current!.querySelector<HTMLElement>('form :is(input, select, textarea)')?.focus();
   }, []);
   return (

@@ -9,7 +9,7 @@ interface FieldProps {
   readonly error?: string | undefined;
   readonly type?: 'text' | 'number' | 'datetime-local' | 'password';
   readonly placeholder?: string;
-  /** Several lines. */
+  /** Makes the field a text area with this many rows. */
   readonly rows?: number;
   /** For code and data. */
   readonly isCode?: boolean;

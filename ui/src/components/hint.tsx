@@ -4,8 +4,8 @@ import { useId, useRef } from 'preact/hooks';
 const DISTANCE = 6;
 
 /**
- * An explanation that appears when the mouse or the focus is on its mark, and on a touch. `children` is the mark; without it there is a
- * small question mark.
+ * An explanation that appears when the mouse or the focus is on its mark, and on a touch. `children` is the mark;
+ * without it there is a small question mark.
  */
 export function Hint({ text, children }: { text: string; children?: ComponentChildren }) {
   const id = useId();

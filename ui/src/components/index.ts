@@ -1,4 +1,4 @@
-// Chart is not here: pages that draw import ./chart.tsx, and only they load its library.
+// Chart is not exported here: pages import ./chart.tsx directly, so that only they load its library.
 export { AmountField } from './amount-field.tsx';
 export { Badge } from './badge.tsx';
 export { Button, LinkButton } from './button.tsx';

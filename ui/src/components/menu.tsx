@@ -13,13 +13,13 @@ export interface MenuItem {
 interface MenuProps {
   readonly title: ComponentChildren;
   readonly items: readonly MenuItem[];
-  /** For items that have none of their own. */
+  /** The default permissions for items without their own. */
   readonly needs?: Needs;
 }
 
 const DISTANCE = 4;
 
-/** Actions that are not needed often, behind one button. Nothing if the user may use none of them. */
+/** A menu of infrequent actions. Hidden if the user may use none of them. */
 export function Menu({ title, items, needs }: MenuProps) {
   const id = useId();
   const button = useRef<HTMLButtonElement>(null);

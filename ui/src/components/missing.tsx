@@ -5,9 +5,9 @@ import { Name } from './name.tsx';
 import { Empty } from './notice.tsx';
 import { similarNames } from './similar-names.ts';
 
-/** Mistakes are rare at the beginning of a name. */
+/** Length of the prefix used to find similar names; typos are rare at the beginning. */
 const SAME_LETTERS = 3;
-/** Of the names that have these letters anywhere, this many are compared. */
+/** Maximum number of names containing that prefix that are compared. */
 const COMPARED_MAX = 200;
 const SIMILAR_MAX = 5;
 
@@ -20,7 +20,7 @@ interface MissingProps {
   readonly name: string;
 }
 
-/** In place of a topic or group that does not exist, or not any more. */
+/** Shown instead of a topic or group that does not exist. */
 export function Missing({ kind, name }: MissingProps) {
   const path = withQuery(`_api/${kind}s`, { filter: name.slice(0, SAME_LETTERS), limit: COMPARED_MAX });
   const { data } = useLoad<{ topics?: readonly { name: string }[]; groups?: readonly { group: string }[] }>(path);

@@ -4,7 +4,7 @@ const SHORT = 14;
 const END = 8;
 const END_MAX = 14;
 
-/** The beginning of a name, which can be shortened, and the last words of it that fit: `stock-level-` and `changes.v2`. */
+/** Splits a name into a start that can be shortened and the last words that fit: `stock-level-` and `changes.v2`. */
 export function partsOf(name: string): readonly [start: string, end: string] {
   if (name.length <= SHORT) return [name, ''];
   const words = /[._-]([^._-].*)$/s.exec(name.slice(-END_MAX - 1))?.[1] ?? '';

@@ -4,13 +4,13 @@ import { partsOf } from './name-parts.ts';
 
 interface NameProps {
   readonly text: string;
-  /** With it the name is a link, for users who may open that page. */
+  /** Makes the name a link, for users who may open that page. */
   readonly href?: string;
 }
 
 /**
- * A name that may be longer than its place: it continues on the next line, after a separator. In long tables, whose rows have one line, its
- * middle is left out, because names of one system often differ only at their end. The tooltip has all of it.
+ * A name that wraps after separators if it is too long. In long tables, whose rows have one line, its middle is elided,
+ * because related names often differ only at the end. The tooltip has the full name.
  */
 export function Name({ text, href }: NameProps) {
   const [start, end] = partsOf(text);
@@ -27,7 +27,7 @@ export function Name({ text, href }: NameProps) {
         </span>
       </>
     );
-  // Two parts would be read as two words.
+  // Without aria-label, screen readers would read the two parts as two words.
   if (href !== undefined && ifAllowed(href) !== undefined)
     return (
       <a class="name" href={href} title={text} aria-label={text}>

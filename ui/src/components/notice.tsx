@@ -23,7 +23,7 @@ export function ErrorNotice({ error, onRetry }: { error: Error; onRetry?: () => 
   );
 }
 
-/** In place of a list without entries: says why, and what to do. */
+/** Shown instead of an empty list, to say why it is empty and what to do. */
 export function Empty({ children }: { children: ComponentChildren }) {
   return <div class="empty">{children}</div>;
 }

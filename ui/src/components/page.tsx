@@ -4,7 +4,7 @@ import { href } from '../navigation.ts';
 
 interface PageProps {
   readonly title: string;
-  /** Views above this one, with their path. */
+  /** The parent views, with their paths. */
   readonly above?: readonly (readonly [title: string, path: readonly string[]])[];
   /** Beside the title, such as badges. */
   readonly more?: ComponentChildren;
@@ -12,7 +12,7 @@ interface PageProps {
   readonly children: ComponentChildren;
 }
 
-/** The frame of every view: its title, also for the browser's tab, the way back, and what can be done. */
+/** The frame of every view: its title (also for the browser tab), breadcrumbs and actions. */
 export function Page({ title, above = [], more, actions, children }: PageProps) {
   useEffect(() => {
     document.title = `${title} – Chronik`;

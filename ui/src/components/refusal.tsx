@@ -15,13 +15,13 @@ export function Grant({ permission }: { permission: NamedPermission }) {
   );
 }
 
-/** How a user gets the permission that a sentence of the server names, if it names one. */
+/** Shows how to get the permission that a server message names, if it names one. */
 export function GrantFor({ sentence }: { sentence: string }) {
   const permission = permissionIn(sentence.replace(/\.$/, ''));
   return permission === undefined ? null : <Grant permission={permission} />;
 }
 
-/** In place of a view that the user may not see. */
+/** Shown instead of a view that the user may not see. */
 export function Refusal({ lacks }: { lacks: Permission }) {
   const [operation, scope] = partsOf(lacks);
   const names: Readonly<Record<string, string | undefined>> = {

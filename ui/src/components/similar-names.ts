@@ -1,4 +1,4 @@
-/** Those of `known` that a user may have meant with `name`: first names that begin alike, and of these the ones of a similar length. */
+/** The names in `known` that the user may have meant, ranked by common prefix and then by similar length. */
 export function similarNames(name: string, known: readonly string[], max: number): readonly string[] {
   return known
     .map((each) => ({ each, same: sameStart(each, name), longer: Math.abs(each.length - name.length) }))

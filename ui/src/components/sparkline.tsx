@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { timeZone } from '../preferences.ts';
 
 interface SparklineProps {
-  /** What it shows, for screen readers. */
+  /** The chart's description, for screen readers. */
   readonly label: string;
   readonly times: readonly number[];
   readonly values: readonly number[];

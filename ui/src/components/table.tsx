@@ -9,7 +9,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren;
   /** Name by which the table is sorted; without it the column can't be sorted. */
   readonly sort?: string;
-  /** With it the rows are sorted here, and not by the server. */
+  /** Makes the browser sort the rows by this value, instead of the server. */
   readonly value?: (row: Row) => string | number | null | undefined;
   /** Explains the column. */
   readonly hint?: string;
@@ -33,23 +33,23 @@ interface TableProps<Row> {
   /** The total, if `rows` begins at `firstRow` of a longer list that the server has. */
   readonly rowCount?: number;
   readonly firstRow?: number;
-  /** When it changes, the table scrolls to its top: it shows something else. */
+  /** A key for the table's content; when it changes, the table scrolls to the top. */
   readonly view?: string;
   /** Called with the rows that are visible, so that others can be loaded. */
   readonly onVisible?: (first: number, last: number) => void;
   readonly onRowClick?: (row: Row) => void;
-  /** How the rows are sorted if the address does not say it. */
+  /** The sort order if the URL has none. */
   readonly defaultSort?: string;
   readonly empty?: ComponentChildren;
 }
 
-/** Height of a row in pixels, also in styles/table.css: rows don't wrap, so that only the visible ones need to exist. */
+/** Row height in pixels, also in styles/table.css. Rows do not wrap, so that only the visible ones are rendered. */
 const ROW_HEIGHT = 34;
 const MARGIN_ROWS = 12;
-/** Shorter tables are drawn completely: they need no box of their own that scrolls. */
+/** Shorter tables are rendered completely, without their own scroll box. */
 const VIRTUAL_FROM = 100;
 
-/** A table that can have any number of rows. The column to sort by is in the address, as `sort`; `-size` is descending. */
+/** A table with any number of rows. The URL parameter `sort` names the sort column; `-size` is descending. */
 export function Table<Row>(props: TableProps<Row>) {
   const { label, keyOf, onVisible, onRowClick, firstRow = 0, rowCount = props.rows.length, empty } = props;
   const columns = props.columns.filter(({ needs }) => mayChange(needs));
@@ -143,7 +143,7 @@ function classOf<Row>({ isNumber, isMinor, isExtra, isWide }: Column<Row>): stri
     .join(' ');
 }
 
-/** Columns only grow while other rows come into view: otherwise they would move under the eyes of who scrolls. */
+/** Lets columns only grow as rows come into view, so that they do not shift during scrolling. */
 function useSteadyColumns(box: { readonly current: HTMLElement | null }, isVirtual: boolean): void {
   const boxWidth = useRef(0);
   useEffect(() => {
@@ -169,7 +169,7 @@ function Heading<Row>({ column, defaultSort }: { column: Column<Row>; defaultSor
       </th>
     );
   const order = current === sort ? 'ascending' : current === `-${sort}` ? 'descending' : 'none';
-  // The first click shows what is looked for most: the largest number, or the beginning of the alphabet.
+  // The first click sorts numbers descending and text ascending.
   const isDescendingNext = order === 'none' ? column.isNumber === true : order === 'ascending';
   return (
     <th scope="col" class={classOf(column)} aria-sort={order}>

@@ -3,15 +3,15 @@ import { lacking, may, type Needs } from '../access.ts';
 import { place, setQuery } from '../navigation.ts';
 import { Refusal } from './refusal.tsx';
 
-/** It is not offered to users who lack what it needs. */
+/** A tab is hidden from users who lack the permissions in `needs`. */
 export type Tab = readonly [key: string, title: string, needs?: Needs];
 
-/** The one in the address, as `tab`, or the first one that the user may see. */
+/** The tab in the URL parameter `tab`, or the first one that the user may see. */
 export function chosenTab(tabs: readonly Tab[]): string {
   return place.value.query.get('tab') ?? (tabs.find(([, , needs]) => may(needs)) ?? tabs[0]!)[0];
 }
 
-/** Views of one thing. `children` is the chosen one; it is not shown to users who may not see it. */
+/** A tab bar. `children` is the chosen tab's content, hidden from users who may not see it. */
 export function Tabs({ tabs, children }: { tabs: readonly Tab[]; children?: ComponentChildren }) {
   const current = chosenTab(tabs);
   const offered = tabs.filter(([, , needs]) => may(needs));

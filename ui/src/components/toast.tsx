@@ -11,7 +11,7 @@ interface Toast {
 const toasts = signal<readonly Toast[]>([]);
 let lastId = 0;
 
-/** Tells that something was done, or not, for a moment. */
+/** Briefly shows a success or failure message. */
 export function toast(text: string, tone: Toast['tone'] = 'good'): void {
   const id = ++lastId;
   toasts.value = [...toasts.value, { id, text, tone }];

@@ -2,7 +2,7 @@ import type { ComponentType } from 'preact';
 import { access, may, needsOfPage } from '../access.ts';
 
 export interface PageEntry {
-  /** First part of the addresses of the page. */
+  /** First segment of the page's URLs. */
   readonly path: string;
   readonly title: string;
   readonly load: () => Promise<{ readonly default: ComponentType }>;

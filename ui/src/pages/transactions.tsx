@@ -18,7 +18,7 @@ import { useLoad } from '../load.ts';
 import { href, place, setQuery } from '../navigation.ts';
 
 const EVERY_MS = 5_000;
-/** Looks at every partition of the cluster. */
+/** The check for hanging transactions is infrequent, because it covers every partition of the cluster. */
 const HANGING_EVERY_MS = 30_000;
 
 interface OpenPartition {
@@ -53,7 +53,7 @@ interface Answer {
 
 type Hanging = OpenPartition & { readonly producerId: number; readonly transactionalId: string | null };
 
-/** What ends a transaction. */
+/** A request that aborts a transaction. */
 type Ending = { readonly title: string; readonly path: string; readonly body?: object };
 
 /** Open transactions, the longest first, and whom they keep waiting. */
@@ -228,7 +228,7 @@ function GroupLinks({ groups }: { groups: readonly string[] }) {
   );
 }
 
-/** Transactions that nobody will end. Says nothing if there are none. */
+/** Hanging transactions, which no coordinator will end. Renders nothing if there are none. */
 function HangingTransactions({ onEnd }: { onEnd: (ending: Ending) => void }) {
   const { data } = useLoad<{ readonly hanging: readonly Hanging[] }>('_api/transactions/hanging', {
     everyMs: HANGING_EVERY_MS,

@@ -6,7 +6,7 @@ interface Rule {
   readonly pattern: string;
   readonly query: (...parts: string[]) => string;
   readonly reason: string;
-  /** It can also be a sound text or query. */
+  /** Suggest only if nothing was found, since the input can also be a valid text or query. */
   readonly isOnlyIfFruitless?: true;
 }
 

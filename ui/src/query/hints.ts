@@ -26,7 +26,7 @@ const SMALL_OPERATOR = new RegExp(String.raw`${STRING}|(?<=\s)(and|or|not)(?=\s)
 const RECORD_PATH = new RegExp(String.raw`(?<![\w$.:/])${VARIABLE}\??\.[\p{L}_$]`, 'gu');
 const OF_RECORD = new RegExp(`^(?:_?${VARIABLE}|_id|_index)$`);
 
-/** The mistake that the text itself shows. `isFruitless`: it has found nothing. */
+/** A hint for a mistake that is visible in the text. `isFruitless`: the search found nothing. */
 export function hintFor(text: string, kind: FindKind, isFruitless = false): QueryHint | undefined {
   const correction = kind === 'filter' || isOnlyScript(text) ? undefined : correctionOf(text, isFruitless);
   if (correction !== undefined)
@@ -65,7 +65,7 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
   return hasSingleEquals ? { text: '= is read as a comparison with the whole value, like ==.' } : undefined;
 }
 
-/** Whether a field stands elsewhere than on the left of a condition, or a side of a comparison is calculated. */
+/** Whether a field appears anywhere but on the left of a condition, or a comparison contains arithmetic. */
 function calculates(text: string, fields: readonly string[]): boolean {
   const code = withoutStrings(text);
   const paths = code.match(RECORD_PATH) ?? [];
@@ -73,7 +73,10 @@ function calculates(text: string, fields: readonly string[]): boolean {
   return /\s[<>]=?\s+(?!now\b)\p{L}/u.test(code) || (/[<>]|[=!]=/.test(code) && /[\w)]\s+[-+*/%]\s+[\w(]/.test(code));
 }
 
-/** For each list with OR, the parts between them, with `-` for NOT. Lucene's syntax has no precedence: `a b OR c` does not require b or c. */
+/**
+ * The alternatives of each OR list, with `-` for NOT. Lucene's syntax has no precedence: `a b OR c` does not require b
+ * or c.
+ */
 function alternativesOf(query: string): string[][] {
   let rest = query
     .replace(new RegExp(String.raw`\\.|"(?:[^"\\]|\\.)*"|${RANGE}`, 'g'), 'x')
@@ -87,7 +90,7 @@ function alternativesOf(query: string): string[][] {
   return [...lists, rest].map((list) => list.trim().split(/\s+(?:OR|\|\|)\s+/)).filter((parts) => parts.length > 1);
 }
 
-/** For a query without matches: the first field that is not among the `known` ones, which have their full names. */
+/** For a query without matches, names its first field that is not among the `known` full names. */
 export function unknownFieldHint(text: string, known: readonly string[]): QueryHint | undefined {
   const { fields } = translate(text);
   const withField = (message: string, typed: string, meant: string | undefined): QueryHint => {

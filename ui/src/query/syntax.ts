@@ -16,13 +16,13 @@ export function withoutStrings(text: string): string {
   return text.replace(new RegExp(STRING, 'g'), '""');
 }
 
-/** Whether a text names something of a record and does something with it, as JavaScript does. */
+/** Whether the text uses a part of a record as JavaScript would. */
 function isScript(code: string): boolean {
   const usesRecord = new RegExp(String.raw`(?<![\w$.'"])${VARIABLE}\b\s*(\??\.\s*\w|\[|[=!]==?|[<>]|%|&&|\|\|)`);
   return usesRecord.test(code) || /\breturn\b.*[;=(]|=>/.test(code);
 }
 
-/** JavaScript with calls, statements or arithmetic, for which queries have nothing. */
+/** Whether the text is JavaScript with calls, statements or arithmetic, which queries cannot express. */
 export function isOnlyScript(text: string): boolean {
   const code = withoutStrings(text);
   return isScript(code) && /[a-z]\(|=>|[;%`]|\breturn\b|\s\?\s|[\w.]\[/.test(code);
@@ -37,7 +37,10 @@ function isAlsoQuery(code: string): boolean {
   return new RegExp(`^${list}$`).test(rest);
 }
 
-/** A query that is more likely a piece of a message: `404 NOT FOUND` and `rm -rf` would find the opposite, `error: disk full` nothing. */
+/**
+ * Whether a query is more likely part of a message. As queries, `404 NOT FOUND` and `rm -rf` would find the opposite,
+ * and `error: disk full` nothing.
+ */
 export function isLikelyText(text: string): boolean {
   const { fields, hasCondition } = translate(text);
   const excludes = /(?:^|[\s(])(?:NOT[\s(]|[-!][\p{L}"(])/u.test(withoutStrings(text));
@@ -51,7 +54,7 @@ export function kindOf(text: string): FindKind {
   const rest = query.replace(new RegExp(String.raw`\\.|${DOUBLE}|${RANGE}`, 'g'), 'x');
   const hasOperator = /(?:^|[\s(])(?:AND|OR|NOT)[\s(]/.test(rest);
   const code = withoutStrings(text);
-  // What can be both runs as a query, so that Find and Search give the same records.
+  // Input that can be both runs as a query, so that Find and Search return the same records.
   if (isScript(code) && !isOnlyQuery && !hasOperator) return isAlsoQuery(code) ? 'q' : 'filter';
   // A piece of JSON, for example.
   if (/["{}[\]]|:$/.test(rest) || rest.split('(').length !== rest.split(')').length) return 'search';

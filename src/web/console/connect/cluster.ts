@@ -50,7 +50,10 @@ export class ConnectCluster {
     await this.#request({ method, path, body }, true);
   }
 
-  /** The settings that a plugin declares. Undefined if the worker lacks it, cannot load it, or is older than Kafka 3.2 (KIP-769). */
+  /**
+   * The settings that a plugin declares. Undefined if the worker lacks it, cannot load it, or is older than Kafka 3.2
+   * (KIP-769).
+   */
   async definitions(plugin: string, version?: string): Promise<readonly ConfigKeyInfo[] | undefined> {
     const query = version === undefined ? '' : `?version=${encodeURIComponent(version)}`;
     const path = `/connector-plugins/${encodeURIComponent(plugin)}/config${query}`;

@@ -116,7 +116,10 @@ export function connectRoutes(app: FastifyInstance): void {
   change('DELETE', CONNECTOR, { summary: 'Delete a connector' }, planDelete);
 }
 
-/** Validation turns numbers and booleans into text, as a worker does. It would also accept null, and numbers that have lost digits. */
+/**
+ * Validation turns numbers and booleans into text, as a worker does. It would also accept null, and numbers that have
+ * lost digits.
+ */
 function refuseInexact(body: unknown): void {
   for (const [name, value] of Object.entries((body as { readonly config?: object } | null)?.config ?? {}))
     if (typeof value === 'object' || (typeof value === 'number' && !Number.isSafeInteger(value)))

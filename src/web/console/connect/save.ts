@@ -190,7 +190,10 @@ function hasReference(value: string): boolean {
   return value.includes('${');
 }
 
-/** Workers quote settings in their error messages. Values from config providers are unknown here, so they cannot be removed. */
+/**
+ * Workers quote settings in their error messages. Values from config providers are unknown here, so they cannot be
+ * removed.
+ */
 function scrubbed<Answer>(
   request: Promise<Answer>,
   config: ConnectorConfig,

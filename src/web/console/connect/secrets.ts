@@ -27,7 +27,10 @@ const COMMON =
 /** Shorter secrets are replaced only as whole words. */
 const DISTINCT_LENGTH = 4;
 
-/** The settings of a connector whose values must not be shown. All settings of a plugin that the worker cannot describe count. */
+/**
+ * The settings of a connector whose values must not be shown. All settings of a plugin that the worker cannot describe
+ * count.
+ */
 export async function hiddenNames(cluster: ConnectCluster, config: ConnectorConfig): Promise<ReadonlySet<string>> {
   const typed = new Set<string>();
   const unknown: string[] = [];
@@ -57,7 +60,10 @@ export function looksSecret(name: string): boolean {
   return SECRET_NAME.test(words) && !ABOUT_SECRET.test(words);
 }
 
-/** The connector, its converters, transformations and predicates: the setting that names the class, and the prefix of its settings. */
+/**
+ * The connector, its converters, transformations and predicates: the setting that names the class, and the prefix of
+ * its settings.
+ */
 function pluginsOf(config: ConnectorConfig): { readonly setting: string; readonly prefix: string }[] {
   const listed = ['transforms', 'predicates'].flatMap((kind) =>
     (config[kind] ?? '').split(',').map((alias) => `${kind}.${alias.trim()}.type`),

@@ -20,7 +20,9 @@ export interface ListProblem {
   readonly problemTone: Finding['tone'] | null;
   /** See {@link Finding}. */
   readonly isUrgent: boolean;
-  /** False for an active group with lag that was judged by state and offsets alone: beyond the limit, or after an error. */
+  /**
+   * False for an active group with lag that was judged by state and offsets alone: beyond the limit, or after an error.
+   */
   readonly isChecked: boolean;
 }
 

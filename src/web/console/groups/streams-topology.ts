@@ -72,7 +72,10 @@ function tasksOf({ members }: Streams, subtopologyId: string, count: number): St
   }));
 }
 
-/** The writer of a repartition topic comes before its reader. Cycles, which Kafka Streams does not make, keep their order. */
+/**
+ * The writer of a repartition topic comes before its reader. Cycles, which Kafka Streams does not make, keep their
+ * order.
+ */
 function inOrder(snapshots: readonly SubtopologySnapshot[]): SubtopologySnapshot[] {
   const ordered: SubtopologySnapshot[] = [];
   const rest = [...snapshots];

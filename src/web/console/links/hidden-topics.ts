@@ -13,7 +13,10 @@ const KEPT_MS = 60_000;
 
 const createVerdicts = () => ({ sinceMs: 0, isHidden: new Map<string, boolean>() });
 
-/** The topics of a link that the user may not describe. DescribeLinks names them all to everyone with Describe on the cluster. */
+/**
+ * The topics of a link that the user may not describe. DescribeLinks names them all to everyone with Describe on the
+ * cluster.
+ */
 export class HiddenTopics {
   readonly #names: ReadonlySet<string>;
 

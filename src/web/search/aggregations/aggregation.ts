@@ -2,16 +2,16 @@ import type { Document } from '../document/document.ts';
 import type { Entries } from './entries.ts';
 
 /**
- * Adds up documents. Parts of a search run in several threads: each has its own state, which is plain data that can be sent between threads,
- * and the states are merged.
+ * Aggregates documents. Each thread of a search has its own state, which is plain data, so that the states can be sent
+ * between threads and merged.
  */
 export interface Aggregation {
   readonly start: () => unknown;
   readonly add: (state: unknown, document: Document) => void;
   readonly merge: (into: unknown, from: unknown) => void;
-  /** The answer in the form of Elasticsearch. */
+  /** Returns the result in Elasticsearch's format. */
   readonly finish: (state: unknown) => Readonly<Record<string, unknown>>;
-  /** Needs no more than the place of a record. */
+  /** Whether the aggregation needs only a record's location and timestamp, not its content. */
   readonly isPlace: boolean;
 }
 
@@ -34,7 +34,7 @@ export class Aggregations {
   readonly #entries: Entries | undefined;
   readonly isPlace: boolean;
 
-  /** `entries`: of the whole search, for its outermost aggregations. */
+  /** `entries` is the memory budget of the whole search; only top-level aggregations get it. */
   constructor(all: NamedAggregations, entries?: Entries) {
     this.#all = all;
     this.#entries = entries;
@@ -67,7 +67,7 @@ export class Aggregations {
   }
 }
 
-/** Documents that belong together, with what is aggregated among them. */
+/** A group of documents, with the state of its sub-aggregations. */
 export interface Bucket {
   count: number;
   readonly parts: unknown[];
@@ -86,7 +86,7 @@ export class Buckets {
     return this.#within.isPlace;
   }
 
-  /** Of the aggregation within that has this name. */
+  /** The type of the sub-aggregation with this name. */
   typeOf(name: string): string | undefined {
     return this.#within.typeOf(name);
   }

@@ -16,7 +16,7 @@ const LEVELS: readonly (readonly [name: string, unit: Unit, ms: number, multiple
 
 interface State {
   level: number;
-  /** One for each unit of the level. */
+  /** One bucket for each unit of the level. */
   buckets: Map<number, Bucket>;
   minMs: number;
   maxMs: number;
@@ -37,7 +37,7 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
     state.level = level;
     state.buckets = mergeInto(new Map(), state.buckets, grids[level]!.startOf);
   };
-  /** Only where it is certain; `finish` counts exactly. */
+  /** Coarsens only when the level is certainly too fine; `finish` counts exactly. */
   const fit = (state: State): void => {
     const isTooFine = (level: number): boolean => (state.maxMs - state.minMs) / LEVELS[level]![2] > unitsMax(level) + 1;
     while (state.level < LEVELS.length - 1 && isTooFine(state.level)) coarsen(state, state.level + 1);

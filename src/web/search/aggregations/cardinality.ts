@@ -3,16 +3,16 @@ import { type Aggregation, aggregation } from './aggregation.ts';
 import type { Entries } from './entries.ts';
 import type { ValueSource } from './source.ts';
 
-/** Different values that are counted exactly. Beyond that a sample of them is kept: the error is about 1 %. */
+/** Maximum number of distinct values counted exactly. Beyond that, a sample gives an error of about 1 %. */
 const SAMPLE_MAX = 10_000;
 
 interface Sample {
-  /** Hashes that can be divided by 2^level. */
+  /** The sampled hashes: those divisible by 2^level. */
   hashes: Set<number>;
   level: number;
 }
 
-/** Counts different values (adaptive sampling: of all hashes, a known share is kept). */
+/** Counts distinct values by adaptive sampling, which keeps a known share of all hashes. */
 export function cardinality(source: ValueSource, entries: Entries): Aggregation {
   const add = (state: Sample, hash: number): void => {
     if (hash % 2 ** state.level !== 0 || state.hashes.has(hash)) return;

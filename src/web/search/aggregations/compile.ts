@@ -31,7 +31,7 @@ const BUCKETS: Readonly<Record<string, Compile>> = {
   missing,
 };
 
-/** Those that are about a field. */
+/** The aggregations that take a field. */
 const OF_FIELD: Readonly<Record<string, Compile>> = {
   ...BUCKETS,
   ...METRICS,

@@ -1,9 +1,9 @@
 import { SearchError } from '../request/search-error.ts';
 
-/** Buckets and different values that the aggregations of one search may have in one thread, together. */
+/** Maximum total of buckets and distinct values in the aggregations of one search, per thread. */
 const ENTRIES_MAX = 500_000;
 
-/** Keeps aggregations within aggregations from taking all memory. */
+/** Bounds the memory of nested aggregations. */
 export class Entries {
   #left = ENTRIES_MAX;
 

@@ -7,7 +7,7 @@ import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggr
 import { entryOf, orderOf } from './order.ts';
 import { doubleText, timeIn, type ValueSource } from './source.ts';
 
-/** Buckets in an answer, also the empty ones between others (Elasticsearch's search.max_buckets). */
+/** Maximum buckets in a response, including empty ones (Elasticsearch's search.max_buckets). */
 const BUCKETS_MAX = 65_535;
 
 interface Axis extends Grid {
@@ -106,7 +106,7 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
   });
 }
 
-/** With the empty buckets between the keys, and up to the limits. Stops when there are too many. */
+/** Adds the empty buckets between the keys and up to the bounds. Stops when there are too many. */
 export function filled(keys: readonly number[], [min, max]: readonly (number | undefined)[], { next }: Grid): number[] {
   const found: number[] = [];
   let at = min ?? keys[0] ?? Number.POSITIVE_INFINITY;

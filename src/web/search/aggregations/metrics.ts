@@ -22,7 +22,7 @@ function addToSum(stats: Stats, value: number): void {
   stats.sum = sum;
 }
 
-/** Of dates, the results that are times are given as text too. Text that is neither a number nor a date is left out. */
+/** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */
 function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject): Aggregation {
   return aggregation<Stats>({
     start: () => ({ count: 0, sum: 0, lost: 0, squares: 0, min: Infinity, max: -Infinity, hasDates: false }),
@@ -114,7 +114,7 @@ export const METRICS: Readonly<Record<string, Metric>> = {
       start: () => ({ count: 0 }),
       add(state, document) {
         const leaves = source.leaves(document);
-        // A keyword that a record has twice is there once.
+        // A keyword that occurs twice in a record counts once.
         state.count += source.field.isKeyword && leaves.length > 1 ? new Set(leaves).size : leaves.length;
       },
       merge(into, { count }) {

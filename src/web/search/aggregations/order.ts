@@ -3,7 +3,7 @@ import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Bucket, Buckets } from './aggregation.ts';
 
-/** `finished` is only worked out for what is in the answer, or sorted by it. */
+/** `finished` is computed lazily, only for buckets in the response or when sorting needs it. */
 export interface Entry<Key extends Scalar = Scalar> {
   readonly key: Key;
   readonly count: number;
@@ -24,7 +24,7 @@ export function entryOf<Key extends Scalar>(key: Key, bucket: Bucket | undefined
   };
 }
 
-/** Reads `order`. Buckets that are equal by it are ordered by their keys. */
+/** Parses `order`. Ties are ordered by key. */
 export function orderOf(order: unknown, buckets: Buckets, usual: JsonObject): Compare {
   const given = listOf(order).flatMap((each) => {
     if (!isObject(each)) throw new SearchError('[order] must be an object such as {"_count":"desc"}');
@@ -45,7 +45,7 @@ export function orderOf(order: unknown, buckets: Buckets, usual: JsonObject): Co
   };
 }
 
-/** `average_price`, `price_stats.max` or `price_stats[max]` of the aggregations within. */
+/** Orders by a sub-aggregation: `average_price`, `price_stats.max` or `price_stats[max]`. */
 function byMetric(path: string, sign: number, buckets: Buckets): Compare {
   const [, name = path, written] = /^(.*)[.[](\w+)\]?$/s.exec(path) ?? [];
   const type = buckets.typeOf(name);
@@ -55,7 +55,7 @@ function byMetric(path: string, sign: number, buckets: Buckets): Compare {
     throw new SearchError(
       `[order] names [${path}], which is no number among the aggregations directly within this one`,
     );
-  // Without values, the smallest is larger than all others, the largest is smaller, and anything else comes last.
+  // In a bucket without values, min is +Infinity and max is -Infinity; other metrics sort last.
   const kind = part === 'value' ? type : part;
   const withoutValues = (kind === 'min' ? 1 : kind === 'max' ? -1 : sign) * Number.POSITIVE_INFINITY;
   const metricOf = (entry: Entry): number => Number((entry.finished()[name] as JsonObject)[part] ?? withoutValues);

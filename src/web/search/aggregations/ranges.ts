@@ -10,7 +10,7 @@ import { doubleText, timeIn, type ValueSource } from './source.ts';
 interface Part {
   readonly has: (document: Document) => boolean;
   readonly key: string;
-  /** What the answer says about the part besides its documents. */
+  /** The bucket's fields in the response, besides its count and sub-aggregations. */
   readonly head?: JsonObject;
 }
 
@@ -59,7 +59,7 @@ export function filters(options: Options, buckets: Buckets, compile: (query: unk
   return parted(parts, buckets, (found) => ({ buckets: Array.isArray(given) ? found : byKey(parts, found) }));
 }
 
-/** From each `from` up to, and without, its `to`. */
+/** Range buckets; `from` is inclusive and `to` exclusive. */
 export function ranges(options: Options, source: ValueSource, buckets: Buckets, isOfDates: boolean): Aggregation {
   const { dates } = source;
   const isKeyed = options.boolean('keyed') === true;

@@ -4,7 +4,7 @@ import { dateOf, type Leaf, numberOf } from '../document/values.ts';
 import { isObject, type Options } from '../request/json-object.ts';
 import { type DateStyle, dateStyleIn } from '../time/date-style.ts';
 
-/** The field that an aggregation is about, and what counts for documents without it. */
+/** The field that an aggregation reads, and the value for documents that lack it. */
 export interface ValueSource {
   readonly field: Field;
   readonly dates: DateStyle;
@@ -12,7 +12,7 @@ export interface ValueSource {
   readonly leaves: (document: Document) => readonly Leaf[];
   /** The time of a leaf that is a date, unless the field is asked for as `.keyword`. */
   readonly dateOf: (leaf: Leaf) => number | undefined;
-  /** Its numbers are times, whether or not a date is among its values. */
+  /** Whether the field's numbers are timestamps, even if none of its values is a date. */
   readonly isTime: boolean;
 }
 

@@ -4,13 +4,13 @@ import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggr
 import { entryOf, orderOf } from './order.ts';
 import type { ValueSource } from './source.ts';
 
-/** Different values that one thread counts. Documents with further ones are only counted together. */
+/** Maximum distinct values that one thread counts. Documents with further values are only counted in total. */
 const VALUES_MAX = 50_000;
 const SIZE_MAX = 2 ** 31 - 1;
 
 interface State {
   readonly buckets: Map<Scalar, Bucket>;
-  /** Documents whose value came when there were too many. */
+  /** Documents whose value was first seen after the limit was reached. */
   uncounted: number;
   hasDates: boolean;
 }

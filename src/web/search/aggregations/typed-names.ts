@@ -1,8 +1,8 @@
 import { isObject, type JsonObject } from '../request/json-object.ts';
 
 /**
- * Puts the type of each aggregation before its name, as in `sterms#statuses`: clients with types of their own, such as those for Java and Go,
- * ask for it (`typed_keys`). `given` is `aggs` of the request, which has been compiled.
+ * Prefixes each aggregation's name with its type, as in `sterms#statuses`, for typed clients such as Java's and Go's
+ * (`typed_keys`). `given` is the request's `aggs`, which has already been compiled.
  */
 export function withTypes(finished: JsonObject, given: unknown): JsonObject {
   if (!isObject(given)) return finished;

@@ -5,21 +5,21 @@ import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import { comparePlaces, compareRanked, compareValues, type Ranked } from '../request/sort.ts';
 
-/** Characters of the hits that one thread sends to the main thread. */
+/** Maximum characters of the hits that one thread sends to the main thread. */
 const HITS_LENGTH_MAX = 64 * 1024 * 1024;
 
 /** A hit as a thread sends it: rendered where the record was decoded. */
 export interface FoundHit extends Ranked {
   readonly score: number;
-  /** JSON; undefined if the request wants none. */
+  /** The `_source` as JSON; undefined if not requested. */
   readonly source: string | undefined;
   readonly fields: string | undefined;
   readonly highlight: string | undefined;
-  /** Names of the queries that it matches. */
+  /** Names of the queries that the hit matches. */
   readonly matched: readonly string[];
 }
 
-/** What one thread has found. Can be sent to others, and merged. */
+/** The results of one thread, which can be sent to other threads and merged. */
 export interface Findings {
   /** The hits are left out, because their text exceeds the limit. `mergeFindings` throws then. */
   readonly isTooLarge?: boolean;
@@ -27,12 +27,12 @@ export interface Findings {
   readonly isCut?: boolean;
   readonly total: number;
   readonly scoreMax: number;
-  /** The best ones, in order. */
+  /** The best hits, in order. */
   readonly hits: readonly FoundHit[];
   readonly aggregations: readonly unknown[];
 }
 
-/** Has the content of a record, or only its place, to be read if it is still among the best at the end. */
+/** A possible hit. If it lacks the record's content, that is read at the end, provided it is still among the best. */
 type Candidate = Ranked & { readonly score: number; readonly document: Document };
 
 const kept = (candidate: Candidate): Candidate => ({ ...candidate, document: keptDocument(candidate.document) });
@@ -60,14 +60,17 @@ export class Collector {
   /** Returns whether the document matches. */
   add(document: Document): boolean {
     const { clause, minScore } = this.#request;
-    // Elasticsearch's scores have 32 bits; this also makes sums equal that were added in another order.
+    // Elasticsearch's scores have 32 bits. Rounding also makes a sum independent of the order of its terms.
     const score = Math.fround(clause.score(document));
     if (score === NO_MATCH || score < Math.fround(minScore)) return false;
     this.count(document, score);
     return true;
   }
 
-  /** Adds a document that is known to match. If it has only a place, the request must not ask for more than that before `hits`. */
+  /**
+   * Adds a document that is known to match. A document without content suffices only if sort and aggregations need
+   * none.
+   */
   count(document: Document, score: number): void {
     const { aggregations, sort, size } = this.#request;
     this.#total++;
@@ -84,7 +87,10 @@ export class Collector {
     return this.#best.couldRank(timestamp);
   }
 
-  /** Whether a record is too new to matter. A scan for the oldest cannot end early, since any record may be older than those before. */
+  /**
+   * Whether a record is too new to matter. A scan for the oldest cannot end early, since any record may be older than
+   * those before.
+   */
   skips(timestamp: number): boolean {
     const { sort, countMax } = this.#request;
     if (sort.time !== 'oldest' || this.#total <= countMax) return false;
@@ -93,12 +99,12 @@ export class Collector {
     return true;
   }
 
-  /** The places of the best documents, in order. */
+  /** The locations of the best documents, in order. */
   places(): readonly Place[] {
     return this.#best.sorted().map(({ document }) => document);
   }
 
-  /** What was found so far. `read`: gets the content of documents that have only a place. */
+  /** The results so far. `read` loads the content of documents that have only a location. */
   findings(read: (place: Place) => Document | undefined = (place) => place as Document): Findings {
     const hits: FoundHit[] = [];
     let length = 0;
@@ -142,7 +148,7 @@ export class Collector {
   }
 }
 
-/** Beyond `countMax` matches, only those with the best times count. */
+/** Whether, after `countMax` matches, only the records with the best timestamps matter. */
 export function needsOnlyBest({ sort, aggregations, hasScores }: SearchRequest): boolean {
   return sort.time !== undefined && aggregations.isEmpty && !hasScores;
 }
@@ -151,12 +157,12 @@ export function textLength({ source, fields, highlight }: FoundHit): number {
   return (source?.length ?? 0) + (fields?.length ?? 0) + (highlight?.length ?? 0);
 }
 
-/** The best `from + size` of all, without sorting more than necessary. */
+/** Keeps the best `from + size` entries, without sorting more than necessary. */
 export class Best<Entry extends Ranked> {
   readonly #request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>;
   readonly #countMax: number;
   #entries: Entry[] = [];
-  /** The worst of the best, once there are enough: whatever comes after it is left out at once. */
+  /** The last of the best entries, once there are enough. Anything that ranks lower is dropped at once. */
   #limit: Entry | undefined;
 
   constructor(request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>) {
@@ -164,7 +170,7 @@ export class Best<Entry extends Ranked> {
     this.#countMax = request.from + request.size;
   }
 
-  /** `keep` is called for what is among the best, at least for now. */
+  /** `keep` is called for an entry that is among the best so far. */
   add(entry: Entry, keep?: (entry: Entry) => Entry): void {
     const { sort, after } = this.#request;
     if (this.#countMax === 0) return;
@@ -180,7 +186,7 @@ export class Best<Entry extends Ranked> {
     return !this.isOutranked(timestamp);
   }
 
-  /** Sorts nothing, and so may not know it yet. */
+  /** Whether a record with this timestamp cannot be among the best. Does not sort, so it may wrongly return false. */
   isOutranked(timestamp: number): boolean {
     if (this.#limit === undefined) return false;
     const worst = this.#limit.sort[0] as number;
@@ -208,7 +214,7 @@ function isAfter({ sort, after }: Pick<SearchRequest, 'sort' | 'after'>, entry: 
   return place !== undefined && comparePlaces(sort, place, entry) < 0;
 }
 
-/** Joins what several threads have found. */
+/** Merges the results of several threads. */
 export function mergeFindings(request: SearchRequest, all: readonly Findings[]): Findings {
   if (all.some(({ isTooLarge }) => isTooLarge === true))
     throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');

@@ -1,7 +1,7 @@
 import { Decimal, type Decoded, type Decoder, type Format } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
 
-/** Where a record is, and when. The index knows this much without reading the record. */
+/** A record's location and timestamp, which the index knows without reading the record. */
 export interface Place {
   readonly topic: string;
   readonly partition: number;
@@ -11,16 +11,16 @@ export interface Place {
 
 /** A record as searches see it. */
 export interface Document extends Place {
-  /** Decoded: see `Decoded` in src/decoding. */
+  /** The decoded key: see `Decoded` in src/decoding. */
   readonly key: unknown;
   readonly value: unknown;
   /** Text by name; a list if there are several with this name. */
   readonly headers: Readonly<Record<string, unknown>>;
-  /** Bytes in it are part of the buffer that was read, and change when that is used again. */
+  /** Whether the document has bytes that are views of the read buffer, and change when it is reused. */
   readonly hasBytes: boolean;
 }
 
-/** How keys and values are encoded; recognized if undefined. */
+/** The formats of keys and values; detected if undefined. */
 export interface DocumentFormats {
   readonly keyFormat?: Format | undefined;
   readonly valueFormat?: Format | undefined;
@@ -92,12 +92,14 @@ function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unk
   return named;
 }
 
-/** The id of a document is the place of its record. */
+/** A document's id is its record's topic, partition and offset. */
 export function idOf({ topic, partition, offset }: Pick<Place, 'topic' | 'partition' | 'offset'>): string {
   return `${topic}-${partition}-${offset}`;
 }
 
-/** Undefined if it is no id. Names of topics may contain hyphens and digits, so it is read from its end. */
+/**
+ * Parses a document id; undefined if invalid. Parses from the end, since topic names may contain hyphens and digits.
+ */
 export function placeOf(id: string): Omit<Place, 'timestamp'> | undefined {
   const found = /^(.+)-(\d{1,10})-(\d{1,16})$/s.exec(id);
   if (found === null) return undefined;

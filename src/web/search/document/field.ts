@@ -5,25 +5,25 @@ import { dateOf, eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;
 
-/** A field that a request names. It stands for everything at and below it. */
+/** A field that a request names, including all fields nested in it. */
 export interface Field {
-  /** As the request names it. */
+  /** The name as written in the request. */
   readonly asked: string;
-  /** Its only name in the index: `value.customer.name`, whichever way it was asked for. `*` is everything. */
+  /** The canonical name in the index, such as `value.customer.name`. `*` means all fields. */
   readonly name: string;
   /** Asked for as `name.keyword`: only whole values count, not their words. */
   readonly isKeyword: boolean;
-  /** Set if the field is part of the place of the record. */
+  /** Set if the field is the record's topic, partition, offset or timestamp. */
   readonly place?: PlaceField;
-  /** Part of key, value or headers, whose words an index has. */
+  /** Whether the field is part of key, value or headers, whose words are indexed. */
   readonly isContent: boolean;
-  /** Its numbers are times, in milliseconds. */
+  /** Whether the field's numbers are timestamps in milliseconds. */
   readonly isTime: boolean;
   /** See {@link singleField}. */
   readonly isSingle: boolean;
-  /** Patterns are compared with its words, and not with whole values. */
+  /** Whether patterns match only the field's words, not whole values. */
   readonly hasOnlyWords: boolean;
-  /** Whether the field with this full name is part of it. */
+  /** Whether a full field name is this field or nested in it. */
   readonly covers: NameTest;
   leaves(document: Document): readonly Leaf[];
 }
@@ -62,7 +62,7 @@ export function findField(asked: string): Field {
   return { ...CONTENT, asked, name, isKeyword, covers, leaves };
 }
 
-/** One of the fields that a pattern stands for, without those below it. */
+/** One of the fields that a pattern matches, without its nested fields. */
 export function singleField(name: string, isKeyword: boolean): Field {
   const covers: NameTest = (other) => other === name;
   const all: Field['leaves'] = (document) => leavesByName(document).get(name) ?? NO_LEAVES;
@@ -79,13 +79,13 @@ function recordField(asked: string, name: string, leaves: Field['leaves']): Fiel
 
 const ownEventTime = leavesBelow(`value.${EVENT_TIME}`);
 
-/** Log shippers put the time of the event into the value. Without it, that of the record counts. */
+/** Log shippers put the event time into the value. Without one, the record's timestamp applies. */
 function eventTime(document: Document): readonly Leaf[] {
   const own = ownEventTime(document);
   return own.length === 0 ? [document.timestamp] : own.map((leaf) => dateOf(leaf) ?? leaf);
 }
 
-/** Tests whether a full name is at or below the field with this one. */
+/** Returns a test for whether a full field name is `name` or nested in it. */
 export function coverTest(name: string): NameTest {
   return name === '*' ? () => true : namePattern(name, true);
 }
@@ -102,7 +102,7 @@ function leavesBelow(name: string): Field['leaves'] {
 let groupedDocument: Document | undefined;
 let grouped = new Map<string, Leaf[]>();
 
-/** The leaves of a document by the full names of their fields. All clauses ask for the same document one after the other. */
+/** A document's leaves by full field name. All clauses request the same document in succession. */
 export function leavesByName(document: Document): ReadonlyMap<string, readonly Leaf[]> {
   if (document === groupedDocument) return grouped;
   groupedDocument = document;
@@ -113,7 +113,7 @@ export function leavesByName(document: Document): ReadonlyMap<string, readonly L
   return grouped;
 }
 
-/** A name may itself contain points: `{"a.b": 1}` and `{"a": {"b": 1}}` both have a.b. */
+/** A name may itself contain dots: `{"a.b": 1}` and `{"a": {"b": 1}}` both have a.b. */
 function descend(value: unknown, parts: readonly string[], at: number, found: Leaf[]): void {
   if (at === parts.length) {
     eachLeaf(value, (leaf) => found.push(leaf));
@@ -130,7 +130,7 @@ function descend(value: unknown, parts: readonly string[], at: number, found: Le
     if (next >= parts.length) break;
     name += `.${parts[next]}`;
   }
-  // And a.b is below a, however it is written.
+  // The field a.b is nested in a, however it is written.
   for (const other in value)
     if (other[name.length] === '.' && other.startsWith(name))
       descend((value as Record<string, unknown>)[other], parts, parts.length, found);

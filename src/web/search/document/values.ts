@@ -5,13 +5,15 @@ import { parseDate } from '../time/dates.ts';
 /** A single value in a document: neither a list nor an object, nor null. */
 export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;
 
-/** A leaf value for sorting and aggregations, which can be sent between threads. Only integers beyond 2^53 are bigint. */
+/**
+ * A leaf value for sorting and aggregations, which can be sent between threads. Only integers beyond 2^53 are bigint.
+ */
 export type Scalar = string | number | bigint | boolean;
 
 const NUMERIC = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 const NO_WORDS: readonly string[] = [];
 
-/** Before numbers and booleans, and before the milliseconds of dates, in the index. No word of a text has these signs. */
+/** Index prefixes for numbers and booleans, and for the milliseconds of dates. No word contains these characters. */
 export const VALUE_MARK = '\u00a4';
 export const DATE_MARK = '\u00a7';
 
@@ -26,7 +28,7 @@ export function isLeaf(value: NonNullable<unknown>): value is Leaf {
   return typeof value !== 'object' || value instanceof Uint8Array || value instanceof Decimal;
 }
 
-/** The time of text that is a date with at least a day. */
+/** The timestamp of a string that is a date with at least a day. */
 export function dateOf(leaf: Leaf): number | undefined {
   if (typeof leaf !== 'string' || leaf.length < 10 || leaf.length > 36) return undefined;
   const sign = leaf.charCodeAt(4);
@@ -42,12 +44,12 @@ export function wordsOfLeaf(leaf: Leaf): readonly string[] {
   return isText(leaf) ? wordsOf(leaf) : NO_WORDS;
 }
 
-/** The one word that stands for a number or a boolean, the same however it is written. */
+/** The canonical index word for a number or boolean, independent of its notation. */
 export function valueWord(leaf: Exclude<Leaf, string | Uint8Array>): string {
   return VALUE_MARK + (leaf instanceof Decimal ? numberText(leaf.text) : String(leaf));
 }
 
-/** The word of the number or boolean that a request writes, if it is one. */
+/** The index word for a request's text, if that text is a number or boolean. */
 export function askedValueWord(text: string): string | undefined {
   if (text === 'true' || text === 'false') return VALUE_MARK + text;
   return NUMERIC.test(text) ? VALUE_MARK + numberText(text) : undefined;
@@ -68,7 +70,7 @@ function withoutZeros(text: string): string {
   return text.slice(0, text[end - 1] === '.' ? end - 1 : end);
 }
 
-/** The number that a leaf is, or that its text writes. Undefined for anything else. */
+/** The numeric value of a number or numeric string; otherwise undefined. */
 export function numberOf(leaf: Leaf): number | bigint | undefined {
   if (typeof leaf === 'number') return leaf;
   if (typeof leaf === 'bigint') return Number.isSafeInteger(Number(leaf)) ? Number(leaf) : leaf;
@@ -96,7 +98,7 @@ export function compareScalars(a: Scalar, b: Scalar): number {
   return rank(a) - rank(b) || (a < b ? -1 : a > b ? 1 : 0);
 }
 
-/** By code points, as the bytes of UTF-8 are ordered. `<` puts emoji before the characters from U+E000 on. */
+/** Compares by code point, which is UTF-8 byte order. `<` would put emoji before the characters from U+E000 on. */
 export function compareTexts(a: string, b: string): number {
   if (a === b) return 0;
   let at = 0;

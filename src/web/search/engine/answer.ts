@@ -6,8 +6,8 @@ import type { SearchRequest } from '../request/search-request.ts';
 import type { RunningSearch } from './running-search.ts';
 
 /**
- * The state of a search as Elasticsearch answers it, in JSON: sources of hits are JSON already. `hasTexts`: send them as text, so that a
- * browser changes no numbers in them.
+ * Formats the state of a search as Elasticsearch's JSON response; the sources of hits are JSON already. `hasTexts`
+ * sends them as strings, so that a browser does not round their numbers.
  */
 export function answerOf(
   search: RunningSearch,

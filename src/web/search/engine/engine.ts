@@ -7,7 +7,7 @@ import { RunningSearch } from './running-search.ts';
 import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, type TopicChoice, withRecords } from './topics.ts';
 
-/** Searches at the same time; more are refused, as Elasticsearch does. */
+/** Maximum number of concurrent searches; more are refused, as in Elasticsearch. */
 const SEARCHES_MAX = 32;
 
 export interface Search {
@@ -63,7 +63,7 @@ export class SearchEngine {
     }
   }
 
-  /** The answer in JSON. */
+  /** Returns the response as JSON. */
   async answer(
     services: WebServices,
     expression: string,

@@ -10,16 +10,16 @@ import type { SearchTask } from '../request/task.ts';
 import type { SearchIndex } from './search-index.ts';
 import { topicStatistics } from './topic-statistics.ts';
 
-/** Topics that one search looks through at the same time. */
+/** Maximum number of topics that one search reads concurrently. */
 const TOPICS_AT_ONCE = 3;
-/** Characters of the best hits of all topics, which are kept until the search ends. */
+/** Maximum characters of the best hits of all topics, which are kept until the search ends. */
 const KEPT_LENGTH_MAX = 128 * 1024 * 1024;
 
 export interface SearchProgress {
-  /** Records that were looked at, or left out because they cannot match, of `totalRecords`. */
+  /** How many of `totalRecords` were scanned, or skipped because they cannot match. */
   scannedRecords: number;
   scannedBytes: number;
-  /** Records for which an index answered. */
+  /** Records that an index covered. */
   indexedRecords: number;
   totalRecords: number;
 }
@@ -51,7 +51,7 @@ export class RunningSearch {
   readonly #services: WebServices;
   readonly #scanner: Scanner;
   readonly #index: SearchIndex | undefined;
-  /** Ids by name. */
+  /** Topic ids by name. */
   readonly #topics: ReadonlyMap<string, string>;
   readonly #task: Omit<SearchTask, 'topic'>;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
@@ -65,7 +65,7 @@ export class RunningSearch {
     readonly services: WebServices;
     readonly index: SearchIndex | undefined;
     readonly topics: ReadonlyMap<string, string>;
-    /** Of all topics that the request names. */
+    /** Total partitions of the requested topics. */
     readonly partitions: number;
     readonly request: SearchRequest;
     readonly task: Omit<SearchTask, 'topic'>;
@@ -104,7 +104,7 @@ export class RunningSearch {
     if (refused.length > 0 && refused.length === this.#topics.size) throw refused[0]!.error;
   }
 
-  /** What was found so far. */
+  /** The results so far. */
   findings(): Findings {
     return mergeFindings(
       this.request,
@@ -155,7 +155,7 @@ export class RunningSearch {
     const matcher = { program: workerFile('web/search/matcher'), parameter: task };
     const order = this.request.sort.time ?? 'newest';
     const starts: Starts = { timestampMs: 0, offsets: new Map() };
-    // Each range is scanned by itself: a topic has at most one for each partition at a time.
+    // A scan takes at most one range for each partition, so several ranges need several rounds.
     for (const round of rounds(rest)) {
       const before = state;
       await this.#shorten(topic, starts);
@@ -182,7 +182,7 @@ export class RunningSearch {
     if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
   }
 
-  /** The other records are searched, but the answer must not look complete. */
+  /** Records a failure: the other records are still searched, but the response must not look complete. */
   #noteUnreadable(topic: string, { partition, offset, reason }: NonNullable<ScanProgress['unreadable']>): void {
     const message = `the batch at offset ${offset} of partition ${partition} cannot be read and was left out: ${reason}`;
     if (!this.failures.some((failure) => failure.topic === topic))
@@ -195,7 +195,7 @@ export class RunningSearch {
     return { ...task, statistics: await topicStatistics(this.#services.kafka, this.#scanner, task, signal) };
   }
 
-  /** As many were counted as the request asks for, and only better hits can change the answer. */
+  /** Whether the requested count is reached, so that only better hits can change the response. */
   #hasCounted(): boolean {
     const { countMax, from, size } = this.request;
     const states = [...this.#states.values()];
@@ -203,7 +203,10 @@ export class RunningSearch {
     return needsOnlyBest(this.request) && total >= Math.max(countMax, from + size);
   }
 
-  /** Leaves out what cannot change the answer. Times need not ascend: only the log knows where all records are too old. */
+  /**
+   * Skips offsets that cannot change the response. Timestamps need not ascend, so only the log knows the offset before
+   * which all records are too old.
+   */
   async #shorten(topic: string, starts: Starts): Promise<void> {
     if (!this.#hasCounted()) return;
     const { sort, countLimit, from, size } = this.request;
@@ -228,7 +231,7 @@ export async function possibleRanges(
   const offset = boundsOf(prefilter, 'offset');
   const partition = boundsOf(prefilter, 'partition');
   if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
-  // The end of a time range is no end of offsets: a record of any age can follow a newer one.
+  // The end of a time range does not bound the offsets: a record of any age can follow a newer one.
   const ranges = await resolveRange(kafka, topic, {
     from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
   });
@@ -242,7 +245,7 @@ function totalOf(all: readonly Findings[]): number {
   return all.reduce((sum, { total }) => sum + total, 0);
 }
 
-/** Ranges in rounds, each with at most one for a partition, the newest first. */
+/** Splits ranges into rounds with at most one range for each partition, newest first. */
 function rounds(ranges: readonly ScanRange[]): readonly (readonly ScanRange[])[] {
   const found: ScanRange[][] = [];
   const counts = new Map<number, number>();

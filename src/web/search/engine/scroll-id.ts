@@ -22,7 +22,7 @@ export interface ScrollState {
   /** The meaning of `now` in the query, for all pages. */
   readonly nowMs: number;
   readonly partitions: number;
-  /** As the first page has it; undefined if matches are not counted. */
+  /** The total from the first page; undefined if matches are not counted. */
   readonly total: unknown;
   /** The offsets that are left to read, in order. */
   readonly ranges: readonly TopicRange[];

@@ -17,8 +17,8 @@ import { chosenTopics, forbidden, type TopicChoice, withRecords } from './topics
 const PAGE_LENGTH_MAX = 64 * 1024 * 1024;
 
 /**
- * Answers one request of a scroll: all matches in the order of the log, partition by partition, up to the ends that
- * the partitions had at the first page. An empty page ends a scroll, so a page that cannot be completed is an error.
+ * Serves one request of a scroll. A scroll returns all matches in log order, partition by partition, up to the end
+ * offsets at its first page. An empty page ends a scroll, so a page that cannot be completed is an error.
  */
 export class Scroll {
   readonly #engine: SearchEngine;
@@ -50,7 +50,10 @@ export class Scroll {
     return this.#page(request, { body: toJson(body), nowMs, partitions, total, ranges });
   }
 
-  /** The page after that with this id. `hasPlainTotal`: the total is a number. Throws SearchError, KafkaError. */
+  /**
+   * Returns the page that follows this scroll id. `hasPlainTotal`: the total is a number. Throws SearchError,
+   * KafkaError.
+   */
   async next(id: string, hasPlainTotal: boolean): Promise<string> {
     const state = readScrollId(id);
     checkJsonLimits(state.body);
@@ -69,8 +72,8 @@ export class Scroll {
     while (hits.length < size && ranges.length > 0) {
       if (performance.now() > deadlineMs) throw tooSlow();
       const range = ranges[0]!;
-      // Steps grow with what the page has passed. What the next page reads again is thus no more than this page has
-      // used plus its size, and the whole scroll takes linear time.
+      // Steps grow with the offsets that the page has passed. The next page thus rereads at most that many plus its
+      // size, and the whole scroll takes linear time.
       const to = Math.min(range.to, range.from + size + passed);
       const search = await this.#search(request, state.body, state.nowMs, [{ ...range, to }]);
       hits.push(...search.findings().hits.slice(0, size - hits.length));
@@ -104,7 +107,7 @@ export class Scroll {
     const plain = ({ partition, from, to }: TopicRange) => ({ partition, from, to });
     const running = new RunningSearch({
       services: this.#services,
-      // An index drops hits whose records were just deleted, after which a step would look exhausted. It only counts.
+      // Use the index only to count: it drops hits whose records were just deleted, so a step would look exhausted.
       index: request.size === 0 ? this.#engine.index : undefined,
       topics: new Map(ranges.map(({ topic, topicId }) => [topic, topicId])),
       partitions: ranges.length,
@@ -120,7 +123,7 @@ export class Scroll {
   }
 }
 
-/** Refuses what needs all matches for each page, or has no meaning in a scroll. */
+/** Refuses options that need all matches for each page, or that have no meaning in a scroll. */
 function compileScroll(body: unknown, nowMs: number): SearchRequest {
   const request = compileRequest(body, nowMs);
   const { sort, size, from, after, hasScores, aggregations, countLimit } = request;

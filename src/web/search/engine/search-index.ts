@@ -6,9 +6,9 @@ import type { SearchTask } from '../request/task.ts';
 /** Results from an index, for the ranges that it covers completely. */
 export interface IndexAnswer {
   readonly findings: readonly Findings[];
-  /** Offsets that it has not answered for. */
+  /** Offset ranges that the index did not cover. */
   readonly rest: readonly ScanRange[];
-  /** Records that it has answered for. */
+  /** Number of records that the index covered. */
   readonly records: number;
   /** False: there are more matches than were counted. */
   readonly isComplete: boolean;

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { answerOf } from './answer.ts';
 import type { Search, SearchEngine } from './engine.ts';
 
-/** Time between two lines, so that early hits are shown soon and long searches send little. */
+/** Intervals between lines, chosen so that early hits appear soon and long searches send little. */
 const FIRST_MS = 60;
 const INTERVAL_MS = 300;
 
 /**
- * The answer as it grows: lines of JSON, each a complete answer for what was searched until then, with `progress`. `is_running` is false in
- * the last one.
+ * Streams the response as JSON lines. Each is a complete response for the records searched so far, with `progress`.
+ * `is_running` is false in the last line.
  */
 export async function* streamAnswer(
   engine: SearchEngine,
@@ -43,7 +43,7 @@ export async function* streamAnswer(
     const isLast = !isRunning;
     const startLineMs = performance.now();
     const text = line();
-    // Large aggregations take a while to join: others must be served meanwhile.
+    // Merging large aggregations is slow, so leave time for other requests.
     waitMs = Math.max(INTERVAL_MS, 10 * (performance.now() - startLineMs));
     yield text;
     if (isLast) return;

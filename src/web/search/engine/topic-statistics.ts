@@ -6,8 +6,8 @@ import { sampleOf } from '../score/sample.ts';
 import { mergeStatistics, type Statistics } from '../score/statistics.ts';
 
 /**
- * Counts the words that the scores of a search depend on. They always come from the log: an index still has records that compaction or
- * retention has deleted, and would give other scores than a scan.
+ * Counts the words that the scores of a search depend on. They always come from the log: an index still has records
+ * that compaction or retention has deleted, and would give other scores than a scan.
  */
 export async function topicStatistics(
   kafka: KafkaClient,

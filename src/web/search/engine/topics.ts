@@ -15,17 +15,19 @@ import { SearchError } from '../request/search-error.ts';
 export interface TopicChoice {
   /** A name that does not exist is left out instead of refused. */
   readonly ignoresUnavailable?: boolean | undefined;
-  /** It is an error if no topic is left. */
+  /** Fails if no topic matches. */
   readonly needsTopic?: boolean;
-  /** It is an error if a search gets no answer for one of the topics. */
+  /** Fails if one of the topics cannot be searched. */
   readonly needsAll?: boolean;
-  /** Patterns leave out topics that the user may not read, and names of such topics are refused. An index has no ACLs. */
+  /**
+   * Patterns leave out topics that the user may not read, and names of such topics are refused. An index has no ACLs.
+   */
   readonly needsRead?: boolean;
 }
 
 /**
- * The topics that an expression such as `orders,log-*,-log-old` names. Patterns do not find internal topics. Throws SearchError for a name
- * that does not exist.
+ * The topics that an expression such as `orders,log-*,-log-old` names. Patterns do not find internal topics. Throws
+ * SearchError for a name that does not exist.
  */
 export async function chosenTopics(
   kafka: KafkaClient,

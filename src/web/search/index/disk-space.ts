@@ -1,6 +1,6 @@
 import { mkdirSync, statfsSync } from 'node:fs';
 
-/** Left free for the log, which needs it more: a share of the disk, up to this many bytes. */
+/** Disk space left free for the log: a share of the disk, up to a maximum in bytes. */
 const FREE_SHARE = 0.05;
 const FREE_BYTES_MAX = 10 * 2 ** 30;
 const CHECK_MS = 5_000;
@@ -21,7 +21,7 @@ export class DiskSpace {
     const nowMs = performance.now();
     if (nowMs - this.#checkedMs < CHECK_MS) return this.#hasRoom;
     this.#checkedMs = nowMs;
-    // It may have been deleted.
+    // The folder may have been deleted.
     mkdirSync(this.#folder, { recursive: true });
     const { blocks, bavail, bsize } = statfsSync(this.#folder);
     const hasRoom = bavail * bsize > Math.min(FREE_BYTES_MAX, blocks * bsize * FREE_SHARE);

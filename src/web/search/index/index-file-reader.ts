@@ -30,7 +30,7 @@ export interface Candidates {
   timeFrom(offset: number): number;
 }
 
-/** Reads an index file. Everything within `read` sees the same moment. */
+/** Reads an index file. All calls within `read` see the same snapshot. */
 export class IndexFileReader {
   readonly path: string;
   readonly #database: DatabaseSync;
@@ -128,7 +128,7 @@ export class IndexFileReader {
     return new Set(rows.map((row) => Number(row['offset'])));
   }
 
-  /** Blocks change only while they are the last one. */
+  /** The block headers up to `next`. Only the last block can have changed since the previous call. */
   #headsAt(next: number): readonly BlockHead[] {
     if (this.#headsOf === next) return this.#heads;
     const before = this.#heads.at(-1);

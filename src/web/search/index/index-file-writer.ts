@@ -89,7 +89,7 @@ export class IndexFileWriter {
     this.#records++;
   }
 
-  /** A record was decoded with this schema. If its records used different ones for one id, the index file matches none. */
+  /** Notes the schema that decoded a record. If one id resolved to different schemas, the file matches none of them. */
   noteSchema(key: number | string, fingerprint: string): void {
     const known = this.#schemas.get(key);
     if (known === fingerprint) return;
@@ -115,15 +115,15 @@ export class IndexFileWriter {
     this.#next = next;
   }
 
-  /** No more documents come. */
+  /** Marks the file as complete. */
   finish(): void {
     this.#isClosed = true;
     this.commit(this.#next);
   }
 
-  /** Joins parts of the index a little, so that searches read less. Returns whether there is more to do. */
+  /** Runs one step of merging the index, so that searches read less. Returns whether there is more to do. */
   merge(isFirst: boolean): boolean {
-    // A negative number starts to join everything; further steps go on with it. FTS5 says by the changes whether it did anything.
+    // A negative number starts a full merge, which later steps continue. The change count shows whether FTS5 did work.
     const before = this.#changes();
     this.#database
       .prepare("insert into words (words, rank) values ('merge', ?)")
@@ -140,7 +140,7 @@ export class IndexFileWriter {
     return Number(this.#database.prepare('select total_changes() as n').get()!['n']);
   }
 
-  /** Fields get columns in the order in which they appear, and the rest shares the last one. */
+  /** Fields get columns in order of appearance; once these run out, all further fields share the last column. */
   #columnOf(name: string): number {
     const known = this.#columns.get(name);
     if (known !== undefined) return known;

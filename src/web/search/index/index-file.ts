@@ -2,18 +2,18 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-/** Raised when the tables or the words in them change: index files of another format are made anew from the log. */
+/** Raise this when the tables or their words change. Index files of another format are rebuilt from the log. */
 export const FORMAT = 3;
 /** An index file whose records name more schemas is not used, because each search would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;
-/** Fields of documents that have a column of their own in an index file. The last column has the words of all others. */
+/** Number of fields with their own column in an index file. One more column has the words of all other fields. */
 export const NAMED_COLUMNS = 47;
 export const REST_COLUMN = `c${NAMED_COLUMNS}`;
 const COLUMNS = Array.from({ length: NAMED_COLUMNS + 1 }, (_, index) => `c${index}`);
 
 /**
- * An index file is an SQLite database with the words of the records in a range of offsets: when retention has deleted the records, the file
- * goes, at once and without traces. The log has the records themselves; here are only their words, by offset, and their timestamps.
+ * An index file is an SQLite database for a range of offsets, so that it can be deleted whole when retention has
+ * deleted those records. It stores only the records' words and timestamps, by offset.
  */
 const SCHEMA = `
 create table state (format integer, first integer, next integer, records integer, names text, is_closed integer, schemas text);
@@ -23,20 +23,26 @@ create virtual table words using fts5(${COLUMNS.join(', ')}, content='', columns
 
 const NAME = /^(\d+)-[a-z0-9]+\.db$/;
 
-/** What is in an index file, and up to where: written in one transaction with the words. */
+/** The contents and extent of an index file, written in the same transaction as the words. */
 export interface IndexFileState {
   readonly first: number;
-  /** The first offset that is not in it. */
+  /** The first offset that is not indexed. */
   readonly next: number;
   readonly records: number;
   /** Names of fields, by their column. */
   readonly names: readonly string[];
   readonly isClosed: boolean;
-  /** Ids or GUIDs of the schemas that its records name, each with the fingerprint of what they were decoded with. */
+  /**
+   * Ids or GUIDs of the schemas that the indexed records use, each with the fingerprint of the schema that decoded
+   * them.
+   */
   readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
 }
 
-/** Paths of the index files in a folder, by their first offset. A name is used only once, so that nobody confuses a file with its successor. */
+/**
+ * Paths of the index files in a folder, by first offset. Names are never reused, so that a file is not confused with
+ * its successor.
+ */
 export function indexFiles(folder: string): readonly string[] {
   let names: string[];
   try {

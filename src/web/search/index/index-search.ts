@@ -9,24 +9,26 @@ import type { Candidates, IndexFileReader } from './index-file-reader.ts';
 import type { LookUp, LookUpResult } from './messages.ts';
 import type { RecordFetcher } from './record-fetcher.ts';
 
-/** This many records are read one by one; more only if they are few among the others. Otherwise a scan is faster. */
+/**
+ * Up to this many candidates are read individually; more only if they are a small share. Otherwise a scan is faster.
+ */
 const READS_MAX = 500;
 const READS_SHARE = 1 / 300;
 const READS_LIMIT = 20_000;
-/** Found records between two looks at whether to go on. */
+/** Number of found records between two checks of whether to continue. */
 const CHECK_EVERY = 1_024;
 
 interface Tools {
   readonly records: Pick<RecordFetcher, 'read'>;
   readonly open: (path: string) => IndexFileReader;
   readonly close: (path: string) => void;
-  /** Of the schema that the registry has now for an id or GUID. */
+  /** The fingerprint of the registry's current schema for an id or GUID. */
   readonly fingerprintOf: (key: number | string) => Promise<string>;
 }
 
 /** Answers one search from the index files of some partitions, as far as they go. */
 export async function searchIndexes(lookUp: LookUp, tools: Tools): Promise<LookUpResult> {
-  // A file may turn out to be damaged when some of it is counted already: then everything is counted again, without it.
+  // If a file turns out to be damaged after part of it was counted, everything is counted again without it.
   const damaged = new Set<string>();
   for (;;) {
     const count = damaged.size;
@@ -41,11 +43,11 @@ class IndexSearch {
   readonly #request: SearchRequest;
   readonly #collector: Collector;
   readonly #matchesPlace: (place: Place) => boolean;
-  /** What the request asks for is in the records, and not only in the index. */
+  /** Whether the request needs the records' content, beyond what the index has. */
   readonly #needsRecords: boolean;
   readonly #covered: ScanRange[] = [];
   readonly #damaged: Set<string>;
-  /** Found by the index, to be compared with the request. */
+  /** Records that the index found, still to be checked against the query. */
   #candidates: Place[] = [];
   #isComplete = true;
   readonly #fingerprints = new Map<number | string, string>();
@@ -91,7 +93,10 @@ class IndexSearch {
     };
   }
 
-  /** An index file whose records were decoded with other schemas has the wrong words, and is built again like a damaged one. */
+  /**
+   * An index file whose records were decoded with other schemas has the wrong words, and is built again like a damaged
+   * one.
+   */
   async #hasCurrentSchemas(path: string): Promise<boolean> {
     let used: IndexFileState['schemas'];
     try {
@@ -178,7 +183,7 @@ function isDocument(place: Place): place is Document {
   return 'value' in place;
 }
 
-/** What is left of the ranges. */
+/** The parts of the ranges that are not covered. */
 function restOf(ranges: readonly ScanRange[], covered: readonly ScanRange[]): readonly ScanRange[] {
   return ranges.flatMap(({ partition, from, to }) => {
     const own = covered.filter((each) => each.partition === partition).sort((a, b) => a.from - b.from);

@@ -1,14 +1,17 @@
 import { DATE_MARK, dateOf, isText, type Leaf, valueWord } from '../document/values.ts';
 import { wordsOf } from '../text/words.ts';
 
-/** Between two leaves of a field, so that no phrase goes from one to the other. No word contains it. */
+/** Separates two leaves of a field, so that no phrase spans both. No word contains this character. */
 const BORDER = ' \u00a6 ';
 
-/** SQLite splits other text into the same words as `wordsOf`, without help. */
+/** Matches text that SQLite might split differently from `wordsOf`. */
 const NEEDS_HELP = /[^\0-\x7f]|\w[.:',;]\w|\b_/;
 const LONG_WORD = /\w{256}/;
 
-/** Characters of words that SQLite would split at. It keeps everything that is not ASCII, and no word has these signs. */
+/**
+ * Substitutes for word characters at which SQLite would split. SQLite keeps all non-ASCII characters, and no word
+ * contains the substitutes.
+ */
 const ENCODED: Readonly<Record<string, string>> = {
   '.': '\u00a8',
   ':': '\u00af',

@@ -1,4 +1,4 @@
-// Worker thread that writes the search indexes of this node, behind everything else that runs.
+// Low-priority worker thread that writes this node's search indexes.
 
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,9 +13,9 @@ import { DiskSpace } from './disk-space.ts';
 import type { FromIndexer, HostMethods, ToIndexer, WorkerSetup } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
 
-/** While nothing comes in, files are closed after this time. */
+/** Idle time after which files are closed. */
 const RELEASE_MS = 30_000;
-/** A partition that is not named for this long has left this node, or needs no index any more. */
+/** A partition that is not listed for this long has left this node, or no longer needs an index. */
 const FORGET_MS = 60_000;
 const PAUSE_WITHOUT_RECORDS_MS = 500;
 const PAUSE_AFTER_ERROR_MS = 5_000;
@@ -25,7 +25,7 @@ interface Followed {
   readonly index: PartitionIndex;
   namedMs: number;
   busyMs: number;
-  /** After an error nothing is tried until then. */
+  /** End of the pause after an error. */
   pausedUntilMs: number;
 }
 
@@ -70,7 +70,7 @@ function update(partitions: readonly SearchablePartition[]): void {
   if (nowMs > FORGET_MS) deleteStrangers();
 }
 
-/** Folders of partitions that left this node while it was not running. */
+/** Deletes the folders of partitions that left this node while it was not running. */
 function deleteStrangers(): void {
   for (const name of readdirSync(folder))
     if (!followed.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
@@ -126,7 +126,7 @@ for (;;) {
     tell({ kind: 'states', states: [...followed.values()].map(({ index }) => index.state()) });
     reportedMs = performance.now();
   }
-  // Messages are only read between the steps.
+  // Yield, because messages are received only between steps.
   if (isBusy || isTidying) await sleep(0);
   else {
     wake = Promise.withResolvers();

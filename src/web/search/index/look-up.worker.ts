@@ -10,7 +10,7 @@ import { searchIndexes } from './index-search.ts';
 import type { HostMethods, LookUp, LookUpMethods, LookUpResult } from './messages.ts';
 import { RecordFetcher } from './record-fetcher.ts';
 
-/** Files that stay open. */
+/** Maximum number of open index files. */
 const READERS_MAX = 64;
 const TIDY_MS = 30_000;
 
@@ -24,7 +24,7 @@ const readers = new Map<string, IndexFileReader>();
 function open(path: string): IndexFileReader {
   const known = readers.get(path);
   const reader = known ?? new IndexFileReader(path);
-  // The most recent ones are at the end.
+  // The map is in LRU order, most recent last.
   readers.delete(path);
   readers.set(path, reader);
   if (readers.size > READERS_MAX) close(readers.keys().next().value!);

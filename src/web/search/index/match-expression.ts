@@ -3,19 +3,19 @@ import type { Prefilter } from '../query/prefilter.ts';
 import { NAMED_COLUMNS, REST_COLUMN } from './index-file.ts';
 import { encodeWord } from './index-words.ts';
 
-/** What to ask the words of an index file for. */
+/** A full-text query for an index file. */
 export interface Expression {
   /** For FTS5's match; null: every record; undefined: none. */
   readonly match: string | null | undefined;
   /** Records that match this are left out. */
   readonly exclude: string | undefined;
-  /** The records that are found are exactly the matches, apart from conditions for their places. */
+  /** Whether the found records are exactly the matches, apart from conditions on location and timestamp. */
   readonly isExact: boolean;
 }
 
 type Partial = { readonly match: string | null | undefined; readonly isExact: boolean };
 
-/** With more brackets within each other FTS5 gives an error, and the file would be taken for damaged. */
+/** Maximum nesting of parentheses. Beyond it FTS5 fails, and the file would be taken for damaged. */
 const DEPTH_MAX = 20;
 
 /** Translates a prefilter for an index file with these fields. */
@@ -26,7 +26,7 @@ export function expressionOf(prefilter: Prefilter, names: readonly string[]): Ex
   let isExact = prefilter.kind !== 'maybe';
   const wanted: Partial[] = [];
   for (const part of parts) {
-    // Places are compared one by one.
+    // Conditions on location and timestamp are checked for each record.
     if (part.kind === 'place') continue;
     if (part.kind !== 'not') {
       wanted.push(translate(part, names));
@@ -63,7 +63,7 @@ function translate(prefilter: Prefilter, names: readonly string[], depth = 0): P
   }
 }
 
-/** Columns are named by their numbers, and words are quoted: nothing of a request is read as an operator. */
+/** Columns are numbered and words are quoted, so that nothing from a request is read as an operator. */
 function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, names: readonly string[]): Partial {
   const phrase = `"${all.map((word) => encodeWord(word).replaceAll('"', '')).join(' ')}"${isPrefix ? ' *' : ''}`;
   if (field === '*') return { match: phrase, isExact: true };
@@ -79,7 +79,7 @@ function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, n
 function joined(kind: 'and' | 'or', parts: readonly Partial[]): Partial {
   const isExact = parts.every((part) => part.isExact);
   const [absorbing, neutral] = kind === 'and' ? [undefined, null] : [null, undefined];
-  // One part that finds nothing, or everything, decides, if it is exact itself.
+  // A part that matches nothing decides an AND. One that matches everything decides an OR, with its own exactness.
   const deciding = parts.find(({ match }) => match === absorbing);
   if (deciding !== undefined) return { match: absorbing, isExact: kind === 'and' || deciding.isExact };
   const texts = parts.flatMap(({ match }) => (match === neutral ? [] : [match]));

@@ -6,7 +6,7 @@ import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import type { SearchTask } from '../request/task.ts';
 
-/** What the threads of the index call in the main thread. */
+/** Methods of the main thread that the index threads call. */
 export interface HostMethods extends SchemaMethods {
   readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
 }
@@ -19,7 +19,7 @@ export interface WorkerSetup {
   readonly facts: NodeFacts;
   /** Folder of all indexes of this node. */
   readonly folder: string;
-  /** Records of one file. */
+  /** Records per index file. */
   readonly fileRecords: number;
 }
 
@@ -47,10 +47,10 @@ export type FromIndexer =
 export interface LookUp {
   readonly task: SearchTask;
   readonly topicId: string;
-  /** With the login of the user, who reads the records that the index finds. */
+  /** The cluster's address with the user's credentials, for reading the records that the index finds. */
   readonly address: ClusterAddress;
   readonly partitions: readonly (ScanRange & { readonly folder: string; readonly isCompacted: boolean })[];
-  /** Its first number becomes 1 when nobody needs the answer any more. */
+  /** Cancellation flag: element 0 becomes 1 when the result is no longer needed. */
   readonly stop: Int32Array<SharedArrayBuffer>;
 }
 

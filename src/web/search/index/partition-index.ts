@@ -9,14 +9,14 @@ import { deleteIndexFile, fileBytes, indexFiles } from './index-file.ts';
 import { IndexFileWriter } from './index-file-writer.ts';
 import type { PartitionState } from './messages.ts';
 
-/** An index file ends after this long at the latest: retention deletes whole index files. */
+/** Maximum time for which one index file is written, because retention deletes only whole files. */
 const FILE_MS = 86_400_000;
-/** Records in one transaction: larger ones make a smaller index, and searches see them later. */
+/** Records per transaction. Larger transactions make a smaller index, but searches see them later. */
 const COMMIT_RECORDS = 20_000;
 const COMMIT_MS = 500;
 const NOTHING = Buffer.alloc(0);
 
-/** Fewer records are asked for without opening files. */
+/** Fewer records than this are fetched from the broker instead of being read from segment files. */
 const TAIL_RECORDS = 20_000;
 const TAIL_LIMITS = { maxBytes: 1024 * 1024, maxWaitMs: 0 };
 
@@ -28,7 +28,7 @@ export interface IndexTools {
   readonly fileRecords: number;
 }
 
-/** What is known of an index file while its file is closed. */
+/** The state of an index file while it is closed. */
 type IndexFile = Pick<IndexFileWriter, 'path' | 'first' | 'next' | 'records' | 'isClosed'>;
 
 /** Follows one partition. The only writer of its index files. */
@@ -38,7 +38,7 @@ export class PartitionIndex {
   readonly #fetcher: IndexTools['fetcher'];
   readonly #fileRecords: number;
   readonly #decoder: Decoder;
-  /** By offset; they don't overlap. One of them can be open, and is a writer then. */
+  /** The index files in offset order, without overlap. At most one is open, as a writer. */
   #files: IndexFile[];
   #open: IndexFileWriter | undefined;
   #partition: SearchablePartition;
@@ -110,8 +110,8 @@ export class PartitionIndex {
   }
 
   /**
-   * A large part is read from the files of the log, and the newest records as a consumer gets them. `next` is behind markers and aborted
-   * records as well. Never goes further than what was really read: a leader that was just elected may not know yet what is committed.
+   * Reads a large backlog from the segment files, and the newest records as a consumer does. `next` also passes markers
+   * and aborted records, but never what was not read: a new leader may not yet know what is committed.
    */
   async *#read(
     from: number,
@@ -135,7 +135,7 @@ export class PartitionIndex {
     }
   }
 
-  /** Joins the parts of a full index file while there is nothing else to do. Returns whether there was something. */
+  /** Merges a full index file in idle time. Returns whether there was work to do. */
   tidy(): boolean {
     const file = this.#files.find(
       (each) => !each.isClosed && (each.records >= this.#fileRecords || each !== this.#files.at(-1)),
@@ -183,7 +183,7 @@ export class PartitionIndex {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** The oldest offsets that are not indexed, and the index file that they continue, if there is one. */
+  /** The oldest offsets that are not indexed, and the index file that they continue, if any. */
   #gap(): { readonly file: IndexFile | undefined; readonly from: number; readonly to: number } | undefined {
     const { from: start, to: end } = this.#partition;
     let from = start;

@@ -2,7 +2,7 @@ import { Fetcher, type ReadNetwork, visibleRecords } from '../../../client/index
 import type { Decoder } from '../../../decoding/index.ts';
 import { type Document, type Place, toDocument } from '../document/document.ts';
 
-/** Requests at the same time. */
+/** Maximum number of concurrent requests. */
 const PARALLEL = 8;
 
 /** Reads single records that an index has found, over one connection to each leader. */
@@ -20,7 +20,7 @@ export class RecordFetcher {
   /** Calls `visit` for each record that is still there, in any order. Throws KafkaError. */
   async read(places: readonly Place[], visit: (document: Document) => void, isStopped: () => boolean): Promise<void> {
     const sorted = [...places].sort((a, b) => a.partition - b.partition || a.offset - b.offset);
-    // Neighbours are often in one batch, so that each reader gets those that belong together.
+    // Neighboring records often share a batch, so each reader gets a contiguous part.
     const share = Math.ceil(sorted.length / PARALLEL);
     const parts = Array.from({ length: PARALLEL }, (_, index) => sorted.slice(index * share, (index + 1) * share));
     await Promise.all(parts.map((part) => this.#readInOrder(part, visit, isStopped)));

@@ -17,12 +17,12 @@ import type {
 } from './messages.ts';
 import type { IndexStatus } from './status.ts';
 
-/** How often the server is asked for new records. */
+/** Interval for polling the server for new records. */
 const FOLLOW_MS = 400;
-/** How often it is asked whether there is any topic with an index. */
+/** Interval for polling whether any topic has an index. */
 const LOOK_MS = 5_000;
 const HEAP_MB_MAX = 512;
-/** Retention deletes whole files, and each search opens all of them. */
+/** Records per index file: retention deletes whole files, but each search opens all of them. */
 const FILE_RECORDS = 1_000_000;
 /** Folder in the data folder of the server. */
 const FOLDER = 'search';
@@ -32,7 +32,10 @@ interface Thread {
   readonly channel: Channel<LookUpMethods>;
 }
 
-/** The search indexes of this node: one for each partition with a replica here. Every node indexes its own replicas, from its own disk. */
+/**
+ * The search indexes of this node: one for each partition with a replica here. Every node indexes its own replicas,
+ * from its own disk.
+ */
 export class SearchIndexes implements SearchIndex {
   readonly #host: WebHost;
   readonly #setup: WorkerSetup | undefined;
@@ -51,7 +54,7 @@ export class SearchIndexes implements SearchIndex {
     this.#timer = setTimeout(() => void this.#follow(), 0);
   }
 
-  /** Topics are followed, also if nobody is connected. */
+  /** Topics are indexed even while no client is connected. */
   get isBusy(): boolean {
     return this.#partitions.length > 0;
   }
@@ -62,7 +65,7 @@ export class SearchIndexes implements SearchIndex {
     const states = this.#states.filter((each) => each.topicId === own[0]!.topicId);
     const sum = (of: (state: PartitionState) => number): number =>
       states.reduce((total, state) => total + of(state), 0);
-    // The thread reports a little later.
+    // The indexer thread reports new partitions with a delay.
     const unknown = own.filter(({ partition }) => !states.some((state) => state.partition === partition));
     return {
       sizeBytes: sum(({ sizeBytes }) => sizeBytes),

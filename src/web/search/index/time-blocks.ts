@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite';
 
-/** Records whose timestamps are in one row. */
+/** Number of records whose timestamps share one row. */
 const BLOCK_RECORDS = 4_096;
 
 /** Collects offsets and timestamps, and writes them in blocks; the last block is written again until it is full. */
@@ -51,7 +51,7 @@ export class TimeWriter {
   }
 }
 
-/** Differences to `min` in 4 bytes each, or the values themselves in 8. */
+/** Packs values as 4-byte differences from `min`, or else as 8-byte values. */
 function packed(values: readonly number[], min: number, max: number): Uint8Array {
   const numbers = max - min < 2 ** 32 ? Uint32Array.from(values, (value) => value - min) : Float64Array.from(values);
   return new Uint8Array(numbers.buffer);

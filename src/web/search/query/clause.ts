@@ -9,7 +9,7 @@ export const NO_MATCH = -1;
 export interface Mark {
   readonly field: Field;
   readonly isMarked: (word: string) => boolean;
-  /** Only where this many words follow each other, and each fits its position. */
+  /** Restricts highlighting to runs of `length` consecutive words that each fit their position. */
   readonly phrase?: { readonly length: number; readonly fits: (word: string, at: number) => boolean };
   /** Whole values to highlight. */
   readonly isWhole?: (text: string) => boolean;
@@ -21,7 +21,7 @@ export interface Clause {
   readonly score: (document: Document) => number;
   readonly prefilter: Prefilter;
   readonly marks: readonly Mark[];
-  /** The same with this `minimum_should_match`, if it is a list of clauses. */
+  /** Returns this clause with a `minimum_should_match`. Only lists of clauses have it. */
   readonly withMinimum?: (minimum: string) => Clause;
 }
 

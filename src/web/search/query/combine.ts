@@ -30,7 +30,7 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
   return { score, prefilter, marks: clauses.flatMap(({ marks }) => marks) };
 }
 
-/** The best score of the clauses that match, and `tieBreaker` of each other one. */
+/** The best score of the matching clauses, plus `tieBreaker` times each other score. */
 export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
   if (clauses.length === 0) return NOTHING;
   if (clauses.length === 1) return clauses[0]!;
@@ -65,7 +65,7 @@ export interface BoolParts {
 export function boolClause(parts: BoolParts): Clause {
   const { must = [], filter = [], should = [], mustNot = [], minimum } = parts;
   if (must.length + filter.length + should.length + mustNot.length === 0) return everything();
-  // Without anything else that must match, one of `should` has to, whatever the minimum comes to.
+  // Without `must` or `filter`, at least one `should` clause must match, whatever the minimum is.
   const least = must.length + filter.length === 0 && should.length > 0 ? 1 : 0;
   const shouldMin = Math.max(least, minimum === undefined ? 0 : minimumOf(minimum, should.length));
   if (shouldMin > should.length) return NOTHING;

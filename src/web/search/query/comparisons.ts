@@ -53,7 +53,7 @@ export function translate(text: string): Translation {
     if (junction !== undefined) return ` ${junction} `;
     if (member !== undefined) {
       [isOnlyQuery, hasCondition] = [true, true];
-      // A line of a record does not say how deep it is.
+      // A line copied from a record does not show how deeply the field is nested.
       const own = escapeName(unquote(member));
       const [top, below] = [equality(`value.${own}`, json), equality(`value.*.${own}`, json)];
       return `(${top} ${json === 'null' ? 'AND' : 'OR'} ${below})${token.endsWith(',') ? ' ' : ''}`;
@@ -68,7 +68,7 @@ export function translate(text: string): Translation {
     const path = name.replace(/(?<!\\)\?\./g, '.');
     const isScriptOperand = SCRIPT_OPERAND.test(operand) || OF_RECORD.test(operand);
     isOnlyQuery ||= operator === '=' || !isScriptOperand || !(OF_RECORD.test(name) || /^[A-Z]\w*\./.test(name));
-    // In lines of logs, level=error is a part of the text.
+    // In log lines, level=error is part of the text.
     if (token === `${name}=${operand}` && !OF_RECORD.test(name))
       return `(${equality(path, operand)} OR ${quote(token)})`;
     fields.push(path);
@@ -81,7 +81,7 @@ export function translate(text: string): Translation {
   return { query, fields, hasSingleEquals, isOnlyQuery, hasCondition };
 }
 
-/** The name of a field as a query writes it. */
+/** Escapes a field name for a query. */
 export function escapeName(name: string): string {
   return name.replace(/[^\p{L}\p{N}_.@$-]|[.-]$|\.(?=\.)/gu, '\\$&');
 }

@@ -9,14 +9,14 @@ import { type Compile, type Compiler, tooLarge } from './query-options.ts';
 import { TEXT_QUERIES } from './text-queries.ts';
 import { VALUE_QUERIES } from './value-queries.ts';
 
-/** Queries within queries. */
+/** Maximum nesting depth of queries. */
 const DEPTH_MAX = 32;
-/** Clauses in one request, each of which is checked for every document. */
+/** Maximum clauses in one request, since each is checked for every document. */
 const CLAUSES_MAX = 1_024;
-/** Of the texts in one request, each counted once for every field in which it is looked for. */
+/** Maximum words and characters in one request. A text counts once for every field in which it is searched. */
 const WORDS_MAX = 65_536;
 const CHARACTERS_MAX = 4_000_000;
-/** Characters of a `chronik_query`; limits the time that its regular expressions take. */
+/** Maximum length of a `chronik_query`; limits the time that its regular expressions take. */
 const TRANSLATED_MAX = 10_000;
 
 /** Compiles queries in the language of Elasticsearch. Throws SearchError for what is wrong or not supported. */
@@ -93,7 +93,7 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     if (text === undefined) throw options.wrong('query', 'a text');
     if (text.length > TRANSLATED_MAX) throw tooLarge(`a query may have ${TRANSLATED_MAX} characters`);
     const { query } = translate(text);
-    // Each word may be in another field, and one with signs in it, such as order-42, is a phrase.
+    // Words may match in different fields, and a word with punctuation, such as order-42, is a phrase.
     const clause = { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } };
     // With scores, `.keyword` of a pattern for fields leaves out numbers and long texts. A filter has no scores.
     const needsFilter = compiler.context.scoring !== undefined && query !== text.trim();

@@ -6,8 +6,8 @@ export interface QueryContext {
   /** The value of `now`, shared by all threads of a search. */
   readonly nowMs: number;
   readonly dates: DateStyle;
-  /** Undefined where only matches count, and not how good they are. */
+  /** Undefined if scores are not needed. */
   readonly scoring: Scoring | undefined;
-  /** Gets the queries that have a `_name`. */
+  /** Collects the queries that have a `_name`. */
   readonly named: Map<string, Clause>;
 }

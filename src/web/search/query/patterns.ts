@@ -4,7 +4,7 @@ import { folded, wordsOf } from '../text/words.ts';
 import { type Clause, plainClause } from './clause.ts';
 import { maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 
-/** How a pattern is compared: as it is, without regard to case, or in lower case with words and as it is with whole values. */
+/** Case handling of a pattern: exact, ignored, or lower-cased for words but exact for whole values. */
 export type Casing = 'exact' | 'any' | 'words';
 
 type Test = (text: string) => boolean;
@@ -22,7 +22,9 @@ function patternClause(field: Field, isWhole: Test, isWord: Test, withValues: bo
   return plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
 }
 
-/** Among many fields, Elasticsearch leaves out those that are no text. */
+/**
+ * Whether the query names the field itself. When searching many fields, Elasticsearch skips those that are not text.
+ */
 function isNamed({ name, isSingle, hasOnlyWords }: Field): boolean {
   return !name.includes('*') && !isSingle && !hasOnlyWords;
 }

@@ -1,11 +1,12 @@
 import { batchHeader, RecordsError, VarintCursor } from '../../../protocol/index.ts';
 
-/** Headers in which serializers name the schema of a key or value, which then has no mark of its own. */
+/** Suffix of the headers that name a key's or value's schema; such a payload has no schema id prefix. */
 const SCHEMA_HEADER = '_schema_id';
 
 /**
- * Whether keys and values are text or JSON, so that the words in them are in their bytes. Avro and Protobuf have names of constants in the
- * schema, and numbers in binary form. Uncompressed batches, one after the other; anything unexpected counts as not plain.
+ * Whether all keys and values in these uncompressed batches are text or JSON, so that their words appear in their
+ * bytes. Avro and Protobuf keep enum names in the schema, and numbers in binary. Anything unexpected counts as not
+ * plain.
  */
 export function arePlain(batches: Buffer): boolean {
   if (batches.includes(SCHEMA_HEADER)) return false;
@@ -24,7 +25,7 @@ export function arePlain(batches: Buffer): boolean {
   return cursor.position === batches.length;
 }
 
-/** Text and JSON begin with a character that is printed, or with space. A lone zero is the mark before the id of a schema. */
+/** Text and JSON begin with a printable character or whitespace. A zero byte is the prefix of a schema id. */
 export function isPlain(bytes: Buffer | null, from = 0, to = bytes?.length ?? 0): boolean {
   if (bytes === null || from >= to) return true;
   const first = bytes[from]!;

@@ -1,8 +1,8 @@
 import type { Place } from '../document/document.ts';
 
 /**
- * What a document must have to match a query, in terms that can be checked without decoding it: by the index, or in the raw bytes of a
- * batch. The matcher of the query decides what is right; a prefilter may only be wider.
+ * A necessary condition for a match that can be checked without decoding: in the index, or in a batch's raw bytes. A
+ * prefilter may accept too much, never too little; the query's matcher decides.
  */
 export type Prefilter =
   /** Every document matches. */
@@ -10,7 +10,7 @@ export type Prefilter =
   | { readonly kind: 'none' }
   /** One leaf of the field contains these words, one after the other; the last one may be the beginning of a word. */
   | { readonly kind: 'words'; readonly field: string; readonly words: readonly string[]; readonly isPrefix: boolean }
-  /** The place of the record decides. */
+  /** A condition on the record's location or timestamp. */
   | {
       readonly kind: 'place';
       readonly field: keyof Place | 'id';
@@ -19,10 +19,10 @@ export type Prefilter =
     }
   | { readonly kind: 'and' | 'or'; readonly of: readonly Prefilter[] }
   | { readonly kind: 'not'; readonly of: Prefilter }
-  /** The matches are among these. */
+  /** A superset of the matches. */
   | { readonly kind: 'maybe'; readonly of: Prefilter };
 
-/** Inclusive limits that the place of a match is within. */
+/** Inclusive bounds on a match's partition, offset or timestamp. */
 export interface Bounds {
   readonly field: 'partition' | 'offset' | 'timestamp';
   readonly min: number;
@@ -77,7 +77,7 @@ export function conditions(prefilter: Prefilter): readonly Prefilter[] {
   return prefilter.kind === 'maybe' ? conditions(prefilter.of).map(maybe) : [prefilter];
 }
 
-/** The limits for the places of all matches. */
+/** The bounds of this field for all matches. */
 export function boundsOf(prefilter: Prefilter, field: Bounds['field']): { readonly min: number; readonly max: number } {
   let min = Number.NEGATIVE_INFINITY;
   let max = Number.POSITIVE_INFINITY;

@@ -10,7 +10,7 @@ export interface Compiler {
   counted(text: string, fields?: number): string;
   /** One query or a list of them. */
   list(queries: unknown): readonly Clause[];
-  /** The same, where scores do not count. */
+  /** Like `list`, without scoring. */
   filters(queries: unknown): readonly Clause[];
   /** Reads the options that every query has, and refuses those that are left. */
   finish(options: Options, make: () => Clause): Clause;

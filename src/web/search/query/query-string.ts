@@ -18,28 +18,31 @@ export interface QueryStringOptions extends TypedOptions {
 }
 
 const CLAUSES_MAX = 1_024;
-/** What ends a word, unless a backslash is before it. */
+/** An unquoted word. A backslash escapes the characters that would end it. */
 const WORD = /(?:\\.|[^\s()[\]{}":^~!\\])+/suy;
 const OPERATOR = /(?:AND|OR|&&|\|\|)(?=[\s()"]|$)/suy;
 const SIGN = /NOT(?=[\s("]|$)|[!+-](?=\S)/suy;
-/** A word without a meaning of its own, and without anything after it that takes it for itself. */
+/** A word that is not an operator, and is not followed by an operator or modifier that applies to it. */
 const PLAIN_WORD =
   /(?![+<>/-]|(?:AND|OR|NOT|&&|\|\|)(?:[\s()"]|$))(?:\\.|[^\s()[\]{}":^~!*?\\])+(?=[\s()"!]|$)(?!\s*(?:[:^~]|(?:AND|OR|&&|\|\||\*)(?:[\s()"]|$)))/suy;
 const QUOTED = /"((?:\\.|[^"\\])*)"/suy;
 const RANGE = /([[{])\s*("[^"]*"|\S+)\s+TO\s+("[^"]*"|[^\s\]}]+)\s*([\]}])/suy;
 const COMPARISON = /(>=|<=|>|<)\s*("[^"]*"|[^\s()^]+)/suy;
-/** After a word: similar ones match too. */
+/** The fuzzy suffix of a word: `~`, optionally with a number of edits. */
 const SIMILAR = /~([012](?![\w.]))?(?![\w.])/suy;
 const BOOST = /\^(\d+(?:\.\d+)?)/suy;
 
 type Role = 'must' | 'should' | 'mustNot';
 
-/** The language of Lucene: `status:failed AND (berlin OR "new york") -customer.name:a* amount:[10 TO 20]`. Throws SearchError. */
+/**
+ * The language of Lucene: `status:failed AND (berlin OR "new york") -customer.name:a* amount:[10 TO 20]`. Throws
+ * SearchError.
+ */
 export function queryString(text: string, options: QueryStringOptions): Clause {
   return new Parser(text).parse(options);
 }
 
-/** Its methods return undefined for a piece without words, which counts as not being there. */
+/** The methods return undefined for a part without words, which is then ignored. */
 class Parser {
   readonly #text: string;
   #at = 0;
@@ -141,7 +144,7 @@ class Parser {
     const similar = this.#take(SIMILAR, false);
     if (similar !== undefined)
       return typedSimilar(options, unescaped(word), similar[1] === undefined ? undefined : Number(similar[1]));
-    // An address or a time rather than the name of a field.
+    // The colon belongs to a URL or a time, not to a field name.
     const more =
       /^\d/.test(word) || this.#text.startsWith('://', this.#at) ? this.#take(/:[^\s)]*/suy, false) : undefined;
     if (more !== undefined) return this.#word(word + more[0], { ...options, makesPhrases: true });

@@ -17,7 +17,7 @@ export interface RangeOptions {
   readonly dates: DateStyle;
 }
 
-/** One end of a range, in each of the ways in which values can be compared with it. */
+/** One end of a range, parsed as each type that values can be compared with. */
 interface Limit {
   readonly number: number | bigint | undefined;
   readonly timeMs: number | undefined;
@@ -25,7 +25,9 @@ interface Limit {
   readonly isIncluded: boolean;
 }
 
-/** Compares numbers, dates, and other text by its characters. With `.keyword`, all text is compared by its characters. */
+/**
+ * Compares numbers, dates, and other text by its characters. With `.keyword`, all text is compared by its characters.
+ */
 export function rangeClause(field: Field, options: RangeOptions): Clause {
   const min = options.min && limitOf(field, options.min, options.dates, !options.min.isIncluded);
   const max = options.max && limitOf(field, options.max, options.dates, options.max.isIncluded);
@@ -44,7 +46,7 @@ function limitOf(field: Field, { value, isIncluded }: RangeLimit, dates: DateSty
   const number = numberOf(typeof value === 'string' ? value.trim() : (value as Leaf));
   // For dates in a value, 2026 is a year.
   const timeMs = field.isKeyword && !field.isTime ? undefined : dates.read(field.isTime ? value : text, roundsUp);
-  // Such as 30 February, which would otherwise be compared as text.
+  // An invalid date, such as 30 February, would otherwise be compared as text.
   const looksLikeDate = !field.isKeyword && /^\d{4}-\d\d-\d\d(?:$|T\d)/.test(text);
   if (timeMs === undefined && (field.isTime || looksLikeDate || (dates.hasFormat && number === undefined)))
     throw noDate(value, dates);

@@ -4,27 +4,27 @@ import type { Prefilter } from './prefilter.ts';
 /** Whether a match can be in these bytes. */
 export type RawFilter = (parts: readonly Buffer[]) => boolean;
 
-/** Strings of this size stay in the cache of the processor, and are cheap to allocate. */
+/** Strings of this size stay in the CPU cache, and are cheap to allocate. */
 const PIECE_BYTES = 65_536;
 
-/** Smaller ones, such as a single record, are looked at as text, without calls into native code. */
+/** Smaller buffers, such as a single record, are searched as text, without calls into native code. */
 const SMALL_BYTES = 4_096;
 
-/** Letters whose small forms are ASCII, or begin with it: the sign for Kelvin, and a capital I with a dot. */
+/** Letters whose lower case is, or begins with, ASCII: the Kelvin sign, and a capital I with a dot. */
 const HIDDEN_LETTERS = ['\u212a', '\u0130'].map((letter) => Buffer.from(letter));
 const ESCAPE = Buffer.from('\\u');
-/** Escapes of JSON for them, and for ASCII itself. */
+/** JSON escapes for those letters and for ASCII. */
 const HIDDEN_ESCAPE = /\\u(?:00[3-7]|212a|0130)/i;
-/** All of that, in text with one character for each byte. */
+/** Matches those letters and escapes in text with one character for each byte. */
 const HIDDEN = /\xe2\x84\xaa|\xc4\xb0|\\u(?:00[3-7]|212a|0130)/i;
-/** Numbers in JSON that are written in another way than they are read: 1e3, 0.0000001. */
+/** JSON numbers whose notation differs from their canonical form: 1e3, 0.0000001. */
 const HIDDEN_NUMBER = /\de[+-]?\d+(?:[\s,\]}]|$)|\.0{6}|0{15}\./i;
-/** The index has dates in another form than they are written. */
+/** Matches possible dates, whose indexed form differs from their text. */
 const DATE = /\d[-/]\d\d[-/]\d|\\[u/]/;
 
 /**
- * Looks for the words that a match needs in the bytes of text and JSON, without regard to case. Undefined if no word helps. Where a word can
- * be hidden by the way in which it is written, the filter lets everything pass.
+ * Searches the bytes of text and JSON for the words that a match needs, ignoring case. Undefined if no word helps.
+ * Bytes in which an escape or another notation could hide a word always pass.
  */
 export function rawFilter(prefilter: Prefilter): RawFilter | undefined {
   switch (prefilter.kind) {
@@ -74,7 +74,7 @@ function wordFilter(word: string): RawFilter | undefined {
   return (parts) => parts.some(canContain);
 }
 
-/** `lengthMax`: of a match, so that none is missed between two pieces. */
+/** `lengthMax` is the maximum length of a match, so that none is missed between two pieces. */
 function finds(pattern: RegExp, bytes: Buffer, lengthMax: number): boolean {
   for (let from = 0; from < bytes.length; from += PIECE_BYTES)
     if (pattern.test(bytes.toString('latin1', from, Math.min(bytes.length, from + PIECE_BYTES + lengthMax))))

@@ -32,8 +32,8 @@ export interface FieldChoice {
 }
 
 /**
- * The same clause for each field. `needsOneField`: it has several conditions, which one field must meet together. Undefined if no field has
- * anything to look for.
+ * Applies a clause to each field. `needsOneField`: one field must meet all of the clause's conditions. Undefined if
+ * there is nothing to search for in any field.
  */
 export function inFields(
   { fields, tieBreaker, context }: FieldChoice,

@@ -8,28 +8,30 @@ import { type Clause, NO_MATCH } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { UNKNOWN } from './prefilter.ts';
 
-/** How many letters of a word may be wrong, missing, too many, or exchanged with their neighbour. */
+/** The allowed edits of a word: substitutions, deletions, insertions and transpositions. */
 export interface Fuzziness {
   readonly editsFor: (length: number) => number;
   /** Letters at the beginning that must be right. */
   readonly prefixLength: number;
 }
 
-/** Words whose number of edits each clause remembers. */
+/** Maximum number of words whose edit distance each clause caches. */
 const KNOWN_MAX = 10_000;
-/** Longer whole values are only found as they are: comparing costs the square of the length. */
+/** Longer whole values match only exactly, because the edit distance takes quadratic time. */
 const LENGTH_MAX = 256;
 
-/** Elasticsearch's AUTO: words of up to 2 letters must be right, those of up to 5 may have one mistake, longer ones two. */
+/**
+ * Elasticsearch's AUTO: words of up to 2 letters must be right, those of up to 5 may have one mistake, longer ones two.
+ */
 function automatic(oneFrom: number, twoFrom: number): Fuzziness['editsFor'] {
   return (length) => (length >= twoFrom ? 2 : length >= oneFrom ? 1 : 0);
 }
 
-/** Reads `fuzziness` and what belongs to it; AUTO if the query has none. `prefix`: of the names of two of these options. */
+/** Reads `fuzziness` (default AUTO) and its related options. `prefix` precedes the names of two of them. */
 export function fuzzinessIn(options: Options, prefix = ''): Fuzziness {
   const text = options.string('fuzziness')?.toUpperCase() ?? 'AUTO';
   const prefixLength = options.integer(`${prefix}prefix_length`, 0, 255) ?? 0;
-  // It protects Elasticsearch from too many similar words; here all of them match.
+  // Elasticsearch limits the number of similar words with this option; here all of them match.
   options.accept(`${prefix}max_expansions`);
   options.only('fuzzy_transpositions', true);
   const [isAuto, low = '3', high = '6'] = /^AUTO(?::(\d{1,3}),(\d{1,3}))?$/.exec(text) ?? [];
@@ -39,7 +41,7 @@ export function fuzzinessIn(options: Options, prefix = ''): Fuzziness {
   return { editsFor: () => Number(text), prefixLength };
 }
 
-/** Words like this one, or with `.keyword` whole values. An index does not help here: all records are looked at. */
+/** Matches similar words, or similar whole values with `.keyword`. Cannot use an index. */
 export function similarClause(field: Field, word: string, fuzziness: Fuzziness, { scoring }: QueryContext): Clause {
   const editsMax = word.length > LENGTH_MAX ? 0 : fuzziness.editsFor([...word].length);
   const prefix = word.slice(0, fuzziness.prefixLength);

@@ -6,10 +6,10 @@ import { DEPTH_MAX, type TypedOptions, typedPrefix, typedSimilar, unescaped } fr
 
 const PHRASE = /"((?:\\.|[^"\\])*)"(?:~([^\s"|+()]*))?/suy;
 const WORD = /((?:\\.?|[^\s"|+()\\])(?:\\.?|[^\s"|+()\\~])*)(?:~([^\s"|+()]*))?/suy;
-/** Each change between `+` and `|` puts what was before it into brackets. */
+/** Maximum switches between `+` and `|`; each nests the preceding clauses one level deeper. */
 const CHANGES_MAX = 256;
 
-/** Words between which `+` is and, `|` is or, from left to right; `-` negates. Signs that make no sense are left out. */
+/** Parses words joined by `+` (and) and `|` (or), left to right; `-` negates. Misplaced operators are ignored. */
 export function simpleQueryString(text: string, options: TypedOptions): Clause {
   return text.trim() === '*' ? everything() : (list(text, options, 0) ?? NOTHING);
 }
@@ -58,7 +58,7 @@ function list(text: string, options: TypedOptions, depth: number): Clause | unde
   return clauses.length === 0 ? undefined : listClause(clauses, wasAnd);
 }
 
-/** The place of the closing bracket, by that of the opening one. */
+/** Maps the position of each opening parenthesis to that of its closing one. */
 function closingBrackets(text: string): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   const open: number[] = [];

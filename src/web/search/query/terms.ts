@@ -9,8 +9,9 @@ import { phraseClause } from './text.ts';
 import { typedClause, wholeClause } from './whole-values.ts';
 
 /**
- * Elasticsearch's term query compares with whole values or with words, depending on how the field was mapped. Here fields have no mapping:
- * a term matches if it is the whole value, or one of its words; with `.keyword` only the whole value counts.
+ * Elasticsearch's term query compares with whole values or with words, depending on how the field was mapped. Here
+ * fields have no mapping: a term matches if it is the whole value, or one of its words; with `.keyword` only the whole
+ * value counts.
  */
 export function termsClause(
   field: Field,

@@ -41,7 +41,7 @@ export const TEXT_QUERIES: Readonly<Record<string, Compile>> = {
     };
     const written = options.boolean('escape') === true ? text.replace(/[\\+!():^[\]"{}~*?|&/-]/g, '\\$&') : text;
     options.only('phrase_slop', 0);
-    // They are about regular expressions and left-out words, of which there are none.
+    // These options concern regular expressions and stop words, which do not exist here.
     options.accept('max_determinized_states', 'enable_position_increments');
     return compiler.finish(options, () => withMinimum(queryString(written, own), minimum));
   },
@@ -78,7 +78,7 @@ function phraseOptions(options: Options, isPrefix: boolean): TextOptions {
   return { isPhrase: true, isPrefix };
 }
 
-/** Returns what a text without words finds. */
+/** Reads the common options, and returns the clause for a text without words. */
 function sharedOptions(options: Options): Clause {
   options.only('analyzer', 'standard');
   // There are no synonyms, and no field has a type that a text could not fit.

@@ -11,7 +11,7 @@ import { wordsPrefilter } from './prefilter.ts';
 import { type Fuzziness, similarClause } from './similar.ts';
 import { typedClause, wholeClause } from './whole-values.ts';
 
-/** Words one after the other in one value of the field. With `isPrefix`, the last may go on. */
+/** Matches consecutive words in one value of the field. With `isPrefix`, the last word is a prefix. */
 export function phraseClause(
   field: Field,
   words: readonly string[],
@@ -56,7 +56,7 @@ export function phraseClause(
         [...(variants?.values() ?? [1])].reduce((sum, each) => sum + rarity(statistics, each), weight) *
         frequency(count)
       );
-    // A beginning alone counts as the words that have it.
+    // A lone prefix is scored as the words that begin with it.
     const found = Map.groupBy(values.flat().filter(isLast), (word) => word);
     return [...found].reduce(
       (sum, [word, all]) => sum + rarity(statistics, variants?.get(word)) * frequency(all.length),
@@ -73,15 +73,15 @@ export interface TextOptions {
   readonly fuzziness?: Fuzziness | undefined;
   /** The words must follow each other. */
   readonly isPhrase?: boolean;
-  /** The last word may go on. */
+  /** The last word is a prefix. */
   readonly isPrefix?: boolean;
   /** The text is a piece of a longer one, and no number, date or boolean. */
   readonly hasOnlyWords?: boolean;
 }
 
 /**
- * Looks for a text: for its words in text, and for all of it in numbers, dates, booleans and `.keyword`. Undefined if there is nothing to
- * look for.
+ * Looks for a text: for its words in text, and for all of it in numbers, dates, booleans and `.keyword`. Undefined if
+ * there is nothing to look for.
  */
 export function textClause(
   field: Field,

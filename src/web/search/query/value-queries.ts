@@ -65,7 +65,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     const min = limitIn(options, ['gte', 'gt', 'from'], 'include_lower');
     const max = limitIn(options, ['lte', 'lt', 'to'], 'include_upper');
     const dates = dateStyleIn(options, compiler.context.nowMs);
-    // It is about fields whose values are ranges themselves.
+    // This option applies only to fields whose values are ranges.
     options.choice('relation', ['intersects', 'contains', 'within']);
     return compiler.finish(options, () => rangeClause(findField(name), { min, max, dates }));
   },

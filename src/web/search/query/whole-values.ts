@@ -11,7 +11,10 @@ import { bestOf } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 
-/** Text that is compared with dates. Smaller numbers would be times before 1973, and would keep every number from being looked up quickly. */
+/**
+ * Text that is compared with dates. Shorter numbers would be times before 1973, and including them would slow down
+ * every lookup of a number.
+ */
 const MAY_BE_DATE = /^(?:\d{4}[-/]\d\d|\d{12,13}$|now[+-]\d+[yMwdhHms](?:\/[yMwdhHms])?$|now\/[yMwdhHms]$)/;
 
 /** The first and the last millisecond of a date, which without a time is a whole day. */
@@ -28,7 +31,7 @@ function spanTest(spans: readonly Span[]): (ms: number | undefined) => boolean {
   return (ms) => ms !== undefined && (moments.has(ms) || longer.some(([from, to]) => ms >= from && ms <= to));
 }
 
-/** Numbers, booleans and dates that equal one of the texts. {@link NOTHING} if none of them writes such a value. */
+/** Matches numbers, booleans and dates that equal one of the texts. {@link NOTHING} if no text is such a value. */
 export function typedClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
   const words = new Set(texts.flatMap((text) => askedValueWord(text) ?? []));
   const dates = field.isKeyword ? [] : texts.filter((text) => MAY_BE_DATE.test(text));
@@ -55,7 +58,7 @@ export function typedClause(field: Field, texts: readonly string[], context: Que
   return { ...clause, score };
 }
 
-/** The index has dates as milliseconds: all of a span begin with the digits that its ends share. */
+/** Dates are indexed as milliseconds, so all dates in a span begin with the common prefix of its ends. */
 function datePrefilter(field: Field, [fromMs, toMs]: Span): Prefilter {
   const [from, to] = [String(fromMs), String(toMs)];
   let shared = 0;

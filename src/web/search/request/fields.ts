@@ -11,7 +11,10 @@ export type FieldReader = (document: Document) => Readonly<Record<string, readon
 
 const FIELDS_MAX = 100;
 
-/** `docvalue_fields` and `fields`: names, or objects with a name in `field`. With `*`, all that match. Later ones replace earlier ones. */
+/**
+ * Parses `docvalue_fields` and `fields`: names, or objects with a name in `field`. `*` is a wildcard. Later entries
+ * replace earlier ones.
+ */
 export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): FieldReader | undefined {
   const entries = [sorted, plain].flatMap(listOf);
   if (entries.length === 0) return undefined;
@@ -32,7 +35,7 @@ export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): 
   };
 }
 
-/** `isSorted`: as Elasticsearch has them in `docvalue_fields`, in order and each text once. */
+/** `isSorted`: returns the values sorted and without duplicate strings, as Elasticsearch's `docvalue_fields` does. */
 function readerOf(
   name: string,
   dates: DateStyle,

@@ -16,7 +16,7 @@ interface Style {
   /** 0: the whole value. */
   readonly fragmentsMax: number;
   readonly encode: (text: string) => string;
-  /** Words count whatever field they were looked for in. */
+  /** Highlights words regardless of the field in which they were searched. */
   readonly isAnyField: boolean;
 }
 
@@ -27,7 +27,7 @@ interface Marked {
   length: number;
 }
 
-/** Fields with a highlight, for each hit. */
+/** Maximum highlighted fields per hit. */
 const FIELDS_MAX = 50;
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -111,7 +111,7 @@ function styleOf(options: Options, general: Style | undefined): Style {
   const needsField = options.boolean('require_field_match');
   options.only('order', 'none');
   options.only('type', 'unified');
-  // It limits how much Elasticsearch reads to find the words.
+  // This option only limits how much text Elasticsearch analyzes.
   options.accept('max_analyzed_offset');
   const [before, after] = [tag('pre_tags'), tag('post_tags')];
   if (general === undefined && before !== undefined && after === undefined)

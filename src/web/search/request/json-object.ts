@@ -3,7 +3,9 @@ import { SearchError } from './search-error.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** A part of a request, read name by name. What nobody has asked for is refused, so that nothing is silently ignored. */
+/**
+ * Reads the options in a part of a request. Options that are never read are refused, so that none is silently ignored.
+ */
 export class Options {
   readonly #values: JsonObject;
   readonly #place: string;
@@ -66,19 +68,19 @@ export class Options {
     return found;
   }
 
-  /** Accepts options that change nothing here, such as hints for the speed of Elasticsearch. */
+  /** Accepts options that have no effect here, such as Elasticsearch's performance hints. */
   accept(...names: readonly string[]): void {
     for (const name of names) this.#left.delete(name);
   }
 
-  /** Accepts an option with one of the values that describe what happens anyway: builders of requests write the defaults. */
+  /** Accepts an option only with values that describe the actual behavior, since request builders send defaults. */
   only(name: string, ...values: readonly (string | number | boolean)[]): void {
     const value = this.string(name);
     if (value !== undefined && !values.some((each) => String(each) === value))
       throw new SearchError(`[${this.#place}] supports no [${name}] but ${values.join(', ')}`);
   }
 
-  /** Refuses what is left. */
+  /** Refuses the options that were not read. */
   end(): void {
     const [name] = this.#left;
     if (name !== undefined) throw new SearchError(`[${this.#place}] does not support [${name}]`);

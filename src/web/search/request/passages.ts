@@ -6,18 +6,21 @@ export interface Passage {
   readonly from: number;
   readonly to: number;
   readonly marked: readonly WordSpan[];
-  /** Length of the values of the field that come before. */
+  /** Total length of the field's preceding values. */
   readonly before: number;
 }
 
-/** A point ends no sentence before a small letter or a digit. */
+/** A period does not end a sentence before a lowercase letter or a digit. */
 const SENTENCE_END = /[!?。！？]["')\]]*(?![!?])\s*|\.["')\]]*\s+(?=[^\p{Ll}\p{N}\s])/gu;
 /** Passages are rated by BM25, as documents of this usual length. */
 const USUAL_LENGTH = 87;
 const K1 = 1.2;
 const B = 0.75;
 
-/** The sentences with marked words, with those that follow as far as `size` allows. Longer ones are cut between words. 0: any size. */
+/**
+ * The sentences with marked words, extended by following ones up to `size` (0 means unlimited). Longer sentences are
+ * cut between words.
+ */
 export function passagesOf(text: string, marked: readonly WordSpan[], size: number, before: number): Passage[] {
   const sentences = [0, ...Array.from(text.matchAll(SENTENCE_END), (end) => end.index + end[0].length), text.length];
   const words = wordBorders(text);
@@ -43,7 +46,10 @@ export function passagesOf(text: string, marked: readonly WordSpan[], size: numb
   return passages;
 }
 
-/** The best ones in their order: those with rare words, short ones, and early ones. `length`: of all values of the field. */
+/**
+ * The best passages, in text order. Rare words, brevity and an early position score higher. `length` is the total
+ * length of the field's values.
+ */
 export function bestPassages(passages: readonly Passage[], countMax: number, length: number): readonly Passage[] {
   if (passages.length <= countMax) return passages;
   const byWord = (spans: readonly WordSpan[]) => Map.groupBy(spans, ({ word }) => word);
@@ -61,7 +67,7 @@ export function bestPassages(passages: readonly Passage[], countMax: number, len
   return passages.filter((passage) => best.has(passage));
 }
 
-/** A sign behind a word, such as a comma, counts as a word of its own. */
+/** Punctuation after a word, such as a comma, counts as a separate word. */
 function wordBorders(text: string): number[] {
   const hasSign = (at: number): boolean => /^\p{P}\s/u.test(text.slice(at, at + 2));
   return [

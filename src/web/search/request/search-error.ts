@@ -1,4 +1,6 @@
-/** An error in the form of Elasticsearch: `type` is one of its names, `message` says what is wrong and what would work. */
+/**
+ * An error in the form of Elasticsearch: `type` is one of its names, `message` says what is wrong and what would work.
+ */
 export class SearchError extends Error {
   override readonly name = 'SearchError';
   readonly statusCode: number;

@@ -35,7 +35,7 @@ export interface SearchRequest {
   readonly after: { readonly sort: readonly SortValue[]; readonly id: string | undefined } | undefined;
   /** Matches are counted up to here; then the total is a lower bound. */
   readonly countMax: number;
-  /** Whether the answer has a total at all. */
+  /** Whether the response includes a total. */
   readonly hasTotal: boolean;
   /** The option that has asked to count no further than `countMax`. */
   readonly countLimit: 'track_total_hits' | 'terminate_after' | undefined;
@@ -47,7 +47,7 @@ export interface SearchRequest {
   readonly fields: FieldReader | undefined;
   readonly highlight: Highlighter | undefined;
   readonly aggregations: Aggregations;
-  /** Their definition, if the answer must have their types. */
+  /** The aggregations' definition, if the response must include their types. */
   readonly typedAggregations: unknown;
   readonly timeoutMs: number;
 }
@@ -77,7 +77,7 @@ export function compileRequest(body: unknown, nowMs: number, statistics: Statist
   const total = parseTotal(options);
   const source = parseSource(options.any('_source'));
   const fields = parseFieldList(nowMs, options.any('docvalue_fields'), options.any('fields'));
-  // Some programs always send it, without any script.
+  // Some clients always send an empty `script_fields`.
   const scripts = options.any('script_fields');
   if (scripts !== undefined && Object.keys(scripts ?? {}).length > 0)
     throw new SearchError('[search] does not support [script_fields]');
@@ -144,7 +144,7 @@ function parseTotal(options: Options): Pick<SearchRequest, 'countMax' | 'hasTota
   return { ...usual, countMax: Number(setting), countLimit: 'track_total_hits' };
 }
 
-/** `-1` and 0 are Elasticsearch's words for no limit; here it is an hour. */
+/** In Elasticsearch, `-1` and 0 mean no limit; here they mean an hour. */
 function parseTimeout(text: string | undefined): number {
   if (text === undefined) return TIMEOUT_MS;
   if (text === '-1' || text === '0') return TIMEOUT_MS_MAX;

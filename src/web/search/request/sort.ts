@@ -12,20 +12,20 @@ export interface SortKey {
   readonly name: string;
   readonly isDescending: boolean;
   readonly valueOf: (document: Document, score: number) => SortValue;
-  /** A value as the answer has it. */
+  /** Converts a value for the response. */
   readonly shown: (value: SortValue) => SortValue;
-  /** A value as `search_after` has it. */
+  /** Parses a value of `search_after`. */
   readonly read: (given: unknown) => SortValue;
   /** Sorts documents without a value first, instead of last. */
   readonly isMissingFirst: boolean;
-  /** Needs no more than the place of a record. */
+  /** Whether the key needs only a record's location and timestamp, not its content. */
   readonly isPlace: boolean;
 }
 
-/** How hits are sorted. Documents with equal values are sorted by their place, so that there is only one order. */
+/** How hits are sorted. Ties are broken by the record's location, so that the order is total. */
 export interface Sort {
   readonly keys: readonly SortKey[];
-  /** By time alone: newest or oldest first. A search can then end when it has enough. */
+  /** Set if the sort is by time alone, which lets a search end early. */
   readonly time: 'newest' | 'oldest' | undefined;
   readonly usesScore: boolean;
 }
@@ -82,7 +82,7 @@ function sortKey(asked: string, options: Options, nowMs: number): SortKey {
   return { ...shared, name, valueOf: (document) => chosen(field, document, mode) ?? instead, isPlace: false };
 }
 
-/** Text that writes a date or a number is sorted as that, unless it is asked for as `.keyword`. `007` stays text. */
+/** Date and numeric strings sort by their value, unless requested as `.keyword`. `007` stays text. */
 function sortValueOf(leaf: Leaf, { isKeyword, place }: Field): NonNullable<SortValue> | undefined {
   if (typeof leaf === 'boolean') return Number(leaf);
   if (typeof leaf !== 'string') return Number.isNaN(leaf) ? undefined : numberOf(leaf);
@@ -119,7 +119,7 @@ export function compareValues(keys: readonly SortKey[], a: readonly SortValue[],
   return 0;
 }
 
-/** Records with equal values are in the order in which they were written; the other way round if the newest come first. */
+/** Ties are in log order, reversed if the newest come first. */
 export function comparePlaces({ time }: Sort, a: Omit<Ranked, 'sort'>, b: Omit<Ranked, 'sort'>): number {
   if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1;
   return a.partition - b.partition || (time === 'newest' ? b.offset - a.offset : a.offset - b.offset);

@@ -8,7 +8,7 @@ export interface SearchTask {
   /** The request in JSON: its numbers keep all their digits. */
   readonly body: string;
   readonly nowMs: number;
-  /** Of the topic, if the request has scores. */
+  /** The topic's statistics, if the request has scores. */
   readonly statistics?: Statistics;
 }
 

@@ -3,7 +3,7 @@ import { createUnzip } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { SearchError } from '../request/search-error.ts';
 
-/** Unpacks a body that a client has compressed. The limits for bodies apply to what comes out. */
+/** Decompresses a request body. The body size limits apply to the decompressed bytes. */
 export async function unpacked(request: FastifyRequest, reply: FastifyReply, body: Readable): Promise<Readable> {
   const { 'content-encoding': encoding = 'identity', 'content-length': length } = request.headers;
   if (encoding === 'identity' || length === '0') return body;
@@ -16,7 +16,7 @@ export async function unpacked(request: FastifyRequest, reply: FastifyReply, bod
   const counted = new Transform({
     transform(chunk: Buffer, _, done) {
       try {
-        // It is kept as bytes and as text.
+        // The body is held both as bytes and as text.
         request.reserveMemory(2 * chunk.length);
       } catch (error) {
         return done(error as Error);

@@ -11,12 +11,12 @@ const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
 /** Routes that get their body unparsed: as lines, or to store it. */
 const TAKES_TEXT = /\/_(?:msearch|bulk|doc)$/;
 
-/** Makes routes talk as clients of Elasticsearch expect: their content types, the header that they check, and the form of errors. */
+/** Adapts routes to Elasticsearch's clients: their content types, the header that they check, and the error format. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
   app.removeAllContentTypeParsers();
   // Numbers keep all their digits, which JSON.parse would not do.
   app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (request: FastifyRequest, text: string) => {
-    // The client for Java calls its lines JSON.
+    // The Java client sends NDJSON with the content type of JSON.
     if (TAKES_TEXT.test(request.routeOptions.url ?? '')) return text;
     request.reserveMemory(checkJsonLimits(text));
     return text.trim() === '' ? undefined : parseBody(text);

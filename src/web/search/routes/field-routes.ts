@@ -11,7 +11,7 @@ import { checkParameters, choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
 
-/** Topics whose fields one request may ask for: each needs a search. */
+/** Maximum topics in one request for fields, since each needs a search. */
 const TOPICS_MAX = 1_000;
 const NAMES_MAX = 1_024;
 

@@ -21,7 +21,10 @@ const PLACE: Readonly<Record<string, Mapping>> = {
   '@timestamp': { type: 'date' },
 };
 
-/** The fields of a topic, as its newest records have them: there is no other mapping, and each record may have fields of its own. */
+/**
+ * The fields of a topic, as its newest records have them: there is no other mapping, and each record may have fields of
+ * its own.
+ */
 export async function mappingOf(
   engine: SearchEngine,
   services: WebServices,

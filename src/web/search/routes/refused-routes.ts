@@ -12,7 +12,7 @@ const REFUSED: readonly (readonly [url: string, advice: string])[] = [
   ['/_delete_by_query', NO_CHANGES],
 ];
 
-/** Refuses them in the form of Elasticsearch: to its clients, the usual 404 would mean that an index is missing. */
+/** Refuses these routes in Elasticsearch's format, since its clients take a plain 404 for a missing index. */
 export function refusedRoutes(app: FastifyInstance): void {
   for (const [url, advice] of REFUSED)
     for (const prefix of ['', '/:topic'])

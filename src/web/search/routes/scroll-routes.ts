@@ -18,7 +18,7 @@ export function scrollRoutes(app: FastifyInstance, engine: SearchEngine): void {
     checkParameters(query, ['scroll', 'scroll_id', 'rest_total_hits_as_int', 'filter_path']);
     const [parameters, options] = [new Options(query, 'scroll'), new Options(body ?? {}, 'scroll')];
     const id = options.string('scroll_id') ?? parameters.string('scroll_id') ?? params['*'] ?? '';
-    // An id never expires, so every lifetime is kept.
+    // Scroll ids never expire, so the lifetime is only validated.
     durationMs(options.string('scroll') ?? parameters.string('scroll') ?? '1m');
     options.end();
     const filter = pathFilter(parameters.string('filter_path'));

@@ -5,7 +5,7 @@ import { parseBody } from '../request/task.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
 
-/** Parameters that are in the body under the same name. */
+/** URL parameters that are copied into the body under the same name. */
 const COPIED = [
   'size',
   'from',
@@ -17,7 +17,7 @@ const COPIED = [
   'min_score',
   'rest_total_hits_as_int',
 ];
-/** Without a meaning for topics, or hints for the speed. */
+/** Parameters that have no meaning for topics, or are performance hints. */
 const IGNORED = new Set([
   'pretty',
   'human',
@@ -73,7 +73,7 @@ export const parameterSchema = {
   },
 } as const;
 
-/** Joins the parameters in the address with the body. */
+/** Merges the URL parameters into the body. */
 export function requestBody(query: Query, body: unknown): JsonObject {
   checkParameters(query, OWN);
   const given = body ?? (query['source'] === undefined ? {} : parseBody(query['source']));
@@ -100,7 +100,7 @@ export function requestBody(query: Query, body: unknown): JsonObject {
   return joined;
 }
 
-/** Of the parameters of an address, or of a header in `_msearch`. */
+/** Reads the topic options from URL parameters, or from a header line of `_msearch`. */
 export function choiceIn(given: JsonObject): TopicChoice {
   const options = new Options(given, 'search');
   return {
@@ -110,7 +110,7 @@ export function choiceIn(given: JsonObject): TopicChoice {
   };
 }
 
-/** Refuses parameters that are neither among `own` nor without a meaning here. */
+/** Refuses parameters that are neither in `own` nor ignored. */
 export function checkParameters(given: JsonObject, own: readonly string[]): void {
   for (const name of Object.keys(given))
     if (!own.includes(name) && !CHOICES.includes(name) && !IGNORED.has(name))

@@ -22,7 +22,7 @@ const topicParameter = {
   type: 'object',
   properties: { topic: { type: 'string', description: 'Topics, separated by commas; * stands for any text' } },
 } as const;
-/** Of one `_msearch`. */
+/** Maximum number of searches in one `_msearch`. */
 const REQUESTS_MAX = 100;
 
 /** `_search`, `_count` and `_msearch`. */
@@ -117,7 +117,7 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
   }
 }
 
-/** Once lines are sent, an error can only be one of them. */
+/** Reports an error as a line, because the status has already been sent. */
 async function* withErrors(lines: AsyncIterable<string>): AsyncGenerator<string, void> {
   try {
     yield* lines;
@@ -126,7 +126,7 @@ async function* withErrors(lines: AsyncIterable<string>): AsyncGenerator<string,
   }
 }
 
-/** Lines with a header and a body in turn. */
+/** Parses alternating header and body lines. */
 function* pairs(
   text: string,
   topics: string,

@@ -6,26 +6,26 @@ import { type FieldStatistics, type Statistics, scoredWords, type Wanted } from 
 
 const K1 = 1.2;
 const B = 0.75;
-/** Lucene keeps the length of a field in one byte: exactly up to here, and what is above it with four binary digits. */
+/** Lucene stores a field's length in one byte: exactly up to this value, and the excess with four significant bits. */
 const LENGTH_EXACT = 24;
 
-/** Of a field that none of the counted records has. */
+/** Statistics for a field that no counted record has. */
 const UNSEEN: FieldStatistics = { records: 1, length: 1, words: new Map(), variants: new Map() };
 
-/** A query says in `wanted` what it needs, and gets `statistics` when it is compiled again after they were counted. */
+/** A query registers the statistics it needs in `wanted`. Once they are counted, it is compiled again with them. */
 export interface Scoring {
   readonly wanted: Wanted;
   readonly statistics: Statistics;
-  /** Fields that count as one text (`cross_fields`): a word is about as frequent in each as in the one that has it most. */
+  /** Fields scored as one text (`cross_fields`): each takes about the word's highest frequency among them. */
   readonly blended?: NameTest;
 }
 
 /** One field of one record. */
 export interface ScoredText {
-  /** The words of each of its values. */
+  /** The words of each of the field's values. */
   readonly values: readonly (readonly string[])[];
   readonly statistics: FieldStatistics;
-  /** Between 0 and 1, for something that occurs this often here. */
+  /** BM25's term frequency factor, between 0 and 1, for this many occurrences. */
   readonly frequency: (count: number) => number;
 }
 
@@ -39,7 +39,7 @@ export function weightOf(word: string, own: FieldStatistics, { statistics, blend
   const count = own.words.get(word);
   if (blended === undefined || count === undefined) return rarity(own, count);
   const counts = [...statistics].flatMap(([name, { words }]) => (blended(name) ? (words.get(word) ?? []) : []));
-  // Where the word is more usual, it weighs a little more.
+  // A word weighs slightly more in the fields where it is more common.
   const higher = new Set(counts.filter((each) => each > count));
   return rarity(own, Math.min(own.records, Math.max(count, ...higher) + higher.size));
 }

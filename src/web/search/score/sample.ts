@@ -1,9 +1,12 @@
 import type { ScanRange } from '../../scan/index.ts';
 
-/** Records of a topic in which words are counted for scores. More would make each search slower, and hardly change the order. */
+/**
+ * Records of a topic in which words are counted for scores. More would make each search slower, and hardly change the
+ * order.
+ */
 const SAMPLE_RECORDS = 50_000;
 
-/** The newest records of each partition; what small ones leave of their share goes to the others. */
+/** Samples the newest records of each partition. The unused share of small partitions goes to the others. */
 export function sampleOf(ranges: readonly ScanRange[]): readonly ScanRange[] {
   let left = SAMPLE_RECORDS;
   return ranges

@@ -2,9 +2,9 @@ import type { Document } from '../document/document.ts';
 import { type Field, leavesByName } from '../document/field.ts';
 import { type Leaf, valueWord, wordsOfLeaf } from '../document/values.ts';
 
-/** Words that are counted for one beginning or one mistyped word: the first in the alphabet. */
+/** Maximum words counted for one prefix or fuzzy term; the alphabetically first are kept. */
 const VARIANTS_MAX = 50;
-/** Fields that are counted, where names are data. */
+/** Maximum number of fields counted, since field names can be data. */
 const FIELDS_MAX = 10_000;
 
 /** Numbers of records, by word. */
@@ -13,10 +13,10 @@ export type Counts = Map<string, number>;
 export interface FieldStatistics {
   /** Records with words in this field. */
   records: number;
-  /** Words in all of them together. */
+  /** Total words of this field in those records. */
   length: number;
   readonly words: Counts;
-  /** By the key that they were wanted with. */
+  /** Counts of the words that match a prefix or fuzzy term, by the key registered in `Wanted`. */
   readonly variants: Map<string, Counts>;
 }
 

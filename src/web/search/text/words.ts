@@ -1,13 +1,13 @@
-/** Longer words count by their beginning, as long as this. */
+/** Longer words are truncated to this length. */
 const WORD_LENGTH_MAX = 255;
 
 /**
- * Words end where Unicode says so (UAX #29), as with Elasticsearch's standard analyzer: a point, colon or apostrophe between two letters is
- * part of the word, and so is a point or comma between two digits.
+ * Word boundaries follow Unicode (UAX #29), as in Elasticsearch's standard analyzer. A period, colon or apostrophe
+ * between two letters is part of the word, and so is a period or comma between two digits.
  */
 const ASCII_WORD = /\w+(?:(?:(?<=[a-z])[.:'](?=[a-z])|(?<=\d)[.,;'](?=\d))\w+)*/gi;
 
-/** Written without spaces: each character is a word. */
+/** Scripts without spaces, in which each character is a word. */
 const SINGLE = String.raw`[\p{sc=Han}\p{sc=Hiragana}]`;
 const KATAKANA = String.raw`[\p{sc=Katakana}\u30fc\uff70]`;
 const SOUTHEAST_ASIAN = String.raw`[[\p{sc=Thai}\p{sc=Lao}\p{sc=Myanmar}\p{sc=Khmer}]&&[\p{L}\p{M}]]`;
@@ -31,7 +31,7 @@ const WORD = new RegExp(
 const ASCII = /^[\0-\x7f]*$/;
 const ONLY_CONNECTORS = /^\p{Pc}[\p{Pc}\p{M}\p{Cf}]*$/u;
 
-/** A word with its place in the text. */
+/** A word with its position in the text. */
 export interface WordSpan {
   readonly word: string;
   readonly from: number;
@@ -58,7 +58,7 @@ function isWord(found: string): boolean {
   return !ONLY_CONNECTORS.test(found);
 }
 
-/** One form for what reads the same: letters with accents can be written in two ways, and a final sigma depends on what follows. */
+/** Normalizes a word: accented letters have two encodings, and the form of a sigma depends on what follows. */
 export function folded(word: string): string {
   return word.normalize('NFC').replaceAll('İ', 'i').toLowerCase().replaceAll('ς', 'σ').slice(0, WORD_LENGTH_MAX);
 }

@@ -4,7 +4,7 @@ import { changeBetween, DAY_MS, fromLocal, UTC, type Zone } from './zone.ts';
 /** `q` is a quarter. */
 export type Unit = 'y' | 'q' | 'M' | 'w' | 'd' | 'h' | 'm' | 's';
 
-/** The longest that each unit is, apart from changes of the clocks. */
+/** The maximum length of each unit, ignoring daylight saving changes. */
 const UNITS_MS: Readonly<Record<Unit, number>> = {
   y: 366 * DAY_MS,
   q: 92 * DAY_MS,
@@ -25,7 +25,7 @@ export interface Grid {
   readonly next: (start: number) => number;
 }
 
-/** Days and longer units keep the time that the clocks show. */
+/** Adds units to a time. Days and longer units preserve the local time of day. */
 export function added(ms: number, amount: number, unit: Unit, zone: Zone): number {
   if (UNITS_MS[unit] < DAY_MS) return ms + amount * UNITS_MS[unit];
   const offset = zone(ms);
@@ -39,7 +39,7 @@ export function added(ms: number, amount: number, unit: Unit, zone: Zone): numbe
   return fromLocal(date.getTime(), zone, offset);
 }
 
-/** Years, months, weeks (from Monday), days … as the clocks of a zone show them. */
+/** Buckets of calendar units in a zone's local time. Weeks begin on Monday. */
 export function calendarGrid(unit: Unit, zone: Zone): Grid {
   const unitMs = UNITS_MS[unit];
   if (unitMs < DAY_MS) return fixedGrid(unitMs, zone, false);
@@ -54,7 +54,10 @@ export function calendarGrid(unit: Unit, zone: Zone): Grid {
   return gridOf((ms) => fromLocal(localStart(ms + zone(ms)), zone), unitMs);
 }
 
-/** Buckets of one length. `startsAtGap`: one whose start the clocks skip begins when they change, instead of being left out. */
+/**
+ * Buckets of a fixed length. With `startsAtGap`, a bucket whose start is skipped by a clock change begins at that
+ * change, instead of being omitted.
+ */
 export function fixedGrid(intervalMs: number, zone: Zone, startsAtGap = true): Grid {
   if (zone === UTC)
     return { startOf: (ms) => Math.floor(ms / intervalMs) * intervalMs, next: (start) => start + intervalMs };

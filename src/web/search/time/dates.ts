@@ -12,10 +12,13 @@ export type DateParts = Partial<
   Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second' | 'fraction' | 'offset', string | undefined>
 >;
 
-/** Milliseconds since 1970; undefined if the text is no such date. `zone`: of dates without one. `roundsUp`: see {@link timeOf}. */
+/**
+ * Returns epoch milliseconds; undefined if the text does not match. `zone` applies to dates without one. `roundsUp`:
+ * see {@link timeOf}.
+ */
 export type DateParser = (text: string, zone: Zone, roundsUp: boolean) => number | undefined;
 
-/** With `roundsUp`, what is missing of the time of day counts as 23:59:59.999. A missing month or day is always the first. */
+/** With `roundsUp`, missing time fields are taken from 23:59:59.999. A missing month or day is always the first. */
 export function timeOf(parts: DateParts, zone: Zone, roundsUp: boolean): number | undefined {
   const [month, day] = [Number(parts.month ?? 1) - 1, Number(parts.day ?? 1)];
   const hour = Number(parts.hour ?? (roundsUp ? 23 : 0));
@@ -48,8 +51,8 @@ export interface DateOptions {
 }
 
 /**
- * A date, or a calculation with one: `now-1d/d`, `2026-01-31||+1M`. Undefined if the text begins like neither. Throws SearchError for a wrong
- * calculation.
+ * Parses a date or date math: `now-1d/d`, `2026-01-31||+1M`. Undefined if the text begins like neither. Throws
+ * SearchError for invalid date math.
  */
 export function parseDateMath(text: string, options: DateOptions): number | undefined {
   const { nowMs, zone = UTC, parse = parseDate, roundsUp = false } = options;

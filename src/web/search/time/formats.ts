@@ -2,7 +2,7 @@ import { SearchError } from '../request/search-error.ts';
 import { type DateParser, type DateParts, parseDate, timeOf } from './dates.ts';
 import type { Zone } from './zone.ts';
 
-/** How dates are written in a request and in its answer. */
+/** The date format of a request and its response. */
 export interface DateFormat {
   readonly parse: DateParser;
   readonly print: (ms: number, zone: Zone) => string;
@@ -32,7 +32,7 @@ const NAMED: ReadonlyMap<string, string> = new Map([
 ]);
 const ISO_NAMES = /^(?:date_optional_time(?:_nanos)?|date_time|iso8601)$/;
 
-/** Letters of a pattern: what they read, and what they print for the time that the clocks show. */
+/** A run of pattern letters, with how it parses and prints a local time. */
 interface Piece {
   readonly pattern: string;
   readonly print: (local: Date, offsetMs: number) => string;
@@ -98,7 +98,7 @@ function unsupported(format: string): SearchError {
   );
 }
 
-/** A pattern as Java writes them. */
+/** Compiles a date pattern in Java's syntax. */
 function patternFormat(format: string): DateFormat {
   const pieces = Array.from(format.matchAll(/'([^']*)'|([a-zA-Z[\]#{}'])\2*|./gs), ([all, quoted, letter]): Piece => {
     const text = quoted === '' ? "'" : (quoted ?? all);
@@ -146,7 +146,7 @@ function oneFormat(format: string): DateFormat {
   return ISO_NAMES.test(name) ? ISO : patternFormat(NAMED.get(name) ?? format);
 }
 
-/** Of several formats with `||` between them, each is read and the first is printed. Throws SearchError. */
+/** Compiles formats separated by `||`: all are parsed, and the first is used for printing. Throws SearchError. */
 export function dateFormat(format = 'strict_date_optional_time||epoch_millis'): DateFormat {
   if (format.length > FORMAT_LENGTH_MAX) throw new SearchError(`a [format] may have ${FORMAT_LENGTH_MAX} characters`);
   const all = format.split('||').map(oneFormat);

@@ -1,10 +1,10 @@
 import { SearchError } from '../request/search-error.ts';
 
 export const DAY_MS = 86_400_000;
-/** Days whose offset a zone remembers: asking Intl takes microseconds. */
+/** Maximum days whose offset a zone caches; a call to Intl takes microseconds. */
 const DAYS_MAX = 10_000;
 const ZONES_MAX = 16;
-/** Intl knows no later time. */
+/** The latest time that Intl supports. */
 const TIME_MS_MAX = 8.64e15;
 
 /** The offset from UTC at a time, in milliseconds. */
@@ -14,7 +14,7 @@ export const UTC: Zone = () => 0;
 
 const zones = new Map<string | undefined, Zone>();
 
-/** Of `Z`, `+02:00`, `-0530` or `UTC+2`; undefined for anything else. */
+/** Parses `Z`, `+02:00`, `-0530` or `UTC+2`; undefined for anything else. */
 export function parseOffset(text: string): number | undefined {
   if (text === 'Z' || text === 'UTC' || text === 'GMT') return 0;
   const found = /^(?:UTC|GMT)?([+-])(\d\d?)(?::?([0-5]\d))?$/.exec(text);
@@ -74,7 +74,7 @@ export function changeBetween(zone: Zone, fromMs: number, toMs: number): number 
   return high;
 }
 
-/** When the clocks of a zone show this time. If they do so twice, the earlier time, or the one with the `preferred` offset. */
+/** Converts local time to UTC. If it is ambiguous, returns the earlier time, or the one with the `preferred` offset. */
 export function fromLocal(localMs: number, zone: Zone, preferred?: number): number {
   if (preferred !== undefined && zone(localMs - preferred) === preferred) return localMs - preferred;
   const [before, after] = [zone(localMs - DAY_MS), zone(localMs + DAY_MS)];

@@ -5,7 +5,7 @@ import { useLoad, useSettled } from '../../load.ts';
 import { withQuery } from '../../request.ts';
 import { KINDS, type Kind, OPERATIONS } from './acl-kinds.ts';
 
-/** May this user do that? */
+/** Dialog that checks whether a user may perform an operation. */
 export function CheckAccess({ onClose }: { onClose: () => void }) {
   const [principal, setPrincipal] = useState('');
   const [resourceType, setType] = useState<Kind>('Topic');
@@ -37,7 +37,7 @@ export function CheckAccess({ onClose }: { onClose: () => void }) {
         {hasName && <Field label="Name" value={resourceName} onInput={setName} />}
         <Field label="IP address of the client" value={host} onInput={setHost} placeholder="any" />
         <div class="verdict" role="status">
-          {/* With the key, the answer to an earlier question is never shown. */}
+          {/* The key prevents showing the response to an earlier request. */}
           {isComplete && settled === path && <Answer key={path} path={path} />}
         </div>
       </form>

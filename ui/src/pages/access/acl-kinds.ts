@@ -1,4 +1,4 @@
-/** What can be done with each kind of resource. */
+/** The operations of each resource type. */
 export const OPERATIONS = {
   Topic: ['Read', 'Write', 'Describe', 'Create', 'Delete', 'Alter', 'DescribeConfigs', 'AlterConfigs', 'All'],
   Group: ['Read', 'Describe', 'Delete', 'DescribeConfigs', 'AlterConfigs', 'All'],

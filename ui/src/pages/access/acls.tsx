@@ -30,7 +30,6 @@ interface Acl {
 
 type ShownAcl = Acl & { readonly sentence: string };
 
-/** Who may do what. */
 export function Acls() {
   const { data, error, reload } = useLoad<{ readonly isEnabled: boolean; readonly acls: readonly ShownAcl[] }>(
     '_api/access/acls',

@@ -11,7 +11,7 @@ const TABS = [
 ] as const;
 const VIEWS = { users: Users, acls: Acls, quotas: Quotas };
 
-/** Who can log in, what they may do, and how much of it. */
+/** The page for users, ACLs and quotas. */
 export default function Access() {
   const tab = place.value.query.get('tab') ?? 'users';
   const View = VIEWS[tab as keyof typeof VIEWS] ?? Users;

@@ -8,7 +8,7 @@ type Entity = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null
 
 interface Quota {
   readonly entity: Entity;
-  /** In words. */
+  /** The entity, described in words. */
   readonly who: string;
   readonly values: Readonly<Record<string, number>>;
 }
@@ -29,7 +29,6 @@ const KINDS = [
 ] as const;
 type Kind = (typeof KINDS)[number][0];
 
-/** How much users, clients and addresses may use. */
 export function Quotas() {
   const { data, error, reload } = useLoad<{ readonly quotas: readonly Quota[] }>('_api/access/quotas');
   const [edited, setEdited] = useState<Quota | 'new'>();

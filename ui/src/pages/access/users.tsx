@@ -85,7 +85,7 @@ export function Users() {
   );
 }
 
-/** `name` undefined: for a new user. The password is gone with the dialog. */
+/** `name` is undefined for a new user. The password is discarded when the dialog closes. */
 function SetPassword(props: { name: string | undefined; onClose: () => void; onDone: () => void }) {
   const [name, setName] = useState(props.name ?? '');
   const [password, setPassword] = useState('');

@@ -1,6 +1,9 @@
 import type { Config } from './types.ts';
 
-/** Reads settings, or the body of a request to a worker as the manuals of plugins show it. Throws with a message for the user. */
+/**
+ * Reads settings, or the body of a request to a worker as the manuals of plugins show it. Throws with a message for the
+ * user.
+ */
 export function parseConfig(text: string): Config {
   let given: unknown;
   try {

@@ -26,7 +26,7 @@ const EVERY_MS = 2_000;
 
 interface Action {
   readonly title: string;
-  /** After the address of the connector; empty to delete it. */
+  /** Suffix of the connector's URL; empty for deletion. */
   readonly path: string;
   readonly done: string;
 }
@@ -46,7 +46,7 @@ export function Connector({ cluster, name }: { cluster: string; name: string }) 
   const path = apiPath(cluster, 'connectors', name);
   const [action, setAction] = useState<Action>();
   const [isDeleted, setDeleted] = useState(false);
-  // A connector that is being deleted is not asked for.
+  // Do not reload a connector that is being deleted.
   const { data, error, reload } = useLoad<ConnectorDetails>(action === DELETE || isDeleted ? undefined : path, {
     everyMs: EVERY_MS,
   });

@@ -10,7 +10,7 @@ interface Clusters {
   readonly clusters: readonly { readonly name: string; readonly workers: readonly string[] }[];
 }
 
-/** The connectors of all Connect clusters, or the one that the address names. */
+/** The connectors of all Connect clusters, or the connector in the URL. */
 export default function Connect() {
   const [, cluster, name, view] = place.value.path;
   if (cluster === undefined) return <AllClusters />;

@@ -2,11 +2,11 @@ import { useId, useState } from 'preact/hooks';
 import { Button, Field } from '../../components/index.ts';
 import { type Config, HIDDEN, type PluginSetting } from './types.ts';
 
-/** The editor has its own fields for these. */
+/** Settings for which the editor has dedicated fields. */
 const ELSEWHERE = ['name', 'connector.class'];
-/** Offered although they are not required. */
+/** Optional settings that are always offered. */
 const USUAL = ['topics', 'tasks.max'];
-/** For settings that the plugin does not declare. */
+/** Recognizes secrets among the settings that the plugin does not declare. */
 const SECRET_NAME = /passw|secret|token|jaas|user\.info/i;
 
 interface SettingFieldsProps {

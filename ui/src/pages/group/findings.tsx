@@ -6,7 +6,7 @@ import type { Finding, GroupDetails } from './types.ts';
 
 const SIGNS = { bad: 'Problem', warn: 'Warning', plain: 'Note' };
 
-/** What an operator should know, the worst first, each with the next step. */
+/** The group's findings, most severe first, each with the next step. */
 export function Findings({ group, onMove }: { group: GroupDetails; onMove: (move: Move) => void }) {
   const { findings, totalLag, unknownLagCount } = group;
   if (findings.length === 0) {

@@ -22,7 +22,10 @@ const TYPE_TEXTS: Readonly<Record<string, string>> = {
   streams: 'streams group',
 };
 
-/** Those that have an effect. Classic members bring their own; the others apply when they change to the newer protocol. */
+/**
+ * Prefixes of the settings that apply to each group type. Classic members bring their own values; the consumer settings
+ * apply once they switch to the newer protocol.
+ */
 const SETTINGS: Readonly<Record<string, readonly string[]>> = {
   classic: ['consumer.'],
   consumer: ['consumer.'],
@@ -30,7 +33,7 @@ const SETTINGS: Readonly<Record<string, readonly string[]>> = {
   streams: ['streams.'],
 };
 
-/** One group: what is wrong, how far behind it is, and everything that can be changed. */
+/** A group's page: findings, lag and actions. */
 export default function Group() {
   const { path, query } = place.value;
   const name = path[1]!;
@@ -105,7 +108,7 @@ export default function Group() {
   );
 }
 
-/** The dialog for offsets has an address, so that a record can link to "continue here". */
+/** The offsets dialog has its own URL, so that a record can link to "continue here". */
 function moveInAddress(query: URLSearchParams): Move | undefined {
   const to = query.get('move') as Move['to'] | null;
   if (to === null) return undefined;

@@ -9,7 +9,7 @@ import type { GroupDetails, GroupsAnswer, Place } from './types.ts';
 
 type Target = 'earliest' | 'latest' | 'offset' | 'time' | 'shift' | 'group';
 
-/** With what the form begins. */
+/** The form's initial values. */
 export interface Move {
   readonly to: Target;
   readonly topic?: string;
@@ -85,7 +85,7 @@ interface MoveProps {
   readonly onDone: () => void;
 }
 
-/** Sets where a group continues, with the records at the new places before anything is changed. */
+/** Dialog that resets a group's offsets, with a preview of the records at the new offsets. */
 export function MoveOffsets({ group, start, onClose, onDone }: MoveProps) {
   const [to, setTo] = useState<Target>(start.to);
   const [topic, setTopic] = useState(start.topic ?? '');
@@ -188,7 +188,7 @@ function Changes({ preview: { changes, changeCount } }: { preview: OffsetsPrevie
   );
 }
 
-/** `0,2,5-7`; undefined for all. */
+/** Parses `0,2,5-7`; undefined means all partitions. */
 function partitionList(text: string): number[] | undefined | 'bad' {
   if (text.trim() === '') return undefined;
   const partitions: number[] = [];

@@ -14,7 +14,7 @@ interface PartitionsProps {
   readonly onChanged: () => void;
 }
 
-/** Where the group is in each partition. Offsets lead to the record there. */
+/** The group's offsets in each partition, linked to their records. */
 export function Partitions({ group, onMove, onChanged }: PartitionsProps) {
   const { partitions, partitionCount, members, takenMs, type } = group;
   const [forgotten, setForgotten] = useState<string>();

@@ -42,7 +42,7 @@ function catchUpText(ms: number | null): string {
   return ms < 0 ? 'not at this rate' : formatDuration(ms);
 }
 
-/** The last hour. */
+/** Charts of the group's last hour. */
 export function LagCharts({ group }: { group: string }) {
   const { data } = useLoad<LagAnswer>(`_api/groups/${encodeURIComponent(group)}/lag`, { everyMs: EVERY_MS });
   const { times = [], lag = [], read = [], written = [], partitions = [] } = data ?? {};

@@ -5,7 +5,7 @@ import type { GroupRow } from './types.ts';
 const GOOD: ReadonlySet<string> = new Set(['STABLE']);
 const PASSING = /REBALANCE|ASSIGNING|RECONCILING/;
 
-/** EMPTY and PREPARING_REBALANCE, for people. */
+/** Formats a state such as PREPARING_REBALANCE for display. */
 export function stateText(state: string): string {
   return state.toLowerCase().replaceAll('_', ' ');
 }
@@ -44,7 +44,7 @@ export function agoText(ms: number | null, nowMs: number): string {
   return ageMs < 1_000 ? 'now' : `${formatDuration(ageMs)} ago`;
 }
 
-/** `0, 2, 5–7`. */
+/** Formats partitions as `0, 2, 5–7`. */
 export function partitionsText(partitions: readonly number[]): string {
   const ranges: [number, number][] = [];
   for (const partition of partitions) {

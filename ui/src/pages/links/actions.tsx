@@ -8,12 +8,12 @@ type Action = LinkDetails['actions'][number];
 
 interface ActionsProps {
   readonly link: LinkDetails;
-  /** Of the link's route. */
+  /** The link's API path. */
   readonly path: string;
   readonly onDone: () => void;
 }
 
-/** A promotion and a failover have only begun when the server answers: the page shows their end. */
+/** A promotion or failover has only begun when the server responds; the page shows its completion. */
 const WORDS: Readonly<Record<Action, { readonly verb: string; readonly done: string; readonly isDangerous?: true }>> = {
   pause: { verb: 'Pause', done: 'Paused the link' },
   resume: { verb: 'Resume', done: 'Resumed the link' },

@@ -2,7 +2,7 @@ import { Badge, type Column } from '../../components/index.ts';
 import { formatCount, formatDuration } from '../../format.ts';
 import type { Figures } from './types.ts';
 
-/** The state, and the partitions that do not follow it. */
+/** The link's state, with the number of stopped and waiting partitions. */
 export function State({ of: { state, stopped, waiting } }: { of: Figures }) {
   const isWell = stopped + waiting === 0 && (state === 'copying' || state === 'promoted');
   return (
@@ -31,7 +31,7 @@ export function lagTime({ state, lagMs }: Figures): string {
   return state === 'promoted' || state === 'failed over' ? '–' : formatDuration(lagMs);
 }
 
-/** `isSorted`: by the server. */
+/** `isSorted`: whether the server sorts the rows. */
 export function figureColumns(isSorted: boolean): Column<Figures>[] {
   const by = (sort: string) => (isSorted ? { sort } : {});
   return [

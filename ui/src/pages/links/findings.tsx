@@ -6,7 +6,7 @@ import type { LinkDetails } from './types.ts';
 type Problem = LinkDetails['warnings']['items'][number];
 type Loss = LinkDetails['losses']['items'][number];
 
-/** Kinds of problems, where their name needs a translation. */
+/** Labels for the problem kinds whose names are not self-explanatory. */
 const SIGNS: Readonly<Record<string, string>> = {
   'late-writes': 'late writes',
   held: 'held group',
@@ -21,7 +21,7 @@ interface ListProps<Item> {
   readonly show: (item: Item) => readonly [sign: string, subject: string, text: ComponentChildren];
 }
 
-/** Nothing for an empty list. */
+/** Renders nothing for an empty list. */
 function List<Item>({ title, list: { total, items }, tone, show }: ListProps<Item>) {
   if (total === 0) return null;
   return (

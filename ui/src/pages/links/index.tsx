@@ -24,7 +24,7 @@ const columns: readonly Column<LinkRow>[] = [
   },
 ];
 
-/** The list of links, or the one that the address names. */
+/** The list of links, or the link in the URL. */
 export default function Links() {
   const name = place.value.path[1];
   return name === undefined ? <LinkList /> : <Link key={name} name={name} />;

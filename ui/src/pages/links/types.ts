@@ -3,5 +3,5 @@ import type { LinkDetails, LinksAnswer } from '../../../../src/web/console/respo
 export type { LinkDetails };
 export type LinkRow = LinksAnswer['links'][number];
 export type TopicRow = LinkDetails['topics'][number];
-/** A link and each of its topics have them. */
+/** The figures common to a link and each of its topics. */
 export type Figures = Omit<TopicRow, 'name'>;

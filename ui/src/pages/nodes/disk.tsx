@@ -1,7 +1,7 @@
 import { formatBytes } from '../../format.ts';
 import type { Member } from './types.ts';
 
-/** From this share on, a disk needs attention. */
+/** Disk usage from which a disk needs attention. */
 const FULL = 0.85;
 
 /** How full the disk of a node is. */

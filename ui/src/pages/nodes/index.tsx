@@ -12,7 +12,7 @@ import type { Cluster } from './types.ts';
 
 const EVERY_MS = 4_000;
 
-/** The cluster, or the node that the address names. */
+/** The cluster, or the node in the URL. */
 export default function Nodes() {
   const id = place.value.path[1];
   return id === undefined ? <Overview /> : <Node key={id} nodeId={Number(id)} />;
@@ -66,7 +66,7 @@ function Figures({ cluster }: { cluster: Cluster }) {
   );
 }
 
-/** The overview counts only the topics of users. */
+/** A count labelled as including internal topics, which the overview leaves out. */
 function WithInternal({ count }: { count: number }) {
   return (
     <>

@@ -27,7 +27,7 @@ const HIDDEN = 'Only topics that you may not see are affected.';
 
 const keyOf = ({ topic, partition }: { topic: string; partition: number }): string => `${topic}-${partition}`;
 
-/** What is not as it should be, and what moves. Nothing if all is well. */
+/** The cluster's problems and ongoing reassignments; empty if there are none. */
 export function Problems({ cluster, onChange }: { cluster: Cluster; onChange: () => void }) {
   const { leaderless, underReplicated, reassignments } = cluster;
   const [canceled, setCanceled] = useState<Reassignment>();

@@ -26,7 +26,7 @@ const topicColumns: readonly Column<Topic>[] = [
   { title: 'Size', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
 ];
 
-/** Without traffic, those with the newest records. */
+/** The busiest topics or, without traffic, those with the newest records. */
 export function BusyTopics() {
   const { data, reload } = useLoad<{ topics: Topic[] }>('_api/topics?sort=-messagesPerSecond,-lastWriteMs&limit=5', {
     everyMs: EVERY_MS,

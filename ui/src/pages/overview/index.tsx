@@ -26,7 +26,7 @@ export interface Overview {
 }
 
 const EVERY_MS = 5_000;
-/** Brings the library that draws; the figures don't wait for it. */
+/** Loaded lazily, so that the figures do not wait for the chart library. */
 const History = lazy(() => import('./history.tsx'));
 
 /** The state of the cluster: problems first, then traffic, or how to begin. */

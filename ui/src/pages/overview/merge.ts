@@ -28,7 +28,7 @@ export function highest(nodes: readonly NodeHistory[], name: string, metric: str
   return { name, values: combined(nodes, metric, (values) => Math.max(...values)) };
 }
 
-/** A line for each node; of many nodes, the highest, average and lowest values. */
+/** A line for each node or, with many nodes, the highest, average and lowest values. */
 export function byNode(nodes: readonly NodeHistory[], metric: string): Series[] {
   if (nodes.length <= LINES_MAX)
     return nodes.map((node) => ({
@@ -43,7 +43,7 @@ export function byNode(nodes: readonly NodeHistory[], metric: string): Series[] 
   ];
 }
 
-/** Aligned at the end, since every node began at another time. */
+/** Aligns the histories at their end, since each node started at a different time. */
 function combined(
   nodes: readonly NodeHistory[],
   metric: string,

@@ -5,7 +5,7 @@ import { href, place } from '../../navigation.ts';
 import { SubjectList } from './list.tsx';
 import { SubjectView } from './subject.tsx';
 
-/** The list of subjects, the subject that the address names, or the schema with the id in it: `#/schemas?id=7`. */
+/** The list of subjects, or the subject or schema id in the URL: `#/schemas?id=7`. */
 export default function Schemas() {
   const { path, query } = place.value;
   const id = query.get('id');

@@ -65,7 +65,6 @@ const columns: readonly Column<SubjectRow>[] = [
   },
 ];
 
-/** All subjects. */
 export function SubjectList() {
   const { query } = place.value;
   const filter = useFilter();

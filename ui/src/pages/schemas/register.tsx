@@ -3,7 +3,7 @@ import { ChangeDialog, Field, Select } from '../../components/index.ts';
 import { type SchemaType, TYPE_NAMES } from './types.ts';
 
 interface RegisterDialogProps {
-  /** With it the dialog is for the next version of this subject. */
+  /** If set, the dialog registers the next version of this subject. */
   readonly subject?: string;
   readonly type?: SchemaType;
   readonly schema?: string;
@@ -18,7 +18,7 @@ const EXAMPLES: Readonly<Record<SchemaType, string>> = {
   PROTOBUF: 'syntax = "proto3";\nmessage Order { int64 id = 1; }',
 };
 
-/** Registers a schema. Says while it is typed whether it is valid and compatible. */
+/** Registers a schema, and checks validity and compatibility while it is typed. */
 export function RegisterDialog({ onDone, onClose, ...initial }: RegisterDialogProps) {
   const [subject, setSubject] = useState(initial.subject ?? '');
   const [type, setType] = useState<SchemaType>(initial.type ?? 'AVRO');

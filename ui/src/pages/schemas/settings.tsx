@@ -17,9 +17,9 @@ const MODES = [
 ] as const;
 
 interface SettingsDialogProps {
-  /** Without it the settings are those for all subjects. */
+  /** If absent, the dialog changes the global settings. */
   readonly subject?: string;
-  /** What is set here; null: nothing. */
+  /** The value set at this level; null if none. */
   readonly compatibility: string | null;
   readonly mode: string | null;
   readonly onDone: () => void;
@@ -37,7 +37,7 @@ export function SettingsDialog({ subject, onDone, onClose, ...initial }: Setting
       method="PUT"
       path={`_api/schemas/${subject === undefined ? '' : `subjects/${encodeURIComponent(subject)}/`}settings`}
       body={{
-        // What was not changed here is left as it is, also if it comes from the server's default.
+        // Omit unchanged settings, so that inherited defaults stay inherited.
         ...(compatibility === (initial.compatibility ?? '') ? {} : { compatibility: compatibility || null }),
         ...(mode === (initial.mode ?? '') ? {} : { mode: mode || null }),
       }}

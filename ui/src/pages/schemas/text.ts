@@ -3,7 +3,7 @@ import type { SchemaType } from './types.ts';
 const LINE_LENGTH = 100;
 const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{}:,]|[^\s[\]{}:,"]+/g;
 
-/** A value of JSON as text. What fits into a line stays in one, so that each field of a record is one line. */
+/** A JSON value as text. A value that fits on a line is not broken, so that each field of a record is one line. */
 interface Piece {
   readonly inLine: string;
   readonly inLines: (indent: string) => string;
@@ -38,7 +38,7 @@ function indented(json: string): string {
   return read().inLines('');
 }
 
-/** A schema as people want to read it. */
+/** Formats a schema for display. */
 export function readable(schema: string, type: SchemaType): string {
   return type === 'PROTOBUF' ? schema.trimEnd() : indented(schema);
 }
@@ -51,7 +51,7 @@ export interface Line {
 /** Longer texts are shown as replaced completely: comparing them would take too long. */
 const CELLS_MAX = 4_000_000;
 
-/** What a line is compared by: the comma at its end says nothing about it. */
+/** A line's comparison key, which ignores a trailing comma. */
 function keyOf(line: string | undefined): string | undefined {
   return line?.replace(/,$/, '');
 }
@@ -82,7 +82,7 @@ function changed(old: readonly string[], latest: readonly string[]): Line[] {
   const width = latest.length + 1;
   const isTooLong = old.length * latest.length > CELLS_MAX;
   const [keys, otherKeys] = [old.map(keyOf), latest.map(keyOf)];
-  // Length of the longest common part of what follows two lines.
+  // Length of the longest common subsequence from each pair of lines on.
   const common = new Uint16Array(isTooLong ? 0 : (old.length + 1) * width);
   if (!isTooLong)
     for (let a = old.length - 1; a >= 0; a--)

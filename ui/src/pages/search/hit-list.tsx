@@ -19,7 +19,7 @@ function HitEntry({ hit }: { hit: Hit }) {
   const [, partition = '', offset = ''] = /-(\d+)-(\d+)$/.exec(hit._id) ?? [];
   const { key, value, timestamp } = partsOf(hit._source);
   const { highlight = {} } = hit;
-  // A key or value without fields is marked where it stands.
+  // A key or value without fields is highlighted inline.
   const fragments = Object.entries(highlight).filter(([name]) => !/^(key|value)(\.keyword)?$/.test(name));
   const marked = (side: string, text: string): string =>
     withMarks(text, highlight[side] ?? highlight[`${side}.keyword`] ?? []);

@@ -13,7 +13,7 @@ import { type Answer, type Hit, runSearch, useSearch } from './use-search.ts';
 
 const PAGE_HITS = 30;
 const BARS = 60;
-/** After a longer scan, the page tells of the index. */
+/** After a longer scan, the page suggests an index. */
 const SLOW_MS = 2_000;
 const PERIODS = [
   ['', 'All time'],
@@ -33,7 +33,7 @@ const SORTS: Readonly<Record<string, unknown>> = {
   score: ['_score'],
 };
 
-/** The whole search is in the address: text, topics, period and order. */
+/** Builds the request from the URL, which holds the whole search: text, topics, period and order. */
 function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
   const [text = '', from, to] = ['q', 'from', 'to'].map((name) => query.get(name) ?? '');
   if (text === '' && from === '') return undefined;
@@ -171,7 +171,7 @@ function NothingFound() {
   );
 }
 
-/** How many there are, how far the search is, and who answered. */
+/** Shows the number of matches, the progress, and whether an index was used. */
 function Status({ answer, isRunning, stop }: { answer: Answer | undefined; isRunning: boolean; stop: () => void }) {
   const {
     scanned_records: scanned,

@@ -1,9 +1,9 @@
-/** What the server puts around words that were found: characters that no text has. */
+/** The server's delimiters around matched words: characters that do not occur in text. */
 export const MARK = { before: '\u0001', after: '\u0002' };
 /** In a longer text, a match may be beyond the lines that are shown. */
 const WHOLE_LENGTH_MAX = 200;
 
-/** A text with the marks of its highlighted fragments; of a long one, only these fragments. */
+/** Returns a text with its highlights marked; for a long text, only the highlighted fragments. */
 export function withMarks(text: string, fragments: readonly string[]): string {
   if (fragments.length > 0 && text.length > WHOLE_LENGTH_MAX) return fragments.join(' … ');
   return fragments.reduce(

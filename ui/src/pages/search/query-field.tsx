@@ -10,7 +10,7 @@ interface QueryFieldProps {
 
 const SHOWN_MAX = 8;
 
-/** What is typed at the end of the text before the cursor, if it can become the name of a field. */
+/** The text before the cursor that could be the start of a field name. */
 function beginning(text: string): string {
   return /(?:^|[\s(+-])([\p{L}_@][\p{L}\p{N}_.@-]*)$/u.exec(text)?.[1] ?? '';
 }
@@ -89,7 +89,7 @@ export function QueryField({ value, onInput, onSubmit, fields }: QueryFieldProps
             role="option"
             tabIndex={-1}
             aria-selected={index === chosen}
-            // Before the input loses the focus.
+            // Mouse down fires before the input loses the focus.
             onMouseDown={(event) => {
               event.preventDefault();
               take(field);

@@ -44,7 +44,7 @@ export interface Search {
 
 type Line = Answer | { readonly error: { readonly reason: string } };
 
-/** Sends a search and calls `onAnswer` with each state of the answer. */
+/** Sends a search and calls `onAnswer` with each partial response. */
 export async function runSearch(
   topics: string,
   body: unknown,
@@ -62,7 +62,7 @@ export async function runSearch(
   );
 }
 
-/** Searches again when `body` changes, a JSON text; undefined: nothing is asked for yet. */
+/** Searches whenever `body`, a JSON text, changes. An undefined body sends no request. */
 export function useSearch(topics: string, body: string | undefined): Search {
   const [answer, setAnswer] = useState<Answer>();
   const [error, setError] = useState<Error>();
@@ -70,7 +70,7 @@ export function useSearch(topics: string, body: string | undefined): Search {
   const running = useRef<AbortController>(undefined);
   useEffect(() => {
     setError(undefined);
-    // The hits of the search before would look like matches.
+    // The previous search's hits would look like matches.
     setAnswer(undefined);
     if (body === undefined) return;
     const controller = new AbortController();

@@ -14,7 +14,7 @@ interface Cluster {
   readonly members: readonly { readonly nodeId: number }[];
 }
 
-/** Settings of everything that has some. Topics and groups also have them on their own pages. */
+/** Settings of all resource types. Topics and groups also show theirs on their own pages. */
 export default function Settings() {
   const { query } = place.value;
   const { data: cluster } = useLoad<Cluster>('_api/cluster');

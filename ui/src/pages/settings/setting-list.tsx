@@ -21,7 +21,7 @@ export function SettingList({ type, name, prefixes }: Resource & { readonly pref
   if (error !== undefined && data === undefined) return <ErrorNotice error={error} onRetry={reload} />;
   const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
   const shown = (data?.settings ?? []).filter((setting) => {
-    // What is for another type of group would have no effect.
+    // Settings for another group type would have no effect.
     if (prefixes !== undefined && !prefixes.some((prefix) => setting.name.startsWith(prefix))) return false;
     if (changed && !setting.isChanged && !setting.isSet) return false;
     if (!idle && !setting.works && !setting.isSet) return false;

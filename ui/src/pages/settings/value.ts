@@ -2,7 +2,7 @@ import { formatBytes, formatDuration } from '../../format.ts';
 import { millisecondsOf, unitOf } from '../../units.ts';
 import type { Setting } from './types.ts';
 
-/** What a number means: `604800000` of retention.ms is 7 d. Undefined where the number says it itself. */
+/** A readable form of a value: `604800000` for retention.ms is 7 d. Undefined if the number needs none. */
 export function meaningOf(name: string, value: string | null): string | undefined {
   const number = Number(value);
   const unit = unitOf(name);

@@ -18,7 +18,7 @@ export function wordBefore(text: string, cursor: number): string {
   return /[\w."]*$/.exec(text.slice(0, cursor))![0];
 }
 
-/** What the word at the cursor could become, the likeliest first. */
+/** Completions for the word at the cursor, most likely first. */
 export function completions(
   word: string,
   tables: readonly string[],

@@ -16,7 +16,7 @@ export function insertText(field: HTMLTextAreaElement, text: string, replaced = 
   field.focus();
   const end = field.selectionStart;
   if (replaced > 0) field.setSelectionRange(end - replaced, end);
-  // Deprecated, but there is nothing else that keeps the browser's history of changes.
+  // execCommand is deprecated, but nothing else preserves the browser's undo history.
   if (document.execCommand('insertText', false, text)) return;
   field.setRangeText(text, field.selectionStart, field.selectionEnd, 'end');
   field.dispatchEvent(new Event('input', { bubbles: true }));
@@ -25,7 +25,7 @@ export function insertText(field: HTMLTextAreaElement, text: string, replaced = 
 const ROWS_MIN = 5;
 const ROWS_MAX = 18;
 
-/** A field for SQL that completes names and keywords. Lines don't wrap, so that a place in the text is a place on the screen. */
+/** A SQL field that completes names and keywords. Lines do not wrap, so that text positions map to screen positions. */
 export function Editor({ field, value, onInput, onRun, tables, columns }: EditorProps) {
   const id = useId();
   const [cursor, setCursor] = useState(-1);

@@ -2,7 +2,7 @@ import { Breakable } from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
 import { type TableEntry, tablesPath } from './tables.ts';
 
-/** Queries that work with the topics that there are. */
+/** Example queries for the existing topics. */
 export function ExampleList({ onChoose }: { onChoose: (query: string) => void }) {
   const table = useBusyTable();
   return (

@@ -12,7 +12,7 @@ import { type Problem, type Progress, useRun } from './run.ts';
 import { TableList } from './table-list.tsx';
 import { asName, columnsOf, loadColumns, type TableEntry, tablesPath } from './tables.ts';
 
-/** Questions about records and the cluster. The last query that ran is in the address, as `q`. */
+/** The SQL page. The URL parameter `q` holds the last query that ran. */
 export default function Sql() {
   const asked = place.value.query.get('q') ?? '';
   const [text, setText] = useState(asked);
@@ -35,7 +35,7 @@ export default function Sql() {
     setText(query);
     ask(query);
   };
-  // An address that somebody opens or shares shows its result.
+  // Opening a URL with a query runs it.
   useEffect(() => {
     if (asked === '' || asked === run?.query) return;
     setText(asked);
@@ -97,7 +97,7 @@ function useUsedTables(text: string, tables: readonly string[], isRunning: boole
     return tables.filter((name) => words.has(name.toLowerCase())).slice(0, 5);
   }, [settled, tables]);
   useEffect(() => {
-    // A query that runs should not share the processor with another one.
+    // Do not compete with a running query for the CPU.
     if (!isRunning) for (const name of used) void loadColumns(name);
   }, [used, isRunning]);
   return used;

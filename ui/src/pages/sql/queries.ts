@@ -3,7 +3,7 @@ import { signal } from '@preact/signals';
 /** Queries that this browser remembers. */
 export interface KnownQuery {
   readonly query: string;
-  /** Of a saved one. */
+  /** The name of a saved query. */
   readonly name?: string;
   /** When it was run or saved, milliseconds since 1970. */
   readonly at: number;
@@ -24,7 +24,7 @@ function store(key: string, queries: readonly KnownQuery[]): void {
   try {
     localStorage.setItem(key, JSON.stringify(queries));
   } catch {
-    // They last until the page is closed.
+    // Without storage, queries last until the page is closed.
   }
 }
 

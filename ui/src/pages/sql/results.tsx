@@ -13,7 +13,7 @@ const FORMATS = [
   ['ndjson', 'JSON lines'],
   ['parquet', 'Parquet'],
 ] as const;
-/** Longer addresses are refused by the server. */
+/** The server refuses longer URLs. */
 const ADDRESS_LENGTH_MAX = 12_000;
 
 /** The rows of a query: charts that suit them, a table, and downloads of everything. */
@@ -124,7 +124,7 @@ function Plan({ run }: { run: Run }) {
   );
 }
 
-/** The address of a row's record, if the result says where it is. */
+/** The URL of a row's record, if the result has its location. */
 function recordLink({ columns }: Run): ((row: ResultRow) => string) | undefined {
   const [topic, partition, offset] = ['_topic', '_partition', '_offset'].map((name) =>
     columns.findIndex((column) => column.name === name),

@@ -6,7 +6,7 @@ export interface ResultColumn {
   readonly type: string;
 }
 
-/** A row with its place in the result. All values are texts, so that numbers keep their digits. */
+/** A row with its position in the result. All values are strings, so that numbers keep their digits. */
 export interface ResultRow {
   readonly index: number;
   readonly cells: readonly (string | null)[];
@@ -25,7 +25,7 @@ export interface Problem {
 }
 
 export interface Run {
-  /** What was asked, as the text in the editor may have changed since. */
+  /** The query that ran; the editor's text may have changed since. */
   readonly query: string;
   readonly columns: readonly ResultColumn[];
   readonly rows: readonly ResultRow[];

@@ -14,11 +14,11 @@ export interface Series {
 const NUMBER = /^(U?(TINY|SMALL|BIG|HUGE)?INT(EGER)?|DOUBLE|FLOAT|DECIMAL\b.*)$/;
 const TIME = /^(TIMESTAMP|DATE)/;
 const SERIES_MAX = 6;
-/** A line that is this many times lower than another lies flat beside it. */
+/** Maximum ratio between lines on one axis; a smaller line would look flat. */
 const SCALE_RATIO_MAX = 10;
 const BARS_MAX = 30;
 const LABEL_COLUMNS_MAX = 2;
-/** Numbers that name something and measure nothing. */
+/** Names of numeric columns that are identifiers, not measures. */
 const IDENTIFIER = /^(_offset|_?partition|id)$|_id$|[a-z]Id$/;
 /** The usual aggregate functions of DuckDB. */
 const AGGREGATE =
@@ -36,13 +36,13 @@ interface TimeCharts {
   readonly times: readonly number[];
   /** The series of each chart. */
   readonly charts: readonly (readonly Series[])[];
-  /** The column that all series show, if they are its categories. */
+  /** The column that all series show, if there is one series for each category. */
   readonly measure: string | undefined;
 }
 
 /**
- * Lines for a result with a time and numbers in each row. With one text besides, as in `group by time, status`, each text has a line.
- * Undefined for other results.
+ * Line charts for a result with a time and numbers in each row; undefined for other results. With one text column too,
+ * as in `group by time, status`, each text value gets a line.
  */
 export function timeCharts(result: Result): TimeCharts | undefined {
   const { columns, rows } = result;
@@ -68,7 +68,7 @@ export function timeCharts(result: Result): TimeCharts | undefined {
   if (values.size < 2 || names.size > SERIES_MAX || (texts.length === 0 && values.size < rows.length)) return undefined;
   const times = [...values.keys()].sort((a, b) => a - b);
   const series = [...names].map((name) => ({ name, values: times.map((at) => values.get(at)!.get(name) ?? null) }));
-  // Categories of one column are there to be compared.
+  // The categories of one column share a chart, for comparison.
   if (texts.length === 1) return { times, charts: [series], measure: columns[numbers[0]!]!.name };
   return { times, charts: byScale(series), measure: undefined };
 }
@@ -93,7 +93,7 @@ interface Categories {
   /** The columns that the labels come from. */
   readonly by: string;
   readonly labels: readonly string[];
-  /** Each has a chart of its own. */
+  /** Each series has its own chart. */
   readonly series: readonly Series[];
 }
 
@@ -127,10 +127,10 @@ function measuresOf({ query, columns }: Result): number[] {
   });
 }
 
-/** The positions and names in the outermost GROUP BY, in small letters. */
+/** The positions and names in the outermost GROUP BY, in lower case. */
 function groupedBy(query: string, columnCount: number): string[] {
   let outer = query.toLowerCase().replace(/'[^']*'|--.*|\/\*[\s\S]*?\*\//g, ' ');
-  // Brackets become one sign: # if they hold an aggregate, and ? otherwise.
+  // Each parenthesized part becomes one character: # if it holds an aggregate, and ? otherwise.
   while (/\([^()]*\)/.test(outer))
     outer = outer.replace(/(?:\b(\w+)\s*)?\(([^()]*)\)/g, (_, name = '', inner: string) => {
       return `${name} ${AGGREGATE.test(name) || inner.includes('#') ? '#' : '?'} `;

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { request, withQuery } from '../../request.ts';
 
 export interface TableEntry {
-  /** As it is written in a query. */
+  /** The name as written in a query. */
   readonly name: string;
   readonly topic: string | null;
   readonly table_type: 'TOPIC' | 'METADATA';
@@ -17,7 +17,7 @@ export interface TableColumn {
 export const columnsOf = signal<ReadonlyMap<string, readonly TableColumn[]>>(new Map());
 const asked = new Set<string>();
 
-/** Reads the columns of a table once. Later fields come with the next visit. */
+/** Loads a table's columns once. Fields added later appear at the next visit. */
 export async function loadColumns(name: string): Promise<void> {
   if (asked.has(name)) return;
   asked.add(name);

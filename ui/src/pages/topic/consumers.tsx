@@ -10,7 +10,7 @@ interface ReadPartition {
   /** Null before the first commit. */
   readonly offset: number | null;
   readonly lag: number | null;
-  /** Client id of the member that reads it. */
+  /** Client id of the member that reads the partition. */
   readonly member: string | null;
 }
 
@@ -74,7 +74,7 @@ function State({ state }: { state: string }) {
 export function Consumers({ topic }: { topic: string }) {
   const path = `_api/topics/${encodeURIComponent(topic)}/consumers`;
   const { data, error, reload } = useLoad<{ groups: readonly Consumer[] }>(path, { everyMs: 4_000 });
-  // A failure after that is told above the tabs.
+  // Errors after the first load are shown above the tabs.
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
   if (data.groups.length === 0) {
     return (

@@ -24,14 +24,14 @@ const TABS: readonly Tab[] = [
 
 const EVERY_MS = 4_000;
 
-/** One topic: a summary, and a tab for each thing that can be known about it. */
+/** A topic's page: a summary and tabs. */
 export default function Topic() {
   const name = place.value.path[1]!;
   const tab = chosenTab(TABS);
   const topic = useLoad<TopicRow>(`_api/topics/${encodeURIComponent(name)}`, { everyMs: EVERY_MS });
   const { data, error, reload } = topic;
   const takesWrites = data?.link === null && mayChange('Write topic');
-  // The same element each time: new figures in the summary must not draw a list of records again.
+  // Reuse the element, so that new figures in the summary do not re-render the record list.
   const content = useMemo(() => contentOf(tab, name, takesWrites), [tab, name, takesWrites]);
   const usesStore = data !== undefined && (data.isTiered === true || data.remoteSizeBytes !== null);
   return (

@@ -154,7 +154,7 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
 
 const nothing = (): void => {};
 
-/** Offers the other way to read the text, where that may find something. */
+/** Offers to run a text as a query, or a query as text, if that may find something. */
 function NoMatches({ view, loaded }: { view: View; loaded: Loaded }) {
   if (loaded.isLoading) return <Empty>Looking for matches…</Empty>;
   if (!loaded.isEnd) return <Empty>No match in the part that was searched.</Empty>;

@@ -94,7 +94,7 @@ const columnsFor = (topic: string, isTiered: boolean): readonly Column<Partition
   },
 ];
 
-/** Where an object store has older records. */
+/** Extra columns for a topic with records in the object store. */
 const remoteColumnsFor = (topic: string): readonly Column<Partition>[] => [
   {
     title: 'In store',
@@ -123,7 +123,7 @@ function Offset({ topic, partition, offset }: { topic: string; partition: number
   return <a href={href(['topics', topic], { partition, offset })}>{formatCount(offset)}</a>;
 }
 
-/** One explanation for all of them, because each is a stop for the keyboard. */
+/** All replicas share one tooltip, because each tooltip is a tab stop. */
 function Replicas({ replicas }: { replicas: readonly Replica[] }) {
   return (
     <Hint text={replicas.map(describe).join('\n')}>
@@ -144,11 +144,11 @@ function describe({ nodeId, role, isInSync, behind, sizeBytes }: Replica): strin
   return `Node ${nodeId} ${place}, ${isInSync ? 'in sync' : 'not in sync'}, ${formatBytes(sizeBytes)}.`;
 }
 
-/** Where the partitions of a topic are, and how far. */
+/** A topic's partitions, with their replicas and offsets. */
 export function Partitions({ topic }: { topic: string }) {
   const path = `_api/topics/${encodeURIComponent(topic)}/partitions`;
   const { data, error, reload } = useLoad<Answer>(path, { everyMs: 4_000 });
-  // A failure after that is told above the tabs.
+  // Errors after the first load are shown above the tabs.
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
   const { nodes, partitions } = data;
   const place: Column<Partition> = {

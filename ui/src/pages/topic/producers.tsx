@@ -49,11 +49,11 @@ const columnsFor = (topic: string): readonly Column<Producer>[] => [
   },
 ];
 
-/** Who writes a topic, as far as the broker remembers: idempotent producers, which are the default of most clients. */
+/** The idempotent producers of a topic that the broker remembers. Most clients are idempotent by default. */
 export function Producers({ topic }: { topic: string }) {
   const path = `_api/topics/${encodeURIComponent(topic)}/producers`;
   const { data, error, reload } = useLoad<{ total: number; producers: readonly Producer[] }>(path, { everyMs: 5_000 });
-  // A failure after that is told above the tabs.
+  // Errors after the first load are shown above the tabs.
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
   if (data.total === 0)
     return <Empty>No idempotent producer has written here lately. Others leave no trace in the broker.</Empty>;

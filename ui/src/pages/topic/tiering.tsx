@@ -54,7 +54,7 @@ function RecoveryPoint({ pending, ms }: { pending: number | null; ms: number | n
   return ms === null ? <>unknown</> : <Age ms={ms} />;
 }
 
-/** How far a topic is copied to the object store, and what a restore from there would lack. */
+/** A topic's upload progress, and what a restore from the object store would lack. */
 export function Tiering({ topic }: { topic: string }) {
   const { data, error, reload } = useTiering(topic, 4_000);
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
@@ -94,7 +94,7 @@ export function Tiering({ topic }: { topic: string }) {
   );
 }
 
-/** For the other tabs: says when copies fail. */
+/** Reports failing uploads on the other tabs. */
 export function CopyFailure({ topic }: { topic: string }) {
   const { data } = useTiering(topic, 15_000);
   if (data?.lastError?.isCurrent !== true) return null;

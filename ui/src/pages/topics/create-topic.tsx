@@ -11,7 +11,7 @@ const POLICIES = [
 ] as const;
 type Policy = (typeof POLICIES)[number][0];
 
-/** What a new topic begins with. */
+/** The initial values for a new topic. */
 export interface TopicPattern {
   readonly partitions: number;
   readonly replicas: number;
@@ -93,7 +93,7 @@ function parseLines(text: string): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
-/** The broker refuses what is not understood here, and names the setting. */
+/** Converts an amount to the setting's unit. Unparsable text is passed on, for the broker to refuse by name. */
 function withoutUnit(name: string, text: string): [string, string] {
   const unit = unitOf(name);
   return [name, unit === undefined ? text : (readAmount(text, unit).value ?? text)];

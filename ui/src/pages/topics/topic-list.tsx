@@ -23,7 +23,7 @@ import { retentionText } from './retention.ts';
 import type { TopicRow } from './types.ts';
 
 const EVERY_MS = 4_000;
-/** Rates need a second look at the offsets. */
+/** Delay of the first reload, since rates need a second sample of the offsets. */
 const FIRST_MS = 1_500;
 
 const remoteSize: Column<TopicRow> = {
@@ -78,7 +78,7 @@ const columns: readonly Column<TopicRow>[] = [
   },
 ];
 
-/** With a column for the object store where one is used. */
+/** The columns, plus the size in the object store. */
 const tieredColumns = columns.flatMap((column) => (column.sort === 'sizeBytes' ? [column, remoteSize] : [column]));
 
 function NameAndState({ topic }: { topic: TopicRow }) {
@@ -103,7 +103,6 @@ function Lag({ topic }: { topic: TopicRow }) {
   );
 }
 
-/** All topics. */
 export function TopicList() {
   const { query } = place.value;
   const [internal, problems] = [query.get('internal') === 'true', query.get('problems') === 'true'];

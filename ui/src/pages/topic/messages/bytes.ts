@@ -15,7 +15,7 @@ function bytesOf(base64: string): Uint8Array {
   }
 }
 
-/** Fits beside the list. */
+/** Bytes per line of a hex dump, few enough to fit beside the list. */
 const WIDTH = 8;
 
 /** Lines with the offset, the bytes and their characters, as `xxd` writes them. */

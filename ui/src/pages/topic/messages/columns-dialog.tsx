@@ -17,7 +17,7 @@ interface ColumnsDialogProps {
 
 /** Chooses the fields that the list shows. Each change applies at once. */
 export function ColumnsDialog({ records, columns, onClose }: ColumnsDialogProps) {
-  // Only grows at its end, so that nothing moves under the pointer.
+  // Fields are only appended, so that nothing moves under the pointer.
   const offered = useRef(new Set<string>()).current;
   for (const name of [...columns.names, ...fieldNames(records.slice(0, SAMPLE_RECORDS))])
     if (offered.size < OFFERED_MAX || columns.names.includes(name)) offered.add(name);

@@ -2,7 +2,7 @@ import { escapeName, type FindKind, withoutStrings } from '../../../query/syntax
 
 /** Filters that a click on a value makes. `literal` is the value as JSON, which JavaScript takes as it is. */
 
-/** Records that have this value at this place; within an array at any position. */
+/** A condition for records with this value at this path; in an array, at any index. */
 export function valueCondition(path: readonly (string | number)[], literal: string): string {
   let [code, end, depth] = ['value', '', 0];
   for (const [index, part] of path.entries()) {
@@ -12,7 +12,7 @@ export function valueCondition(path: readonly (string | number)[], literal: stri
       end += ')';
     } else {
       const isName = /^[A-Za-z_$][\w$]*$/.test(part);
-      // A field below may be missing in other records.
+      // A nested field may be missing in other records.
       const isBelow = index > 0 && typeof path[index - 1] === 'string';
       code += isName ? `${isBelow ? '?.' : '.'}${part}` : `${isBelow ? '?.' : ''}[${JSON.stringify(part)}]`;
     }
@@ -25,7 +25,7 @@ export function headerCondition(name: string, value: string | null): string {
   return `headers${field} == ${JSON.stringify(value)}`;
 }
 
-/** The same for a query. Without `value.`, names such as `_id` would mean the record's own, and `NOT` an operator. */
+/** Like `valueCondition`, as a query. Without `value.`, `_id` would mean the record's id, and `NOT` an operator. */
 export function queryCondition(field: string, literal: string): string {
   const isPlain = /^(?!(?:AND|OR|NOT)\b)\p{L}/u.test(field);
   return `${isPlain ? '' : 'value.'}${escapeName(field)} == ${literal}`;
@@ -36,7 +36,10 @@ interface Filter {
   readonly kind: FindKind;
 }
 
-/** A query or simple JavaScript with one more condition; for others, only that condition. `script` and `query` mean the same. */
+/**
+ * Adds a condition to a query or simple JavaScript, and replaces any other filter with it. `script` and `query` are the
+ * same condition in both syntaxes.
+ */
 export function narrowed({ text, kind }: Filter, script: string, query: string): Filter {
   const code = withoutStrings(text);
   if (kind === 'q') {

@@ -15,7 +15,7 @@ export type DraftFormat =
 export interface DraftSide {
   readonly text: string;
   readonly format: DraftFormat;
-  /** Of the record that is edited; else the newest schema is used. */
+  /** The edited record's schema id; without one, the latest schema is used. */
   readonly schemaId?: number | undefined;
   readonly type?: string | undefined;
 }
@@ -24,11 +24,11 @@ export interface DraftSide {
 export interface Draft {
   readonly key: DraftSide;
   readonly value: DraftSide;
-  /** A line each: `name: value`. */
+  /** One header per line: `name: value`. */
   readonly headers: string;
-  /** Those of the record that is edited, by their line: text cannot hold bytes, null and line ends. */
+  /** The edited record's headers, by their line, because text cannot hold bytes, null or line breaks. */
   readonly originalHeaders?: ReadonlyMap<string, Header>;
-  /** Chosen by the key if empty. */
+  /** If empty, the key determines the partition. */
   readonly partition: string;
   /** A warning to show before the record is sent. */
   readonly note?: string;
@@ -69,10 +69,10 @@ export function draftOf(record: RecordRow): Draft {
   const side = (name: 'key' | 'value'): DraftSide => {
     const format = FORMATS[record[`${name}Format`]] ?? 'text';
     const shown = record[`${name}WithMembers`] ?? record[name] ?? '';
-    // A text with a schema, as many keys are, is shown without its quotes.
+    // A string with a schema, as many keys are, is displayed without quotes, so add them.
     const text = faultOf({ text: shown, format }) === undefined ? shown : JSON.stringify(shown);
     return {
-      // What is sent as typed stays as it was written.
+      // Text that is sent as typed is not reformatted.
       text: isJson(format) ? jsonPieces(text).reduce((all, piece) => all + piece.text, '') : text,
       format,
       schemaId: record[`${name}SchemaId`],
@@ -91,7 +91,7 @@ function isJson(format: DraftFormat): boolean {
   return format === 'schema' || format === 'cbor' || format === 'msgpack';
 }
 
-/** What keeps a side from being sent. */
+/** Why a key or value cannot be sent; undefined if it can. */
 export function faultOf({ text, format }: DraftSide): string | undefined {
   if (!isJson(format)) return undefined;
   try {
@@ -102,7 +102,7 @@ export function faultOf({ text, format }: DraftSide): string | undefined {
   }
 }
 
-/** Sends it and returns where it is. The JSON is put together as text, so that no number changes. */
+/** Sends the draft and returns its partition and offset. The JSON is built as text, so that no number is rounded. */
 export async function sendDraft(topic: string, draft: Draft): Promise<{ partition: number; offset: number }> {
   const fields = [...sideJson('key', draft.key), ...sideJson('value', draft.value)];
   if (draft.partition.trim() !== '') fields.push(`"partition":${Number(draft.partition)}`);

@@ -2,7 +2,9 @@ import { hexText } from './bytes.ts';
 import { contentOf, type Piece } from './json-text.ts';
 import type { RecordRow } from './types.ts';
 
-/** The fields of records, under the names that queries use: `status`, `customer.country`, `key.id`, `headers.source`. */
+/**
+ * The fields of records, under the names that queries use: `status`, `customer.country`, `key.id`, `headers.source`.
+ */
 
 export interface Leaf {
   readonly kind: Extract<Piece['kind'], 'string' | 'number' | 'word'>;
@@ -11,9 +13,9 @@ export interface Leaf {
 }
 
 export interface Cell {
-  /** Several for a field in an array. */
+  /** A field in an array has several values. */
   readonly leaves: readonly Leaf[];
-  /** The list has only the beginning of the record, and the rest may have more. */
+  /** The list has only the beginning of the record, so more values may follow. */
   readonly isPartial: boolean;
 }
 
@@ -26,7 +28,7 @@ export const COLUMNS_MAX = 12;
 const HEX_BYTES = 12;
 /** Formats whose values the server sends as JSON text. */
 const STRUCTURED = new Set(['json', 'avro', 'protobuf', 'json-schema', 'cbor', 'msgpack']);
-/** A value counts only with the sign behind it: the text may be cut anywhere. */
+/** A value counts only if its delimiter follows, since the text may be truncated anywhere. */
 const TOKEN =
   /\s*(?:("(?:[^"\\]|\\.)*")\s*:|("(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false|null)(?=\s*[,\]}])|([{}[\],]))/gy;
 const OF_RECORD = /^(?:key|value|headers|topic|partition|offset|timestamp)(?:\.|$)/;
@@ -37,7 +39,7 @@ export function isStructured(format: string): boolean {
   return STRUCTURED.has(format);
 }
 
-/** The name of a place in the value. Numbers in the path stand for arrays. */
+/** The field name for a path in the value. Numbers in the path stand for arrays. */
 export function fieldName(path: readonly (string | number)[]): string {
   const name = path.filter((part) => typeof part === 'string').join('.');
   return name === '' ? 'value' : OF_RECORD.test(name) ? `value.${name}` : name;
@@ -99,7 +101,7 @@ function* leavesIn(json: string): Generator<[path: readonly (string | number)[],
   }
 }
 
-/** Columns as a part of the address. A name may have commas. */
+/** Encodes column names, which may contain commas, for the URL. */
 export function formatColumns(names: readonly string[]): string {
   return names.map((name) => name.replace(/[%,]/g, encodeURIComponent)).join(',');
 }

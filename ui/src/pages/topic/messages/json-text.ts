@@ -1,18 +1,18 @@
 export interface Piece {
   readonly kind: 'name' | 'string' | 'number' | 'word' | 'plain';
   readonly text: string;
-  /** Where a string, number or word is: names of fields, and -1 for any element of an array. */
+  /** The path of a string, number or literal: field names, and -1 for any array element. */
   readonly path?: readonly (string | number)[];
 }
 
 const TOKENS = /("(?:[^"\\]|\\.)*")|(-?\d[\d.eE+-]*)|(true|false|null)|([{}[\],:])|\s+|./g;
 const INDENT = '  ';
-/** Longer texts are shown without colours behind this point: each piece is an element of the page. */
+/** Maximum number of coloured pieces, since each is a DOM element. The rest of the text is plain. */
 const PIECES_MAX = 8_000;
 
 /**
- * JSON text with line ends and indentation, and what each part of it is. Works on the text: all numbers and escapes stay as they are.
- * `isFormatted` false leaves the spaces as they are, too.
+ * Splits JSON into typed pieces, with line breaks and indentation. Works on the text, so that numbers and escapes are
+ * unchanged. With `isFormatted` false, whitespace is unchanged too.
  */
 export function jsonPieces(source: string, isFormatted = true): Piece[] {
   const pieces: Piece[] = [];
@@ -52,7 +52,7 @@ export function jsonPieces(source: string, isFormatted = true): Piece[] {
   return pieces;
 }
 
-/** Of a string in JSON, which may have any character as an escape. */
+/** Unescapes a JSON string literal, in which any character may be escaped. */
 export function contentOf(source: string): string {
   try {
     return JSON.parse(source) as string;

@@ -30,9 +30,9 @@ export interface Loaded {
   /** There is nothing more in this direction. */
   readonly isEnd: boolean;
   readonly error?: Error;
-  /** Records that came before the others since the beginning. */
+  /** Number of records prepended since the first load. */
   readonly earlierCount: number;
-  /** Of a search. */
+  /** The progress of a search. */
   readonly progress?: Progress;
   readonly faults?: Faults;
 }
@@ -52,7 +52,7 @@ interface SearchLine extends Page {
 
 /** Loads the records of a view, a page or some matches at a time. */
 export class Loader {
-  /** Characters of keys and values, from the next request on. */
+  /** Maximum characters of keys and values; a change applies from the next request on. */
   previewLength: number;
   readonly #topic: string;
   readonly #query: Record<string, string>;
@@ -61,7 +61,7 @@ export class Loader {
   readonly #onChange: (loaded: Loaded) => void;
   #loaded: Loaded = { records: [], isLoading: false, isEnd: false, earlierCount: 0 };
   #cursor: string | undefined;
-  /** Of what comes before the first record; null if there is nothing. */
+  /** Cursor for the records before the first one; null if there are none. */
   #earlier: string | null | undefined;
   #controller: AbortController | undefined;
 
@@ -74,7 +74,7 @@ export class Loader {
     this.#onChange = onChange;
   }
 
-  /** Loads the next ones, unless it is at it, or at the end. */
+  /** Loads the next records, unless a load is running or the end is reached. */
   async more(): Promise<void> {
     if (this.#controller !== undefined || this.#loaded.isEnd) return;
     const controller = new AbortController();
@@ -95,7 +95,7 @@ export class Loader {
     }
   }
 
-  /** Loads those that come before the first record: older ones in a list that begins at a time or offset. */
+  /** Loads the records before the first one, in a list that begins at a time or offset. */
   async before(): Promise<void> {
     if (this.#controller !== undefined || this.#earlier === undefined || this.#earlier === null) return;
     const controller = new AbortController();
@@ -115,14 +115,14 @@ export class Loader {
     this.#controller = undefined;
   }
 
-  /** Ends a search. What is found stays. */
+  /** Stops a search and keeps its results. */
   stop(): void {
     this.#controller?.abort();
     this.#controller = undefined;
     this.#change({ isLoading: false });
   }
 
-  /** Nobody looks any longer. */
+  /** Ends loading when the view is no longer shown. */
   close(): void {
     this.#controller?.abort();
   }
@@ -134,7 +134,7 @@ export class Loader {
       if (line.error !== undefined) throw new Error(line.error);
       this.#add(line, line.isComplete === true && line.progress.hits < HITS);
       const { scannedRecords, totalRecords, hits } = line.progress;
-      // Going on begins at the last match, a little before the place where the search has stopped.
+      // A search resumes at its last match, slightly before where it stopped.
       const progress =
         before === undefined
           ? line.progress

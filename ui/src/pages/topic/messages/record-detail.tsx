@@ -55,14 +55,14 @@ export function RecordDetail({ topic, partition, offset, onColumn, onSendAgain }
     values: 'text',
     keyFormat,
     valueFormat,
-    // Links lead to such records too, and the answer says what they are.
+    // Links can lead to uncommitted records too; the response marks them.
     isolation: 'read_uncommitted',
   });
   const { data: record, error, reload } = useLoad<RecordRow>(path);
   const isCurrent = record?.partition === partition && record.offset === offset;
   const move = (by: number) => setQuery({ partition, offset: Math.max(0, offset + by) });
   const article = useRef<HTMLElement>(null);
-  // On narrow screens it takes the place of the list, which may have been scrolled far down.
+  // On narrow screens the record replaces the list, which may have been scrolled far down.
   useEffect(() => {
     if (article.current!.getBoundingClientRect().top < 0) scrollTo(0, 0);
   }, []);
@@ -196,7 +196,7 @@ function Headers({ record }: { record: RecordRow }) {
   );
 }
 
-/** How it is encoded, and the schema with a link to it. */
+/** The format of a key or value, with a link to its schema. */
 function Format({ record, side }: { record: RecordRow; side: 'key' | 'value' }) {
   const [schemaId, type] = [record[`${side}SchemaId`], record[`${side}Type`]];
   return (

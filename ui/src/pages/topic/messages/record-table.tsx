@@ -10,9 +10,9 @@ import { FieldLine, ValueLine } from './value-line.tsx';
 /** Height of a row in pixels, also in styles/messages.css. */
 const ROW_HEIGHT = 30;
 const MARGIN_ROWS = 15;
-/** More are loaded when this many are left below. */
+/** More records are loaded when this many rows are left below. */
 const AHEAD_ROWS = 40;
-/** Of the column of a field, in characters. */
+/** Minimum width of a field's column, in characters. */
 const FIELD_WIDTH_MIN = 4;
 const FIELD_WIDTH_MAX = 28;
 /** The bold letters of a heading are wider than those of its values. */
@@ -29,11 +29,11 @@ interface RecordTableProps {
   /** Grows when records are put before the others; the visible ones stay where they are. */
   readonly earlierCount: number;
   readonly isStale: boolean;
-  /** Is marked in the values. */
+  /** The search text, which is highlighted in the values. */
   readonly searched: string;
   /** Names of the fields that have a column. */
   readonly columns: readonly string[];
-  /** Rows in these parts are marked. */
+  /** Offset ranges held by open transactions; their rows are marked. */
   readonly held: readonly Held[];
 }
 
@@ -166,7 +166,7 @@ export function RecordTable(props: RecordTableProps) {
   );
 }
 
-/** Columns as wide as their values. They only grow, so that the table stays calm while it scrolls. */
+/** Columns as wide as their values. They only grow, so that the table does not shift during scrolling. */
 function useFieldColumns(names: readonly string[], rows: readonly RecordRow[]) {
   const lengths = useRef(new Map<string, number>()).current;
   return names.map((name) => {
@@ -184,7 +184,7 @@ function widthOf(characters: number): string {
   return `calc(${Math.min(characters, FIELD_WIDTH_MAX) * 0.56}rem + 1.1rem)`;
 }
 
-/** In place of rows that are not visible. */
+/** A spacer for the rows that are not rendered. */
 function Gap({ rows }: { rows: number }) {
   return (
     <tr class="gap" style={{ height: `${rows * ROW_HEIGHT}px` }}>

@@ -3,7 +3,7 @@ import { timeZone } from '../../../preferences.ts';
 
 const MINUTE_MS = 60_000;
 
-/** A time in the list. Where there is little room, only what tells it from now. */
+/** A time in the list. Where space is short, only the parts that differ from the current time are shown. */
 export function RowTime({ ms }: { ms: number }) {
   return (
     <>
@@ -21,7 +21,7 @@ function shortText(ms: number): string {
   return text.slice(0, 10) === now.slice(0, 10) ? text.slice(11, 23) : `${text.slice(5, 10)} ${text.slice(11, 19)}`;
 }
 
-/** In the chosen zone. */
+/** Formats a time in the chosen zone. */
 function isoText(ms: number): string {
   const shift = timeZone.value === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * MINUTE_MS;
   return new Date(ms - shift).toISOString();

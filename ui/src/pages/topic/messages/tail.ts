@@ -2,7 +2,7 @@ import { send, withQuery } from '../../../request.ts';
 import { type RecordRow, topicPath } from './types.ts';
 import { type View, viewQuery } from './view.ts';
 
-/** More can't be read, and would make the page slow. The server counts the others. */
+/** Maximum records shown per second; more would be unreadable and slow down the page. The server counts the rest. */
 const RATE_MAX = 500;
 const ROWS_MAX = 2_000;
 /** The table is drawn again at most at this interval. */
@@ -12,9 +12,9 @@ const RECONNECT_MS = 1_000;
 export interface Tailed {
   /** The newest first. */
   readonly records: readonly RecordRow[];
-  /** Arrived while the list is held. */
+  /** Records that arrived while the list was held. */
   readonly heldCount: number;
-  /** Of the last second. */
+  /** Records in the last second. */
   readonly perSecond: number;
   readonly skipped: number;
   readonly isConnected: boolean;
@@ -30,7 +30,7 @@ export class Tail {
   #previewLength: number;
   #tailed: Tailed = { records: [], heldCount: 0, perSecond: 0, skipped: 0, isConnected: false };
   #arrived: RecordRow[] = [];
-  /** Records behind the last id, which a new connection gets again. */
+  /** Records after the last event id, which a new connection receives again. */
   #unconfirmed: RecordRow[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isHeld = false;
@@ -46,14 +46,14 @@ export class Tail {
     void this.#follow();
   }
 
-  /** While it is held, the list stays as it is; what arrives is counted. */
+  /** Freezes or releases the list. Records that arrive while it is frozen are counted. */
   hold(isHeld: boolean): void {
     if (this.#isHeld === isHeld) return;
     this.#isHeld = isHeld;
     this.#draw();
   }
 
-  /** For the records from now on. The list stays, and the new connection goes on where the old one ends. */
+  /** Applies to future records. The list stays, and a new connection continues where the old one ends. */
   setPreviewLength(length: number): void {
     if (this.#previewLength === length) return;
     this.#previewLength = length;
@@ -86,7 +86,7 @@ export class Tail {
       } catch (error) {
         if (signal.aborted) return;
         if (this.#connection.signal.aborted) continue;
-        // A filter with a mistake will not get better; a server that starts again will.
+        // Retrying does not help an invalid filter, but does help while the server restarts.
         const status = (error as { status?: number }).status ?? 0;
         if (status >= 400 && status < 500) return this.#change({ isConnected: false, error: error as Error });
       }
@@ -128,7 +128,7 @@ export class Tail {
       const perSecond = Math.round((1_000 * this.#counted) / (nowMs - this.#countedMs));
       [this.#counted, this.#countedMs] = [0, nowMs];
       this.#tailed = { ...this.#tailed, perSecond };
-      // Once more, so that the rate falls when nothing arrives.
+      // Draw once more, so that the rate falls when nothing arrives.
       if (perSecond > 0) this.#timer = setTimeout(() => this.#draw(), 1_100);
     }
     if (this.#isHeld) {

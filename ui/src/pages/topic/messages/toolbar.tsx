@@ -46,7 +46,7 @@ export function Toolbar({ view }: { view: View }) {
   );
 }
 
-/** In the zone in which times are shown. */
+/** A time input in the chosen zone. */
 function TimeField({ start }: { start: string }) {
   const isUtc = timeZone.value === 'utc';
   const ms = Date.parse(start);
@@ -65,7 +65,7 @@ function FilterField({ view }: { view: View }) {
   const [text, setText] = useState(applied.text);
   const [chosen, setChosen] = useState<FindKind>();
   useEffect(() => setText(applied.text), [applied.text]);
-  // An address keeps its meaning, whatever its text looks like.
+  // A filter from the URL keeps its kind, whatever its text looks like.
   const kind = text !== '' && text.trim() === applied.text ? applied.kind : (chosen ?? kindOf(text));
   const apply = (wanted: FindKind): void => {
     rememberFilter(text.trim());

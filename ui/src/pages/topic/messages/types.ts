@@ -19,9 +19,9 @@ export interface RecordRow {
   readonly valueType?: string;
   readonly valueTruncated?: boolean;
   readonly valueNote?: string;
-  /** Of a single record: the value with the names of the members of its unions, if it needs them. */
+  /** The value with its union member names, if it needs them. Only in a single record's response. */
   readonly valueWithMembers?: string;
-  /** Of a single record: why consumers with read_committed do not get it. */
+  /** Why read_committed consumers do not get the record. Only in a single record's response. */
   readonly uncommitted?: 'held' | 'aborted';
   readonly headers: Readonly<Record<string, string | null>>;
   readonly headerList?: readonly Header[];
@@ -30,7 +30,7 @@ export interface RecordRow {
 /** Characters of a key or value that a list gets: enough for a line, or more where columns show its fields. */
 export const PREVIEW_LENGTH = { line: 600, fields: 10_000 } as const;
 
-/** Those of Kafka's serializers for numbers, with their names there. */
+/** The formats of Kafka's numeric serializers, with their Kafka names. */
 export const NUMBER_FORMATS = [
   ['int64', 'Long'],
   ['int32', 'Integer'],

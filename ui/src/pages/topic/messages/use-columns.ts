@@ -10,12 +10,12 @@ export interface Columns {
   readonly toggle: (name: string) => void;
 }
 
-/** The fields that the list shows: those of the address, or else the last choice for this topic in this browser. */
+/** The fields that the list shows: those in the URL, or else this browser's last choice for the topic. */
 export function useColumns(topic: string): Columns {
   const key = `chronik.columns.${topic}`;
   const inAddress = place.value.query.get('columns');
   const text = inAddress ?? stored<string>(key, '');
-  // So that the address shows the same to others.
+  // Put the columns into the URL, so that others see the same view.
   useEffect(() => {
     if (inAddress === null && text !== '') setQuery({ columns: text });
   }, [inAddress, text]);

@@ -7,7 +7,7 @@ const NOTHING: Loaded = { records: [], isLoading: true, isEnd: false, earlierCou
 
 interface Records {
   readonly loaded: Loaded;
-  /** These are still the records of the view before. */
+  /** Whether the records still belong to the previous view. */
   readonly isStale: boolean;
   readonly more: () => void;
   /** Loads what comes before the first record. */
@@ -15,7 +15,10 @@ interface Records {
   readonly stop: () => void;
 }
 
-/** The records of a view; null loads nothing. Unless it is a search, those of the view before stay until the first ones are there. */
+/**
+ * The records of a view; null loads nothing. Except in a search, the previous view's records stay until the first new
+ * ones arrive.
+ */
 export function useRecords(topic: string, view: View | null, round: number, previewLength: number): Records {
   const key = JSON.stringify([topic, view, round]);
   const [state, setState] = useState({ key, loaded: NOTHING, isStale: false });
@@ -24,7 +27,7 @@ export function useRecords(topic: string, view: View | null, round: number, prev
     if (view === null) return;
     const mine = new Loader(topic, view, previewLength, (loaded) => {
       if (loader.current !== mine) return;
-      // In a search they would look like matches.
+      // In a search, the previous view's records would look like matches.
       const isEmpty = !isFiltered(view) && loaded.isLoading && loaded.records.length === 0;
       setState((before) =>
         isEmpty && before.loaded.records.length > 0

@@ -57,7 +57,7 @@ export function FieldLine({ cell: { leaves, isPartial }, searched }: { cell: Cel
   );
 }
 
-/** The text with the searched one marked, in any case. */
+/** Highlights the search text, ignoring case. */
 function Marked({ text, searched }: { text: string; searched: string }) {
   const at = indexOf(text, searched);
   return <>{at < 0 ? text : marked(text, at, at + searched.length)}</>;

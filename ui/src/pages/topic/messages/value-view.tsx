@@ -32,7 +32,7 @@ export function ValueView({ record, side, form, onColumn }: ValueViewProps) {
     );
   if (format === 'empty') return <p class="nothing">empty: no bytes</p>;
   const isBytes = form === 'bytes' || format === 'binary';
-  // Filters see the value without these names.
+  // Filters see the value without its union member names.
   const members = form === 'text' || side === 'key' ? record[`${side}WithMembers`] : undefined;
   return (
     <>
@@ -78,7 +78,7 @@ function Text({ text, isJson, isFormatted, canFilter, onColumn }: TextProps) {
             </span>
           );
         const name = fieldName(path);
-        // Not among the stops of the tab key: there are hundreds, and Find and Columns take the same by hand.
+        // Not a tab stop: there can be hundreds, and Find and Columns offer the same by keyboard.
         return (
           <button
             key={index}

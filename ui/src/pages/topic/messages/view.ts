@@ -2,12 +2,12 @@ import { place, setQuery } from '../../../navigation.ts';
 import type { FindKind } from '../../../query/syntax.ts';
 import { narrowed } from './conditions.ts';
 
-/** What the Messages tab shows. All of it is in the address. */
+/** The state of the Messages tab, which is entirely in the URL. */
 export interface View {
   /** `newest`, `oldest`, `live`, an offset, or a time in ISO 8601. */
   readonly start: string;
   readonly partitions: string;
-  /** Of these three, Find sets one: a text, a query, or JavaScript. */
+  /** Find sets one of these three: a text, a query, or JavaScript. */
   readonly search: string;
   readonly q: string;
   readonly filter: string;
@@ -47,7 +47,7 @@ export function changeView(changes: Partial<View>): void {
   setQuery({ ...others, ...(start === undefined ? {} : { start: start === 'newest' ? null : start }) });
 }
 
-/** The same for the server. */
+/** Converts a view to the server's query parameters. */
 export function viewQuery(view: View): Record<string, string> {
   const { start, partitions, isolation } = view;
   const found = findOf(view);
