@@ -1,5 +1,6 @@
 // Loaded into every test process (see test:unit in package.json).
 import type { AsyncHook, HookCallbacks } from 'node:async_hooks';
+import { useBundledWorkers } from '../src/base/program-files.ts';
 
 /** How long sockets, timers and child processes may take to close after the last test. */
 const CLOSE_MS_MAX = 30_000;
@@ -7,6 +8,7 @@ const CLOSE_MS_MAX = 30_000;
 // The runner loads this file too; there it has nothing to do.
 if (process.env['NODE_TEST_CONTEXT'] !== undefined) {
   followOnlyTests();
+  if (process.env['TEST_BUNDLED_WORKERS'] === 'true') useBundledWorkers();
   const { after } = await import('node:test');
   // A test that failed half-way leaves handles open, and its process would keep the whole run waiting.
   after(() => {

@@ -1,5 +1,5 @@
 // npm run test:unit [-- FILE...]: runs all tests, or those of the given files and patterns, on every core.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 const TEST_MS_MAX = 300_000;
 
 /** More test files at a time than there are cores, since they wait for processes or timers a third of the time. */
-const CONCURRENCY = availableParallelism() + 2;
+const CONCURRENCY = availableParallelism() + 3;
 
 /**
  * By default V8 starts a full garbage collection for every 64 MB of buffers, which servers and simulated disks allocate
@@ -53,7 +53,12 @@ const parameters = [
   ...(given.length > 0 ? given : allTests(directory)),
 ];
 // Without the variable, each worker thread and child process would strip the types of the sources again.
-const env = { ...process.env, NODE_COMPILE_CACHE: resolve('node_modules/.cache/tests') };
+const env: NodeJS.ProcessEnv = { ...process.env, NODE_COMPILE_CACHE: resolve('node_modules/.cache/tests') };
+if (given.length === 0) {
+  // The many worker threads and child processes of a full run start faster from a current bundle.
+  execFileSync(process.execPath, ['tools/bundle.mjs'], { stdio: 'inherit' });
+  env['TEST_BUNDLED_WORKERS'] = 'true';
+}
 const runner = spawn(process.execPath, parameters, { stdio: 'inherit', env });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.kill(signal));
 runner.once('exit', (code) => {

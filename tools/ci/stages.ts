@@ -44,9 +44,10 @@ export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
   {
     name: 'long-tests',
-    when: 'quick',
-    seconds: 80,
-    commands: [tests("'test/web/**/*.long.ts' test/platforms/first-use.long.ts test/sim/clusters.long.ts")],
+    when: 'always',
+    seconds: 200,
+    // The runner has just made the bundle.
+    commands: [`TEST_BUNDLED_WORKERS=true ${tests("'test/!(sim|package)/**/*.long.ts' test/sim/clusters.long.ts")}`],
   },
   { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
   {
@@ -111,7 +112,7 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'sql',
-    when: src('web/sql', 'web/scan', 'decoding'),
+    when: src('web/sql', 'web/scan', 'decoding', 'schemas'),
     seconds: 60,
     lane: 'background',
     commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
