@@ -21,7 +21,7 @@ export function readProperties(text: string): readonly Property[] {
   for (let at = 0; at < lines.length; at++) {
     const line = at + 1;
     let source = lines[at]!.replace(LEADING_BLANKS, '');
-    if (source === '' || source.startsWith('#') || source.startsWith('!')) continue;
+    if (source === '' || source === '\\' || source.startsWith('#') || source.startsWith('!')) continue;
     while (endsInBackslash(source) && at < lines.length) {
       source = source.slice(0, -1) + (lines[++at] ?? '').replace(LEADING_BLANKS, '');
     }

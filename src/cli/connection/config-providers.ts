@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { basename, join, resolve, sep } from 'node:path';
 import { PLACEHOLDER } from '../../client/index.ts';
 import { decodeText, readProperties, splitList } from '../../config/index.ts';
 import { UsageError } from '../failure.ts';
@@ -52,6 +52,7 @@ function providedValue(option: (name: string) => string | undefined, path: strin
       return property.value;
     }
     case `${PACKAGE}.DirectoryConfigProvider`:
+      if (basename(key) !== key) throw new Error(`${key} is not the name of a file in ${path}`);
       return readAllowed(join(path, key), option('param.allowed.paths')).toString();
     default:
       throw new Error(
