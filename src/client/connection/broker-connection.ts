@@ -72,7 +72,7 @@ export type KafkaConnection = Pick<BrokerConnection, 'address' | 'isOpen' | 'ver
 
 /**
  * A connection to one broker that uses the newest version of each API that both sides support.
- * 
+ *
  * Producer and consumer libraries hide what commands and the console need: internal topics, errors of single
  * partitions, and all group types. This class also loads much faster.
  */

@@ -3,7 +3,7 @@ import type { MetadataView } from '../../metadata/index.ts';
 /**
  * Returns a function that reports which replicas have not caught up since the start; undefined if all have. `isOwn`:
  * whether a member is an event loop of this node.
- * 
+ *
  * Once all were in sync, the result never changes: otherwise load would take all nodes out of service together.
  * Partitions without a leader do not count, since waiting does not help them.
  */
