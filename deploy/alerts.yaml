@@ -53,6 +53,20 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations: { summary: "the disk of {{ $labels.instance }} is full within hours: writes are refused then" }
+      - alert: DiskReserveReached
+        expr: chronik_disk_reserve_reached == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has no disk space for records, and accepts none from producers" }
+      - alert: DataDamaged
+        expr: chronik_damaged_replicas > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has damaged replicas that could not be repaired" }
+      - alert: DiskDamagesData
+        expr: increase(chronik_damage_found_total[1h]) > 0
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has found damaged data: check its disk" }
       - alert: CertificateExpires
         expr: chronik_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

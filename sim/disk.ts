@@ -1,5 +1,12 @@
 import { assert } from '../src/base/index.ts';
-import { type Disk, DiskError, type DiskFile, type DiskLock, type OpenOptions } from '../src/log/index.ts';
+import {
+  type Disk,
+  DiskError,
+  type DiskFile,
+  type DiskLock,
+  type DiskSize,
+  type OpenOptions,
+} from '../src/log/index.ts';
 import { Inode, type UnsyncedWrite } from './inode.ts';
 import type { SeededRandom } from './random.ts';
 
@@ -316,6 +323,12 @@ class MountedDisk implements Disk {
 
   async lock(): Promise<DiskLock> {
     return this.#disk.lock();
+  }
+
+  async space(): Promise<DiskSize | undefined> {
+    const totalBytes = this.#disk.capacityBytes;
+    if (totalBytes === Number.POSITIVE_INFINITY) return undefined;
+    return { totalBytes, freeBytes: Math.max(0, totalBytes - this.#disk.usedBytes) };
   }
 
   #operation<T>(act: () => T): Promise<T> {

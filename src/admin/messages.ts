@@ -21,6 +21,26 @@ export const RebalanceRequest = { replicationFactor: int(1) } satisfies MessageT
 
 export const Progress = { message: text(1), done: int(2), total: int(3) } satisfies MessageType;
 
+const TopicGrowth = { topic: text(1), sizeBytes: int(2), bytesPerSecond: int(3) } satisfies MessageType;
+
+const Disk = {
+  state: text(1),
+  totalBytes: int(2),
+  freeBytes: int(3),
+  reserveBytes: int(4),
+  bytesPerSecond: int(5),
+  timeLeftMs: int(6),
+  topics: messages(7, TopicGrowth),
+} satisfies MessageType;
+
+const Damage = {
+  topic: text(1),
+  partition: int(2),
+  state: text(3),
+  sinceMs: int(4),
+  message: text(5),
+} satisfies MessageType;
+
 const Member = {
   nodeId: int(1),
   state: text(2),
@@ -37,6 +57,8 @@ const Member = {
   lagEntriesMax: int(13),
   lagMsMax: int(14),
   hasLostMetadata: flag(15),
+  disks: messages(16, Disk),
+  damage: messages(17, Damage),
 } satisfies MessageType;
 
 const ImpairedPartition = {

@@ -9,8 +9,9 @@ type Share = { readonly replicas: number; readonly leaders: number };
 export function statusToReply(status: ClusterStatus): StatusReply {
   return {
     ...status,
-    members: status.members.map((member) => ({
+    members: status.members.map(({ disk, ...member }) => ({
       ...member,
+      disks: disk === null ? [] : [{ ...disk, timeLeftMs: disk.timeLeftMs ?? UNKNOWN }],
       rack: member.rack ?? '',
       lagEntriesMax: member.lagEntriesMax ?? UNKNOWN,
       lagMsMax: member.lagMsMax ?? UNKNOWN,
@@ -25,8 +26,11 @@ export function statusToReply(status: ClusterStatus): StatusReply {
 export function statusFromReply(reply: StatusReply): ClusterStatus {
   return {
     ...reply,
-    members: reply.members.map((member) => ({
+    members: reply.members.map(({ disks: [disk], ...member }) => ({
       ...member,
+      disk:
+        disk === undefined ? null : ({ ...disk, timeLeftMs: known(disk.timeLeftMs) ?? null } as MemberStatus['disk']),
+      damage: member.damage as MemberStatus['damage'],
       state: member.state as MemberStatus['state'],
       metadataRole: member.metadataRole as MemberStatus['metadataRole'],
       rack: member.rack || null,

@@ -1,3 +1,5 @@
+import type { DiskStatus } from '../base/index.ts';
+import type { DamageReport } from '../log/index.ts';
 import type { Reassignment, TopicPartition } from '../metadata/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
 
@@ -28,6 +30,10 @@ export interface MemberStatus {
   /** Lag of the replica that is furthest behind its leader. Undefined if no node reported lags. */
   readonly lagEntriesMax: number | undefined;
   readonly lagMsMax: number | undefined;
+  /** Null if the node did not respond, keeps its data in memory, or runs release 0.3 or older. */
+  readonly disk: DiskStatus | null;
+  /** Up to 100 damaged replicas of the node, the repaired ones last. */
+  readonly damage: readonly DamageReport[];
 }
 
 /** A partition that is under-replicated or has no leader. */

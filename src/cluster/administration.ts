@@ -1,4 +1,5 @@
 import { type Clock, formatAddress } from '../base/index.ts';
+import type { LogManager } from '../log/index.ts';
 import {
   ApiError,
   type Controller,
@@ -40,6 +41,7 @@ export interface AdministrationOptions {
   /** `__meta`-0. */
   readonly partition: Partition;
   readonly watch: MembershipWatch;
+  readonly logs: LogManager;
   readonly clock: Clock;
 }
 

@@ -133,6 +133,7 @@ export function createComponents(
     reconciler,
     partition,
     watch,
+    logs: options.logs,
     clock,
   });
   return { metadata, controller, admin, reconciler, partition, election, calls, channel, registrar };

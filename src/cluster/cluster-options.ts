@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from '../base/index.ts';
 import type { ServerConfig } from '../config/index.ts';
-import type { LogId } from '../log/index.ts';
+import type { LogManager } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { NodeState } from './node-state.ts';
@@ -15,8 +15,7 @@ export interface ClusterOptions {
   /** Whether a cluster of one node may be created: with --bootstrap, or on a standalone node. */
   readonly mayCreateAlone: boolean;
   readonly replicas: ReplicaOpener;
-  /** Logs found on disk at startup. */
-  readonly logsOnDisk: readonly LogId[];
+  readonly logs: LogManager;
   readonly config: ServerConfig;
   readonly rack: string | null;
   /** The node to which this additional event loop belongs; undefined for a node's first event loop. */

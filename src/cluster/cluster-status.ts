@@ -1,4 +1,5 @@
 import type { Uuid } from '../base/index.ts';
+import type { LogManager } from '../log/index.ts';
 import { ApiError, type Controller, type Member, type Metadata, type PartitionImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
@@ -13,6 +14,7 @@ import type {
 import type { Hello } from './bootstrap.ts';
 import type { NodeCalls } from './node-calls.ts';
 import type { ReplicaReconciler } from './replica-reconciler.ts';
+import { joinStorage, type StorageStatus, storageStatus, UNKNOWN_STORAGE } from './storage-status.ts';
 
 const LAGS_TIMEOUT_MS = 2_000;
 /** Maximum number of lagging followers that one node reports, the furthest behind first. */
@@ -25,6 +27,7 @@ export interface StatusReporterOptions {
   readonly reconciler: ReplicaReconciler;
   /** `__meta`-0. */
   readonly partition: Partition;
+  readonly logs: Pick<LogManager, 'space' | 'damage'>;
 }
 
 /** The lag of the follower on `nodeId`. */
@@ -41,13 +44,17 @@ export class StatusReporter {
   constructor(options: StatusReporterOptions) {
     this.#options = options;
     options.calls.serve('cluster.lags', () => this.#ownLags());
+    options.calls.serve('cluster.storage', () => storageStatus(options.logs));
   }
 
   async status(): Promise<ClusterStatus> {
     const { metadata, partition } = this.#options;
     const { members, featureLevel } = metadata.state;
     const nodes = [...members.keys()];
-    const lags: Lags = new Map(await Promise.all(nodes.map(async (id) => [id, await this.#lagsOf(id)] as const)));
+    const [lags, storage] = await Promise.all([
+      this.#askAll<readonly Lag[]>(nodes, 'cluster.lags'),
+      this.#askAll<StorageStatus>(nodes, 'cluster.storage'),
+    ]);
     const lost = await this.#nodesWithoutMetadata(nodes.filter((nodeId) => lags.get(nodeId) === undefined));
     const partitions = this.#partitions();
     return {
@@ -61,6 +68,7 @@ export class StatusReporter {
           .sort((a, b) => a.nodeId - b.nodeId)
           .map((member) => ({
             ...this.#member(member, lags),
+            ...(storage.get(member.nodeId) ?? UNKNOWN_STORAGE),
             hasLostMetadata: lost.includes(member.nodeId),
             partitions: partitions.filter(({ replicas }) => replicas.includes(member.nodeId)).length,
             partitionsLed: partitions.filter(({ leaderId }) => leaderId === member.nodeId).length,
@@ -87,7 +95,10 @@ export class StatusReporter {
     );
   }
 
-  #member(member: Member, lags: Lags): Omit<MemberStatus, 'partitions' | 'partitionsLed' | 'hasLostMetadata'> {
+  #member(
+    member: Member,
+    lags: Lags,
+  ): Omit<MemberStatus, 'partitions' | 'partitionsLed' | 'hasLostMetadata' | keyof StorageStatus> {
     const { metadata, partition } = this.#options;
     const { nodeId, host, port, raftHost, raftPort, rack, release, fenced, draining } = member;
     const { voters, learners } = partition.status.membership;
@@ -150,9 +161,14 @@ export class StatusReporter {
     return [...lost];
   }
 
-  async #lagsOf(nodeId: NodeId): Promise<readonly Lag[] | undefined> {
+  async #askAll<Result>(nodes: readonly NodeId[], method: string): Promise<ReadonlyMap<NodeId, Result | undefined>> {
+    return new Map(await Promise.all(nodes.map(async (id) => [id, await this.#ask<Result>(id, method)] as const)));
+  }
+
+  /** Undefined if the node does not respond, or does not know the method. */
+  async #ask<Result>(nodeId: NodeId, method: string, timeoutMs = LAGS_TIMEOUT_MS): Promise<Result | undefined> {
     try {
-      return await this.#options.calls.call<null, readonly Lag[]>(nodeId, 'cluster.lags', null, LAGS_TIMEOUT_MS);
+      return await this.#options.calls.call<null, Result>(nodeId, method, null, timeoutMs);
     } catch (error) {
       if (error instanceof RpcError || error instanceof ApiError) return undefined;
       throw error;
@@ -186,6 +202,7 @@ function together(first: MemberStatus, other: MemberStatus): MemberStatus {
     a === undefined || b === undefined ? undefined : Math.max(a, b);
   return {
     ...first,
+    ...joinStorage(first, other),
     // Ignore a draining event loop, which says nothing about the state of the node.
     state: first.state === 'up' && other.state === 'fenced' ? 'fenced' : first.state,
     isController: first.isController || other.isController,

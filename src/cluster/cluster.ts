@@ -49,9 +49,9 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.#options = options;
-    const { node, transport, logsOnDisk, mayCreateAlone, clock, logger } = options;
+    const { node, transport, logs, mayCreateAlone, clock, logger } = options;
     const calls = new NodeCalls(node.record.nodeId, transport);
-    const hasMetadata = logsOnDisk.some(({ topic }) => topic === METADATA_TOPIC);
+    const hasMetadata = logs.found.some(({ topic }) => topic === METADATA_TOPIC);
     this.#calls = calls;
     this.#hasMetadata = hasMetadata;
     if (transport === undefined) return;
@@ -100,7 +100,7 @@ export class Cluster {
   }
 
   async #start(): Promise<ClusterNode> {
-    const { node, transport, peers, config, logsOnDisk, onFatal, owner } = this.#options;
+    const { node, transport, peers, config, logs, onFatal, owner } = this.#options;
     const disposers = this.#disposers;
     transport?.setPeers(peers);
     const opened = await openMetadata({
@@ -120,7 +120,7 @@ export class Cluster {
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
     const { reconciler, channel } = components;
-    const replicasOpen = reconciler.start(logsOnDisk);
+    const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {
       await this.#checkAcceptance(transport);
       await this.#catchUp(channel);

@@ -1,14 +1,17 @@
+export type { DamageReport } from './damage-reports.ts';
 export {
   type Disk,
   DiskError,
   type DiskErrorCode,
   type DiskFile,
   type DiskLock,
+  type DiskSize,
   type OpenOptions,
 } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';
 export { nodeDisk } from './disk/node-disk.ts';
 export { readText } from './disk/text-file.ts';
+export type { DiskSpace } from './disk-space.ts';
 export { encodeLinkNote, type LinkNote } from './link-note.ts';
 export { logKey } from './log-registry.ts';
 export { openLogManager } from './manager.ts';

@@ -3,9 +3,11 @@ import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
 import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { Compactor } from './compaction/compactor.ts';
 import type { LogContext } from './context.ts';
+import { DamageReports } from './damage-reports.ts';
 import type { DiskLock } from './disk/disk.ts';
 import { FileCache } from './disk/file-cache.ts';
 import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
+import { DiskSpace } from './disk-space.ts';
 import { NoteItem } from './entries/log-items.ts';
 import { FoundFolders } from './found-folders.ts';
 import { LogFolders } from './log-folders.ts';
@@ -55,6 +57,8 @@ const UNSYNCED_COMMIT_FACTOR = 3;
 /** The logs of one node, over one write-ahead log. */
 class NodeLogManager implements LogManager {
   readonly metrics: LogMetrics = newLogMetrics();
+  readonly space: DiskSpace;
+  readonly damage: DamageReports;
   readonly #options: LogManagerOptions;
   readonly #context: LogContext;
   readonly #slots: WalSlots;
@@ -79,6 +83,16 @@ class NodeLogManager implements LogManager {
     const { disk, clock, random, logger } = options;
     const { metrics } = this;
     this.#logs = new LogRegistry(disk);
+    this.damage = new DamageReports(clock);
+    this.space = new DiskSpace({
+      disk,
+      clock,
+      logger,
+      metrics,
+      reserveBytes: options.reserveBytes ?? (() => 0),
+      walBytes: () => this.#slots.sizeBytes,
+      logs: () => this.#logs.all(),
+    });
     const tailBytesMax = options.tailBytesMax ?? LOG_DEFAULTS.tailBytesMax;
     this.#flushLogBytes = Math.min(FLUSH_LOG_BYTES_MAX, tailBytesMax / 16);
     const files = new FileCache(disk, options.openFilesMax ?? LOG_DEFAULTS.openFilesMax);
@@ -100,6 +114,7 @@ class NodeLogManager implements LogManager {
       metrics,
       files,
       writer,
+      damage: this.damage,
       entryMemory: new EntryMemory(options.buffers ?? new BufferPool()),
       readAhead: new ReadAhead(READ_AHEAD_CHUNKS_MAX),
       readBuffers: new ReadBuffers(disk, Math.ceil(readBuffersBytes / READ_BYTES_MAX)),
@@ -145,6 +160,7 @@ class NodeLogManager implements LogManager {
       else this.#startVolatile();
       this.#periodicTasks = this.#startPeriodicTasks();
       if (this.#flusher.diskFull !== undefined) void this.#periodicTasks.retainAll();
+      await this.space.start();
     } catch (error) {
       await this.#release();
       throw error;
@@ -219,6 +235,7 @@ class NodeLogManager implements LogManager {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    this.space.stop();
     this.#folders.stop();
     await this.#periodicTasks?.stop();
     this.#flusher.carrySmallRests();
@@ -303,6 +320,7 @@ class NodeLogManager implements LogManager {
       refusal: () => this.#flusher.refusal(),
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
+      onDiskFull: () => this.space.noteFull(),
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),
     });
@@ -366,7 +384,10 @@ class NodeLogManager implements LogManager {
       walSequence: () => this.#queue.nextSequence,
       nextLogNumber: () => this.#logs.nextNumber,
       onFatal: (error) => this.#onFatal(error),
-      onDiskFull: () => void this.#periodicTasks?.retainAll(),
+      onDiskFull: () => {
+        this.space.noteFull();
+        void this.#periodicTasks?.retainAll();
+      },
     });
   }
 

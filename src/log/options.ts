@@ -47,6 +47,8 @@ export interface LogManagerOptions {
   readonly tailBytesMax?: number;
   /** Size of the write-ahead log on disk. Default 256 MiB. */
   readonly walBytesMax?: number;
+  /** Free space that is kept for metadata and offsets; -1 for a size that suits the disk. Default: none. */
+  readonly reserveBytes?: () => number;
   /** Size of one WAL file. Default 16 MiB. */
   readonly walSlotBytes?: number;
   /** Pool for the memory of entries, which may be shared with other modules. Default: a pool of its own. */

@@ -1,3 +1,5 @@
+import type { DamageReports } from './damage-reports.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { LinkNote } from './link-note.ts';
 import type { LogMetrics } from './metrics.ts';
 import type { RaftLogStorage } from './raft-log-storage.ts';
@@ -77,6 +79,8 @@ export interface LogManager {
    */
   waitForRoom(): Promise<void> | undefined;
   readonly metrics: LogMetrics;
+  readonly space: DiskSpace;
+  readonly damage: DamageReports;
   /** Applies retention and compaction to all logs now, without waiting for their timers. */
   runPeriodicTasks(): Promise<void>;
   /** Flushes, writes a checkpoint and closes all files. */

@@ -94,6 +94,7 @@ export class ReplicaOpener {
     await logs.delete(id);
     const log = await logs.open(id, settings);
     if (term > 0) await appendDurably(log, [], { term, vote, commit: 0 });
+    if (damaged.failure !== undefined) logs.damage.repaired(id, damaged.failure.message);
   }
 
   /** Openings in progress fail with LogError('closed'). */

@@ -25,6 +25,20 @@ export const status: ClusterStatus = {
     partitionsLed: nodeId === 3 ? 0 : 2,
     lagEntriesMax: nodeId === 3 ? undefined : 0,
     lagMsMax: nodeId === 3 ? undefined : 5,
+    disk:
+      nodeId === 3
+        ? null
+        : {
+            state: nodeId === 1 ? 'filling' : 'ok',
+            totalBytes: 100e9,
+            freeBytes: nodeId * 4e9,
+            reserveBytes: 4e8,
+            bytesPerSecond: nodeId === 1 ? 1e6 : -5,
+            timeLeftMs: nodeId === 1 ? 3_600_000 : null,
+            topics: [{ topic: 'orders', sizeBytes: 90e9, bytesPerSecond: 1e6 }],
+          },
+    damage:
+      nodeId === 2 ? [{ topic: 'orders', partition: 1, state: 'repaired', sinceMs: 1e12, message: 'a wrong CRC' }] : [],
   })),
   topics: 1,
   partitions: 4,

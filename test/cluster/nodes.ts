@@ -231,14 +231,13 @@ export class TestNodes {
     const { raftPort = nodeId } = options;
     const portOf = (id: number): number => (id === nodeId ? raftPort : id);
     const peers = new Map(alone ? [] : members.map((id) => [id, { host: `raft${id}`, port: portOf(id) }] as const));
-    const { found } = logs;
     const cluster = new Cluster({
       node: state,
       transport,
       peers,
       mayCreateAlone: foundAlone,
       replicas,
-      logsOnDisk: found,
+      logs,
       config,
       rack,
       clock,

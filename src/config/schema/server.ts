@@ -92,6 +92,12 @@ export const serverSettings: readonly Setting[] = [
     },
   ),
   long(
+    'disk.reserve.bytes',
+    -1,
+    'Free disk space below which producers are refused, so that offsets, metadata, deletions and restarts keep working. -1: 256 MiB, or a tenth of the disk if that is less. 0: no reserve.',
+    { min: -1, update: 'cluster-wide' },
+  ),
+  long(
     'wal.bytes',
     268_435_456,
     'Maximum size of the write-ahead log. Segments are written before it is full, so that its files can be reused.',

@@ -89,6 +89,14 @@ export interface Disk {
    * where that cannot happen.
    */
   lost?(): Promise<LostDiskError | undefined>;
+  /** Measures the file system. Undefined, or missing, if its size is unknown. Never rejects. */
+  space?(): Promise<DiskSize | undefined>;
+}
+
+export interface DiskSize {
+  readonly totalBytes: number;
+  /** What this process may still write. */
+  readonly freeBytes: number;
 }
 
 export interface DiskLock {

@@ -2,7 +2,15 @@ import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { cannotSyncFolders } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
-import { type Disk, DiskError, type DiskFile, type DiskLock, LostDiskError, type OpenOptions } from './disk.ts';
+import {
+  type Disk,
+  DiskError,
+  type DiskFile,
+  type DiskLock,
+  type DiskSize,
+  LostDiskError,
+  type OpenOptions,
+} from './disk.ts';
 import { NodeFile, reasonOf, toDiskError } from './node-file.ts';
 import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
@@ -138,6 +146,12 @@ class NodeDisk implements Disk {
   async lost(): Promise<LostDiskError | undefined> {
     const what = await this.#locked?.lost();
     return what === undefined ? undefined : new LostDiskError(what);
+  }
+
+  async space(): Promise<DiskSize | undefined> {
+    const stats = await fs.promises.statfs(this.#at('')).catch(() => undefined);
+    if (stats === undefined || stats.blocks === 0) return undefined;
+    return { totalBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
   }
 
   async #release(locked: LockedFolder): Promise<void> {

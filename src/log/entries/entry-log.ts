@@ -8,6 +8,7 @@ import {
   type MembershipConfig,
   type Term,
 } from '../../raft/index.ts';
+import type { DamageReports } from '../damage-reports.ts';
 import type { AppendOptions, LogProgress } from '../raft-log-storage.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { LogFacts, LogImage } from '../state/log-image.ts';
@@ -23,6 +24,7 @@ import { MissingFrames } from './missing-frames.ts';
 /** The parts of a node that an `EntryLog` needs. */
 export interface EntryLogContext {
   readonly logger: Logger;
+  readonly damage: DamageReports;
   readonly entryMemory: EntryMemory;
   /** Runs a callback later, in order, never from within the call. */
   readonly defer: (callback: () => void) => void;
@@ -381,6 +383,7 @@ export class EntryLog implements WalOwner {
     this.failure = error;
     const { topic, partition } = this.id;
     this.#context.logger.error({ topic, partition, reason: error.reason }, error.message);
+    if (error.reason === 'damaged') this.#context.damage.found(this.id, 'offline', error.message, () => this.removed);
     // Synchronously, so that the owner assigns no offset to another entry that this log will not store.
     this.#listener?.onFailed(error);
   }

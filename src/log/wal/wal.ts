@@ -78,6 +78,8 @@ export interface WalOptions {
   readonly beforeCommit: BeforeCommit | undefined;
   /** Whether commits are so expensive that each one waits for the producers that the last one has acknowledged. */
   readonly shouldGather: () => boolean;
+  /** Called when a commit has failed for lack of space. */
+  readonly onDiskFull: () => void;
   /** Called after each switch to another WAL file. */
   readonly onRotated: () => void;
   /** Called after a failed write or sync that must stop the node. */
@@ -341,6 +343,7 @@ export class WriteAheadLog implements FrameQueue {
 
   /** Fails the queued frames too: without the failed ones, they would leave a gap. */
   #notifyFailed(items: readonly WalItem[], error: LogError): void {
+    if (error.reason === 'disk-full') this.#options.onDiskFull();
     const failed = [...items, ...this.#pending];
     this.#pending = [];
     this.#pendingBytes = 0;

@@ -47,7 +47,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     peers: link.peers,
     mayCreateAlone: options.mode === 'standalone' || options.bootstrap,
     replicas,
-    logsOnDisk: logs.found,
+    logs,
     config,
     rack: config.string('broker.rack') || null,
     owner: options.owner,

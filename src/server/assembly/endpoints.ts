@@ -1,5 +1,6 @@
 import { joinedMetrics } from '../loops/joined-metrics.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
+import { damageFamilies, diskFamilies } from '../metrics/disk-metrics.ts';
 import { metricsText } from '../metrics/metrics.ts';
 import { metricsLogin } from '../metrics/metrics-login.ts';
 import { watchReplicas } from '../metrics/replica-readiness.ts';
@@ -17,7 +18,7 @@ export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, Kafka
 
 /** Serves /metrics, and lets the health checks report the node as ready. */
 export function serveMetrics(
-  { dependencies, nodeId, config, clock }: NodeContext,
+  { options, dependencies, nodeId, config, clock }: NodeContext,
   { logs, tiering, link, replicas, node: { metadata }, endpoint, coordinators, links, broker }: NodeParts,
 ): ReturnType<typeof metricsText> {
   const { transport } = link;
@@ -35,6 +36,9 @@ export function serveMetrics(
       ...coordinators.metricFamilies(),
       ...(tiering?.families ?? []),
       ...links.families,
+      // The event loops of a node share its disk.
+      ...(options.owner === undefined ? diskFamilies(logs) : []),
+      ...damageFamilies(logs),
       ...(dependencies.metrics ?? []),
     ],
     ofPartitions: tiering?.partitionMetrics ?? [],

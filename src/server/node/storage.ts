@@ -41,6 +41,7 @@ export function openLogs(disk: Disk, config: ServerConfig, dependencies: LogDepe
       sync: config.boolean('wal.sync.enable'),
       walSlotBytes: config.number('wal.file.bytes'),
       walBytesMax: config.number('wal.bytes'),
+      reserveBytes: () => config.number('disk.reserve.bytes'),
       tailBytesMax: config.number('memory.tail.bytes'),
       producersPerLogMax: config.number('max.producer.ids.per.partition'),
       producersMax: config.number('max.producer.ids'),

@@ -3,7 +3,6 @@ import { setFlagsFromString } from 'node:v8';
 import { formatAddress, type MetricFamily } from '../../base/index.ts';
 import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import { startNode } from '../loops/node-loops.ts';
-import { diskFamilies } from '../metrics/disk-metrics.ts';
 import type { Server } from '../server.ts';
 import { accessSummary } from './access-summary.ts';
 import { banner } from './banner.ts';
@@ -52,7 +51,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
   let server: Server | undefined;
   stopOnSignals({ server: () => server, timeoutMs: () => stopTimeoutMs(options), logger, exit });
   try {
-    const metrics = [droppedLines(output), ...diskFamilies(options.dataDir)];
+    const metrics = [droppedLines(output)];
     server = await startNode(options, { logger, onFatal: die, metrics, loadsAhead: true });
   } catch (error) {
     output.flush();

@@ -6,7 +6,8 @@ export function clusterFacts(status: ClusterStatus): ClusterFacts {
   const { members, reassignments, featureLevel: _, ...rest } = status;
   return {
     ...rest,
-    members: members.map((member) => ({
+    // Disks and damage name topics, which the user may not be allowed to see.
+    members: members.map(({ disk: _disk, damage: _damage, ...member }) => ({
       ...member,
       lagEntriesMax: member.lagEntriesMax ?? null,
       lagMsMax: member.lagMsMax ?? null,

@@ -25,7 +25,12 @@ describe('cluster status', () => {
       stdout,
       /^CLUSTER +CONTROLLER.*\ncluster-one +2 +7 +1 +4 +node 3 away, 1 without leader, 1 under-replicated, metadata of node 3 lost\n/,
     );
-    assert.match(stdout, /^ +1 +up +node1:9092 +node1:9093 +zone-a +0\.2\.0 +voter +2 +4 +0 +5$/m);
+    assert.match(stdout, /^ +1 +up +node1:9092 +node1:9093 +zone-a +0\.2\.0 +voter +2 +4 +0 +5 +4\.0 GB$/m);
+    assert.match(
+      stdout,
+      /^The disk of node 1 .* reserve in 60 min at this rate; topics: orders \(90 GB, \+3\.6 GB\/h\)/m,
+    );
+    assert.match(stdout, /^ +2 +orders +1 +repaired .* a wrong CRC$/m);
     assert.match(stdout, /^ +3 +fenced .* - +-$/m);
     assert.match(stdout, /Without leader:\nTOPIC.*\norders +3 +- +3 +-\n/);
     assert.match(stdout, /Moving:\n.*\norders +1 +1,2,3 +3 +- +1: \?, 3: 12\n/);

@@ -1,4 +1,4 @@
-import { formatAddress } from '../../../base/index.ts';
+import { bytesText, describeDisk, formatAddress, isRefusingRecords } from '../../../base/index.ts';
 import type { ClusterStatus, ImpairedPartition, MemberStatus } from '../../../cluster/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError } from '../../failure.ts';
@@ -29,12 +29,20 @@ export async function showStatus(options: StatusOptions): Promise<void> {
 function problemsOf(status: ClusterStatus): readonly string[] {
   const away = status.members.filter(({ state }) => state === 'fenced').map(({ nodeId }) => nodeId);
   const lost = status.members.filter(({ hasLostMetadata }) => hasLostMetadata).map(({ nodeId }) => nodeId);
+  const full = status.members
+    .filter(({ disk }) => disk !== null && isRefusingRecords(disk.state))
+    .map(({ nodeId }) => nodeId);
+  const damaged = status.members
+    .filter(({ damage }) => damage.some(({ state }) => state !== 'repaired'))
+    .map(({ nodeId }) => nodeId);
   return [
     ...(status.controllerId === -1 ? ['no controller'] : []),
     ...(away.length > 0 ? [`node ${away.join(', ')} away`] : []),
     ...(status.leaderless.length > 0 ? [`${status.leaderless.length} without leader`] : []),
     ...(status.underReplicated.length > 0 ? [`${status.underReplicated.length} under-replicated`] : []),
     ...(lost.length > 0 ? [`metadata of node ${lost.join(', ')} lost`] : []),
+    ...(full.length > 0 ? [`disk of node ${full.join(', ')} full`] : []),
+    ...(damaged.length > 0 ? [`damaged data on node ${damaged.join(', ')}`] : []),
   ];
 }
 
@@ -65,6 +73,7 @@ function printStatus(status: ClusterStatus, problems: readonly string[]): void {
   );
   printLine();
   printMembers(status.members);
+  printStorage(status.members);
   printImpaired('Without leader', status.leaderless);
   printImpaired('Under-replicated', status.underReplicated);
   if (status.reassignments.length === 0) return;
@@ -87,7 +96,20 @@ function printStatus(status: ClusterStatus, problems: readonly string[]): void {
 function printMembers(members: readonly MemberStatus[]): void {
   const colours = { up: 'green', draining: 'yellow', fenced: 'red' } as const;
   printTable(
-    ['NODE', 'STATE', 'KAFKA', 'RAFT', 'RACK', 'RELEASE', 'METADATA', 'LEADS', 'REPLICAS', 'LAG', 'LAG MS'],
+    [
+      'NODE',
+      'STATE',
+      'KAFKA',
+      'RAFT',
+      'RACK',
+      'RELEASE',
+      'METADATA',
+      'LEADS',
+      'REPLICAS',
+      'LAG',
+      'LAG MS',
+      'DISK FREE',
+    ],
     members.map((member) => [
       member.nodeId,
       member.state,
@@ -100,8 +122,33 @@ function printMembers(members: readonly MemberStatus[]): void {
       member.partitions,
       member.lagEntriesMax,
       member.lagMsMax,
+      member.disk && bytesText(member.disk.freeBytes),
     ]),
     (row, column) => (column === 1 ? colours[members[row]!.state] : undefined),
+  );
+}
+
+function printStorage(members: readonly MemberStatus[]): void {
+  const disks = members.flatMap(({ nodeId, disk }) =>
+    disk === null || disk.state === 'ok' ? [] : [`The disk of node ${nodeId} ${describeDisk(disk)}.`],
+  );
+  if (disks.length > 0) printHeading('Disks (shorten the retention of these topics, move partitions, or add space):');
+  for (const line of disks) printLine(line);
+  const damage = members.flatMap(({ nodeId, damage }) => damage.map((report) => ({ nodeId, ...report })));
+  if (damage.length === 0) return;
+  heading('Damage', damage.length);
+  printTable(
+    ['NODE', 'TOPIC', 'PARTITION', 'STATE', 'SINCE', 'FOUND'],
+    damage
+      .slice(0, LISTED_MAX)
+      .map((each) => [
+        each.nodeId,
+        each.topic,
+        each.partition,
+        each.state,
+        new Date(each.sinceMs).toISOString(),
+        each.message,
+      ]),
   );
 }
 

@@ -1,0 +1,217 @@
+import {
+  type Clock,
+  type DiskState,
+  type DiskStatus,
+  describeDisk,
+  isRefusingRecords,
+  type Logger,
+  leadingTopics,
+  type Timer,
+} from '../base/index.ts';
+import type { Disk, DiskSize } from './disk/disk.ts';
+import type { LogMetrics } from './metrics.ts';
+
+const MEASURE_EVERY_MS = 1_000;
+/** The default reserve does not grow with the disk: a large disk that is 99 % full still has room for many records. */
+const RESERVE_BYTES_DEFAULT = 256 << 20;
+const RESERVE_SHARE_MAX = 0.1;
+/** Thresholds of free space, as multiples of the reserve. */
+const SHORT = 2;
+const RESUME = 1.25;
+const EXHAUSTED = 0.5;
+/** How long the disk counts as full after a write found no room. Such writes are repeated every second. */
+const FULL_MS = 2_500;
+/** Rates cover one to two of these periods, and so at least one check of retention with its default interval. */
+const RATE_PERIOD_MS = 300_000;
+const RATE_MS_MIN = 10_000;
+const FILLING_MS = 6 * 3_600_000;
+const WARN_EVERY_MS = 600_000;
+
+export interface DiskSpaceOptions {
+  readonly disk: Pick<Disk, 'space' | 'description'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Pick<LogMetrics, 'segmentBytesWritten' | 'unflushedBytes'>;
+  /** `disk.reserve.bytes`; -1 for the default. */
+  readonly reserveBytes: () => number;
+  /** The write-ahead log grows only up to its limit, so rates leave it out. */
+  readonly walBytes: () => number;
+  readonly logs: () => Iterable<{ readonly id: { readonly topic: string }; readonly sizeBytes: number }>;
+}
+
+interface Sample {
+  readonly atMs: number;
+  readonly freeBytes: number;
+  readonly topicBytes: ReadonlyMap<string, number>;
+}
+
+/**
+ * Watches the free space of the disk. It is measured once a second; in between, what the logs accept is subtracted, so
+ * that fast producers cannot pass the reserve. Without a measurement there is always room.
+ */
+export class DiskSpace {
+  readonly #options: DiskSpaceOptions;
+  readonly #listeners: (() => void)[] = [];
+  #size: DiskSize | undefined;
+  #reserveBytes = 0;
+  /** Free bytes plus `segmentBytesWritten` at the last measurement, minus claims since then. */
+  #budgetBytes = Number.POSITIVE_INFINITY;
+  #isAtReserve = false;
+  #fullUntilMs = Number.NEGATIVE_INFINITY;
+  #samples: readonly Sample[] = [];
+  #logged: { readonly state: DiskState; readonly atMs: number } = { state: 'ok', atMs: 0 };
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(options: DiskSpaceOptions) {
+    this.#options = options;
+  }
+
+  /** Whether space should be freed now, before the reserve is reached. */
+  get isShort(): boolean {
+    return this.#leftBytes < SHORT * this.#reserveBytes;
+  }
+
+  /** Whether producers must be refused. Ends only well above the reserve, so that it does not change with each batch. */
+  get isAtReserve(): boolean {
+    this.#isAtReserve = this.#leftBytes < (this.#isAtReserve ? RESUME : 1) * this.#reserveBytes;
+    return this.#isAtReserve;
+  }
+
+  /** Whether half of the reserve is used. The rest is for metadata, offsets and checkpoints only. */
+  get isExhausted(): boolean {
+    return !this.hasRoomFor(0);
+  }
+
+  get isFull(): boolean {
+    return this.#options.clock.monotonicMs() < this.#fullUntilMs;
+  }
+
+  /** Whether this much can be written without exhausting the reserve. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#leftBytes - bytes >= EXHAUSTED * this.#reserveBytes;
+  }
+
+  /** As `hasRoomFor`, and counts the bytes as used until the next measurement. For writes other than appends. */
+  claim(bytes: number): boolean {
+    if (!this.hasRoomFor(bytes)) return false;
+    this.#budgetBytes -= bytes;
+    return true;
+  }
+
+  /** Called when a write has found no room. */
+  noteFull(): void {
+    this.#fullUntilMs = this.#options.clock.monotonicMs() + FULL_MS;
+  }
+
+  /** Calls the listener after each of the regular measurements. */
+  onMeasured(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Resolves after the first measurement. */
+  async start(): Promise<void> {
+    if (this.#options.disk.space === undefined) return;
+    await this.measure();
+    if (this.#isStopped) return;
+    this.#sample();
+    this.#log();
+    for (const listener of this.#listeners) listener();
+    this.#timer = this.#options.clock.setTimer(MEASURE_EVERY_MS, () => void this.start());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  async measure(): Promise<void> {
+    const { disk, metrics, reserveBytes } = this.#options;
+    const writtenBytes = metrics.segmentBytesWritten;
+    const size = await disk.space?.();
+    const wanted = reserveBytes();
+    const usual = Math.min(RESERVE_BYTES_DEFAULT, Math.floor((size?.totalBytes ?? 0) * RESERVE_SHARE_MAX));
+    this.#size = size;
+    this.#reserveBytes = wanted < 0 ? usual : wanted;
+    const isWatched = size !== undefined && this.#reserveBytes > 0;
+    this.#budgetBytes = isWatched ? size.freeBytes + writtenBytes : Number.POSITIVE_INFINITY;
+  }
+
+  /** Undefined if the size of the disk is unknown, as in memory. */
+  status(): DiskStatus | undefined {
+    if (this.#size === undefined) return undefined;
+    const [first] = this.#samples;
+    const topics = [...this.#topicBytes()].map(([topic, sizeBytes]) => {
+      const bytesPerSecond = this.#rate(sizeBytes - (first?.topicBytes.get(topic) ?? 0));
+      return { topic, sizeBytes, bytesPerSecond };
+    });
+    return {
+      ...this.#size,
+      reserveBytes: this.#reserveBytes,
+      ...this.#outlook(this.#size),
+      topics: leadingTopics(topics),
+    };
+  }
+
+  /** Unflushed entries count as used: they will be written to segments whatever happens. */
+  get #leftBytes(): number {
+    const { segmentBytesWritten, unflushedBytes } = this.#options.metrics;
+    return this.#budgetBytes - segmentBytesWritten - unflushedBytes;
+  }
+
+  #outlook(size: DiskSize): Pick<DiskStatus, 'state' | 'bytesPerSecond' | 'timeLeftMs'> {
+    const bytesPerSecond = this.#rate((this.#samples[0]?.freeBytes ?? 0) - this.#steadyFreeBytes(size));
+    const aboveBytes = Math.max(0, size.freeBytes - this.#options.metrics.unflushedBytes - this.#reserveBytes);
+    const timeLeftMs = bytesPerSecond > 0 ? Math.round((1_000 * aboveBytes) / bytesPerSecond) : null;
+    if (this.isFull) return { state: 'full', bytesPerSecond, timeLeftMs: 0 };
+    if (this.isAtReserve) return { state: 'reserve', bytesPerSecond, timeLeftMs: 0 };
+    const isSoon = timeLeftMs !== null && timeLeftMs < FILLING_MS && 2 * size.freeBytes < size.totalBytes;
+    return { state: this.isShort || isSoon ? 'filling' : 'ok', bytesPerSecond, timeLeftMs };
+  }
+
+  /** Free space without the effects of flushes and of new files of the write-ahead log. */
+  #steadyFreeBytes({ freeBytes }: DiskSize): number {
+    return freeBytes + this.#options.walBytes() - this.#options.metrics.unflushedBytes;
+  }
+
+  /** Bytes per second, for a change since the oldest sample. */
+  #rate(bytes: number): number {
+    const nowMs = this.#options.clock.monotonicMs();
+    const elapsedMs = nowMs - (this.#samples[0]?.atMs ?? nowMs);
+    return elapsedMs < RATE_MS_MIN ? 0 : Math.round((1_000 * bytes) / elapsedMs) || 0;
+  }
+
+  #sample(): void {
+    const atMs = this.#options.clock.monotonicMs();
+    const last = this.#samples.at(-1);
+    if (this.#size === undefined || (last !== undefined && atMs - last.atMs < RATE_PERIOD_MS)) return;
+    const sample = { atMs, freeBytes: this.#steadyFreeBytes(this.#size), topicBytes: this.#topicBytes() };
+    this.#samples = last === undefined ? [sample] : [last, sample];
+  }
+
+  #topicBytes(): ReadonlyMap<string, number> {
+    const sizes = new Map<string, number>();
+    for (const { id, sizeBytes } of this.#options.logs()) sizes.set(id.topic, (sizes.get(id.topic) ?? 0) + sizeBytes);
+    return sizes;
+  }
+
+  /** Logs when refusals begin and end, and repeats a warning from time to time. */
+  #log(): void {
+    const { clock, logger, disk } = this.#options;
+    const state = this.#size === undefined ? 'ok' : this.#outlook(this.#size).state;
+    const atMs = clock.monotonicMs();
+    const before = this.#logged;
+    if (isRefusingRecords(before.state) && !isRefusingRecords(state)) {
+      logger.info({}, `the disk of ${disk.description} has room again`);
+      this.#logged = { state: 'filling', atMs };
+      return;
+    }
+    const isNew = before.state === 'ok' || (isRefusingRecords(state) && state !== before.state);
+    if (state === 'ok' || (!isNew && atMs - before.atMs < WARN_EVERY_MS)) return;
+    this.#logged = { state, atMs };
+    const status = this.status()!;
+    const advice = 'Shorten the retention of these topics, move partitions, or add space';
+    const message = `the disk of ${disk.description} ${describeDisk(status)}. ${advice}`;
+    logger[isRefusingRecords(state) ? 'error' : 'warn']({ freeBytes: status.freeBytes }, message);
+  }
+}
