@@ -40,7 +40,10 @@ interface WriterContext {
 export class PartitionWriter {
   /** The backup to which the batches are added; undefined if there is none with records. */
   readonly #continued: RemoteManifest | undefined;
-  /** Keeps only the part of the earlier backup that the source has deleted. The rest stays until `finish`. */
+  /**
+   * Whether this run replaces the earlier backup, keeping only records that the source has since deleted.
+   * The earlier backup stays intact until finish().
+   */
   readonly isReplacing: boolean;
   readonly #source: Written;
   readonly #context: WriterContext;
@@ -74,10 +77,7 @@ export class PartitionWriter {
     this.#nextOffset = continued?.endOffset ?? source.startOffset;
   }
 
-  /**
-   * Whether the source still has offsets of an earlier run, for whose values a missed record may have been the
-   * tombstone.
-   */
+  /** Whether the backup overlaps the source's log. If so, an offset gap may hide a tombstone for a saved record. */
   get needsEveryRecord(): boolean {
     return (this.#continued?.endOffset ?? 0) > this.#source.startOffset;
   }
@@ -91,7 +91,7 @@ export class PartitionWriter {
     return this.#nextOffset;
   }
 
-  /** When replacing: keeps the deleted part of the segment in which the source now starts. */
+  /** When replacing: from the old segment that spans the source's start offset, keeps the batches before it. */
   async keepDeleted(signal: AbortSignal): Promise<void> {
     const { store } = this.#context;
     const { startOffset } = this.#source;
@@ -211,7 +211,7 @@ export class PartitionWriter {
 function before(saved: RemoteManifest, endOffset: number): RemoteManifest | undefined {
   if (saved.startOffset >= endOffset) return undefined;
   const { isUsed, broken } = ledgerOf(saved);
-  // The transactions that are open there are not known, so a restore finds them in the batches.
+  // The transactions that are open at endOffset are unknown, so a restore must find them in the batches.
   const ledger = {
     ...EMPTY_LEDGER,
     isUsed,

@@ -117,8 +117,8 @@ export async function alterResources<Resource extends AlteredResource>(
 }
 
 /**
- * Returns false if a concurrent change altered a setting on which this one depends; this node has applied that change
- * then.
+ * Returns false if a setting that this change depends on was changed concurrently.
+ * This node has applied the other change by then, so the caller can retry.
  */
 async function alter<Resource extends AlteredResource>(
   services: BrokerServices,
@@ -135,7 +135,7 @@ async function alter<Resource extends AlteredResource>(
   const basis = new Map((buildsOn?.(resource) ?? []).map((name) => [name, present.get(name) ?? null]));
   const changes = difference(present, wanted);
   if (resourceType === ResourceType.Topic && changes.has('remote.source')) {
-    throw new ApiError(ErrorCode.INVALID_CONFIG, 'remote.source is set when a topic is created, and stays.');
+    throw new ApiError(ErrorCode.INVALID_CONFIG, 'remote.source cannot be changed after the topic is created.');
   }
   if (resourceType === ResourceType.Topic && changes.has(LINK_SOURCE)) {
     throw new ApiError(
@@ -153,7 +153,7 @@ async function alter<Resource extends AlteredResource>(
   }
   if (!(await services.controller.alterConfigs(resourceType, resourceName, changes, { validateOnly, basis })))
     return false;
-  // Kafka's way to have a replaced file read at once is to set its location again, which changes no setting.
+  // Reload certificates even if no setting changed: in Kafka, setting the same path again forces a reload.
   if (resourceType === ResourceType.Broker && !validateOnly) services.renewCertificates?.();
   for (const warning of ineffectiveConfigs(resourceType, changedNames(changes))) {
     services.logger.warn({ resourceType, resourceName }, warning);

@@ -2,11 +2,11 @@ import type { RequestContext } from '../../api/index.ts';
 import type { Clock } from '../../base/index.ts';
 import type { BrokerImage, MetadataView } from '../../metadata/index.ts';
 
-/** As long as Apache Kafka goes on naming a broker that was killed: its default of `broker.session.timeout.ms`. */
+/** How long a fenced broker stays listed. Matches Kafka's default broker.session.timeout.ms. */
 const GRACE_MS = 9_000;
 /** Matches the software name or version that librdkafka and its bindings send in ApiVersions. */
 const LIBRDKAFKA = /rdkafka|confluent-kafka/;
-/** Releases of librdkafka that ask with an older version of Metadata never forget a broker. */
+/** Only librdkafka releases that use this Metadata version or later drop brokers missing from a response. */
 const FORGETTING_VERSION = 12;
 
 interface Services {

@@ -91,7 +91,7 @@ export class FetchSession {
   /** Partitions that a follower served last. */
   readonly followed = new Set<SessionPartition>();
   /**
-   * Partitions that the next fetch reads, in this order. Those that returned records go to the end, so that none
+   * Partitions that the next fetch reads, in this order. A partition that returned records goes last, so that none
    * starves.
    */
   #due = new Set<SessionPartition>();

@@ -20,7 +20,7 @@ interface PartitionRequest {
 }
 
 interface AppendRequest extends PartitionRequest {
-  /** Whole batches, base64. Those that the log has already are skipped. */
+  /** Whole batches, base64. Batches already in the log are skipped. */
   readonly batches: string;
 }
 

@@ -12,8 +12,8 @@ import type { ReplicationSettings } from '../settings.ts';
 import { GroupStorage, type StorageOwner } from './group-storage.ts';
 
 /**
- * Ticks without work after which a group quiesces: one for a heartbeat, one for its response. Each further one would
- * cost a node with thousands of rarely used partitions more than their records do.
+ * Idle ticks before a Raft group quiesces: one for a heartbeat, one for its response.
+ * Kept low: with thousands of rarely used partitions, extra ticks would cost more than the records do.
  */
 const QUIESCE_AFTER_TICKS = 2;
 /** If elections take longer than an election timeout on a slow machine, the timeout grows up to this factor. */
@@ -33,7 +33,7 @@ export function groupNodeFactory(
     heartbeatTicks: 1,
     electionBackoffMax: ELECTION_BACKOFF_MAX,
     appliesConfChangesOnly: true,
-    // The memory of all groups is limited where requests arrive.
+    // No limit per Raft group: memory is limited for the whole node, where requests are received.
     uncommittedBytesMax: Number.MAX_SAFE_INTEGER,
     quiesceAfterTicks: QUIESCE_AFTER_TICKS,
     isGone,
@@ -77,8 +77,8 @@ function makeNode({ log, nodeId, newNode, owner }: NodeOptions): RaftNode {
 }
 
 /**
- * The membership to start with. Logs of a release that stored none belong to this node alone; an empty log has no
- * members yet.
+ * The initial membership. Old releases stored none, so their logs get this node as the only voter.
+ * An empty log has no members yet.
  */
 function startMembership(log: PartitionLog, nodeId: NodeId): MembershipConfig {
   const { membership, commitIndex } = log;

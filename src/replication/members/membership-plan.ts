@@ -18,7 +18,7 @@ const NO_CONTEXT = Buffer.alloc(0);
 export interface MembershipTarget {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** Includes replicas that are left out for now. The upper limit for min.insync.replicas. */
+  /** Also counts replicas that are excluded for now because they lost their data. Caps min.insync.replicas. */
   readonly replicationFactor: number;
 }
 

@@ -21,7 +21,7 @@ function checkMessage({ name, fields, messages, enums, reserved }: Message, synt
       throw new InvalidSchemaError(`the number ${field.number} of ${name}.${field.name} is reserved`);
     if (reserved.names.includes(field.name)) throw new InvalidSchemaError(`the name ${name}.${field.name} is reserved`);
     if (syntax === 'proto3' && field.label === 'required')
-      throw new InvalidSchemaError(`${name}.${field.name} is required, which proto3 does not have`);
+      throw new InvalidSchemaError(`${name}.${field.name} has the label "required", which proto3 does not allow`);
     names.add(field.name);
     numbers.set(field.number, field.name);
   }

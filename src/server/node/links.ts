@@ -14,13 +14,13 @@ const METRICS: readonly (readonly [name: string, MetricFamily['type'], keyof Lin
     'chronik_link_waiting_partitions',
     'gauge',
     'waiting',
-    'Those that cannot be copied now, as without contact to the source.',
+    'Partitions that cannot be mirrored now, for example without contact to the source.',
   ],
   [
     'chronik_link_stopped_partitions',
     'gauge',
     'stopped',
-    'Those that are stopped, because the copy would differ from the source.',
+    'Partitions that are stopped, because the mirror would differ from the source.',
   ],
   [
     'chronik_link_lag_records',

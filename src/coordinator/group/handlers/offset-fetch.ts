@@ -144,7 +144,7 @@ function fetchGroup(
   const found = fetched.flatMap(({ topic, partitions }) => {
     const topicId = topics.byName(topic)?.id;
     if (byId && topicId === undefined) return [];
-    // Those that the request names are checked already. A list of all leaves out what the client may not describe.
+    // Named topics are authorized already. A list of all topics omits those that the client may not describe.
     if (asked.topics === null && describeError(context, topic) !== ErrorCode.NONE) return [];
     return [
       {

@@ -25,7 +25,7 @@ export function* abortTimedOut(core: TransactionCore): Generator<void> {
       // If no producer id is available, the next run tries again.
       if (abort(core, transactionalId)) {
         const fields = { transactionalId, producerId, producerEpoch, openMs, timeoutMs };
-        core.environment.logger.warn(fields, 'aborts a transaction that its producer did not end in time');
+        core.environment.logger.warn(fields, 'aborting a transaction that exceeded its timeout');
       }
     }
     yield;

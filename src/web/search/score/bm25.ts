@@ -16,7 +16,7 @@ const UNSEEN: FieldStatistics = { records: 1, length: 1, words: new Map(), varia
 export interface Scoring {
   readonly wanted: Wanted;
   readonly statistics: Statistics;
-  /** Fields scored as one text (`cross_fields`): each takes about the word's highest frequency among them. */
+  /** Fields scored as one (cross_fields): all use roughly the word's highest document frequency among them. */
   readonly blended?: NameTest;
 }
 
@@ -29,7 +29,7 @@ export interface ScoredText {
   readonly frequency: (count: number) => number;
 }
 
-/** The weight of a word that this many records have. */
+/** BM25's inverse document frequency for a word that occurs in `count` records. */
 export function rarity({ records }: FieldStatistics, count = 1): number {
   return Math.log(1 + (records - count + 0.5) / (count + 0.5));
 }

@@ -33,8 +33,8 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
 const MIRRORED: Readonly<Record<Comparison, Comparison>> = { '=': '=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
 
 /**
- * Functions that can be evaluated in advance for constant arguments. When the query runs, their result is the same or a
- * later time, so the bounds can only be too wide.
+ * Functions that are safe to evaluate before the query runs, given constant arguments.
+ * Clock functions such as now() then return an earlier time, which only widens the bounds.
  */
 const CONSTANT_FUNCTIONS = new Set(
   'now get_current_timestamp current_timestamp transaction_timestamp today current_date + - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp'.split(

@@ -144,7 +144,7 @@ function refusalOf(
   return undefined;
 }
 
-/** The properties of the member. Those that the request omits keep their values. */
+/** Member properties that the request omits keep their values. */
 function factsOf(
   caller: Caller,
   command: ConsumerHeartbeatCommand,

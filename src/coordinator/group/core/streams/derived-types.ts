@@ -13,7 +13,7 @@ export interface ConfiguredSubtopology {
   readonly inputs: readonly string[];
 }
 
-/** A topology with what follows from the topics that exist now. */
+/** A topology resolved against the topics that currently exist. */
 export interface ConfiguredTopology {
   /** The configured subtopologies by id; empty while there is a problem. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;

@@ -166,7 +166,7 @@ function refusalOf(core: GroupCore, command: StreamsHeartbeatCommand): StreamsHe
   return fault === undefined ? undefined : refusedStreams(ErrorCode.INVALID_REQUEST, fault);
 }
 
-/** The properties of the member. Those that the request omits keep their values. */
+/** Member properties that the request omits keep their values. */
 function factsOf(caller: Caller, command: StreamsHeartbeatCommand, before: StreamsMemberRecord): StreamsMemberRecord {
   const { rebalanceTimeoutMs, memberEpoch } = command;
   return {

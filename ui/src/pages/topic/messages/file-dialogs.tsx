@@ -25,7 +25,7 @@ export function ExportDialog({ topic, view, onClose }: { topic: string; view: Vi
           type="number"
           value={limit}
           onInput={setLimit}
-          hint={`${isFiltered(view) ? 'Those that match the filter' : 'Those of the tab'}, in its order.`}
+          hint={`${isFiltered(view) ? 'The records that match the filter' : 'The records of this tab'}, in the order shown.`}
         />
         <footer>
           <Button onClick={onClose}>Cancel</Button>
