@@ -52,6 +52,7 @@ if (values.help) {
 // Neither this program nor the server looks for keys elsewhere.
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
+if (!(megabytes >= 300)) throw new Error('--mb must be at least 300: less stays in memory or in the newest segment');
 
 const noise = Buffer.from(Array.from({ length: RECORD_BYTES }, (_, at) => 32 + ((at * 7919) % 90)));
 const records = Array.from({ length: BATCH_BYTES / RECORD_BYTES }, () => ({ value: noise, timestamp: Date.now() }));

@@ -257,7 +257,7 @@ export const STAGES: readonly Stage[] = [
       'node bench/schemas.ts 0.2',
       'node bench/indexing.ts 1',
       'node bench/scan.ts --mb 32 --rounds 1 --seconds 1',
-      'node bench/cold-reads.ts --mb 64 --rounds 1',
+      'node bench/cold-reads.ts --mb 300 --rounds 1',
       'node bench/uploads.ts --quick',
       'node bench/loops.ts --rounds 1 --seconds 1',
       'node bench/link.ts --quick',
