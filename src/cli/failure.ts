@@ -36,7 +36,7 @@ export function explain(error: unknown, bootstrap: string, security: ConnectionS
   const distinct = [...new Set(answers)].filter(
     (words, _, all) => !all.some((other) => other.startsWith(`${words} (`)),
   );
-  if (distinct.length > 0) return distinct.join('; ');
+  if (distinct.length > 0) return [...distinct, ...adviceFor(distinct)].join('; ');
   const unencrypted = [...new Set(causes.flatMap((cause) => tlsWords(cause, bootstrap) ?? []))];
   if (unencrypted.length > 0) return unencrypted.join('; ');
   const silent = [...new Set(causes.flatMap((cause) => refusedBy(cause) ?? []))];
@@ -46,6 +46,24 @@ export function explain(error: unknown, bootstrap: string, security: ConnectionS
   if (causes.some(isTimeout))
     return `no answer in time from ${bootstrap}, or from a broker that it named; is one of them hanging? Choose another with --bootstrap HOST:PORT`;
   return [...new Set(causes.map((cause) => (cause instanceof Error ? cause.message : String(cause))))].join('; ');
+}
+
+/** What to do about a broker's error. Brokers do not say which right is missing, and do not know this command. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/TOPIC_AUTHORIZATION_FAILED/, aclAdvice('topic')],
+  [/GROUP_AUTHORIZATION_FAILED/, aclAdvice('group')],
+  [/CLUSTER_AUTHORIZATION_FAILED/, aclAdvice('cluster')],
+  [/TRANSACTIONAL_ID_AUTHORIZATION_FAILED/, aclAdvice('transactional id')],
+  [/its value does not begin with a schema id/, '"chronik produce" does that with --value-format schema'],
+  [/its key does not begin with a schema id/, '"chronik produce" does that with --key-format schema'],
+];
+
+function aclAdvice(resource: string): string {
+  return `your user lacks a right on the ${resource}, which an administrator grants with "chronik acl add"`;
+}
+
+function adviceFor(answers: readonly string[]): string[] {
+  return ADVICE.filter(([pattern]) => answers.some((words) => pattern.test(words))).map(([, advice]) => advice);
 }
 
 function tlsWords(error: unknown, bootstrap: string): string | undefined {
@@ -102,7 +120,8 @@ function brokersWords(error: unknown): string | undefined {
   const words = error.serverErrorMessage ?? WORDS[error.apiId];
   // Errors of single records have no code, so the library reports them as UNKNOWN_SERVER_ERROR.
   if (words != null && error.apiId === 'UNKNOWN_SERVER_ERROR') return words;
-  return `${words ?? error.message} (${error.apiId})`;
+  const text = words ?? error.message;
+  return text === error.apiId ? text : `${text} (${error.apiId})`;
 }
 
 interface LibraryAnswer {

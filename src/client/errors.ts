@@ -23,7 +23,7 @@ export class KafkaError extends Error {
 
   constructor(code: number, message?: string | null, subject?: string) {
     const name = errorInfo.get(code)?.name ?? `error ${code}`;
-    const text = message === undefined || message === null || message === '' ? name : `${message} (${name})`;
+    const text = message == null || message === '' || message === name ? name : `${message} (${name})`;
     super(subject === undefined ? text : `${subject}: ${text}`);
     this.code = code;
   }

@@ -83,6 +83,11 @@ test('the reason for a refused record is told once', () => {
   assert.equal(explain(new MultipleErrors('', errors), 'a:1'), 'no schema. (INVALID_RECORD)');
 });
 
+test('a value without a schema id is answered with the option that adds one', () => {
+  const error = new ProtocolError('INVALID_RECORD', 'its value does not begin with a schema id');
+  assert.match(explain(error, 'a:1'), /\(INVALID_RECORD\); .* --value-format schema$/);
+});
+
 test('a broker that does not respond is reported as such', () => {
   const error = new MultipleErrors('Listing topics failed.', [new TimeoutError('Request timed out')]);
   assert.match(explain(error, 'a:1'), /^no answer in time from a:1/);

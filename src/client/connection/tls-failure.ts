@@ -2,7 +2,10 @@ const UNTRUSTED =
   /^(UNABLE_TO_(VERIFY|GET)_|DEPTH_ZERO_SELF_SIGNED|SELF_SIGNED_CERT|CERT_(UNTRUSTED|REJECTED|SIGNATURE)|INVALID_(CA|PURPOSE))/;
 /** Explanations by node:tls error code; the first match wins. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
-  [UNTRUSTED, 'its certificate is not trusted: set ssl.truststore.location to the authority that issued it'],
+  [
+    UNTRUSTED,
+    'its certificate is not trusted: set ssl.truststore.location (or ssl.ca.location) to the CA that issued it',
+  ],
   [/^CERT_(HAS_EXPIRED|NOT_YET_VALID)/, 'its certificate is not valid at this time: renew it, or set the clock'],
   [/ALTNAME_INVALID/, 'its certificate is for other hosts: connect by one of its names'],
   [/^ERR_SSL_.*(CERTIFICATE|UNKNOWN_CA)/, 'it asks for a client certificate that it trusts: set ssl.keystore.location'],

@@ -72,7 +72,12 @@ describe('users, ACLs and quotas', () => {
     assert.match((await chronik(...adding)).stderr, /2 ACLs are in effect/);
     assert.match((await asAlice('topic', 'list')).stdout, /orders/);
     assert.match((await chronik('acl', 'list')).stdout, /Allow +User:alice +\* +Read +Topic +ord +Prefixed/);
-    assert.match((await asAlice('acl', 'list')).stderr, /CLUSTER_AUTHORIZATION_FAILED/);
+    assert.match((await asAlice('acl', 'list')).stderr, /CLUSTER_AUTHORIZATION_FAILED.*lacks a right on the cluster/);
+    assert.match((await asAlice('consume', 'secret')).stderr, /secret: .*lacks a right on the topic.*chronik acl add/);
+    assert.match(
+      (await asAlice('consume', 'orders', '--group', 'other', '--max', '1')).stderr,
+      /^chronik: GROUP_AUTHORIZATION_FAILED; your user lacks a right on the group/,
+    );
     assert.match(
       (await asAlice('cluster', 'status')).stderr,
       /cannot ask for the Raft ports.*CLUSTER_AUTHORIZATION_FAILED/,
