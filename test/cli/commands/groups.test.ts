@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { totalLagText } from '../../../src/cli/commands/group/total-lag.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { produce } from '../../support/records.ts';
 import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
@@ -62,7 +63,12 @@ test('group describe lists all partitions before the first commit, with their me
   );
   const { stdout, stderr } = await chronik('group', 'describe', 'java');
   assert.match(stderr, /the lag of 3 of the partitions is unknown: the group has not committed there/);
-  assert.match(stdout, /^total lag unknown in 3 partitions$/m);
+  assert.match(stdout, /^total lag unknown$/m);
+});
+
+test('the total lag says how many partitions it covers', () => {
+  assert.equal(totalLagText(5, [{ lag: 5 }, { lag: null }]), 'total lag 5 in 1 of 2 partitions');
+  assert.equal(totalLagText(5, [{ lag: 5 }, { lag: 0 }]), 'total lag 5 in 2 partitions');
 });
 
 test('group describe shows members and partitions of groups with the newer protocol', async () => {

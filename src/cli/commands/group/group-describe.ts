@@ -14,6 +14,7 @@ import { note, printJson, printLine, printRecords } from '../../output/output.ts
 import { type WatchOptions, watch } from '../../output/watch.ts';
 import { GroupFindings, printFindings } from './group-findings.ts';
 import { showShareGroup } from './share-group-state.ts';
+import { totalLagText } from './total-lag.ts';
 
 /** `chronik group describe NAME` */
 export function describeGroup(name: string, options: GlobalOptions & WatchOptions): Promise<void> {
@@ -55,7 +56,7 @@ function printGroup(
   if (offsets.length > 0) {
     printLine();
     printRecords('table', offsets, ['topic', 'partition', 'committed', 'endOffset', 'lag', 'member']);
-    printLine(`total lag ${totalLag ?? 'unknown'} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
+    printLine(totalLagText(totalLag, offsets));
   }
   if (members.length > 0) {
     printLine();

@@ -14,6 +14,7 @@ import { CommandError } from '../../failure.ts';
 import { note, type OutputFormat, printJson, printLine, printRecords } from '../../output/output.ts';
 import { type WatchOptions, watch } from '../../output/watch.ts';
 import { GroupFindings, printFindings } from './group-findings.ts';
+import { totalLagText } from './total-lag.ts';
 
 /** `chronik share-group describe NAME` */
 export function describeShareGroup(name: string, options: GlobalOptions & WatchOptions): Promise<void> {
@@ -51,7 +52,7 @@ export async function showShareGroup(
   if (offsets.length > 0) {
     printLine();
     printRecords('table', offsets, ['topic', 'partition', 'start', 'lag']);
-    printLine(`total lag ${totalLag ?? 'unknown'} in ${offsets.length} partition${offsets.length === 1 ? '' : 's'}`);
+    printLine(totalLagText(totalLag, offsets));
   }
   if (members.length === 0) note('the group has no members');
   else {
