@@ -55,6 +55,24 @@ test('a group that goes back does not skip the late writes at the source', async
   assert.deepEqual([await values(source), await source.offset('billing')], ['a,b,x,c,', 2]);
 });
 
+test('the way back explains the reports that follow it, and how to move again', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  assert.match((await here.done('link status move --partitions')).stdout, /^orders +0 +promoted /m);
+  assert.match((await here.done('link return move --yes')).stderr, /as late writes.*To move again, delete the link/);
+  await here.reports(/^late-writes orders: .*unless you have gone back/);
+  assert.match((await here.done('link delete move --yes')).stderr, /Unless it has run already/);
+  await write(source, 'd');
+  await source.commit('billing', 'orders', 3);
+  await here.done('group delete billing');
+  await here.done('topic delete orders');
+  await pair.create();
+  await here.reaches('billing', 3);
+  await here.done('link promote move --quiet-seconds 0');
+  assert.equal(await values(here), 'a,b,c,d,');
+});
+
 test('before the promotion only the offsets of groups go back', async () => {
   await using pair = await linkedPair();
   const { source, here } = pair;
@@ -63,7 +81,8 @@ test('before the promotion only the offsets of groups go back', async () => {
   await pair.create();
   await here.reaches('billing', 1);
   await here.commit('billing', 'orders', 7);
-  await here.done('link return move --yes');
+  const { stderr } = await here.done('link return move --yes');
+  assert.match(stderr, /No records had to go back.*Start the clients there\.\n$/);
   assert.equal(await source.offset('billing'), 7);
 });
 

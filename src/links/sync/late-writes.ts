@@ -43,7 +43,7 @@ export async function lateWrites(sides: Sides): Promise<Finding[]> {
     if (late.length === 0) return [];
     const count = late.reduce((sum, each) => sum + each.count, 0);
     const since = isFailover ? 'that the failover did not know of' : 'since the promotion';
-    const message = `the source has ${count} more ${count === 1 ? 'offset' : 'offsets'} ${since}, such as ${late[0]!.from} in partition ${late[0]!.partition}. They are not copied: move the producer that writes there`;
+    const message = `the source has ${count} more ${count === 1 ? 'offset' : 'offsets'} ${since}, such as ${late[0]!.from} in partition ${late[0]!.partition}. They are not copied: move the producer that writes there, unless you have gone back with "chronik link return"`;
     return [{ kind: 'late-writes', subject: topic, message }];
   });
 }

@@ -74,7 +74,9 @@ export function remove(
     const isRefused = copies.length > 0 && options.deleteCopies !== true;
     if (endOffsets.length > 0 && !isRefused) {
       const places = endOffsets.map(({ topic, partition, endOffset }) => `${topic}-${partition} from ${endOffset}`);
-      note(`"chronik link return" needs the link to send the records that were written here: ${places.join(', ')}`);
+      note(
+        `Unless it has run already, "chronik link return" needs the link to send the records that were written here: ${places.join(', ')}`,
+      );
     }
     if (copies.length > 0 && !isRefused)
       await confirm(`Delete the link and ${counted(copies.length, 'topic')} with all records?`, options);

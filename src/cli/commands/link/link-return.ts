@@ -46,9 +46,15 @@ export async function returnToSource(name: string, options: ReturnOptions): Prom
     );
   const records = partitions.reduce((sum, each) => sum + each.records, 0);
   const moved = new Set(groups.filter((each) => each.result === 'set').map(({ group }) => group)).size;
-  note(
-    `The source has the ${counted(records, 'record')} of this cluster, and new offsets for ${counted(moved, 'group')}. Start the clients there.`,
-  );
+  const sent =
+    records === 0
+      ? 'No records had to go back, and the source has'
+      : `The source has the ${counted(records, 'record')} of this cluster, and`;
+  note(`${sent} new offsets for ${counted(moved, 'group')}. Start the clients there.`);
+  if (partitions.length > 0)
+    note(
+      'For promoted topics, "status" and "verify" now report new records at the source as late writes, and may call groups diverged. Do not act on that. To move again, delete the link, and these topics and their groups here.',
+    );
 }
 
 function print({ partitions, groups }: WayBack): void {

@@ -95,11 +95,11 @@ function printTopics(topics: readonly Topic[]): void {
 }
 
 function printPartitions(topics: readonly Topic[]): void {
-  const rows = topics.flatMap(({ name, partitions }) =>
+  const rows = topics.flatMap(({ name, state: topicState, partitions }) =>
     partitions.map(({ partition, state, leaderId, startOffset, endOffset, sourceEndOffset, lagRecords, lagMs }) => [
       name,
       partition,
-      state,
+      state === 'fenced' ? topicState : state,
       ...[leaderId, startOffset, endOffset, sourceEndOffset, lagRecords].map(known),
       lagText(known(lagMs)),
     ]),
