@@ -127,3 +127,10 @@ async function authorizationOf(login: ClientLogin): Promise<string> {
   if (login.mechanism === 'OAUTHBEARER') return `Bearer ${await accessTokenOf(login)}`;
   return `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
 }
+
+/** Returns the reason that a node gives in plain text while its web process is down; else reads nothing. */
+export async function whyUnavailable(url: string, response: Response): Promise<string | undefined> {
+  if (response.status !== 503 || response.headers.get('content-type')?.startsWith('text/plain') !== true)
+    return undefined;
+  return `${new URL(url).origin} is unavailable; try again. ${(await response.text()).trim().slice(0, 500)}`;
+}

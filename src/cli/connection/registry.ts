@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import type { ConnectionSecurity } from '../../client/index.ts';
 import { CommandError, UsageError } from '../failure.ts';
-import { askNode, consoleAddress, type NodeRequest } from './node-http.ts';
+import { askNode, consoleAddress, type NodeRequest, whyUnavailable } from './node-http.ts';
 import { type RegistryAccess, type RegistryOptions, registryAccess } from './registry-settings.ts';
 import { withKafka } from './with-kafka.ts';
 
@@ -59,6 +59,8 @@ export class Registry {
     const security: ConnectionSecurity =
       username === '' && login !== undefined ? { ...withoutLogin, login } : withoutLogin;
     const response = await askNode(url + path, security, { ...request, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    const unavailable = await whyUnavailable(url, response);
+    if (unavailable !== undefined) throw new RegistryRefusal(unavailable, response.status, undefined);
     const body = await response.json().catch(() => undefined);
     if (response.ok && body !== undefined) return body as Answer;
     const {

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { refuse } from '../../../src/server/web/refusal.ts';
 import { registryModule } from '../../../src/web/registry/index.ts';
 import { withFolder } from '../../support/process.ts';
 import { type Outcome, runInProcess } from '../../support/run-command.ts';
@@ -129,4 +132,19 @@ test('produce says what to do with indented JSON and with an array of values', a
   await fails('produce layout --json', indented, 1, /each record needs one line/);
   await output(`${produce} --format file`, indented);
   assert.match((await chronik('produce layout', indented)).stderr, /looks like indented JSON/);
+});
+
+test('the registry and SQL report the reason of a node whose web process is still starting', async (t) => {
+  const server = createServer((socket) => refuse(socket, 'The console is still starting.', 1)).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  for (const line of [
+    ['schema', 'list', '--schema-registry'],
+    ['sql', 'select 1', '--url'],
+  ]) {
+    const { code, stderr } = await runInProcess(['-b', web.chronik.bootstrapServers, ...line, url]);
+    assert.equal(code, 1);
+    assert.match(stderr, /is unavailable; try again\. The console is still starting\./);
+  }
 });

@@ -1,5 +1,5 @@
 import type { ConnectionSecurity } from '../../../client/index.ts';
-import { askNode } from '../../connection/node-http.ts';
+import { askNode, whyUnavailable } from '../../connection/node-http.ts';
 import { CommandError, InterruptedError } from '../../failure.ts';
 import { terminal } from '../../output/terminal.ts';
 
@@ -48,6 +48,8 @@ export async function postQuery(
     },
   );
   if (response.ok) return response;
+  const unavailable = await whyUnavailable(url, response);
+  if (unavailable !== undefined) throw new CommandError(unavailable);
   const problem = (await response.json().catch(() => undefined)) as SqlProblem | undefined;
   if (response.status === 401) {
     const reason =
