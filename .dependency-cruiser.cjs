@@ -3,8 +3,8 @@ const layers = [
   ['main', 'cli'],
   ['server'],
   ['broker', 'http', 'admin', 'disaster-recovery', 'links'],
-  ['coordinator', 'backup'],
-  ['cluster', 'tiering', 'diagnosis'],
+  ['coordinator', 'backup', 'seed'],
+  ['cluster', 'tiering', 'diagnosis', 'json-records'],
   ['metadata', 'client', 'copies', 'decoding'],
   ['replication', 'schemas'],
   ['log', 'transport'],
@@ -28,6 +28,7 @@ const webLayers = [
 /** The web process is a client of the node: it may use these modules, and none of the node's internals. */
 const sharedWithWeb = [
   'diagnosis',
+  'json-records',
   'client',
   'decoding',
   'schemas',
@@ -87,7 +88,12 @@ module.exports = {
       to: {
         path: '^src/([^/]+)/',
         // Each generated file is imported directly, so that a server loads the messages it uses and no others.
-        pathNot: ['^src/$1/', '^src/[^/]+/index\\.ts$', '^src/web/api/index\\.ts$', '^src/protocol/generated/'],
+        pathNot: [
+          '^src/$1/',
+          '^src/[^/]+/index\\.ts$',
+          '^src/web/(api|registry)/index\\.ts$',
+          '^src/protocol/generated/',
+        ],
       },
     },
     {

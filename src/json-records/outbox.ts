@@ -1,6 +1,6 @@
-import { HttpError } from '../../../base/index.ts';
-import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../../../client/index.ts';
-import { partitionForKey, RecordBatchBuilder } from '../../../protocol/index.ts';
+import { HttpError } from '../base/index.ts';
+import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../client/index.ts';
+import { partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 
 export interface SentRecord {
@@ -27,10 +27,11 @@ export class Outbox {
   #keyless: number;
   #count = 0;
 
-  constructor(topic: string, partitions: number) {
+  /** Records without a key begin in the partition `first`. */
+  constructor(topic: string, partitions: number, first = Math.floor(Math.random() * partitions)) {
     this.#topic = topic;
     this.#partitions = partitions;
-    this.#keyless = KEYLESS_RECORDS * Math.floor(Math.random() * partitions);
+    this.#keyless = KEYLESS_RECORDS * first;
   }
 
   /** Returns the size of the encoded record. Throws HttpError, which begins with `place`, if its partition does not exist. */

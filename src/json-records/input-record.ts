@@ -1,4 +1,4 @@
-import { HttpError } from '../../../base/index.ts';
+import { HttpError } from '../base/index.ts';
 import {
   bytesOf,
   Decimal,
@@ -8,8 +8,8 @@ import {
   type RecordSides,
   SIDE_FIELDS,
   toJson,
-} from '../../../decoding/index.ts';
-import type { RecordInput } from '../../../protocol/index.ts';
+} from '../decoding/index.ts';
+import type { RecordInput } from '../protocol/index.ts';
 
 /** A record to send. */
 export interface OutgoingRecord extends RecordInput {
