@@ -232,6 +232,15 @@ class NodeLogManager implements LogManager {
     await this.#periodicTasks?.compactAll();
   }
 
+  async cleanUp(): Promise<void> {
+    const { writer } = this.#context;
+    const seal = (log: UnifiedLog): Promise<void> => writer.flush(log).then(() => writer.roll(log));
+    for (const log of [...this.#opened.values()])
+      await this.#periodicTasks?.guard(log, 'sealing', () => this.#flusher.queue.run(() => seal(log)));
+    await this.#periodicTasks?.retainAll();
+    await this.#periodicTasks?.compactAll(true);
+  }
+
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;

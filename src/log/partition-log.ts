@@ -83,6 +83,8 @@ export interface LogManager {
   readonly damage: DamageReports;
   /** Applies retention and compaction to all logs now, without waiting for their timers. */
   runPeriodicTasks(): Promise<void>;
+  /** Like `runPeriodicTasks`, but seals the open segments first, and compacts however little is dirty. */
+  cleanUp(): Promise<void>;
   /** Flushes, writes a checkpoint and closes all files. */
   close(): Promise<void>;
 }

@@ -72,8 +72,10 @@ export class PeriodicTasks {
   }
 
   /** Compacts the logs that need it now, after a run that is in progress. */
-  compactAll(): Promise<void> {
-    this.#compacting = this.#compacting.then(() => this.#compactor.compactAll([...this.#options.logs.values()]));
+  compactAll(ignoresRatio = false): Promise<void> {
+    this.#compacting = this.#compacting.then(() =>
+      this.#compactor.compactAll([...this.#options.logs.values()], ignoresRatio),
+    );
     return this.#compacting;
   }
 

@@ -61,19 +61,19 @@ export class Compactor {
   }
 
   /** Compacts the logs that need it, the dirtiest first, until none needs it or makes progress. */
-  async compactAll(logs: Iterable<UnifiedLog>): Promise<void> {
-    for (let due = await this.#dueOf(logs); due.length > 0; ) {
+  async compactAll(logs: Iterable<UnifiedLog>, ignoresRatio = false): Promise<void> {
+    for (let due = await this.#dueOf(logs, ignoresRatio); due.length > 0; ) {
       // A pass can end before the end of a log.
       const again: UnifiedLog[] = [];
       for (let from = 0; from < due.length && !this.#isStopped; from += LOGS_A_CHECKPOINT) {
         again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT))));
       }
-      due = this.#isStopped ? [] : await this.#dueOf(again);
+      due = this.#isStopped ? [] : await this.#dueOf(again, ignoresRatio);
     }
   }
 
   /** Logs that need compaction by their settings: first those with overdue records, then by their dirty part. */
-  async #dueOf(logs: Iterable<UnifiedLog>): Promise<readonly UnifiedLog[]> {
+  async #dueOf(logs: Iterable<UnifiedLog>, ignoresRatio: boolean): Promise<readonly UnifiedLog[]> {
     const { clock, defer } = this.#options;
     const steps = new Steps(clock, defer);
     const due: { readonly log: UnifiedLog; readonly urgency: number }[] = [];
@@ -82,7 +82,7 @@ export class Compactor {
       const { isPinned, settings } = log.segments;
       if (!settings.cleanupCompact || isPinned || log.entryLog.removed || log.failure !== undefined) continue;
       const { ratio, isOverdue } = dirtiness(log, clock.wallMs());
-      if (ratio === 0 || (ratio < settings.minCleanableDirtyRatio && !isOverdue)) continue;
+      if (ratio === 0 || (ratio < settings.minCleanableDirtyRatio && !isOverdue && !ignoresRatio)) continue;
       due.push({ log, urgency: isOverdue ? 1 + ratio : ratio });
     }
     return due.sort((left, right) => right.urgency - left.urgency).map(({ log }) => log);

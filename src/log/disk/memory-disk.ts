@@ -57,9 +57,13 @@ class MemoryFile implements DiskFile {
 class MemoryDisk implements Disk {
   readonly description = 'memory';
   readonly blockBytes = 1;
-  readonly persistent = false;
+  readonly persistent: boolean;
   readonly #files = new Map<string, MemoryContent>();
   #locked = false;
+
+  constructor(persistent: boolean) {
+    this.persistent = persistent;
+  }
 
   allocate(sizeBytes: number): Buffer {
     return Buffer.allocUnsafeSlow(sizeBytes);
@@ -116,7 +120,10 @@ class MemoryDisk implements Disk {
   }
 }
 
-/** Creates a disk in memory, for servers embedded in tests and tools. Its contents end with the process. */
-export function memoryDisk(): Disk {
-  return new MemoryDisk();
+/**
+ * Creates a disk in memory, for servers embedded in tests and tools. Its contents end with the process. `persistent`:
+ * the log keeps its write-ahead log and checkpoints there, so that another server can open the disk after a stop.
+ */
+export function memoryDisk(persistent = false): Disk {
+  return new MemoryDisk(persistent);
 }
