@@ -21,6 +21,7 @@ const JOINED_LIBRARIES = [
   '@aws-sdk/client-s3',
   '@modelcontextprotocol/server',
   'zod',
+  'yaml',
 ];
 
 const root = fileURLToPath(new URL('../', import.meta.url));

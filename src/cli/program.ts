@@ -1,6 +1,7 @@
 import { Command, CommanderError, Option } from 'commander';
 import { version } from '../base/index.ts';
 import { addAclCommands } from './commands/acl/acl.ts';
+import { addApplyCommand } from './commands/apply.ts';
 import { addClientCommands } from './commands/client.ts';
 import { addCompletionCommand } from './commands/completion.ts';
 import { addConfigCommands } from './commands/config.ts';
@@ -45,6 +46,7 @@ const LIGHT = new Set([
   'context',
   'sql',
   'schema',
+  'apply',
   'backup',
   'restore',
   'link',
@@ -114,6 +116,7 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   }
   addSqlCommand(program, recordInput, recordOutput);
   addSchemaCommands(program, recordInput);
+  addApplyCommand(program);
   addConfigCommands(program);
   addClientCommands(program);
   addUserCommands(program, recordInput);

@@ -13,7 +13,7 @@ export { decodeText } from './file-text.ts';
 export { jaasFileOf } from './java-options.ts';
 export { type ListenerOptions, protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listeners.ts';
 export { ServerConfig, withListenerSettings } from './live.ts';
-export { ConfigError, canonicalName, isSecretSetting, listenerSettingName } from './names.ts';
+export { ConfigError, canonicalName, isSecretSetting, listenerSettingName, nearestName } from './names.ts';
 export { type OffsetReset, parseOffsetReset } from './offset-reset.ts';
 export { type ParsedCommand, parseServerOptions, type ServerOptions } from './options.ts';
 export { readProperties } from './properties.ts';
@@ -22,6 +22,7 @@ export { schemaRulesOf } from './schema-rules.ts';
 export { readSecret } from './secret-file.ts';
 export { type SettingFacts, settableSettings, settingFacts } from './setting-facts.ts';
 export { isSettingOfCluster } from './settings-of-cluster.ts';
+export { assign } from './sources.ts';
 export { TrackedConfig } from './tracked.ts';
 export {
   ConfigSource,

@@ -1,0 +1,64 @@
+import type { Command } from 'commander';
+import { counted } from '../../base/index.ts';
+import type { SeedRegistry, SeedSchema } from '../../seed/index.ts';
+import { Registry, type RegistryOptions, registryOption, subjectPath } from '../connection/registry.ts';
+import { withKafka } from '../connection/with-kafka.ts';
+import { CommandError } from '../failure.ts';
+import { printRecords, report } from '../output/output.ts';
+import { terminal } from '../output/terminal.ts';
+import { RegistrySchemas } from '../records/registry-schemas.ts';
+
+const HELP = `
+The file is YAML or JSON, with the fields settings, topics, schemas, users, acls and groups. Applying it again changes
+nothing. Nothing is deleted, and records, committed offsets and passwords are never overwritten.
+
+Examples:
+  echo '{"topics":[{"name":"orders","partitions":3}]}' > seed.json
+  chronik apply seed.json --dry-run
+  chronik apply seed.json`;
+
+interface ApplyOptions extends RegistryOptions {
+  readonly dryRun?: boolean;
+}
+
+/** `chronik apply` */
+export function addApplyCommand(program: Command): void {
+  program
+    .command('apply <file>')
+    .description('create what a seed file declares: topics, settings, schemas, records, offsets, users and ACLs')
+    .option('--dry-run', 'only show the plan')
+    .addOption(registryOption())
+    .addHelpText('after', HELP)
+    .action((file: string, _: unknown, command: Command) => apply(file, command.optsWithGlobals()));
+}
+
+async function apply(file: string, options: ApplyOptions): Promise<void> {
+  const { applyPlan, InputError, planSeed, readSeedFile } = await import('../../seed/index.ts');
+  let advice = '';
+  try {
+    const seed = await readSeedFile(file, terminal().environment);
+    await withKafka(options, async (client) => {
+      const steps = await planSeed(seed, { client, registry: remoteRegistry(new Registry(options)) });
+      const plan = steps.map(({ action, kind, name, detail }) => ({ action, kind, name, detail }));
+      if (options.output === 'table') printRecords('table', plan, ['action', 'kind', 'name', 'detail']);
+      const changes = steps.filter(({ run }) => run !== undefined).length;
+      const isApplied = options.dryRun !== true;
+      advice = '\nThe steps before this one are done. Correct the file and apply it again.';
+      if (isApplied) await applyPlan(steps);
+      const text =
+        changes === 0 ? 'nothing to change' : `${isApplied ? 'made' : 'would make'} ${counted(changes, 'change')}`;
+      report(options.output, { plan, changes, applied: isApplied }, text);
+    });
+  } catch (error) {
+    throw error instanceof InputError ? new CommandError(error.message + advice) : error;
+  }
+}
+
+function remoteRegistry(registry: Registry): SeedRegistry {
+  const requestOf = ({ type, schema, references }: SeedSchema) => ({ json: { schemaType: type, schema, references } });
+  return Object.assign(new RegistrySchemas(registry), {
+    has: async (schema: SeedSchema) =>
+      (await registry.find(subjectPath(schema.subject), requestOf(schema))) !== undefined,
+    register: (schema: SeedSchema) => registry.ask(`${subjectPath(schema.subject)}/versions`, requestOf(schema)),
+  });
+}
