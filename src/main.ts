@@ -7,6 +7,7 @@ import { exitCodeOfStart } from './server/process/exit-code.ts';
 import { standardOutput } from './server/process/log-output.ts';
 import { type ResolveOptions, securedOptions, withTrialOptions } from './server/process/secured-options.ts';
 import { checkReport } from './server/review/report.ts';
+import { hasSeed } from './server/seeding/with-seed.ts';
 
 async function main(): Promise<void> {
   const parse = (defaults?: ReadonlyMap<string, string>): ParsedCommand =>
@@ -17,6 +18,8 @@ async function main(): Promise<void> {
   else if (command.kind === 'version') process.stdout.write(`chronik-server ${version()}\n`);
   else if (command.kind === 'run') await runServer(await securedOptions(command.options, resolve));
   else {
+    if (hasSeed(command.options))
+      await (await import('./server/seeding/start-seed.ts')).configuredSeed(command.options);
     const report = (options: ServerOptions): string => checkReport(options, command.format, Date.now());
     process.stdout.write(`${await withTrialOptions(command.options, resolve, report)}\n`);
   }
@@ -25,6 +28,8 @@ async function main(): Promise<void> {
 try {
   // A further event loop of a node, which started this process.
   if (process.argv[2] === 'loop' && process.connected) (await import('./server/loops/loop-main.ts')).runLoop();
+  else if (process.argv[2] === 'test')
+    await (await import('./server/test-mode/command.ts')).runTestCommand(process.argv.slice(3));
   else await main();
 } catch (error) {
   if (!(error instanceof ConfigError || error instanceof StartError)) throw error;

@@ -11,6 +11,7 @@ const MAIN_FLAGS = [
   'metrics.port',
   'search.port',
   'config',
+  'seed.file',
   'log.level',
   'log.format',
   'wal.sync.enable',
@@ -29,6 +30,7 @@ ${table([
   ['standalone', 'Run one server by itself (this is what no command means)'],
   ['start', 'Run what the configuration file says: chronik-server start --config cluster.toml'],
   ['raft-cluster', 'Run one member of a cluster whose peers are named by flags'],
+  ['test', 'Run a throwaway server for tests; test --help explains --nodes and --topics'],
   ['help [settings]', 'Show this text, or all settings'],
   ['version', 'Show the version'],
 ])}

@@ -31,7 +31,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   TLS_CLIENT_AUTH: 'ssl.client.auth',
 };
 /** Read elsewhere, or only a permission that Bitnami's scripts ask for. */
-const PASSED_OVER = /^(OPTS|ENABLE_KRAFT)$/;
+const PASSED_OVER = /^(OPTS|ENABLE_KRAFT|CREATE_TOPICS_SEPARATOR)$/;
 /** Other empty variables are passed over, as compose makes them of variables that are not set. */
 const EMPTY_IS_OFF = /SSL_ENDPOINT_IDENTIFICATION_ALGORITHM$/;
 const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;

@@ -140,6 +140,7 @@ function unknownCommand(word: string): string {
     return `Unknown command "${word}". Give each word as an argument of its own, without quotes around all.`;
   if (findSetting(splitOnce(word, '=')[0]) !== undefined)
     return `Unknown command "${word}". Settings begin with --set ${word}`;
+  if (word === 'test') return 'The command test comes before its flags, as in chronik-server test --nodes 3.';
   const nearest = nearestName(word, COMMANDS);
   const hint = nearest === undefined ? '' : ` Did you mean ${nearest}?`;
   return `Unknown command "${word}".${hint} Commands are ${COMMANDS.join(', ')}.`;

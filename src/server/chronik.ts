@@ -2,6 +2,7 @@ import { formatAddress, silentLogger } from '../base/index.ts';
 import { type ChronikOptions, serverOptions } from './options.ts';
 import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
 import { securedOptions } from './process/secured-options.ts';
+import { withSeed } from './seeding/with-seed.ts';
 import { type Server, startServer } from './server.ts';
 
 /**
@@ -44,14 +45,17 @@ export class Chronik {
       serverOptions(options, undefined, defaults),
     );
     for (const warning of resolved.warnings) logger.warn({}, warning);
-    const server = await startServer(resolved, {
-      logger,
-      inMemory: storage === 'memory',
-      onFatal: (error) => {
-        ending.resolve(error);
-        onFatal(error);
-      },
-    });
+    const server = await withSeed(resolved, logger, (hooks) =>
+      startServer(resolved, {
+        hooks,
+        logger,
+        inMemory: storage === 'memory',
+        onFatal: (error) => {
+          ending.resolve(error);
+          onFatal(error);
+        },
+      }),
+    );
     try {
       await server.createTopics(topics);
     } catch (error) {
@@ -121,7 +125,8 @@ function localAddress({ kafka: { address, port } }: Server): { readonly host: st
   return { host: address === '::' || address === '0.0.0.0' ? 'localhost' : address, port };
 }
 
-async function within(work: Promise<void>, timeoutMs: number | undefined): Promise<void> {
+/** Rejects if a stop takes longer than `timeoutMs`. */
+export async function within(work: Promise<void>, timeoutMs: number | undefined): Promise<void> {
   if (timeoutMs === undefined) return work;
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new Error(`the server did not stop within ${timeoutMs} ms`)), timeoutMs);

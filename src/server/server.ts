@@ -1,11 +1,11 @@
 import type { AddressInfo } from 'node:net';
 import type { ClusterAdmin, ClusterRecovery } from '../cluster/index.ts';
-import type { ServerOptions } from '../config/index.ts';
+import type { ServerConfig, ServerOptions } from '../config/index.ts';
 import type { MetricsQuery } from '../http/index.ts';
 import type { PartitionDirectory } from '../replication/index.ts';
 import { joinCluster, leaveCluster } from './assembly/cluster.ts';
 import { type NodeContext, nodeContext, type ServerDependencies } from './assembly/context.ts';
-import { serveMetrics, serveWeb } from './assembly/endpoints.ts';
+import { type NodeParts, serveMetrics, serveWeb } from './assembly/endpoints.ts';
 import { serveKafka } from './assembly/kafka.ts';
 import { startServices } from './assembly/services.ts';
 import { openStorage } from './assembly/storage.ts';
@@ -40,6 +40,10 @@ export interface Server {
   readonly admin: ClusterAdmin;
   /** Handlers for the requests of the web process. */
   readonly answers: WebAnswers;
+  /** @internal For the test mode and the seed. */
+  readonly parts: NodeParts;
+  /** @internal */
+  readonly config: ServerConfig;
   /** The replicas on this node. */
   readonly partitions: PartitionDirectory;
   /** Restores clusters and topics; undefined without an object store. */
@@ -108,6 +112,8 @@ async function assemble(context: NodeContext): Promise<Server> {
     isWebEncrypted: web.isEncrypted,
     admin,
     answers: web.answers,
+    parts,
+    config: context.config,
     partitions: cluster.replicas,
     recovery: services.recovery,
     metrics,

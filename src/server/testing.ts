@@ -1,27 +1,133 @@
 /** Servers for tests on free ports. They end with `stop()`, or with the scope that declares them with `await using`. */
-import { Chronik } from './chronik.ts';
-import type { ChronikOptions } from './options.ts';
+import { readSeedFile, type Seed, seedOf } from '../seed/index.ts';
+import { within } from './chronik.ts';
+import type { ChronikOptions, ChronikTopic } from './options.ts';
+import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
+import { asConfigError } from './seeding/start-seed.ts';
+import { controlsOf, type TestControls, type TestRecordInput } from './test-mode/controls.ts';
+import { consoleUrlOf, NODES_MAX, TestMode, urlOf } from './test-mode/test-mode.ts';
 
-export { startTestCluster, type TestCluster, type TestClusterOptions } from './test-cluster.ts';
+export type { LeaderMove, ReadOptions, TestControls, TestRecord, TestRecordInput } from './test-mode/controls.ts';
+export type { Fault, FaultRule, GroupFacts } from './test-mode/types.ts';
 
-export interface TestServer extends AsyncDisposable {
-  /** The bootstrap address, as `host:port`. */
+type Settings = NonNullable<ChronikOptions['settings']>;
+
+/** The content of a seed file; see docs/seed-files.md. */
+export interface TestSeed {
+  readonly settings?: Settings;
+  readonly topics?: readonly (
+    | string
+    | (ChronikTopic & { readonly replicationFactor?: number; readonly records?: readonly TestRecordInput[] })
+  )[];
+  readonly schemas?: readonly {
+    readonly subject: string;
+    readonly type?: 'avro' | 'protobuf' | 'json';
+    readonly schema?: string | object;
+    readonly file?: string;
+    readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
+  }[];
+  readonly users?: readonly { readonly name: string; readonly password?: string; readonly passwordVariable?: string }[];
+  readonly acls?: readonly {
+    readonly principal: string;
+    readonly preset?: 'producer' | 'consumer' | 'console-reader';
+    readonly operations?: readonly string[];
+    readonly topics?: readonly string[];
+    readonly groups?: readonly string[];
+    readonly transactionalIds?: readonly string[];
+    readonly cluster?: boolean;
+    readonly schemas?: boolean;
+    readonly prefixed?: boolean;
+    readonly host?: string;
+    readonly deny?: boolean;
+  }[];
+  readonly groups?: readonly {
+    readonly name: string;
+    readonly configs?: Settings;
+    readonly offsets?: readonly { readonly topic: string; readonly partition?: number; readonly offset: number }[];
+  }[];
+}
+
+export interface TestServerOptions extends ChronikOptions {
+  /** The state at the start and after `reset`: the path of a seed file, or its content. `topics` are added to it. */
+  readonly seed?: string | TestSeed;
+}
+
+export interface TestClusterOptions extends Pick<TestServerOptions, 'settings' | 'topics' | 'seed' | 'logger'> {
+  /** Number of nodes, from 1 to 9; their ids start at 1. Default 3. */
+  readonly nodes?: number;
+  /** Port on which node 1 serves the schema registry, the console, search and SQL; 0: a free port. */
+  readonly consolePort?: number;
+}
+
+/** Several nodes in this process, with their data in memory. */
+export interface TestCluster extends TestControls, AsyncDisposable {
+  /** `host:port` of all nodes, separated by commas. */
   readonly bootstrapServers: string;
-  /** The bootstrap address in an array, as kafkajs takes it. */
+  /** The same addresses in an array, as kafkajs takes them. */
   readonly brokers: string[];
-  /** URL of the schema registry, the console, search and SQL; undefined unless `consolePort` was given. */
+  /** URL of the schema registry, the console and the routes below /test/. */
+  readonly url: string;
+  /** URL of the schema registry and the console of node 1; undefined unless `consolePort` was given. */
   readonly consoleUrl: string | undefined;
+  /** Stops all nodes. For test runners with hooks: `after(() => kafka.stop())`. Further calls wait for the first. */
+  stop(): Promise<void>;
+}
+
+export interface TestServer extends TestCluster {
   /** URL of /metrics; undefined unless `metricsPort` was given. */
   readonly metricsUrl: string | undefined;
-  /** For test runners with hooks: `after(() => kafka.stop())`. Further calls wait for the first. */
-  stop(): Promise<void>;
 }
 
 /** Starts a server for tests, by default in memory: `await using kafka = await startTestServer();` */
 export async function startTestServer(
-  options: ChronikOptions & { readonly consolePort: number },
+  options: TestServerOptions & { readonly consolePort: number },
 ): Promise<TestServer & { readonly consoleUrl: string }>;
-export async function startTestServer(options?: ChronikOptions): Promise<TestServer>;
-export async function startTestServer(options: ChronikOptions = {}): Promise<TestServer> {
-  return await Chronik.start(options);
+export async function startTestServer(options?: TestServerOptions): Promise<TestServer>;
+export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
+  checkOptions(options, [...SERVER_OPTIONS, 'seed']);
+  return start(undefined, options);
+}
+
+/** Starts a cluster for tests: `await using kafka = await startTestCluster({ topics: ['orders'] });` */
+export async function startTestCluster(
+  options: TestClusterOptions & { readonly consolePort: number },
+): Promise<TestCluster & { readonly consoleUrl: string }>;
+export async function startTestCluster(options?: TestClusterOptions): Promise<TestCluster>;
+export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  checkOptions(options, ['nodes', 'topics', 'seed', 'settings', 'consolePort', 'logger']);
+  const { nodes = 3 } = options;
+  if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
+    throw new RangeError(`nodes is ${nodes}: it must be from 1 to ${NODES_MAX}`);
+  }
+  return start(nodes, options);
+}
+
+async function start(nodes: number | undefined, options: TestServerOptions): Promise<TestServer> {
+  const mode = await TestMode.start({ nodes, seed: await seedOfOptions(options).catch(asConfigError), options });
+  const { server } = mode.nodes;
+  const metricsUrl = urlOf(server, server.httpPort, server.isHttpEncrypted);
+  const stop = (): Promise<void> => within(mode.stop(), options.stopTimeoutMs);
+  return {
+    ...controlsOf(mode),
+    bootstrapServers: mode.brokers.join(','),
+    brokers: mode.brokers,
+    url: mode.url,
+    consoleUrl: options.consolePort === undefined ? undefined : consoleUrlOf(server),
+    metricsUrl: metricsUrl && `${metricsUrl}/metrics`,
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+async function seedOfOptions({ seed, topics = [] }: TestServerOptions): Promise<Seed> {
+  const locate = (path: readonly unknown[]): string => ['options.seed', ...path].join('.').replace(/\.(\d+)/g, '[$1]');
+  const given =
+    typeof seed === 'string' ? await readSeedFile(seed, process.env) : seedOf(seed ?? {}, locate, process.env);
+  // Each is read alone, because a topic may be named twice here. -1 stands for the default number of partitions.
+  const more = topics.flatMap((topic, index) => {
+    const isDefault = typeof topic === 'object' && topic.partitions === -1;
+    const content = { topics: [isDefault ? { ...topic, partitions: undefined } : topic] };
+    return seedOf(content, () => `options.topics[${index}]`, {}).topics;
+  });
+  return { ...given, topics: [...given.topics, ...more] };
 }

@@ -9,7 +9,7 @@ import {
   sendRecords,
   visibleRecords,
 } from '../../src/client/index.ts';
-import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../src/server/test-cluster.ts';
+import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../src/server/testing.ts';
 import { eventually } from '../support/patience.ts';
 
 export const LINK = 'move';

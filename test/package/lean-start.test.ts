@@ -21,7 +21,7 @@ const PROGRAM = `
   await chronik.stop();
 `;
 
-test('an unused server has not loaded codecs, gRPC, a WebSocket client or the code of links', async () => {
+test('an unused server has not loaded codecs, gRPC, a WebSocket client or the code of links, seeds and the test mode', async () => {
   const door = new URL('../../src/server/index.ts', import.meta.url).href;
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', PROGRAM, door]);
   const { loaded, sources } = JSON.parse(stdout) as Record<'loaded' | 'sources', string[]>;
@@ -36,7 +36,7 @@ test('an unused server has not loaded codecs, gRPC, a WebSocket client or the co
   );
   assert.ok(sources.includes('server/node/links.ts'), 'the list has sources');
   assert.deepEqual(
-    sources.filter((name) => name.startsWith('links/')),
+    sources.filter((name) => /^(links|seed|server\/test-mode)\//.test(name)),
     [],
   );
 });

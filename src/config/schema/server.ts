@@ -35,6 +35,18 @@ export const serverSettings: readonly Setting[] = [
     false,
     'Set by the container image: the KAFKA_ variables of the images of Apache, Confluent and Bitnami are settings, and data is in their volume or in /data.',
   ),
+  string(
+    'seed.file',
+    null,
+    'A file with topics, schemas, users and more, which is applied at each start like chronik apply, before clients are served. In a cluster, the node with the lowest id applies it.',
+    { placeholder: 'FILE', aliases: ['seed'] },
+  ),
+  string(
+    'create.topics',
+    null,
+    'Topics that are added to the seed, as NAME[:PARTITIONS[:REPLICAS[:compact]]] with commas between them.',
+    { placeholder: 'TOPICS' },
+  ),
   int('advertised.port', null, 'Port that clients connect to, if it is not kafka.port.', {
     ...port,
     min: 1,

@@ -11,7 +11,7 @@ import {
   type TransactionEnd,
 } from '../runtime/index.ts';
 import type { ShareStateClient } from '../share-state/client.ts';
-import { commitLinkedOffsets, type LinkedOffset, type LinkedResult } from './core/index.ts';
+import { commitLinkedOffsets, type LinkedOffset, type LinkedResult, rebalanceOrCompleteJoin } from './core/index.ts';
 import type { GroupRuntime } from './group-definition.ts';
 import { groupDefinition } from './group-definition.ts';
 import { InternalTopicCreator } from './internal-topic-creator.ts';
@@ -142,6 +142,17 @@ export class GroupCoordinator {
   /** See `restoreOffsets` in `offset-copies.ts`. */
   restoreOffsets(offsets: GroupOffsets): Promise<number> {
     return restoreOffsets(this.runtime, offsets);
+  }
+
+  /** Makes the members of a classic group rejoin. False if this node coordinates no such group with members. */
+  rebalance(groupId: string): Promise<boolean> {
+    const fail = (): boolean => false;
+    return ask(this.runtime, groupId, fail, (core, reply) => {
+      const group = core.classicGroup(groupId);
+      const hasMembers = group !== undefined && group.members.size > 0;
+      if (hasMembers) rebalanceOrCompleteJoin(core, group);
+      reply(hasMembers);
+    });
   }
 
   /** Commits offsets that a link has read at its source. */

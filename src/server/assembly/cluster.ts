@@ -73,7 +73,11 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
  * Transfers leadership first, so that clients find the new leaders before this node stops. Only then is the node left
  * out of the metadata for clients: they regard a leader that is missing there as no leader.
  */
-export async function leaveCluster({ config }: NodeContext, { cluster, replicas }: ClusterPart): Promise<void> {
+export async function leaveCluster(
+  { config, dependencies }: NodeContext,
+  { cluster, replicas }: ClusterPart,
+): Promise<void> {
+  if (dependencies.hooks?.isKilled?.() === true) return;
   if (config.boolean('controlled.shutdown.enable')) {
     await replicas.transferAllLeaderships(config.number('controlled.shutdown.timeout.ms'));
   }

@@ -1,3 +1,4 @@
+import type { AnyApiHandler } from '../../api/index.ts';
 import {
   BufferPool,
   type Clock,
@@ -16,6 +17,16 @@ import type { LinkServices } from '../../links/index.ts';
 import type { Disk } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 
+/** Lets the test mode and the seed intervene in a node. Other servers have none. */
+export interface NodeHooks {
+  /** Applies to the requests of clients, not to those of nodes. */
+  readonly wrapHandler?: (handler: AnyApiHandler) => AnyApiHandler;
+  /** Applies to the connections between nodes. */
+  readonly wrapNetwork?: (network: Network) => Network;
+  /** True: the node stops without handing over its partitions. */
+  readonly isKilled?: () => boolean;
+}
+
 /** @deprecated Its parts cannot be created outside of this package: use ChronikOptions. */
 export interface ServerDependencies {
   readonly logger: Logger;
@@ -31,6 +42,7 @@ export interface ServerDependencies {
   readonly network?: Network;
   /** Called right before the port for other nodes is bound, to give up a reservation of it. */
   readonly beforeRaftListens?: () => Promise<void>;
+  readonly hooks?: NodeHooks;
   readonly clock?: Clock;
   readonly random?: Random;
   /** Buffers for data from clients and other nodes. */

@@ -59,7 +59,7 @@ export async function serveWeb(
   parts: NodeParts,
   alerts: readonly string[],
 ): Promise<WebService> {
-  const { disk, logs, tiering, link, replicas, node, endpoint, httpPort, coordinators, nodeRequests } = parts;
+  const { dataDir, logs, tiering, link, replicas, node, endpoint, httpPort, coordinators, nodeRequests } = parts;
   const { broker, addresses, listeners } = parts;
   const { metadata, admin } = node;
   const web = await openWebService(
@@ -80,7 +80,7 @@ export async function serveWeb(
       auditLogger: () => loggerOf('audit'),
       address: () => webAddress(options, config, addresses, listeners),
       advertisedHost: listeners[0]!.host,
-      isPersistent: disk.persistent,
+      isPersistent: dataDir !== undefined,
       metricsPort: httpPort,
       notReady: () => endpoint.notReady,
       alerts,

@@ -59,11 +59,12 @@ export async function serveKafka(
 
 function brokerOf(
   { options, dependencies, nodeId, config, clock, random, buffers, logLevels, loggerOf, disposers }: NodeContext,
-  { disk }: StoragePart,
+  { dataDir }: StoragePart,
   { link: { transport }, replicas, node: { metadata, controller } }: ClusterPart,
   { nodeRequests, coordinators, recovery, links }: ServicesPart,
 ): Broker {
   const { makeListener, onFatal } = dependencies;
+  const wrapHandler = dependencies.hooks?.wrapHandler;
   const schemaThread = new SchemaThread(nodeId, config, nodeRequests);
   disposers.defer(() => schemaThread.close());
   return createBroker(
@@ -90,6 +91,7 @@ function brokerOf(
       address: options.kafka,
       listeners: options.listeners,
       ...(makeListener === undefined ? {} : { makeListener }),
+      ...(wrapHandler === undefined ? {} : { replaceHandlers: (handlers) => handlers.map(wrapHandler) }),
       handlers: coordinators.handlers,
       share: {
         states: coordinators.shareStates,
@@ -97,7 +99,7 @@ function brokerOf(
         settingsOf: (groupId) => shareGroupSettings(config, metadata, groupId),
       },
       nodeRequests,
-      dataDir: disk.persistent ? options.dataDir : '',
+      dataDir: dataDir ?? '',
       followerReads: config.boolean('allow.follower.reads'),
       onFatal,
     },

@@ -7,6 +7,8 @@ import type { NodeContext } from './context.ts';
 
 export interface StoragePart {
   readonly disk: Disk;
+  /** Undefined if the data is not in a folder of this machine. */
+  readonly dataDir: string | undefined;
   readonly logs: LogManager;
   /** Undefined without an object store. */
   readonly tiering: Tiering | undefined;
@@ -20,13 +22,14 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
   const { onFatal, defer } = dependencies;
   const disk =
     dependencies.disk ?? (await openDisk(options.dataDir, dependencies.inMemory === true, dependencies.logger));
+  const dataDir = dependencies.disk === undefined && disk.persistent ? options.dataDir : undefined;
   const tiering = await openTiering({
     ...dependencies,
     config,
     clock,
     random,
     logger: loggerOf('tiering'),
-    dataDir: dependencies.disk === undefined && disk.persistent ? options.dataDir : undefined,
+    dataDir,
   });
   if (tiering !== undefined) disposers.defer(() => tiering.close());
   let features = { featureLevel: 0 };
@@ -45,6 +48,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
   disposers.defer(() => logs.close());
   return {
     disk,
+    dataDir,
     logs,
     tiering,
     useFeaturesOf(metadata) {

@@ -28,6 +28,7 @@ interface NodeLinkEffects {
   readonly random: Random;
   readonly logger: Logger;
   readonly network?: Network;
+  readonly hooks?: { readonly wrapNetwork?: (network: Network) => Network };
   readonly buffers: BufferPool;
 }
 
@@ -54,9 +55,10 @@ export class NodeLink {
     this.peers = new Map(options.peers.map(({ nodeId, host, raftPort }) => [nodeId, { host, port: raftPort }]));
     if (options.raft === null) return;
     const { host, port } = options.raft;
+    const network = effects.network ?? nodeNetwork(config, logger);
     const transport: Transport = createTransport({
       nodeId: options.nodeId,
-      network: effects.network ?? nodeNetwork(config, logger),
+      network: effects.hooks?.wrapNetwork?.(network) ?? network,
       clock,
       random,
       logger,

@@ -11,7 +11,7 @@ const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
 const NUMBER: Rule = ['a whole number', (value) => /^-?\d+$/.test(String(value))];
 const SETTINGS: Rule = ["an object such as { 'name.of.setting': 1 }", isObject];
 
-const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes', Rule | undefined>> = {
+const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes' | 'seed', Rule | undefined>> = {
   storage: [
     "'memory' or { folder: PATH }",
     (value) => value === 'memory' || (isObject(value) && typeof value['folder'] === 'string'),
@@ -28,6 +28,10 @@ const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes'
   onFatal: ['a function', (value) => typeof value === 'function'],
   // startTestCluster checks its range.
   nodes: undefined,
+  seed: [
+    'the path of a seed file, or its content as an object',
+    (value) => typeof value === 'string' || isObject(value),
+  ],
   name: TEXT,
   partitions: ['a whole number', Number.isInteger],
   configs: SETTINGS,

@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { formatAddress, type MetricFamily } from '../../base/index.ts';
 import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import { startNode } from '../loops/node-loops.ts';
+import { withSeed } from '../seeding/with-seed.ts';
 import type { Server } from '../server.ts';
 import { accessSummary } from './access-summary.ts';
 import { banner } from './banner.ts';
@@ -52,7 +53,9 @@ export async function runServer(options: ServerOptions): Promise<void> {
   stopOnSignals({ server: () => server, timeoutMs: () => stopTimeoutMs(options), logger, exit });
   try {
     const metrics = [droppedLines(output)];
-    server = await startNode(options, { logger, onFatal: die, metrics, loadsAhead: true });
+    server = await withSeed(options, logger, (hooks) =>
+      startNode(options, { logger, onFatal: die, metrics, loadsAhead: true, hooks }),
+    );
   } catch (error) {
     output.flush();
     throw error;
@@ -64,6 +67,8 @@ export async function runServer(options: ServerOptions): Promise<void> {
       { webPort: server.webPort },
       'through a published port the console can only read: start the container with CHRONIK_CONSOLE_CHANGES=all to allow changes',
     );
+  if (options.settings.get('container') === 'true')
+    logger.info({}, 'Transitioning from RECOVERY to RUNNING (the words of Kafka that Testcontainers waits for)');
   if (person) {
     const color = process.stdout.isTTY === true;
     standardOutput(1).write(

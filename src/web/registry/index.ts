@@ -1,3 +1,4 @@
+export { DirectRegistry } from './direct-registry.ts';
 export { registryModule } from './http/registry-module.ts';
 export { SchemaStore } from './schema-store.ts';
 export { versionsIn, versionsWith } from './state/contexts.ts';

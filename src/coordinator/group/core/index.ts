@@ -8,6 +8,7 @@ export { type HeartbeatCommand, heartbeatClassicGroup } from './classic/heartbea
 export { joinClassicGroup } from './classic/join.ts';
 export { leaveClassicGroup } from './classic/leave.ts';
 export type { JoinCommand, JoinResult, LeavingMember, LeftMember, SyncCommand, SyncResult } from './classic/member.ts';
+export { rebalanceOrCompleteJoin } from './classic/rebalance.ts';
 export { syncClassicGroup } from './classic/sync.ts';
 export {
   type DescribedConsumerGroup,

@@ -1,0 +1,128 @@
+import type { Route } from './actions.ts';
+import type { TestMode } from './test-mode.ts';
+import type { Fault, FaultRule, GroupFacts, GroupWait } from './types.ts';
+
+/** A record as the HTTP API takes it. Keys and values are text or JSON, unless they name a format. */
+export interface TestRecordInput {
+  readonly key?: unknown;
+  readonly value?: unknown;
+  readonly keyBase64?: string;
+  readonly valueBase64?: string;
+  /** `schema` for the latest schema of the topic, or a format such as `int64` or `msgpack`. */
+  readonly keyFormat?: string;
+  readonly valueFormat?: string;
+  readonly keySchemaId?: number;
+  readonly valueSchemaId?: number;
+  /** The message of a Protobuf schema. */
+  readonly keyType?: string;
+  readonly valueType?: string;
+  readonly headers?: Readonly<Record<string, string | null>>;
+  readonly partition?: number;
+  readonly timestamp?: number | string;
+}
+
+/** A decoded record. Bytes of the format `binary` are in Base64. */
+export interface TestRecord<Value = unknown> {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+  readonly key: unknown;
+  readonly value: Value;
+  readonly keyFormat: string;
+  readonly valueFormat: string;
+  readonly headers: Readonly<Record<string, string | null>>;
+}
+
+export interface ReadOptions {
+  /** Waits until there are at least this many records. */
+  readonly count?: number;
+  /** Default 10,000. */
+  readonly timeoutMs?: number;
+  readonly partition?: number;
+  /** Default `read_committed`. */
+  readonly isolation?: 'read_committed' | 'read_uncommitted';
+  /** Default: detected. */
+  readonly keyFormat?: string;
+  readonly valueFormat?: string;
+}
+
+export interface LeaderMove {
+  readonly from: number;
+  readonly node: number;
+}
+
+/** What a test can do to a server or cluster. `node` may be left out if there is only one. */
+export interface TestControls {
+  addFault(rule: FaultRule): Promise<Fault>;
+  /** All rules, with how often they have fired. */
+  faults(): Promise<Fault[]>;
+  /** Removes one rule, or all. */
+  removeFaults(id?: number): Promise<void>;
+
+  /** Breaks all connections of a node, without handing over its partitions. */
+  killNode(node?: number): Promise<void>;
+  /** Stops a node. It first hands over its partitions, unless `controlled.shutdown.enable` is off. */
+  stopNode(node?: number): Promise<void>;
+  /** Starts a stopped node again, with the same address and its data. */
+  startNode(node?: number): Promise<void>;
+  /** Kills and starts a node. */
+  restartNode(node?: number): Promise<void>;
+  /** Cuts a node off from the other nodes. Clients still reach it. */
+  isolateNode(node: number): Promise<void>;
+  reconnectNode(node: number): Promise<void>;
+
+  /** Default: partition 0, to any other node. */
+  moveLeader(move: {
+    readonly topic: string;
+    readonly partition?: number;
+    readonly node?: number;
+  }): Promise<LeaderMove>;
+  moveCoordinator(
+    move: ({ readonly group: string } | { readonly transactionalId: string }) & { readonly node?: number },
+  ): Promise<LeaderMove>;
+  rebalance(group: string): Promise<void>;
+  /** Aborts the open transaction, and fences the producer as a newer instance would. */
+  fenceProducer(transactionalId: string): Promise<void>;
+  /** Runs retention and compaction now, on all records that are written so far. */
+  cleanLogs(): Promise<void>;
+
+  /** Returns to the seeded state, with all nodes running and without faults. */
+  reset(): Promise<void>;
+  produce(topic: string, records: readonly TestRecordInput[]): Promise<{ partition: number; offset: number }[]>;
+  /** All records of a topic, ordered by partition and offset. */
+  records<Value = unknown>(topic: string, options?: ReadOptions): Promise<TestRecord<Value>[]>;
+  waitForGroup(group: string, options?: Omit<GroupWait, 'group'>): Promise<GroupFacts>;
+}
+
+/** Calls the actions without HTTP, which a test may have mocked. */
+export function controlsOf(mode: TestMode): TestControls {
+  const call = async (route: Route, fields: unknown = {}) => JSON.parse(await mode.call(route, fields));
+  const act = async (route: Route, fields?: unknown): Promise<void> => void (await call(route, fields));
+  const onNode = (route: Route) => async (node?: number) => {
+    const count = mode.nodes.ids.length;
+    if (node !== undefined && !mode.nodes.ids.includes(node))
+      throw new RangeError(`there is no node ${node}: ids are from 1 to ${count}`);
+    await act(route, { node });
+  };
+  return {
+    addFault: (rule) => call('POST faults', rule),
+    faults: async () => (await call('GET faults')).faults,
+    removeFaults: (id) => act('DELETE faults', { id }),
+    killNode: onNode('POST kill-node'),
+    stopNode: onNode('POST stop-node'),
+    startNode: onNode('POST start-node'),
+    restartNode: onNode('POST restart-node'),
+    isolateNode: onNode('POST isolate-node'),
+    reconnectNode: onNode('POST reconnect-node'),
+    moveLeader: (move) => call('POST move-leader', move),
+    moveCoordinator: (move) => call('POST move-coordinator', move),
+    rebalance: (group) => act('POST rebalance', { group }),
+    fenceProducer: (transactionalId) => act('POST fence-producer', { transactionalId }),
+    cleanLogs: () => act('POST clean-logs'),
+    reset: () => act('POST reset'),
+    produce: async (topic, records) => (await call('POST records', { topic, records })).offsets,
+    records: async (topic, options) => (await call('GET records', { ...options, topic })).records,
+    waitForGroup: (group, options) => call('POST wait-for-group', { ...options, group }),
+  };
+}

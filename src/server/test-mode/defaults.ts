@@ -1,0 +1,44 @@
+import type { Seed } from '../../seed/index.ts';
+import type { ChronikOptions } from '../options.ts';
+import { HOST } from './nodes.ts';
+
+const HEARTBEAT_MS = 200;
+
+/** The settings that the test mode changes, unless the user sets them. */
+export function testSettings(
+  seed: Seed,
+  nodes: number,
+  options: ChronikOptions,
+): Record<string, string | number | boolean> {
+  const heartbeats = ['consumer', 'share', 'streams'].flatMap((type) => [
+    [`group.${type}.heartbeat.interval.ms`, HEARTBEAT_MS],
+    [`group.${type}.min.heartbeat.interval.ms`, 1],
+  ]);
+  const given = new Set([...seed.settings.map(({ name }) => name), ...Object.keys(options.settings ?? {})]);
+  return {
+    ...Object.fromEntries(heartbeats),
+    'group.streams.initial.rebalance.delay.ms': 0,
+    'group.min.session.timeout.ms': 0,
+    'offsets.topic.num.partitions': nodes,
+    'transaction.state.log.num.partitions': nodes,
+    'share.coordinator.state.topic.num.partitions': nodes,
+    // A leader stays where the test has moved it.
+    'auto.leader.rebalance.enable': false,
+    // Without sessions, every Fetch request names its partitions, so that fault rules can match them.
+    'max.incremental.fetch.session.cache.slots': 0,
+    ...(typeof options.storage !== 'object' && {
+      'wal.sync.enable': false,
+      'wal.file.bytes': 1 << 20,
+      'wal.bytes': 16 << 20,
+    }),
+    ...(seed.users.length > 0 &&
+      !given.has('listeners') &&
+      !given.has('secure') && {
+        listeners: `SASL_PLAINTEXT://${options.host ?? HOST}:0`,
+        'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
+      }),
+    ...(seed.acls.length > 0 && {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    }),
+  };
+}

@@ -1,0 +1,45 @@
+import { ApiKey, ErrorCode } from '../../protocol/index.ts';
+import type { Fields } from '../../seed/index.ts';
+import { ERROR_APIS } from './injected-error.ts';
+import { GROUP_APIS, PARTITION_APIS, TOPIC_APIS } from './request-subjects.ts';
+import type { FaultRule } from './types.ts';
+
+export const RULE_FIELDS = [
+  ...['action', 'api', 'topic', 'partition', 'group', 'clientId', 'node'],
+  ...['error', 'ms', 'after', 'times', 'skip'],
+];
+
+const ACTIONS = ['error', 'delay', 'disconnect', 'throttle', 'lose-response'] as const;
+/** The actions to which a field applies. */
+const ACTIONS_OF_FIELD = { error: ['error'], ms: ['delay', 'throttle'], after: ['error', 'delay'] };
+const APIS_OF_FIELD = { topic: TOPIC_APIS, partition: PARTITION_APIS, group: GROUP_APIS };
+
+/** Refuses a rule that could never fire, or has a field without effect. Throws InputError. */
+export function readRule(fields: Fields, nodes: number): FaultRule {
+  const action = fields.choice('action', ACTIONS) ?? fields.missing('action');
+  const api = fields.choice('api', Object.keys(ApiKey) as (keyof typeof ApiKey)[]);
+  const errors = Object.keys(ErrorCode).filter((name) => name !== 'NONE') as NonNullable<FaultRule['error']>[];
+  for (const [name, actions] of Object.entries(ACTIONS_OF_FIELD))
+    if (!actions.includes(action) && fields.any(name) !== undefined)
+      throw fields.mistake(`${name} applies only to the action ${actions.join(' or ')}`);
+  for (const [name, apis] of Object.entries(APIS_OF_FIELD))
+    if (api !== undefined && !apis.includes(api) && fields.any(name) !== undefined)
+      throw fields.mistake(`a rule for ${api} cannot match a ${name}; this works for ${apis.join(', ')}`);
+  if (action === 'error' && !ERROR_APIS.includes(api ?? ''))
+    throw fields.mistake(`the action error needs one of these as api: ${ERROR_APIS.join(', ')}`);
+  const rule = {
+    action,
+    api,
+    topic: fields.text('topic'),
+    partition: fields.integer('partition'),
+    group: fields.text('group'),
+    clientId: fields.text('clientId'),
+    node: fields.integer('node', 1, nodes),
+    error: action === 'error' ? (fields.choice('error', errors) ?? fields.missing('error')) : undefined,
+    ms: ACTIONS_OF_FIELD.ms.includes(action) ? (fields.integer('ms', 1) ?? fields.missing('ms')) : undefined,
+    after: fields.flag('after') || undefined,
+    times: fields.integer('times', 1),
+    skip: fields.integer('skip'),
+  };
+  return Object.fromEntries(Object.entries(rule).filter(([, value]) => value !== undefined)) as unknown as FaultRule;
+}

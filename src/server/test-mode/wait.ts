@@ -1,0 +1,39 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { HttpError } from '../../base/index.ts';
+
+export const WAIT_MS = 10_000;
+/** For what the cluster does by itself, which only a very busy machine makes slow. */
+export const CLUSTER_WAIT_MS = 60_000;
+const POLL_MS = 5;
+/** A look that began before the timeout may take this much longer. */
+const LAST_LOOK_MS = 1_000;
+const LATE = Symbol('late');
+
+/**
+ * Calls `look` until it returns undefined. Otherwise it returns what it sees, which the error has after the timeout.
+ * Throws HttpError.
+ */
+export async function waitUntil(
+  goal: string,
+  look: () => Promise<string | undefined> | string | undefined,
+  timeoutMs = WAIT_MS,
+): Promise<void> {
+  const endMs = performance.now() + timeoutMs;
+  // Requests that the cluster cannot answer are retried for longer than the timeout may be.
+  const late = Promise.withResolvers<typeof LATE>();
+  const timer = setTimeout(() => late.resolve(LATE), Math.max(timeoutMs, WAIT_MS) + LAST_LOOK_MS);
+  let seen = 'the cluster does not answer';
+  try {
+    do {
+      const result = await Promise.race([look(), late.promise]);
+      if (result === undefined) return;
+      if (result === LATE) break;
+      seen = result;
+      await sleep(POLL_MS);
+    } while (performance.now() < endMs);
+  } finally {
+    clearTimeout(timer);
+  }
+  // Not 408, after which some HTTP clients repeat the request.
+  throw new HttpError(504, `waited ${timeoutMs} ms for ${goal}, but ${seen}`);
+}
