@@ -2,7 +2,7 @@
 // network namespace of their own. `node compat/image.ts [FOLDER]` keeps the build in FOLDER, and uses it again.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -94,6 +94,50 @@ function useImage(work: string): void {
       assert.deepEqual(readdirSync(join(work, 'volumes', `${image}-unnamed`)), []);
     });
   }
+
+  test("the image starts as Testcontainers' KafkaContainer starts it, and applies a seed", { timeout }, async () => {
+    // The variables, command, script and log line are those of org.testcontainers.kafka.KafkaHelper and KafkaContainer.
+    const environment = {
+      CLUSTER_ID: '4L6g3nShT-eMCtK--X86sw',
+      KAFKA_LISTENERS: 'CONTROLLER://0.0.0.0:9094,BROKER://0.0.0.0:9093,PLAINTEXT://0.0.0.0:9092',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
+      KAFKA_INTER_BROKER_LISTENER_NAME: 'BROKER',
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_NODE_ID: '1',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9094',
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
+      KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: '1',
+      KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: '1',
+      KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: '1',
+      KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: '9223372036854775807',
+      KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: '0',
+      KAFKA_CREATE_TOPICS: 'listed:3:1:compact',
+      CHRONIK_SEED_FILE: '/tmp/seed.yaml',
+    };
+    const script = '/tmp/testcontainers_start.sh';
+    const copied = join(work, 'volumes/copied');
+    mkdirSync(copied, { recursive: true });
+    writeFileSync(join(copied, 'seed.yaml'), 'topics: [{name: seeded, records: [{value: one}]}]');
+    const options = {
+      name: 'kafka',
+      user: USER,
+      environment,
+      volumes: { '/data': 'testcontainers', '/tmp': 'copied' },
+    };
+    await using server = new Container(work, options, [
+      'sh',
+      '-c',
+      `while [ ! -f ${script} ]; do sleep 0.1; done; ${script}`,
+    ]);
+    const advertised = 'PLAINTEXT://localhost:9092,BROKER://kafka:9093';
+    const text = `#!/bin/bash\nexport KAFKA_ADVERTISED_LISTENERS=${advertised}\n/etc/kafka/docker/run \n`;
+    writeFileSync(join(copied, 'testcontainers_start.sh'), text, { mode: 0o777 });
+    await server.started;
+    assert.match(server.log, /Transitioning from RECOVERY to RUNNING/);
+    assert.equal(chronik('-b localhost:9092 consume seeded'), 'one\n');
+    assert.match(chronik('-b kafka:9093 topic list'), /listed\s+3/);
+  });
 
   for (const [path, bootstrap] of [
     ['deploy/compose.yaml', 'localhost:9192'],

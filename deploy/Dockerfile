@@ -18,10 +18,13 @@ COPY --from=build /build/bundle bundle
 COPY --from=build /build/dist dist
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/tools/warm-compile-cache.mjs tools/
+COPY deploy/entrypoint /usr/local/bin/chronik-entrypoint
 # A new volume gets the rights of its folder in the image, and the container may run as any user.
 RUN ln -s /opt/chronik/bin/chronik-server /opt/chronik/bin/chronik /usr/local/bin/ \
   && install -d -o node -g node node_modules/.cache \
   && install -d -o node -g node -m 1777 /data /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /bitnami/kafka/data
+# The script that Testcontainers runs in an image of Kafka.
+RUN install -d /etc/kafka/docker && ln -s /opt/chronik/bin/chronik-server /etc/kafka/docker/run
 USER node
 # The compiled code is kept in the image, so that a container starts as fast the first time as later. Node keeps it for each user apart.
 RUN node tools/warm-compile-cache.mjs
@@ -29,5 +32,5 @@ VOLUME /data
 # Kafka clients; other nodes and the cluster commands; metrics and health; console, SQL, search and schema registry.
 EXPOSE 9092 9093 10092 11092
 # Node itself is process 1 and takes SIGTERM: it hands over leadership, syncs and exits.
-ENTRYPOINT ["chronik-server"]
+ENTRYPOINT ["chronik-entrypoint"]
 CMD ["standalone"]
