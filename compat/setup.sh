@@ -143,6 +143,13 @@ newest_kafka() {
   mvn -q -B -f "$repo/bench/kafka-pom.xml" dependency:copy-dependencies -DoutputDirectory="$cache/java/newest"
 }
 
+# Kafka's broker for tests, as a peer of bench/first-record.ts; only when it is asked for.
+embedded_kafka() {
+  need mvn 'install Maven'
+  rm -rf "$cache/java/embedded"
+  mvn -q -B -f "$repo/bench/first-record/pom.xml" dependency:copy-dependencies -DoutputDirectory="$cache/java/embedded"
+}
+
 # Flink's Avro format, with jars of its own.
 flink_clients() { # stamp of the other classes, which it uses
   local flink=$cache/java/flink source=$here/clients/java/flink stamp
@@ -194,7 +201,8 @@ run_step() {
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak actionlint newest-kafka)" >&2; return 2 ;;
+    embedded-kafka) embedded_kafka ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 
