@@ -209,6 +209,19 @@ export const STAGES: readonly Stage[] = [
     commands: ['node compat/diagnosis.ts'],
   },
   {
+    name: 'test-mode',
+    when: [
+      ...src('server/test-mode', 'server/seeding', 'seed'),
+      'wrappers/',
+      'examples/',
+      'tools/release',
+      'compat/test-mode',
+    ],
+    seconds: 180,
+    needs: ['python', 'go', 'java'],
+    commands: ['bash compat/test-mode.sh'],
+  },
+  {
     name: 'dashboards',
     when: ['deploy/grafana/', 'docs/metrics.md', 'compat/dashboards.ts'],
     seconds: 60,

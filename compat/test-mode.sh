@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# Builds the release artifacts for this machine, and runs examples/ and the checks of each action of the test mode from
+# them, outside the checkout. Python, Java and Go find no Node.js on their PATH.
+#
+#   compat/test-mode.sh [typescript] [python] [java] [go]     RELEASE=FOLDER uses artifacts that are built already
+set -euo pipefail
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+cache=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+release=${RELEASE:-$work/release}
+[ -n "${RELEASE:-}" ] || node "$root/tools/release.ts" --platform "$(node -p 'process.platform + "-" + process.arch')" --out "$release"
+cp -r "$root/examples/." "$root/compat/test-mode" "$work"
+
+mkdir "$work/no-node"
+printf '#!/bin/sh\necho "this must work without Node.js" >&2\nexit 127\n' > "$work/no-node/node"
+chmod +x "$work/no-node/node"
+without_node() { PATH=$work/venv/bin:$work/no-node:$PATH "$@"; }
+
+install_wheel() {
+  [ -d "$work/venv" ] && return 0
+  python3 -m venv "$work/venv"
+  without_node pip install --quiet --disable-pip-version-check --no-index --find-links "$release" chronik-stream
+}
+
+typescript() {
+  cd "$work/typescript"
+  npm install --silent --no-audit --no-fund "$release"/*.tgz
+  KAFKAJS_LOG_LEVEL=nothing KAFKAJS_NO_PARTITIONER_WARNING=1 npm test --silent
+}
+
+python() {
+  install_wheel
+  without_node pip install --quiet --disable-pip-version-check -c <(sed 's/\[.*\]//' "$root/compat/clients/python/requirements.txt") confluent-kafka pytest
+  for folder in python test-mode; do (cd "$work/$folder" && without_node pytest --quiet --durations=3); done
+}
+
+java() {
+  cd "$work/java"
+  # Maven would use an earlier build of the same version.
+  rm -rf "$cache/maven/io/chronik"
+  without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" \
+    -Dchronik.version="$(node -p "require('$root/package.json').version")" -Dchronik.cache="$work/unpacked"
+  grep -h 'Tests run' target/surefire-reports/*.txt
+}
+
+go() {
+  install_wheel
+  cd "$work/go"
+  without_node env go test -count=1 ./...
+}
+
+[ $# -gt 0 ] || set -- typescript python java go
+for language in "$@"; do
+  case $language in
+    typescript | python | java | go) ("$language") ;;
+    *) echo "test-mode: there is no example for '$language'" >&2; exit 2 ;;
+  esac
+  echo "$language: passed after $SECONDS s"
+done

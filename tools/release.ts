@@ -1,0 +1,48 @@
+// Builds all release artifacts: the npm package, and for each platform a Python wheel and the jars of the JUnit
+// extension. Needs a JDK 17 and Maven for the jars. Publishes nothing.
+//
+//   npm run release -- [--platform linux-x64]... [--only npm|python|java] [--out FOLDER]
+import { globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { writeExtension, writeRuntimeJar } from './release/maven.ts';
+import { PLATFORMS, type Platform, ROOT, run } from './release/project.ts';
+import { runtimeEntries } from './release/runtime.ts';
+import { writeWheel } from './release/wheel.ts';
+
+const { values } = parseArgs({
+  options: {
+    platform: { type: 'string', multiple: true, default: Object.keys(PLATFORMS) },
+    only: { type: 'string', multiple: true, default: ['npm', 'python', 'java'] },
+    out: { type: 'string', default: join(ROOT, 'release') },
+  },
+});
+for (const [given, known] of [
+  [values.platform, Object.keys(PLATFORMS)],
+  [values.only, ['npm', 'python', 'java']],
+]) {
+  const unknown = given!.find((each) => !known!.includes(each));
+  if (unknown === undefined) continue;
+  console.error(`release: "${unknown}" is none of ${known!.join(', ')}`);
+  process.exit(2);
+}
+
+const out = resolve(values.out);
+const [hasPython, hasJava] = [values.only.includes('python'), values.only.includes('java')];
+const work = mkdtempSync(join(tmpdir(), 'chronik-release-'));
+try {
+  mkdirSync(out, { recursive: true });
+  run(ROOT, 'npm', 'run', '--silent', 'build');
+  // The other artifacts are made from this one.
+  const tarball = join(out, run(ROOT, 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', out));
+  if (hasJava) writeExtension(join(out, 'maven'), work);
+  for (const platform of hasPython || hasJava ? (values.platform as Platform[]) : []) {
+    const runtime = runtimeEntries(tarball, platform, work);
+    if (hasPython) writeWheel(out, platform, runtime);
+    if (hasJava) writeRuntimeJar(join(out, 'maven'), platform, runtime);
+  }
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
+for (const name of globSync('**/*.{tgz,whl,jar}', { cwd: out }).sort()) console.log(join(out, name));

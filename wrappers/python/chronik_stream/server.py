@@ -1,0 +1,166 @@
+"""Starts `chronik-server test` and calls its routes."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import tempfile
+from http.client import HTTPConnection
+from typing import Any, Iterable, Mapping
+from urllib.parse import urlsplit
+
+from .commands import command_line
+
+Json = dict[str, Any]
+
+
+class ChronikError(Exception):
+    """The server did not start, refused a call, or a wait timed out."""
+
+
+def _camel_case(fields: Mapping[str, Any]) -> Json:
+    return {re.sub(r"_(\w)", lambda match: match[1].upper(), name): value for name, value in fields.items()}
+
+
+class Chronik:
+    """A server or cluster on free ports. It ends with `stop()`, a `with` block, or this process.
+
+    Keyword arguments are the fields of the routes in snake case, such as `client_id` and `timeout_ms`.
+    """
+
+    bootstrap_servers: str
+    #: The schema registry, the console and the routes below /test/.
+    url: str
+    #: SASL_PLAINTEXT if the seed has users, otherwise PLAINTEXT.
+    security_protocol: str
+
+    def __init__(
+        self,
+        *,
+        nodes: int = 1,
+        seed: str | os.PathLike[str] | Mapping[str, Any] | None = None,
+        topics: Iterable[str] = (),
+        settings: Mapping[str, str | int | float | bool] | None = None,
+    ):
+        """`seed` is the path of a seed file, or its content. A topic is `name` or `name:partitions`."""
+        topic_list = topics if isinstance(topics, str) else ",".join(topics)
+        arguments = ["test", f"--nodes={nodes}", f"--topics={topic_list}"]
+        if seed is not None:
+            arguments.append(f"--seed={json.dumps(seed) if isinstance(seed, Mapping) else os.fspath(seed)}")
+        for name, value in (settings or {}).items():
+            arguments.append(f"--set={name}={value if isinstance(value, str) else json.dumps(value)}")
+        self._log = tempfile.TemporaryFile()
+        self._process = subprocess.Popen(
+            command_line("main") + arguments, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log
+        )
+        line = self._process.stdout.readline()
+        if not line:
+            error = self._ended()
+            self.stop()
+            raise error
+        ready = json.loads(line)
+        self.bootstrap_servers = ready["bootstrapServers"]
+        self.url = ready["url"]
+        self.security_protocol = ready["securityProtocol"]
+
+    def stop(self) -> None:
+        self._process.stdin.close()
+        # A forked process of the test may hold the pipe open.
+        self._process.terminate()
+        self._process.wait()
+        self._process.stdout.close()
+        self._log.close()
+
+    def __enter__(self) -> Chronik:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def add_fault(self, **rule: Any) -> Json:
+        """For example `add_fault(api="Produce", action="lose-response", times=1)`. Returns the rule with its id."""
+        return self.call("POST", "faults", **rule)
+
+    def faults(self) -> list[Json]:
+        """All rules; `fired` says how often each has fired."""
+        return self.call("GET", "faults")["faults"]
+
+    def remove_faults(self, id: int | None = None) -> None:
+        """Removes one rule, or all."""
+        self.call("DELETE", "faults", id=id)
+
+    def kill_node(self, node: int | None = None) -> None:
+        self.call("POST", "kill-node", node=node)
+
+    def stop_node(self, node: int | None = None) -> None:
+        self.call("POST", "stop-node", node=node)
+
+    def start_node(self, node: int | None = None) -> None:
+        self.call("POST", "start-node", node=node)
+
+    def restart_node(self, node: int | None = None) -> None:
+        self.call("POST", "restart-node", node=node)
+
+    def isolate_node(self, node: int) -> None:
+        self.call("POST", "isolate-node", node=node)
+
+    def reconnect_node(self, node: int) -> None:
+        self.call("POST", "reconnect-node", node=node)
+
+    def move_leader(self, topic: str, partition: int = 0, node: int | None = None) -> Json:
+        return self.call("POST", "move-leader", topic=topic, partition=partition, node=node)
+
+    def move_coordinator(self, group: str | None = None, **fields: Any) -> Json:
+        """Takes `group` or `transactional_id`, and optionally `node`."""
+        return self.call("POST", "move-coordinator", group=group, **fields)
+
+    def rebalance(self, group: str) -> None:
+        self.call("POST", "rebalance", group=group)
+
+    def fence_producer(self, transactional_id: str) -> None:
+        self.call("POST", "fence-producer", transactional_id=transactional_id)
+
+    def clean_logs(self) -> None:
+        """Runs retention and compaction now."""
+        self.call("POST", "clean-logs")
+
+    def reset(self) -> None:
+        """Returns to the seeded state, with all nodes running and without faults."""
+        self.call("POST", "reset")
+
+    def produce(self, topic: str, records: Iterable[Mapping[str, Any]]) -> list[Json]:
+        """Writes records such as `{"key": "a", "value": {"total": 9}}`. Returns their partitions and offsets."""
+        return self.call("POST", "records", topic=topic, records=[_camel_case(each) for each in records])["offsets"]
+
+    def records(self, topic: str, **options: Any) -> list[Json]:
+        """All records of a topic, decoded. With `count`, waits until there are that many."""
+        return self.call("GET", "records", topic=topic, **options)["records"]
+
+    def wait_for_group(self, group: str, **options: Any) -> Json:
+        """Waits until a group is stable, or `until="no-lag"`. Also takes `members` and `timeout_ms`."""
+        return self.call("POST", "wait-for-group", group=group, **options)
+
+    def call(self, method: str, route: str, **fields: Any) -> Json:
+        """Calls a route below /test/."""
+        if self._log.closed:
+            raise ChronikError("the server is stopped")
+        body = json.dumps(_camel_case(fields))
+        connection = HTTPConnection(urlsplit(self.url).netloc)
+        try:
+            connection.request(method, f"/test/{route}", body, {"content-type": "application/json"})
+            response = connection.getresponse()
+            result = json.load(response)
+        except ConnectionError as error:
+            raise self._ended() from error
+        finally:
+            connection.close()
+        if response.status != 200:
+            raise ChronikError(result["error"])
+        return result
+
+    def _ended(self) -> ChronikError:
+        code = self._process.wait(10)
+        self._log.seek(0)
+        return ChronikError(f"the server has ended with code {code}: {self._log.read().decode(errors='replace').strip()}")
