@@ -122,10 +122,8 @@ def test_a_client_learns_of_its_throttle_time(chronik):
     assert 0.25 in times
 
 
-@pytest.mark.parametrize(
-    "fail, repair", [("kill_node", "start_node"), ("stop_node", "start_node"), ("isolate_node", "reconnect_node")]
-)
-def test_clients_survive_the_failure_of_the_leader_and_coordinator(chronik, fail, repair):
+@pytest.mark.parametrize("fail", ["kill_node", "stop_node"])
+def test_clients_survive_the_failure_of_the_leader_and_coordinator(chronik, fail):
     chronik.move_leader("orders", node=2)
     chronik.move_coordinator("billing", node=2)
     producer = Producer(config(chronik, enable_idempotence=True, topic_metadata_refresh_interval_ms=300))
@@ -134,10 +132,25 @@ def test_clients_survive_the_failure_of_the_leader_and_coordinator(chronik, fail
         member.until(lambda: member.values == ["a"])
         getattr(chronik, fail)(2)
         assert send(producer, "b") is None
-        getattr(chronik, repair)(2)
+        chronik.start_node(2)
         member.until(lambda: "b" in member.values)
     chronik.move_leader("orders", node=2)
     assert values(chronik) == ["a", "b"]
+
+
+def test_the_others_go_on_without_an_isolated_leader_and_no_record_is_lost(chronik):
+    chronik.move_leader("orders", node=2)
+    producer = Producer(config(chronik, enable_idempotence=True))
+    assert send(producer, "a") is None
+    chronik.isolate_node(2)
+    producer.produce("orders", "b")
+    # librdkafka may go on asking only the isolated node for metadata, so a second producer starts at another one.
+    chronik.move_leader("orders", node=1)
+    other = Producer({**config(chronik), "bootstrap.servers": chronik.bootstrap_servers.split(",")[0]})
+    assert send(other, "c") is None
+    chronik.reconnect_node(2)
+    assert producer.flush(PATIENCE_S) == 0
+    assert values(chronik)[0] == "a" and sorted(values(chronik)) == ["a", "b", "c"]
 
 
 def test_clients_follow_a_moved_leader_and_coordinator(chronik):

@@ -1,13 +1,23 @@
+import type { RequestContext } from '../../api/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 import type { Handler } from './injected-error.ts';
 import type { Message } from './request-subjects.ts';
 
 const HEARTBEATS = ['Heartbeat', 'ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'];
-const MEMBER_APIS = [...HEARTBEATS, 'JoinGroup', 'SyncGroup', 'LeaveGroup'];
+const MEMBER_APIS = [...HEARTBEATS, 'JoinGroup', 'SyncGroup', 'LeaveGroup', 'OffsetCommit'];
+/** After these errors a member gives up its partitions. */
+const REMOVED: readonly unknown[] = [ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH];
 
-/** Holds back the requests of clients during a reset, and knows which members of groups are still connected. */
+interface MemberResponse {
+  readonly errorCode?: number;
+  /** OffsetCommit has its errors here. */
+  readonly topics?: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[];
+}
+
+/** Holds back the requests of clients during a reset, and knows which clients take themselves for members of a group. */
 export class ClientGate {
-  /** The connection of each member's latest request, by member id. */
-  readonly #members = new Map<string, AbortSignal>();
+  /** The connection of each such client, by its member id. */
+  readonly #members = new Map<unknown, AbortSignal>();
   #hold: { readonly isAll: boolean; readonly released: PromiseWithResolvers<void> } | undefined;
 
   /** Holds back attempts to join a group, or all requests, until `release`. */
@@ -21,28 +31,33 @@ export class ClientGate {
     this.#members.clear();
   }
 
-  /**
-   * Returns a test of whether each of these members has sent a request since now, and so knows that it was removed from
-   * its group, or has disconnected.
-   */
-  watch(memberIds: readonly string[]): () => boolean {
-    const unaware = memberIds.map((id) => [id, this.#members.get(id)] as const);
-    this.#members.clear();
-    return () => unaware.every(([id, connection]) => connection?.aborted !== false || this.#members.has(id));
+  /** Whether the client is connected, and has not been told that it is no member any more. */
+  isMember(memberId: string): boolean {
+    return this.#members.get(memberId)?.aborted === false;
   }
 
   wrap(handler: Handler): Handler {
     const { name } = handler.api;
     const isOfMember = MEMBER_APIS.includes(name);
-    const isJoin = (request: Message): boolean => name === 'JoinGroup' || (isOfMember && request['memberEpoch'] === 0);
+    const pass = (context: RequestContext, request: Message): unknown =>
+      isOfMember ? this.#follow(handler, context, request) : handler.handle(context, request);
     return {
       ...handler,
       handle: (context, request) => {
-        if (isOfMember) this.#members.set(request['memberId'] as string, context.signal);
+        const isJoin = name === 'JoinGroup' || (isOfMember && request['memberEpoch'] === 0);
+        if (isJoin) this.#members.delete(request['memberId']);
         const hold = this.#hold;
-        if (hold === undefined || !(hold.isAll || isJoin(request))) return handler.handle(context, request);
-        return hold.released.promise.then(() => handler.handle(context, request));
+        if (hold === undefined || !(hold.isAll || isJoin)) return pass(context, request);
+        return hold.released.promise.then(() => pass(context, request));
       },
     };
+  }
+
+  async #follow(handler: Handler, context: RequestContext, request: Message): Promise<unknown> {
+    const response = (await handler.handle(context, request)) as MemberResponse | undefined;
+    const errorCode = response?.errorCode ?? response?.topics?.[0]?.partitions[0]?.errorCode;
+    if (REMOVED.includes(errorCode)) this.#members.delete(request['memberId']);
+    else this.#members.set(request['memberId'], context.signal);
+    return response;
   }
 }

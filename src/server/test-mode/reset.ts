@@ -77,9 +77,9 @@ async function emptyGroups(client: KafkaClient, gate: ClientGate): Promise<void>
     await removeMembers(client, group, described);
     removed.push(...described.members.map(({ member }) => member));
   }
-  const haveNoticed = gate.watch(removed);
+  const isUnaware = (member: string): boolean => gate.isMember(member);
   // A consumer that sends no heartbeats does not fetch either, so that the reset can go on without it.
-  await waitUntil('consumers', () => (haveNoticed() ? undefined : 'some are silent')).catch(() => {});
+  await waitUntil('consumers', () => (removed.some(isUnaware) ? 'some are silent' : undefined)).catch(() => {});
 }
 
 async function abortTransactions(client: KafkaClient): Promise<void> {

@@ -5,9 +5,16 @@ import { readdir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '../../support/patience.ts';
 import { run, startProcess, withFolder } from '../../support/process.ts';
 
 const COMMAND = fileURLToPath(new URL('../../../bin/chronik-server', import.meta.url));
+
+/** On a busy machine, the web process answers with status 503 while it starts. */
+async function subjects(url: string): Promise<unknown> {
+  const ask = () => fetch(`${url}/subjects`).then((response) => response.status !== 503 && response);
+  return (await eventually(ask, 'the registry')).json();
+}
 
 test('chronik-server test prints its addresses, and ends without a trace when its standard input closes', async (t) => {
   await withFolder(async (folder) => {
@@ -22,9 +29,9 @@ test('chronik-server test prints its addresses, and ends without a trace when it
     const { bootstrapServers, url } = JSON.parse(line);
     assert.match(bootstrapServers, /^(127\.0\.0\.1:\d+,?){3}$/);
     assert.match((await run('chronik', ['-b', bootstrapServers, 'topic', 'list'])).stdout, /orders\s+2/);
-    assert.deepEqual(await (await fetch(`${url}/subjects`)).json(), ['a-value']);
+    assert.deepEqual(await subjects(url), ['a-value']);
     await fetch(`${url}/test/kill-node`, { method: 'POST', body: '{"node":1}' });
-    assert.deepEqual(await (await fetch(`${url}/subjects`)).json(), ['a-value'], 'another node serves the URL');
+    assert.deepEqual(await subjects(url), ['a-value'], 'another node serves the URL');
     child.stdin.end();
     assert.deepEqual(await once(child, 'close'), [0, null]);
     assert.deepEqual(await readdir(folder), []);
