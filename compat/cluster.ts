@@ -3,6 +3,7 @@
  * membership, Apache Kafka's tools, wrong configurations, and unknown clients at the Raft port.
  */
 import { damage } from './cluster/damage.ts';
+import { disks } from './cluster/disks.ts';
 import { failovers } from './cluster/failover.ts';
 import { lifecycle } from './cluster/lifecycle.ts';
 import { limits } from './cluster/limits.ts';
@@ -26,6 +27,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   ...schemas,
   ...membership,
   ...damage,
+  ...disks,
   ...limits,
   ...metrics,
   ...refusals,

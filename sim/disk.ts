@@ -51,6 +51,8 @@ export class SimulatedDisk {
   capacityBytes = Number.POSITIVE_INFINITY;
   /** The next sync, or write to a file that syncs each write, fails, and the data that it covers may be lost. */
   failsNextSync = false;
+  /** Files cannot be overwritten either, as on a full file system that copies on write. */
+  refusesWrites = false;
   /** Number of operations so far, across all restarts. */
   operationCount = 0;
   readonly #options: SimulatedDiskOptions;
@@ -127,6 +129,23 @@ export class SimulatedDisk {
     return Buffer.from(this.#inode(path).contents);
   }
 
+  /** Copies all files, as a snapshot of the volume does. Returns a function that puts the copy back on a stopped machine. */
+  snapshot(): () => void {
+    const files = this.paths().map((path) => [path, this.contents(path)] as const);
+    return () => {
+      this.#changes.clear();
+      this.#folders.clear();
+      this.#durable = new Map();
+      for (const [path, bytes] of files) {
+        const inode = new Inode();
+        inode.write(0, bytes);
+        inode.sync();
+        this.#durable.set(path, inode);
+      }
+      this.#seen = new Map(this.#durable);
+    };
+  }
+
   removeFile(path: string): void {
     this.#seen.delete(path);
     this.#durable.delete(path);
@@ -180,6 +199,7 @@ export class SimulatedDisk {
 
   /** Throws if there is not enough room, after writing a part of the data. */
   write(inode: Inode, path: string, position: number, bytes: Buffer): void {
+    if (this.refusesWrites) throw new DiskError('ENOSPC', `cannot write ${path}: no space left on device`);
     const growth = Math.max(0, position + bytes.length - inode.sizeBytes);
     const isUnlimited = growth === 0 || this.capacityBytes === Number.POSITIVE_INFINITY;
     const room = isUnlimited ? growth : this.capacityBytes - this.usedBytes;

@@ -5,7 +5,7 @@ import { contains, equal, until } from '../../test/support/system/expect.ts';
 import { chronikCluster } from '../../test/support/system/tools.ts';
 import { allInSync, metricsOf, ms, type Scenario } from './scenario.ts';
 
-/** Flips one bit in the middle of the oldest segment of a partition on a stopped node. Returns the segment's name. */
+/** Flips one bit in the middle of the oldest segment of a partition. Returns the segment's name. */
 function rot(node: ClusterNode, partition: string): string {
   const folder = join(node.logFile.replace(/\.log$/, ''), 'data', partition);
   const [oldest] = readdirSync(folder)
@@ -14,7 +14,7 @@ function rot(node: ClusterNode, partition: string): string {
   const path = join(folder, oldest!);
   const bytes = readFileSync(path);
   bytes[bytes.length >> 1]! ^= 1;
-  writeFileSync(path, bytes);
+  writeFileSync(path, bytes, { flag: 'r+' });
   return `${partition}/${oldest}`;
 }
 
@@ -65,20 +65,22 @@ export const damage: Readonly<Record<string, Scenario>> = {
   },
 
   'damaged-leader': {
-    shows: 'a leader that reads a damaged segment hands over, and is rebuilt; producers do not notice',
+    shows: 'a bit flips in a segment of a running leader: it hands over and is rebuilt; clients do not notice',
     chronikOnly: true,
     run: async (stage) => {
-      const cluster = await stage.cluster({ settings: { 'log.segment.bytes': '1048576' } });
+      const settings = {
+        'log.segment.bytes': '1048576',
+        'memory.tail.bytes': '4194304',
+        'log.scrub.interval.ms': '2000',
+      };
+      const cluster = await stage.cluster({ settings });
       const load = await stage.franz(cluster, { topic: 'kept', partitions: 2, rate: 1000 });
       await until(60_000, 'there are segments', () => load.stat.acked > 10_000);
       const node = await cluster.leader('kept', 0);
-      await node.stop();
       rot(node, 'kept-0');
-      node.launch();
-      await allInSync(cluster, 60_000);
-      await chronikCluster(cluster.nodes, ['transfer-leader', 'kept', '0', '--to', `${node.id}`]).catch(() => '');
       const began = performance.now();
       await givenUp(node);
+      contains(await chronikCluster([node], ['status']), [/kept +0 +repaired .* is damaged at position/]);
       await allInSync(cluster, 60_000);
       stage.tell(`in sync again after ${ms(performance.now() - began)}, longest gap ${load.stat.longestGapMs} ms`);
       equal(load.stat.error, '', 'error at the client');

@@ -294,6 +294,7 @@ export class BrokerNode {
       'metadata.snapshot.min.events': nodes.metadataSnapshotEvents,
       'log.segment.bytes': tiering?.segmentBytes ?? nodes.segmentBytes,
       'log.retention.ms': -1,
+      'log.scrub.interval.ms': this.plan.seed % 2 === 0 ? 2_000 : 86_400_000,
       'log.cleaner.backoff.ms': nodes.cleanerBackoffMs,
       'offsets.topic.segment.bytes': nodes.segmentBytes,
       'log.message.timestamp.after.max.ms': Number.MAX_SAFE_INTEGER,
@@ -318,6 +319,10 @@ export class BrokerNode {
       this.note(`log-${level}`, message, fields);
       const { err, term } = fields;
       if (message === 'became leader of a partition') this.termMax = Math.max(this.termMax, Number(term));
+      const isOldCopy = message.includes('old copy');
+      if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy')) {
+        this.onFailure(new InvariantViolation('no assertion fails', `n${this.id} has lost writes: ${message}`));
+      }
       // A broken invariant or an unexpected error, even if the server caught it.
       if (err instanceof AssertionError || message.includes('failed inside the broker')) {
         const details = err instanceof Error ? err.stack : String(err);

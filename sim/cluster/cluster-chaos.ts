@@ -144,7 +144,22 @@ export class ClusterChaos {
         if (this.nodes.some((other) => other !== node && other.isBooted && !other.isUp)) return;
         this.down(node, fault.downMs, () => node.wipe());
         break;
+      case 'old-copy': {
+        if ([node, ...node.further].some(({ server }) => server === undefined)) return;
+        const restores = [node, ...node.further].map(({ id }) => world.disk(id).snapshot());
+        world.scheduler.after(fault.ageMs * 1000, () => {
+          this.down(node, fault.downMs, () => {
+            node.power();
+            for (const restore of restores) restore();
+          });
+        });
+        break;
+      }
       case 'rot':
+        if (fault.isLive === true) {
+          rot(disk, fault.segment, fault.position);
+          break;
+        }
         this.down(node, fault.downMs, () => {
           node.kill('is killed, and a segment rots');
           rot(disk, fault.segment, fault.position);
@@ -179,8 +194,11 @@ export class ClusterChaos {
       case 'hang-disk':
         this.slowDisk(node.id, fault.forMs * 1000, fault.forMs);
         break;
+      case 'low-disk':
       case 'full-disk':
-        disk.capacityBytes = disk.usedBytes;
+        disk.capacityBytes = Math.floor(
+          (disk.usedBytes * 1000) / (1000 - (fault.kind === 'low-disk' ? fault.freePermille : 0)),
+        );
         this.until(fault.forMs, () => {
           disk.capacityBytes = Number.POSITIVE_INFINITY;
         });

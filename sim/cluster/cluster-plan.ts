@@ -31,7 +31,13 @@ export type ClusterFault = {
       readonly segment: number;
       readonly position: number;
       readonly downMs: number;
+      /** The bit flips while the server runs. */
+      readonly isLive?: boolean;
     }
+  /** The disk is copied while the server runs. After `ageMs` power fails, and the machine returns with the copy. */
+  | { readonly kind: 'old-copy'; readonly node: ClusterTarget; readonly ageMs: number; readonly downMs: number }
+  /** Only `freePermille` of the disk are free: less than the reserve, which is a tenth. */
+  | { readonly kind: 'low-disk'; readonly node: ClusterTarget; readonly freePermille: number; readonly forMs: number }
   /** A new machine starts with an empty disk and joins the cluster. */
   | { readonly kind: 'join'; readonly node: number }
   /** Stops in order (SIGTERM) and starts again. */

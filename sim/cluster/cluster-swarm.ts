@@ -26,11 +26,12 @@ export const ClusterStream = {
   store: 29,
   loops: 30,
   pipelining: 31,
+  disks: 40,
   load: 100_000,
 } as const;
 
 /** Faults of an object store are added to some plans in `tiered-swarm.ts`. */
-type ServerFaultKind = Exclude<ClusterFaultKind, 'bad-store' | 'store-outage' | 'store-cut'>;
+type ServerFaultKind = Exclude<ClusterFaultKind, 'bad-store' | 'store-outage' | 'store-cut' | 'old-copy' | 'low-disk'>;
 
 const NODE_FAULTS: readonly ServerFaultKind[] = [
   'power',
@@ -96,7 +97,7 @@ export function makeClusterPlan(seed: number, nodeCount = 0): ClusterPlan {
   const kinds = allowed(hasTheme ? random.pick(THEMES) : all.filter(() => random.permille(share)), nodes);
   const gapMs = random.pick([300, 800, 2_000]);
   const starved = starvation(new SeededRandom(seed, ClusterStream.starvation), nodes);
-  return {
+  const plan: ClusterPlan = {
     seed,
     layer: 'cluster',
     nodes,
@@ -118,6 +119,45 @@ export function makeClusterPlan(seed: number, nodeCount = 0): ClusterPlan {
         chaosMs,
       ),
   };
+  return starved === undefined ? withDiskFaults(new SeededRandom(seed, ClusterStream.disks), plan) : plan;
+}
+
+/** Makes half of the flipped bits and of the full disks milder, and gives some runs an old copy of a disk. */
+function withDiskFaults(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
+  if (random.permille(100) && mayLoseDisk([], plan.nodes)) return withOldCopy(plan);
+  const faults = plan.faults.map((fault): ClusterFault => {
+    if (fault.kind === 'rot') return { ...fault, isLive: random.permille(500) };
+    if (fault.kind !== 'full-disk' || random.permille(500)) return fault;
+    return { ...fault, kind: 'low-disk', freePermille: random.pick([30, 60, 110]), forMs: fault.forMs + 2_000 };
+  });
+  return { ...plan, faults };
+}
+
+/** Faults that leave a witness of an old copy: a node that has heard of later writes, and can be asked. */
+const BESIDE_OLD_COPY: readonly ClusterFaultKind[] = [
+  'elect',
+  'transfer',
+  'add-partition',
+  'delete-records',
+  'recreate',
+];
+
+/**
+ * One node returns with an old copy of its disk. In most runs another one has missed the same writes, and the third is
+ * down then, so that the vote of the first would lose them.
+ */
+export function withOldCopy(plan: ClusterPlan): ClusterPlan {
+  const random = new SeededRandom(plan.seed, ClusterStream.disks + 1);
+  const [restored, lagging, killed] = random.shuffle([1, 2, 3]) as [number, number, number];
+  const [atMs, ageMs] = [random.between(1_500, 2_500), 3_000];
+  const faults = plan.faults.filter(({ kind }) => BESIDE_OLD_COPY.includes(kind));
+  faults.push({ atMs, kind: 'old-copy', node: restored, ageMs, downMs: random.pick([0, 50, 500]) });
+  if (random.permille(700)) {
+    faults.push({ atMs: atMs + 1_500, kind: 'cut-link', node: lagging, peer: killed, forMs: ageMs });
+    faults.push({ atMs: atMs + ageMs, kind: 'kill', node: killed, downMs: 3_000 });
+  }
+  const linkQuality = { ...plan.linkQuality, lossPermille: 0 };
+  return { ...plan, linkQuality, chaosMs: 9_000, faults: faults.sort((a, b) => a.atMs - b.atMs) };
 }
 
 /** Some runs only restart all nodes on an overloaded machine, where every election but the first is unnecessary. */

@@ -69,7 +69,9 @@ export function makeLinkPlan(seed: number): LinkPlan {
     load: { ...source.load, pipeliningGapMs: 0, transactions: source.load.transactions ?? transactions },
     target: {
       nodes: { ...nodes, firstId: TARGET_ID },
-      faults: faults.filter(({ kind, atMs }) => kind !== 'recreate' && kind !== 'delete-records' && atMs < chaosMs),
+      faults: faults.filter(
+        ({ kind, atMs }) => !['recreate', 'delete-records', 'old-copy'].includes(kind) && atMs < chaosMs,
+      ),
     },
     acceptsGaps: random.permille(400),
     bytesPerSecond: random.pick([0, 0, 0, 30_000, 200_000]),

@@ -42,6 +42,8 @@ export interface BrokerOptions {
   readonly makeListener?: MakeClientListener;
   /** The directory that DescribeLogDirs reports; '' (or absent) when everything is in memory. */
   readonly dataDir?: string;
+  /** While this returns a reason, each request closes its connection, so that clients use other nodes. */
+  readonly outOfService?: () => string | undefined;
   /** Serve consumers from replicas that do not lead (KIP-392); true if absent. */
   readonly followerReads?: boolean;
   /** Decides what clients may do. Default: ACLs if authorizer.class.name is set, else nobody decides. */
@@ -206,6 +208,7 @@ class KafkaBroker implements Broker {
       steps: new RequestSteps(
         buildRoutes(options.replaceHandlers?.(handlers) ?? handlers, this.metrics),
         options.quotas ?? quotas,
+        options.outOfService,
       ),
       failures: new RequestFailures(this.metrics, logger, clock, options.onFatal ?? rethrow),
       metrics: this.metrics,

@@ -102,7 +102,9 @@ export class ActiveController {
     channel.serve('controller.join', (request: JoinRequest) => members.join(request));
     channel.serve('controller.rejoin', (request: JoinRequest) => members.rejoin(request));
     channel.serve('controller.register', (request: Registration) => members.register(request));
-    channel.serve('controller.stopping', ({ nodeId }: { nodeId: NodeId }) => members.fence(nodeId, 'it is stopping'));
+    channel.serve('controller.stopping', ({ nodeId, reason }: { nodeId: NodeId; reason?: string }) =>
+      members.fence(nodeId, reason ?? 'it is stopping'),
+    );
     channel.serve('controller.drain', ({ nodeId, draining }: { nodeId: NodeId; draining: boolean }) =>
       members.setDraining(nodeId, draining),
     );

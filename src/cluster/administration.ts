@@ -42,6 +42,8 @@ export interface AdministrationOptions {
   readonly partition: Partition;
   readonly watch: MembershipWatch;
   readonly logs: LogManager;
+  /** See OutdatedMetadata. */
+  readonly isOutdated: () => boolean;
   readonly clock: Clock;
 }
 

@@ -18,6 +18,7 @@ import type { JoinRequest } from './member-requests.ts';
 import { MembershipWatch } from './membership-watch.ts';
 import type { OpenMetadata } from './metadata-opener.ts';
 import type { NodeCalls } from './node-calls.ts';
+import { OutdatedMetadata } from './outdated-metadata.ts';
 import { Registrar } from './registrar.ts';
 import { ReplicaReconciler } from './replica-reconciler.ts';
 
@@ -38,6 +39,7 @@ export interface ClusterNode {
 export interface ClusterComponents extends ClusterNode {
   readonly channel: ControllerChannel;
   readonly registrar: Registrar;
+  readonly outdated: OutdatedMetadata;
 }
 
 /**
@@ -50,12 +52,15 @@ export function createComponents(
   { partition, metadata }: OpenMetadata,
   disposers: DisposableStack,
 ): ClusterComponents {
-  const { node, transport, peers, replicas, config, clock, random, logger, onFatal } = options;
+  const { node, transport, peers, replicas, logs, config, clock, random, logger, onFatal } = options;
   const { nodeId, directoryId } = node.record;
   const election = new ControllerElection(partition, metadata);
   const channel = new ControllerChannel({ nodeId, calls, election, metadata, clock });
   const onRefused = (error: ApiError): void => onFatal(new ClusterError(error.message, { cause: error }));
-  const registrar = new Registrar({ nodeId, channel, metadata, clock, logger, onRefused });
+  const onCurrent = (): void => registrar.again();
+  const outdated = new OutdatedMetadata({ node, metadata, calls, space: logs.space, logger, onCurrent });
+  const isOutdated = (): boolean => outdated.problem !== undefined;
+  const registrar = new Registrar({ nodeId, channel, metadata, clock, logger, onRefused, isPaused: isOutdated });
   const led = (): Iterable<Partition> => reconciler.led();
   const leaderReporter = new LeaderReporter({ nodeId, channel, metadata, clock, logger, led });
   const damageReporter = new DamageReporter({ nodeId, channel, metadata, clock, logger });
@@ -116,7 +121,7 @@ export function createComponents(
     const addresses = new MemberAddresses({ nodeId, peers, metadata, election, transport, calls, clock });
     watch.start();
     disposers.defer(() => addresses.close());
-    disposers.defer(stopWhenDamaged(partition, onFatal));
+    disposers.defer(stopWhenDamaged(partition, options));
     disposers.defer(whenUnfenced(metadata, nodeId, () => leaderReporter.reportAll()));
     disposers.defer(() => watch.close());
   }
@@ -133,10 +138,11 @@ export function createComponents(
     reconciler,
     partition,
     watch,
-    logs: options.logs,
+    logs,
+    isOutdated,
     clock,
   });
-  return { metadata, controller, admin, reconciler, partition, election, calls, channel, registrar };
+  return { metadata, controller, admin, reconciler, partition, election, calls, channel, registrar, outdated };
 }
 
 /** Any member forwards these requests to the controller, since a joining node may know only some of the members. */
@@ -161,14 +167,18 @@ function newCluster({ node, peers }: ClusterOptions): NewCluster {
  * Stops the node when its metadata log is damaged, since its metadata would become outdated. The next start rebuilds
  * the log.
  */
-function stopWhenDamaged(partition: Partition, onFatal: (error: Error) => void): () => void {
-  const stop = partition.onStateChange(() => {
+function stopWhenDamaged(partition: Partition, { logs, onFatal }: ClusterOptions): () => void {
+  const check = (): void => {
     const { failure } = partition.status;
     if (failure?.reason !== 'damaged') return;
     stop();
     const message = `${failure.message}. The next start rebuilds it from the other nodes.`;
-    onFatal(new ClusterError(message, { needsOperator: false }));
-  });
+    const end = (): void => onFatal(new ClusterError(message, { needsOperator: false }));
+    // The next start cannot see by itself that a log lacks acknowledged entries.
+    logs.checkpoint().then(end, end);
+  };
+  const stop = partition.onStateChange(check);
+  check();
   return stop;
 }
 

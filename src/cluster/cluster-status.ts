@@ -28,12 +28,21 @@ export interface StatusReporterOptions {
   /** `__meta`-0. */
   readonly partition: Partition;
   readonly logs: Pick<LogManager, 'space' | 'damage'>;
+  /** See OutdatedMetadata. */
+  readonly isOutdated: () => boolean;
 }
 
 /** The lag of the follower on `nodeId`. */
 type Lag = readonly [topicId: Uuid, partition: number, nodeId: NodeId, lagEntries: number, lagMs: number];
 /** The lags that each node reported; undefined for one that did not respond. */
 type Lags = ReadonlyMap<NodeId, readonly Lag[] | undefined>;
+
+/** A status as JSON, which has no maps. */
+interface SentStatus extends Omit<ClusterStatus, 'reassignments'> {
+  readonly reassignments: readonly (Omit<ReassignmentProgress, 'lagEntries'> & {
+    readonly lagEntries: readonly (readonly [NodeId, number | null | undefined])[];
+  })[];
+}
 
 type NamedPartition = PartitionImage & { readonly topic: string };
 
@@ -45,9 +54,43 @@ export class StatusReporter {
     this.#options = options;
     options.calls.serve('cluster.lags', () => this.#ownLags());
     options.calls.serve('cluster.storage', () => storageStatus(options.logs));
+    options.calls.serve('cluster.is-informed', () => this.#isInformed());
+    options.calls.serve('cluster.status', async (): Promise<SentStatus> => {
+      const status = await this.#ownStatus();
+      const reassignments = status.reassignments.map((move) => ({ ...move, lagEntries: [...move.lagEntries] }));
+      return { ...status, reassignments };
+    });
   }
 
+  /** A node that has lost touch with the controller would report an outage that may not exist, so it asks another. */
   async status(): Promise<ClusterStatus> {
+    if (this.#isInformed()) return this.#ownStatus();
+    const [own, other] = await Promise.all([this.#ownStatus(), this.#statusOfInformed()]);
+    return other ?? own;
+  }
+
+  #isInformed(): boolean {
+    const { metadata, partition, isOutdated } = this.#options;
+    return metadata.controllerId !== -1 && partition.status.leaderId !== -1 && !isOutdated();
+  }
+
+  async #statusOfInformed(): Promise<ClusterStatus | undefined> {
+    const answers = await this.#askAll<boolean>(
+      [...this.#options.metadata.state.members.keys()],
+      'cluster.is-informed',
+    );
+    const [informed] = [...answers].find(([, isInformed]) => isInformed === true) ?? [];
+    if (informed === undefined) return undefined;
+    const status = await this.#ask<SentStatus>(informed, 'cluster.status', 3 * LAGS_TIMEOUT_MS);
+    if (status === undefined) return undefined;
+    const reassignments = status.reassignments.map((move) => ({
+      ...move,
+      lagEntries: new Map(move.lagEntries.map(([nodeId, lag]) => [nodeId, lag ?? undefined])),
+    }));
+    return { ...status, reassignments };
+  }
+
+  async #ownStatus(): Promise<ClusterStatus> {
     const { metadata, partition } = this.#options;
     const { members, featureLevel } = metadata.state;
     const nodes = [...members.keys()];

@@ -8,9 +8,11 @@ import { saveClusterId } from './cluster-id.ts';
 import { type ClusterComponents, type ClusterNode, createComponents } from './cluster-node.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { ControllerChannel } from './controller-channel.ts';
+import { FolderCheck } from './folder-check.ts';
 import type { Registration } from './member-requests.ts';
 import { openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
+import { distrustOldReplicas } from './old-copy.ts';
 
 const STARTING = 'the node is starting';
 /** How long a starting node waits until a peer accepts it, unless all peers are dead. */
@@ -39,6 +41,7 @@ export class Cluster {
   readonly #calls: NodeCalls;
   /** Undefined on a standalone node. */
   readonly #bootstrap: Bootstrap | undefined;
+  readonly #folderCheck: FolderCheck | undefined;
   readonly #hasMetadata: boolean;
   readonly #disposers = new DisposableStack();
   #components: ClusterComponents | undefined;
@@ -55,6 +58,8 @@ export class Cluster {
     this.#calls = calls;
     this.#hasMetadata = hasMetadata;
     if (transport === undefined) return;
+    this.#folderCheck = new FolderCheck({ node, logs, calls, transport, clock, onFatal: options.onFatal });
+    this.#disposers.defer(() => this.#folderCheck?.close());
     this.#bootstrap = new Bootstrap({
       node,
       hasMetadata,
@@ -75,6 +80,11 @@ export class Cluster {
   /** Why `start` has not resolved yet, in a sentence. */
   get waitingFor(): string {
     return this.#waitingFor;
+  }
+
+  /** Why a node that has started must not serve clients now, in a sentence; undefined if it may. */
+  get outOfService(): string | undefined {
+    return this.#components?.outdated.problem;
   }
 
   /** The operations behind commands. Throws ApiError until `start` has resolved. */
@@ -103,10 +113,14 @@ export class Cluster {
     const { node, transport, peers, config, logs, onFatal, owner } = this.#options;
     const disposers = this.#disposers;
     transport?.setPeers(peers);
+    const folderCheck = this.#folderCheck;
+    const isOldCopy = folderCheck !== undefined && (await folderCheck.isOldCopy());
+    if (disposers.disposed) throw stoppedError();
     const opened = await openMetadata({
       ...this.#options,
       bootstrap: this.#bootstrap,
       hasMetadata: this.#hasMetadata,
+      onOldCopyAccepted: isOldCopy ? () => folderCheck.noteOldCopy() : undefined,
       onUnreadable: this.#unreadable.reject,
     });
     const { metadata } = opened;
@@ -120,6 +134,11 @@ export class Cluster {
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
     const { reconciler, channel } = components;
+    if (isOldCopy) {
+      await this.#catchUp(channel);
+      await distrustOldReplicas(this.#options, metadata);
+    }
+    folderCheck?.start();
     const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {
       await this.#checkAcceptance(transport);
@@ -177,6 +196,7 @@ export class Cluster {
     const isRunning = (peer: NodeId): boolean => transport.peer(peer).state === 'up' && !isStopping(peer);
     const isMajorityRunning = (): boolean =>
       voters.filter((peer) => peer === nodeId || isRunning(peer)).length > voters.length / 2;
+    void this.#folderCheck?.reportProgress();
     let isAnswered = false;
     const options = { timeoutMs: STOPPING_TIMEOUT_MS, idempotent: true };
     const answered = channel

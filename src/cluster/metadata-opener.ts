@@ -11,6 +11,7 @@ import {
 } from '../metadata/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Bootstrap } from './bootstrap.ts';
+import { oldCopyText } from './folder-check.ts';
 import { initialVoters } from './metadata-voters.ts';
 import type { NodeState } from './node-state.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
@@ -23,6 +24,8 @@ export interface MetadataOpenerOptions {
   readonly bootstrap: Bootstrap | undefined;
   /** Whether the data folder contains the metadata log. */
   readonly hasMetadata: boolean;
+  /** Set if the data folder is an old copy. Called when the cluster has agreed to rebuild it, before any change. */
+  readonly onOldCopyAccepted: (() => Promise<void>) | undefined;
   readonly replicas: ReplicaOpener;
   readonly onUnreadable: MetadataOptions['onUnreadable'];
   readonly config: LiveConfig;
@@ -54,13 +57,19 @@ export async function openMetadata(options: MetadataOpenerOptions): Promise<Open
     logger.error({ topic, partition }, `${error.message}. It is rebuilt from the other nodes.`);
   }
   await bootstrap.rejoin();
+  await options.onOldCopyAccepted?.();
   const settings = metadataTopicSettings(config);
   await replicas.rebuild(METADATA_ID, settings);
   return readMetadata(await replicas.open(METADATA_ID, settings, [], []), options);
 }
 
-async function openLog({ node, bootstrap, hasMetadata, replicas, config }: MetadataOpenerOptions): Promise<Partition> {
+async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
+  const { node, bootstrap, hasMetadata, replicas, config } = options;
   const { nodeId, clusterId } = node.record;
+  if (options.onOldCopyAccepted !== undefined) {
+    const remedy = 'if a majority of the folders was restored from copies, stop all nodes and then start them';
+    throw new LogError('damaged', `${oldCopyText(nodeId)} (${remedy})`);
+  }
   if (clusterId !== '' && !hasMetadata) {
     throw new LogError('damaged', `The data folder of node ${nodeId} lacks the log of the metadata`);
   }

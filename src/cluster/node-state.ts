@@ -1,5 +1,5 @@
 import { assert, newUuid, type Random, type Uuid } from '../base/index.ts';
-import { type Disk, readText } from '../log/index.ts';
+import { type Disk, DiskError, readText } from '../log/index.ts';
 import { ClusterError, type FeatureLevels, NODE_ZERO_LEVEL } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { NodeIdentity, PeerStatus } from '../transport/index.ts';
@@ -26,6 +26,10 @@ export interface NodeRecord {
   readonly founders: readonly InitialMember[];
   /** How often the node was started with this folder after the first time. */
   readonly restarts: number;
+  /** How often the folder was found to be an old copy. Positions of its log are comparable only while this is equal. */
+  readonly rollbacks?: number;
+  /** Set from then until its replicas are marked as damaged. */
+  readonly isOldCopy?: boolean;
 }
 
 /** Stores the record of a node. `save` is atomic and resolves when the record is durable. */
@@ -82,7 +86,15 @@ function parseRecord(text: string, path: string): NodeRecord {
   ) {
     throw new ClusterError(`${path} is damaged: a field is missing. Restore it, or start with an empty data folder.`);
   }
-  return { clusterId, nodeId, directoryId, founders, restarts };
+  const { rollbacks, isOldCopy = false } = parsed;
+  return {
+    clusterId,
+    nodeId,
+    directoryId,
+    founders,
+    restarts,
+    ...(rollbacks === undefined ? {} : { rollbacks, isOldCopy }),
+  };
 }
 
 export interface NodeStateOptions {
@@ -131,7 +143,10 @@ export class NodeState {
         ? { clusterId: '', nodeId, directoryId: newUuid(random), founders: [], restarts: 0 }
         : { ...known, restarts: known.restarts + 1 },
     );
-    await store.save(state.record);
+    await store.save(state.record).catch((error: unknown) => {
+      // Only the count of restarts is lost, and the node must run to free space.
+      if (known === undefined || !(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+    });
     return state;
   }
 
@@ -168,7 +183,7 @@ export class NodeState {
   }
 
   /** Resolves when the change is durable. */
-  async update(change: Partial<Pick<NodeRecord, 'clusterId' | 'founders'>>): Promise<void> {
+  async update(change: Partial<Pick<NodeRecord, 'clusterId' | 'founders' | 'rollbacks' | 'isOldCopy'>>): Promise<void> {
     const record = { ...this.#record, ...change };
     this.#record = record;
     this.#saving = this.#saving.then(() => this.#options.store.save(record));

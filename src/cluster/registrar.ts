@@ -14,6 +14,8 @@ export interface RegistrarOptions {
   readonly metadata: Metadata;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Whether the node must stay fenced for now. Its owner calls `again` when that ends. */
+  readonly isPaused?: () => boolean;
   /** Called when the cluster refuses this node for good. */
   readonly onRefused: (error: ApiError) => void;
 }
@@ -75,7 +77,8 @@ export class Registrar {
 
   #run(): void {
     this.#wanted = false;
-    const { logger, onRefused } = this.#options;
+    const { logger, onRefused, isPaused } = this.#options;
+    if (isPaused?.() === true) return;
     this.#call().then(
       () => this.#runLater(),
       (error: unknown) => {

@@ -1,6 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { logKey } from './log-registry.ts';
-import type { LogId, TimestampMs } from './types.ts';
+import { type LogId, logKey, type TimestampMs } from './types.ts';
 
 const REPAIRED_KEPT_MS = 24 * 3_600_000;
 

@@ -1,8 +1,9 @@
-import type { Clock, Logger, Timer } from '../base/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
-import { type LogRegistry, logKey } from './log-registry.ts';
+import type { LogRegistry } from './log-registry.ts';
+import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { SegmentWriter } from './segment/segment-writer.ts';
+import { logKey } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
 import type { WalSlots } from './wal/wal-slots.ts';
 
@@ -12,8 +13,7 @@ const SEGMENT_FILE = /^\d{20}\./;
 
 export interface LogFoldersOptions {
   readonly disk: Disk;
-  readonly clock: Clock;
-  readonly logger: Logger;
+  readonly removals: DelayedRemovals;
   readonly files: FileCache;
   readonly writer: SegmentWriter;
   readonly slots: WalSlots;
@@ -22,7 +22,6 @@ export interface LogFoldersOptions {
 /** Removes the folders of deleted logs. */
 export class LogFolders {
   readonly #options: LogFoldersOptions;
-  readonly #removals = new Set<Timer>();
 
   constructor(options: LogFoldersOptions) {
     this.#options = options;
@@ -33,7 +32,7 @@ export class LogFolders {
    * maintenance queue. Errors: DiskError.
    */
   async setAside(log: UnifiedLog): Promise<void> {
-    const { disk, clock, logger, files, writer, slots } = this.#options;
+    const { disk, removals, files, writer, slots } = this.#options;
     const { folder, hasFolder, settings } = log.segments;
     writer.forgetFolder(folder);
     if (!hasFolder) return;
@@ -49,11 +48,7 @@ export class LogFolders {
     await disk.rename(folder, aside);
     await files.forgetFolder(folder);
     await disk.syncFolder('');
-    const timer = clock.setTimer(settings.fileDeleteDelayMs, () => {
-      this.#removals.delete(timer);
-      disk.removeFolder(aside).catch((error: Error) => logger.warn({ folder: aside }, `not removed: ${error.message}`));
-    });
-    this.#removals.add(timer);
+    removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
   }
 
   /**
@@ -68,10 +63,5 @@ export class LogFolders {
       const files = await disk.list(name);
       if (files.length > 0 && files.every((file) => SEGMENT_FILE.test(file))) await disk.removeFolder(name);
     }
-  }
-
-  /** Cancels removals that are not due yet; the next start removes these folders. */
-  stop(): void {
-    for (const timer of this.#removals) timer.cancel();
   }
 }

@@ -1,6 +1,7 @@
-import { assert, type Clock } from '../base/index.ts';
+import { assert, type Clock, type Logger } from '../base/index.ts';
 import { batchHeader, buildEmptyBatch } from '../protocol/index.ts';
 import type { Index, Term } from '../raft/index.ts';
+import type { DamageReports } from './damage-reports.ts';
 import { DiskError } from './disk/disk.ts';
 import type { EntryLog } from './entries/entry-log.ts';
 import { toLogError } from './errors.ts';
@@ -17,9 +18,13 @@ import { completeIndex } from './segment/segment-files.ts';
 import { SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
 import { walkBatches } from './segment/segment-walk.ts';
+import { movesToStore } from './segment/tiered-settings.ts';
 import { findMaxTimestamp, findTimestamp, type SearchedLog } from './segment/timestamp-search.ts';
 import { holdEntries } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type Offset, type TimestampMs } from './types.ts';
+
+/** Each check reads up to a megabyte more than it covers, so copies are checked in larger steps. */
+const VERIFY_BYTES_MIN = 16 << 20;
 
 /** The start of a batch in a segment. */
 export interface BatchPlace {
@@ -29,13 +34,16 @@ export interface BatchPlace {
 
 export interface LogReaderOptions extends EntryReaderOptions, SegmentReaderOptions {
   readonly clock: Clock;
+  readonly logger: Logger;
+  readonly damage: DamageReports;
   /** See LogManagerOptions. */
   readonly openRemote: LogManagerOptions['openRemote'];
 }
 
 /**
  * Reads a log: from the memory tail if the entries are there, else from segments, and what is older than these from
- * remote segments. Damage in a local segment takes the log offline.
+ * remote segments. Every batch from a segment is checked. Damage takes the log offline, unless the object store has
+ * the segment.
  */
 export class LogReader {
   /** Duration of the newest read that was not served from memory; -1 if there was none. */
@@ -43,6 +51,7 @@ export class LogReader {
   readonly #options: LogReaderOptions;
   readonly #entryLog: EntryLog;
   readonly #segments: SegmentSet;
+  readonly #expireBefore: (offset: Offset) => Promise<void>;
   /** These two remember positions of sequential readers. Most logs are only read from memory. */
   #segmentReader: SegmentReader | undefined;
   #entryReader: EntryReader | undefined;
@@ -50,8 +59,14 @@ export class LogReader {
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
 
-  constructor(options: LogReaderOptions, entryLog: EntryLog, segments: SegmentSet) {
+  constructor(
+    options: LogReaderOptions,
+    entryLog: EntryLog,
+    segments: SegmentSet,
+    expireBefore: (offset: Offset) => Promise<void>,
+  ) {
     this.#options = options;
+    this.#expireBefore = expireBefore;
     this.#entryLog = entryLog;
     this.#segments = segments;
   }
@@ -265,25 +280,39 @@ export class LogReader {
   // --- segments as files ---
 
   /**
-   * Checks the first `sizeBytes` of a segment, except what this process has written or checked already; about
-   * `bytesMax` in one call. Errors: LogError.
+   * For copies of [from, to) of a segment, which are read in pieces that ignore batches: returns a function that checks
+   * the batches up to a position, each of them once. Errors: LogError.
    */
-  async verify(segment: Segment, sizeBytes: number, bytesMax?: number): Promise<void> {
-    if (segment.isVerified(0, sizeBytes)) return;
-    await this.#stable(async () => {
-      this.#throwIfGone(segment);
-      await verifySegment(this.#options.files, segment, sizeBytes, bytesMax);
-    });
+  verifier(segment: Segment, from: number, to: number): (position: number) => Promise<unknown> {
+    let checked = Promise.resolve(from);
+    return (position) => {
+      checked = checked.then((at) =>
+        at >= position ? at : this.#verify(segment, at, to, Math.max(VERIFY_BYTES_MIN, position - at), true),
+      );
+      return checked;
+    };
   }
 
-  /** See RecordLog. */
-  async verifySome(bytesMax: number): Promise<number> {
+  /** See PartitionLog. */
+  async verifySome(bytesMax: number, dueBeforeMs: TimestampMs, mayFail: boolean): Promise<number> {
     this.#entryLog.throwIfFailed();
-    const segment = this.#segments.all.find((each) => !each.isVerified(0, each.sizeBytes));
+    const { all, startOffset } = this.#segments;
+    const isDue = ({ checkedMs, isDamaged }: Segment): boolean => (isDamaged ? mayFail : checkedMs < dueBeforeMs);
+    const segment = all.find((each) => isDue(each) && each.sizeBytes > 0 && each.nextOffset > startOffset);
     if (segment === undefined) return 0;
-    const before = segment.checkedTo;
-    await this.verify(segment, segment.sizeBytes, bytesMax);
-    return Math.max(1, segment.checkedTo - before);
+    const { checkedTo: from, sizeBytes } = segment;
+    const to = await this.#verify(segment, from, sizeBytes, bytesMax, mayFail);
+    segment.isDamaged = false;
+    segment.checkedTo = to < sizeBytes ? to : 0;
+    if (to >= sizeBytes) segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
+    return to - from;
+  }
+
+  #verify(segment: Segment, from: number, to: number, bytesMax: number, mayFail: boolean): Promise<number> {
+    return this.#stable(async () => {
+      this.#throwIfGone(segment);
+      return await verifySegment(this.#options.files, segment, from, to, bytesMax);
+    }, mayFail);
   }
 
   /** The first batch of a segment that ends at or behind `offset`. Errors: LogError. */
@@ -322,8 +351,8 @@ export class LogReader {
     if (!this.#segments.all.includes(segment)) throw new LogError('closed', `${segment.path} left the log`);
   }
 
-  /** Runs a read of segments, again if they were replaced meanwhile. */
-  async #stable<T>(read: () => Promise<T>): Promise<T> {
+  /** Runs a read of segments, again if they were replaced meanwhile. `mayFail`: damage may take the log offline. */
+  async #stable<T>(read: () => Promise<T>, mayFail = true): Promise<T> {
     try {
       return await this.#segments.reads.run(read);
     } catch (error) {
@@ -331,9 +360,47 @@ export class LogReader {
       const failure = isMissing(error)
         ? new LogError('damaged', error.message)
         : toLogError(error, this.#entryLog.name);
-      if (failure.reason === 'damaged') this.#entryLog.fail(failure);
-      throw failure;
+      throw failure.reason === 'damaged' ? this.#onDamage(failure, mayFail) : failure;
     }
+  }
+
+  /** Returns the error for the reader. */
+  #onDamage(failure: LogError, mayFail: boolean): LogError {
+    const { all } = this.#segments;
+    const segment = all.find(({ path }) => failure.message.includes(path.slice(path.lastIndexOf('/') + 1)));
+    const start = segment && this.#startWithout(segment);
+    if (segment === undefined || (start === undefined && mayFail)) {
+      this.#entryLog.fail(failure);
+      return failure;
+    }
+    const { damage, logger } = this.#options;
+    const { id } = this.#entryLog;
+    const isOver = (): boolean => this.#entryLog.removed || segment.nextOffset <= this.#segments.startOffset;
+    if (!segment.isDamaged && !isOver()) {
+      segment.isDamaged = true;
+      damage.found(id, 'unrepaired', failure.message, () => isOver() || !this.#segments.all.includes(segment));
+      const outcome =
+        start === undefined ? 'No majority of other replicas can replace it' : 'The object store replaces it';
+      logger.error({ topic: id.topic, partition: id.partition }, `${failure.message}. ${outcome}`);
+    }
+    if (start === undefined) return failure;
+    // If the new start cannot be written, the next read tries again.
+    this.#expireBefore(start).then(
+      () => damage.repaired(id, failure.message),
+      () => {},
+    );
+    return new LogError('busy', `${failure.message}; the object store replaces it`);
+  }
+
+  /** The local start at which the object store serves the records of the segment; undefined if it cannot. */
+  #startWithout(segment: Segment): Offset | undefined {
+    const { all, settings, compactedTo } = this.#segments;
+    const copiedTo = this.#entryLog.state.remote.head?.endOffset ?? 0;
+    if (this.#options.openRemote === undefined || !movesToStore(settings)) return undefined;
+    if (!segment.sealed || segment.nextOffset > copiedTo) return undefined;
+    const start = Math.min(copiedTo, all[all.indexOf(segment) + 1]?.baseOffset ?? this.#entryLog.flushedOffset);
+    // As for retention, the store must not replace only some of the compacted segments.
+    return start < compactedTo ? undefined : start;
   }
 
   #outOfRange(what: string): LogError {

@@ -1,11 +1,6 @@
 import type { Disk } from './disk/disk.ts';
-import type { LogId } from './types.ts';
+import { type LogId, logKey } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
-
-/** Identifies a log within a node. */
-export function logKey(id: LogId): string {
-  return `${id.topicId}-${id.partition}`;
-}
 
 /** The logs of a node. */
 export class LogRegistry {

@@ -11,7 +11,8 @@ import { DiskSpace } from './disk-space.ts';
 import { NoteItem } from './entries/log-items.ts';
 import { FoundFolders } from './found-folders.ts';
 import { LogFolders } from './log-folders.ts';
-import { LogRegistry, logKey } from './log-registry.ts';
+import { LogRegistry } from './log-registry.ts';
+import { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import { Flusher } from './maintenance/flusher.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
 import { Retention } from './maintenance/retention.ts';
@@ -30,7 +31,7 @@ import { ProducerLimit } from './state/producer-limit.ts';
 import { isExpired } from './state/producer-table.ts';
 import { EntryMemory } from './tail/entry-memory.ts';
 import { TailBudget } from './tail/tail-budget.ts';
-import { LogError, type LogId, type LogSettings } from './types.ts';
+import { LogError, type LogId, type LogSettings, logKey } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
 import { VolatileQueue } from './wal/volatile-queue.ts';
 import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
@@ -64,6 +65,7 @@ class NodeLogManager implements LogManager {
   readonly #slots: WalSlots;
   readonly #checkpoints: CheckpointWriter;
   readonly #folders: LogFolders;
+  readonly #removals: DelayedRemovals;
   readonly #logs: LogRegistry;
   readonly #opened = new Map<string, UnifiedLog>();
   /** Running deletions, by the key of the folder. */
@@ -140,8 +142,10 @@ class NodeLogManager implements LogManager {
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,
       totalBytesMax: options.walBytesMax ?? LOG_DEFAULTS.walBytesMax,
       sync: options.sync ?? true,
+      claimRoom: (bytes) => !this.space.isShort && this.space.claim(bytes),
     });
-    this.#folders = new LogFolders({ disk, clock, logger, files, writer, slots: this.#slots });
+    this.#removals = new DelayedRemovals(clock, logger);
+    this.#folders = new LogFolders({ disk, removals: this.#removals, files, writer, slots: this.#slots });
   }
 
   get found(): readonly LogId[] {
@@ -150,6 +154,15 @@ class NodeLogManager implements LogManager {
 
   get logs(): ReadonlyMap<string, PartitionLog> {
     return this.#opened;
+  }
+
+  get walSequence(): number | undefined {
+    const { disk, sync = true } = this.#options;
+    return disk.persistent && sync ? this.#queue.nextSequence : undefined;
+  }
+
+  checkpoint(): Promise<void> {
+    return this.#flusher.queue.run(() => this.#flusher.writeCheckpoint('open'));
   }
 
   async start(): Promise<void> {
@@ -245,8 +258,8 @@ class NodeLogManager implements LogManager {
     if (this.#closed) return;
     this.#closed = true;
     this.space.stop();
-    this.#folders.stop();
     await this.#periodicTasks?.stop();
+    this.#removals.stop();
     this.#flusher.carrySmallRests();
     await this.#queue.drained();
     if (this.#options.disk.persistent && this.#fatal === undefined) {
@@ -405,16 +418,19 @@ class NodeLogManager implements LogManager {
     const { files, defer, writer } = this.#context;
     const flusher = this.#flusher;
     const slots = this.#slots;
-    const removal = new SegmentRemoval({ disk, clock, logger, files, writer, slots, flusher });
+    const removals = this.#removals;
+    const { space } = this;
+    const removal = new SegmentRemoval({ disk, removals, files, writer, slots, flusher });
     const settings = (): MaintenanceSettings => this.#maintenanceSettings();
     const tasks = new PeriodicTasks({
       disk,
       clock,
       logger,
-      retention: new Retention({ disk, clock, writer, flusher, removal }),
-      removal,
+      retention: new Retention({ disk, clock, writer, flusher, removal, removals, space }),
+      removals,
+      space,
       newCompactor: (guard) =>
-        new Compactor({ disk, files, writer, slots, flusher, removal, clock, random, settings, defer, guard }),
+        new Compactor({ disk, files, writer, slots, flusher, removal, space, clock, random, settings, defer, guard }),
       logs: this.#logs.byNumber,
       settings,
       defer,

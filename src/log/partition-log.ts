@@ -52,11 +52,13 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly lastCompactionMs: number;
   readonly lastReadMs: number;
   /**
-   * Checks about `bytesMax` more bytes of the segments that were on disk at the start and have not been read since,
-   * oldest first. Returns the number of bytes checked; 0 when nothing is left. Damage takes the log offline.
-   * Rejects with LogError.
+   * Checks about `bytesMax` more bytes of the segments that this process has not created or checked since
+   * `dueBeforeMs`, oldest first. Returns the number of bytes checked; 0 when nothing is left. Without `mayFail`, damage
+   * is only reported, and the log stays in service. Rejects with LogError.
    */
-  verifySome(bytesMax: number): Promise<number>;
+  verifySome(bytesMax: number, dueBeforeMs?: TimestampMs, mayFail?: boolean): Promise<number>;
+  /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
+  distrust(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */
   setStartListener(listener: () => void): void;
   updateSettings(settings: LogSettings): void;
@@ -81,6 +83,10 @@ export interface LogManager {
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;
   readonly damage: DamageReports;
+  /** Grows with each durable write, also across restarts. Undefined if writes are not synced. */
+  readonly walSequence: number | undefined;
+  /** Writes a checkpoint now. Rejects with DiskError. */
+  checkpoint(): Promise<void>;
   /** Applies retention and compaction to all logs now, without waiting for their timers. */
   runPeriodicTasks(): Promise<void>;
   /** Like `runPeriodicTasks`, but seals the open segments first, and compacts however little is dirty. */

@@ -1,15 +1,18 @@
 import { type Clock, type Logger, runInSteps, Steps, type Timer } from '../base/index.ts';
 import type { Compactor } from './compaction/compactor.ts';
 import type { Disk } from './disk/disk.ts';
+import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
+import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
-import type { SegmentRemoval } from './maintenance/segment-removal.ts';
 import type { MaintenanceSettings } from './options.ts';
 import { LogError } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
 
 /** How often to check that the disk is still the one that was locked, which takes three system calls. */
 const LOST_CHECK_MS = 1_000;
+/** Pause between runs of retention while disk space is short. */
+const SHORT_RETENTION_MS = 3_000;
 
 type Interval = 'retentionCheckMs' | 'cleanerBackoffMs' | 'producerCheckMs';
 
@@ -18,7 +21,8 @@ export interface PeriodicTasksOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly retention: Retention;
-  readonly removal: SegmentRemoval;
+  readonly removals: DelayedRemovals;
+  readonly space: DiskSpace;
   /** `guard`: see CompactorOptions. */
   readonly newCompactor: (guard: PeriodicTasks['guard']) => Compactor;
   readonly logs: ReadonlyMap<number, UnifiedLog>;
@@ -39,6 +43,7 @@ export class PeriodicTasks {
   #lostTimer: Timer | undefined;
   #retaining = Promise.resolve();
   #compacting = Promise.resolve();
+  #freeAgainMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: PeriodicTasksOptions) {
@@ -53,6 +58,7 @@ export class PeriodicTasks {
     });
     this.#repeat('producerCheckMs', () => this.#expireProducers());
     this.#checkLostLater();
+    this.#options.space.onMeasured(() => void this.#freeSpace());
   }
 
   /** Stops the timers; resolves when running work has ended. */
@@ -60,7 +66,6 @@ export class PeriodicTasks {
     this.#isStopped = true;
     this.#lostTimer?.cancel();
     for (const timer of this.#timers.values()) timer.cancel();
-    this.#options.removal.stop();
     this.#compactor.stop();
     await Promise.all([...this.#running, this.#retaining, this.#compacting]);
   }
@@ -82,6 +87,15 @@ export class PeriodicTasks {
   /** Resolves when no action uses the folder of a deleted log any more, so that another topic can have its name. */
   async leave(log: UnifiedLog): Promise<void> {
     await Promise.allSettled([...this.#actions].filter(([, each]) => each === log).map(([action]) => action));
+  }
+
+  async #freeSpace(): Promise<void> {
+    const { clock, space, removals } = this.#options;
+    if (!space.isShort || clock.monotonicMs() < this.#freeAgainMs) return;
+    this.#freeAgainMs = Number.POSITIVE_INFINITY;
+    await removals.hurry();
+    await this.retainAll();
+    this.#freeAgainMs = clock.monotonicMs() + SHORT_RETENTION_MS;
   }
 
   async #retainAll(): Promise<void> {

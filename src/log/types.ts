@@ -21,6 +21,11 @@ export interface LogId {
   readonly partition: number;
 }
 
+/** Identifies a log within a node. */
+export function logKey(id: LogId): string {
+  return `${id.topicId}-${id.partition}`;
+}
+
 /**
  * Why an operation failed:
  * - `disk-full`: may pass; see `RaftLogStorage.resume`.

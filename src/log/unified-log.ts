@@ -51,7 +51,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes);
     this.#context = context;
     this.entryLog = new EntryLog(context, image, tail, state, this);
-    this.reader = new LogReader(context, this.entryLog, this.segments);
+    this.reader = new LogReader(context, this.entryLog, this.segments, (offset) => this.expireBefore(offset));
     this.snapshots = new LogSnapshots(context, this);
   }
 
@@ -253,8 +253,12 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.reader.abortedTransactions(from, to);
   }
 
-  verifySome(bytesMax: number): Promise<number> {
-    return this.reader.verifySome(bytesMax);
+  verifySome(bytesMax: number, dueBeforeMs = 0, mayFail = true): Promise<number> {
+    return this.reader.verifySome(bytesMax, dueBeforeMs, mayFail);
+  }
+
+  distrust(message: string): void {
+    this.entryLog.failForGood(message);
   }
 
   setStartListener(listener: () => void): void {

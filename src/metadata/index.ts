@@ -32,6 +32,7 @@ export {
 } from './feature-level.ts';
 export {
   consumerOffsetsTopic,
+  coordinatorTopics,
   metadataTopicSettings,
   shareGroupStateTopic,
   transactionStateTopic,

@@ -2,6 +2,7 @@ import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, syst
 import type { LogId, LogManager, RemoteHead } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
+import { DiskPressure } from './group/disk-pressure.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
@@ -30,6 +31,8 @@ export interface ReplicaManagerOptions {
   readonly transport?: Transport;
   /** Memory for copies of batches; can be shared with other modules. Default: a pool of its own. */
   readonly buffers?: BufferPool;
+  /** Whether a topic may use the reserve of the disk. Default: none may. */
+  readonly isInternal?: (topic: string) => boolean;
   /** Called whenever settings are needed. Missing ones have their defaults. */
   readonly settings?: () => Partial<ReplicationSettings>;
   /**
@@ -77,6 +80,9 @@ export class ReplicaManager implements PartitionDirectory {
     this.#stopping = stopping;
     const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
     const newNode = groupNodeFactory(nodeId, random, settings, isGone);
+    const { isInternal = () => false } = options;
+    const peers = (): Iterable<NodeId> => new Set([...this.all()].flatMap(({ replicas }) => replicas));
+    const disks = new DiskPressure({ nodeId, space: logs.space, clock, transport, peers, isGone, isInternal });
     this.#context = {
       nodeId,
       clock,
@@ -85,6 +91,7 @@ export class ReplicaManager implements PartitionDirectory {
       transport,
       isGone,
       stopping,
+      disks,
       settings,
       newNode,
       scheduler,
@@ -92,13 +99,15 @@ export class ReplicaManager implements PartitionDirectory {
       metrics,
     };
     this.#held = new HeldMessages(clock);
+    const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
     if (transport !== undefined) {
-      const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
       const bytesPerSecondMax = (): number => this.#replication().snapshotBytesPerSecondMax;
       this.#deletions = new RecordDeletions(transport, (id) => this.#directory.find(id));
-      this.#snapshots = new SnapshotExchange({ transport, clock, logger, metrics, bytesPerSecondMax, after });
-      new Scrubber(() => this.all(), after).start();
+      this.#snapshots = new SnapshotExchange({ transport, disks, clock, logger, metrics, bytesPerSecondMax, after });
     }
+    const intervalMs = (): number => this.#replication().scrubIntervalMs;
+    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, after });
+    scrubber.start(transport === undefined ? 'alone' : 'member');
     this.#opener = new ReplicaOpener({
       logs,
       directory: this.#directory,

@@ -1,52 +1,62 @@
+import type { Clock } from '../base/index.ts';
 import { LogError } from '../log/index.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
 /** Little compared with the traffic of clients, but enough for a terabyte a day. */
 const BYTES_PER_SECOND = 16 << 20;
 const PIECE_BYTES = 1 << 20;
-/**
- * Pause between rounds, in milliseconds. Only data from before the start is checked, so most rounds find nothing to do.
- */
+/** Longest pause between rounds. Only segments that are due are read, so most rounds find nothing to do. */
 const ROUND_PAUSE_MS = 60_000;
-/** Delay of the first round, in milliseconds, because a node that starts has more urgent work. */
-const FIRST_ROUND_DELAY_MS = 1_000;
+/** Delay of the first round. A node alone has no replica to repair from, and often runs only for a test. */
+const FIRST_ROUND_DELAY_MS = { member: 1_000, alone: 600_000 };
+
+export interface ScrubberOptions {
+  readonly partitions: () => Iterable<RaftPartition>;
+  /** See ReplicationSettings.scrubIntervalMs. */
+  readonly intervalMs: () => number;
+  readonly clock: Clock;
+  /** Runs a callback after a delay, unless the node was closed. */
+  readonly after: (delayMs: number, callback: () => void) => void;
+}
 
 /**
- * Reads, at a low rate, what was on disk at the start and has not been read since: damage is found while other replicas
- * still have the data. Skips replicas that the others need for a majority: damage takes a replica offline, and that
- * would help nobody.
+ * Reads all segments at a low rate, after each start and then periodically, so that damage is found while other
+ * replicas still have the data. Damage takes a replica offline only if the others are a majority without it.
  */
 export class Scrubber {
-  readonly #partitions: () => Iterable<RaftPartition>;
-  readonly #after: (delayMs: number, callback: () => void) => void;
+  readonly #options: ScrubberOptions;
   #round: RaftPartition[] = [];
+  /** Fixed for a round, so that it ends also if it takes longer than the interval. */
+  #dueBeforeMs = 0;
 
-  /** `after` runs a callback after a delay, unless the node was closed. */
-  constructor(partitions: () => Iterable<RaftPartition>, after: (delayMs: number, callback: () => void) => void) {
-    this.#partitions = partitions;
-    this.#after = after;
+  constructor(options: ScrubberOptions) {
+    this.#options = options;
   }
 
-  start(): void {
-    this.#after(FIRST_ROUND_DELAY_MS, () => void this.#startRound());
+  start(kind: 'member' | 'alone'): void {
+    this.#startRoundAfter(FIRST_ROUND_DELAY_MS[kind]);
   }
 
-  async #startRound(): Promise<void> {
-    this.#round = [...this.#partitions()];
-    await this.#checkNext();
+  #startRoundAfter(delayMs: number): void {
+    const { partitions, intervalMs, clock, after } = this.#options;
+    after(Math.min(delayMs, intervalMs()), () => {
+      this.#round = [...partitions()];
+      this.#dueBeforeMs = clock.wallMs() - intervalMs();
+      void this.#checkNext();
+    });
   }
 
   /** Checks one piece of the first partition that has any left. */
   async #checkNext(): Promise<void> {
     for (let partition = this.#round.at(-1); partition !== undefined; partition = this.#round.at(-1)) {
-      const bytes = isDispensable(partition) ? await checkPiece(partition) : 0;
+      const bytes = await checkPiece(partition, this.#dueBeforeMs);
       if (bytes > 0) {
-        this.#after((bytes * 1_000) / BYTES_PER_SECOND, () => void this.#checkNext());
+        this.#options.after((bytes * 1_000) / BYTES_PER_SECOND, () => void this.#checkNext());
         return;
       }
       this.#round.pop();
     }
-    this.#after(ROUND_PAUSE_MS, () => void this.#startRound());
+    this.#startRoundAfter(ROUND_PAUSE_MS);
   }
 }
 
@@ -59,11 +69,11 @@ function isDispensable({ isr, replicas }: RaftPartition): boolean {
 }
 
 /** Returns the number of bytes checked; 0 if nothing is left to check or the log can no longer be read. */
-async function checkPiece({ log }: RaftPartition): Promise<number> {
+async function checkPiece(partition: RaftPartition, dueBeforeMs: number): Promise<number> {
   try {
-    return await log.verifySome(PIECE_BYTES);
+    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs, isDispensable(partition));
   } catch (error) {
-    // The damage has taken the log offline, and was logged.
+    // The log has reported the damage.
     if (error instanceof LogError) return 0;
     throw error;
   }

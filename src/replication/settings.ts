@@ -26,6 +26,8 @@ export interface ReplicationSettings {
    * acknowledged.
    */
   readonly syncsLog: boolean;
+  /** `log.scrub.interval.ms`: how often the background check reads each segment. */
+  readonly scrubIntervalMs: number;
 }
 
 export const DEFAULT_REPLICATION_SETTINGS: ReplicationSettings = {
@@ -36,4 +38,5 @@ export const DEFAULT_REPLICATION_SETTINGS: ReplicationSettings = {
   preferredLeaderDelayMs: 5_000,
   snapshotBytesPerSecondMax: 200 << 20,
   syncsLog: true,
+  scrubIntervalMs: 86_400_000,
 };

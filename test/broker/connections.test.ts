@@ -351,6 +351,18 @@ describe('limits', () => {
     }
   });
 
+  test('a node that is out of service closes connections, and serves again afterwards', async () => {
+    let problem: string | undefined;
+    await start({ outOfService: () => problem });
+    const client = await broker.client();
+    await isServed(client);
+    problem = 'its disk is full';
+    await client.send(ApiKey.ListOffsets, 4, LIST_OFFSETS_BODY);
+    await client.waitForClose();
+    problem = undefined;
+    await isServed(await broker.client());
+  });
+
   test('idle connections are closed, except while a request is handled', async () => {
     const held = gate();
     await start({ replaceHandlers: held.replaceHandlers, settings: { 'connections.max.idle.ms': 60 } });

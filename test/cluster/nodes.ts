@@ -197,6 +197,7 @@ export class TestNodes {
       defer,
       defaultSettings: config.topicSettings(new Map()),
       walBytesMax: config.number('wal.bytes'),
+      reserveBytes: () => config.number('disk.reserve.bytes'),
       walSlotBytes: config.number('wal.file.bytes'),
     });
     const release = '9.9.9';
@@ -222,6 +223,7 @@ export class TestNodes {
       logger,
       defer,
       ...(transport === undefined ? {} : { transport }),
+      isInternal: (topic) => topic === METADATA_TOPIC,
       settings: () => ({
         heartbeatIntervalMs: config.number('raft.heartbeat.interval.ms'),
         electionTimeoutMs: config.number('raft.election.timeout.ms'),
@@ -265,6 +267,25 @@ export class TestNodes {
   /** Makes node `to` use the data folder of node `from`. */
   lendFolder(from: number, to: number): void {
     this.#lent.set(to, from);
+  }
+
+  leaveFree(nodeId: number, bytes: number): void {
+    this.#disk(nodeId).capacityBytes = this.#disk(nodeId).usedBytes + bytes;
+  }
+
+  /** Fills a disk so that all writes fail. Returns a function that frees it. */
+  refuseWrites(nodeId: number): () => void {
+    this.leaveFree(nodeId, 0);
+    this.#disk(nodeId).refusesWrites = true;
+    return () => {
+      this.leaveFree(nodeId, Number.POSITIVE_INFINITY);
+      this.#disk(nodeId).refusesWrites = false;
+    };
+  }
+
+  /** Copies a disk. Returns a function that puts the copy back. */
+  snapshot(nodeId: number): () => void {
+    return this.#disk(nodeId).snapshot();
   }
 
   removeFile(nodeId: number, path: string): void {

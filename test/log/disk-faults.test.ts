@@ -347,6 +347,32 @@ test('a damaged base offset is detected, in the first batch of a segment and in 
   }
 });
 
+test('damage in a segment that this process has written and read is found by reads, copies and the scrubber', async () => {
+  for (const reader of ['consumer', 'follower', 'copy', 'scrubber']) {
+    const disk = newDisk();
+    const manager = await open(disk);
+    const writer = await Writer.open(manager, ID, { segmentBytesMax: 20_000 });
+    const { log } = writer;
+    await fill(manager, writer, 150);
+    await readAll(log);
+    disk.rot(disk.paths().find((path) => path.endsWith('.log'))!, 700, 1);
+    const damage = { reason: 'damaged', message: /the CRC of the batch is wrong/ };
+    const later = Date.now() + 60_000;
+    if (reader === 'consumer') await assert.rejects(readAll(log), damage);
+    else if (reader === 'follower') await assert.rejects(async () => log.entries(1, 5, 1 << 20), damage);
+    else if (reader === 'copy') await assert.rejects((await log.copySegments(0)).segments[0]!.read(0), damage);
+    else {
+      await assert.rejects(log.verifySome(1 << 20, later, false), damage);
+      assert.equal(manager.damage.list()[0]?.state, 'unrepaired');
+      while ((await log.verifySome(1 << 20, later, false)) > 0);
+      assert.equal((await readAll(log, 200)).length, 50, 'a replica that is needed stays in service');
+      await assert.rejects(log.verifySome(1 << 20, 0, true), damage);
+    }
+    assert.deepEqual([manager.damage.list()[0]?.state, manager.damage.foundCount], ['offline', 1], reader);
+    await manager.close();
+  }
+});
+
 test('the scrubber checks old segments once, in pieces, and finds damage that nobody reads', async () => {
   const disk = newDisk();
   let manager = await open(disk);

@@ -140,6 +140,51 @@ describe('a log with copies in an object store', () => {
     await manager.close();
   });
 
+  it('drops the copied segments when disk space is short, and keeps all others', async () => {
+    const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+    const store = new CopiedBatches();
+    const manager = await openOn(disk.mount(), { ...SMALL, openRemote: () => store, reserveBytes: () => 1 << 20 });
+    const writer = await filled(manager);
+    const batches = await readAll(writer.log);
+    const endOffset = await copy(writer, store);
+    disk.capacityBytes = disk.usedBytes + (3 << 19);
+    await manager.space.measure();
+    await manager.runPeriodicTasks();
+    assert.equal(writer.log.localStartOffset, endOffset);
+    assert.ok(!disk.paths().some((path) => path.endsWith('.deleted')), 'the files are removed at once');
+    assert.deepEqual(await readAll(writer.log), batches);
+    await manager.close();
+  });
+
+  it('replaces a damaged or unreadable segment by its copy, and stays in service', async () => {
+    const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+    const { store, manager } = await opened(disk.mount());
+    const writer = await filled(manager);
+    const { log } = writer;
+    const batches = await readAll(log);
+    await copy(writer, store);
+    const paths = disk.paths().filter((path) => path.endsWith('.log'));
+    disk.rot(paths[1]!, 700, 1);
+    disk.lose(paths[3]!, 10);
+    const dueBeforeMs = Date.now() + 60_000;
+    for (const count of [1, 2]) {
+      await assert.rejects(
+        async () => {
+          while ((await log.verifySome(1 << 20, dueBeforeMs)) > 0);
+        },
+        { reason: 'busy' },
+      );
+      await log.resume();
+      assert.equal(manager.damage.foundCount, count);
+    }
+    assert.deepEqual(await readAll(log), batches);
+    assert.deepEqual(
+      manager.damage.list().map(({ state }) => state),
+      ['repaired'],
+    );
+    await manager.close();
+  });
+
   it('begins where the copies begin, on all replicas', async () => {
     const { store, manager } = await opened();
     const writer = await filled(manager);

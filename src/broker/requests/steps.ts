@@ -15,9 +15,11 @@ const FIXED_HEADER_BYTES = 8;
 export class RequestSteps {
   readonly #routes: Routes;
   readonly #quotas: Quotas | undefined;
+  readonly #outOfService: (() => string | undefined) | undefined;
   readonly #writer = new Writer();
 
-  constructor(routes: Routes, quotas: Quotas | undefined) {
+  constructor(routes: Routes, quotas: Quotas | undefined, outOfService?: () => string | undefined) {
+    this.#outOfService = outOfService;
     this.#routes = routes;
     this.#quotas = quotas;
   }
@@ -27,6 +29,8 @@ export class RequestSteps {
    * Throws InvalidRequest if the request cannot be served.
    */
   parse(client: Client, frame: Buffer, receivedMs: number): Request {
+    const problem = this.#outOfService?.();
+    if (problem !== undefined) throw new InvalidRequest(problem);
     const apiKey = frame.readInt16BE(0);
     const version = frame.readInt16BE(2);
     const correlationId = frame.readInt32BE(4);

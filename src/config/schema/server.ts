@@ -110,6 +110,12 @@ export const serverSettings: readonly Setting[] = [
     { min: -1, update: 'cluster-wide' },
   ),
   long(
+    'log.scrub.interval.ms',
+    86_400_000,
+    'How often each segment is checked for damage in the background, at up to 16 MiB/s for each event loop.',
+    { min: 1_000, update: 'cluster-wide' },
+  ),
+  long(
     'wal.bytes',
     268_435_456,
     'Maximum size of the write-ahead log. Segments are written before it is full, so that its files can be reused.',

@@ -1,7 +1,8 @@
 import { type Clock, type Random, Steps } from '../../base/index.ts';
 import { batchHeader, scanRecords } from '../../protocol/index.ts';
-import type { Disk } from '../disk/disk.ts';
+import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
+import type { DiskSpace } from '../disk-space.ts';
 import type { Flusher } from '../maintenance/flusher.ts';
 import type { SegmentRemoval } from '../maintenance/segment-removal.ts';
 import type { MaintenanceSettings } from '../options.ts';
@@ -29,6 +30,7 @@ export interface CompactorOptions {
   readonly slots: WalSlots;
   readonly flusher: Flusher;
   readonly removal: SegmentRemoval;
+  readonly space: DiskSpace;
   readonly clock: Clock;
   readonly random: Random;
   readonly settings: () => MaintenanceSettings;
@@ -211,7 +213,7 @@ export class Compactor {
     cleanOffset: Offset,
     isValid: () => boolean,
   ): Promise<boolean> {
-    const { files, disk, flusher, slots } = this.#options;
+    const { files, disk, flusher, slots, space } = this.#options;
     const { folder, installCount, settings } = log.segments;
     const cleanCount = log.segments.cleanCount + 1;
     const first = group[0]!;
@@ -238,7 +240,9 @@ export class Compactor {
             // The last batch stays until another follows: readers need it to reach the end of the log.
             const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.highWatermark;
             const compacted = (await compactor.compact(batch)) ?? (isEnd ? asIs(batch) : undefined);
-            if (compacted !== undefined) await output.add(file, compacted);
+            if (compacted === undefined) return;
+            if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', 'only the disk reserve is left');
+            await output.add(file, compacted);
           });
         }
         await output.finish(file);

@@ -1,10 +1,13 @@
 import type { Clock } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
+import type { DiskSpace } from '../disk-space.ts';
 import { isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
+import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
 import type { LogSettings, Offset, TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
+import type { DelayedRemovals } from './delayed-removals.ts';
 import type { Flusher } from './flusher.ts';
 import type { SegmentRemoval } from './segment-removal.ts';
 
@@ -14,6 +17,8 @@ export interface RetentionOptions {
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
   readonly removal: SegmentRemoval;
+  readonly removals: DelayedRemovals;
+  readonly space: DiskSpace;
 }
 
 /** Removes the oldest segments of a log when they are too old or too large (Kafka's retention.ms, retention.bytes). */
@@ -26,14 +31,14 @@ export class Retention {
 
   /** Errors: DiskError, LogError. */
   async apply(log: UnifiedLog): Promise<void> {
-    const { writer, clock, disk, flusher, removal } = this.#options;
+    const { writer, clock, disk, flusher, removal, removals, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
     if (segments.mayHaveStrays) {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
-    const { start, isFinal } = await queue.run(() => decideStart(log, writer, clock.wallMs()));
+    const { start, isFinal } = await queue.run(() => decideStart(log, writer, clock.wallMs(), space.isShort));
     // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
     // may need for it.
     if (start > segments.startOffset) {
@@ -47,6 +52,10 @@ export class Retention {
     if (isCheckpointDue && flusher.diskFull === undefined) await queue.run(() => flusher.writeCheckpoint('open'));
     const dropped = await queue.run(async () => segments.dropDead((segment) => writer.isReferenced(segment)));
     await removal.remove(log, dropped);
+    if (!space.isShort) return;
+    // If this has freed enough, the next logs keep their local copies.
+    await removals.hurry();
+    await space.measure();
   }
 }
 
@@ -58,8 +67,14 @@ interface Start {
 
 /**
  * Returns the log start that retention requires. Flushes and rolls segments first, so it runs in the maintenance queue.
+ * `isShort`: disk space is short, so segments that an object store has leave the node early.
  */
-async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<Start> {
+async function decideStart(
+  log: UnifiedLog,
+  writer: SegmentWriter,
+  nowMs: TimestampMs,
+  isShort: boolean,
+): Promise<Start> {
   const { segments } = log;
   try {
     if (isCopied(segments.settings) && log.flushedOffset < log.highWatermark) await writer.rollIfDue(log);
@@ -71,7 +86,7 @@ async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: Timest
   const { settings, startOffset, compactedTo } = segments;
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
   const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
-  const retained = startAfterRetention(log, nowMs);
+  const retained = startAfterRetention(log, nowMs, isShort && movesToStore(settings));
   // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
   // the compacted segments.
   if (movesToStore(settings)) {
@@ -84,15 +99,6 @@ async function decideStart(log: UnifiedLog, writer: SegmentWriter, nowMs: Timest
 
 function hasRetention({ cleanupDelete, cleanupCompact, remoteEnabled }: LogSettings): boolean {
   return cleanupDelete || (remoteEnabled && !cleanupCompact);
-}
-
-function isCopied({ remoteEnabled, remoteCopyDisabled }: LogSettings): boolean {
-  return remoteEnabled && !remoteCopyDisabled;
-}
-
-/** Whether segments leave the node after the local retention. Compaction needs all, even if the store has a copy. */
-function movesToStore(settings: LogSettings): boolean {
-  return isCopied(settings) && !settings.cleanupCompact;
 }
 
 /** Flushes expired entries, and those that make the log too large, so that their segments can be removed. */
@@ -140,13 +146,13 @@ function startWithoutExpired({ segments, remoteHead }: UnifiedLog): Offset {
 /**
  * The log start without the segments that are too old or too many bytes: always the oldest ones, never the open one.
  */
-function startAfterRetention(log: UnifiedLog, nowMs: TimestampMs): Offset {
+function startAfterRetention(log: UnifiedLog, nowMs: TimestampMs, dropsCopied: boolean): Offset {
   const { retentionMs, retentionBytes, removableTo } = limitsOf(log);
   let excessBytes = retentionBytes < 0 ? 0 : log.sizeBytes - retentionBytes;
   let start = log.segments.startOffset;
   for (const [at, segment] of log.segments.all.entries()) {
     if (!segment.sealed || segment.nextOffset > removableTo) break;
-    const tooMuch = retentionBytes >= 0 && excessBytes >= segment.sizeBytes;
+    const tooMuch = dropsCopied || (retentionBytes >= 0 && excessBytes >= segment.sizeBytes);
     const next = log.segments.all[at + 1];
     if (!tooMuch && !isExpired(retentionMs, agesFrom(log, segment, next, nowMs), nowMs)) break;
     excessBytes -= segment.sizeBytes;

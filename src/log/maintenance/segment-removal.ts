@@ -1,9 +1,9 @@
-import type { Clock, Logger, Timer } from '../../base/index.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { SEGMENT_SUFFIXES, type Segment } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import type { WalSlots } from '../wal/wal-slots.ts';
+import type { DelayedRemovals } from './delayed-removals.ts';
 import type { Flusher } from './flusher.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
@@ -11,8 +11,7 @@ const REMOVED_SUFFIX = '.deleted';
 
 export interface SegmentRemovalOptions {
   readonly disk: Disk;
-  readonly clock: Clock;
-  readonly logger: Logger;
+  readonly removals: DelayedRemovals;
   readonly files: FileCache;
   readonly writer: SegmentWriter;
   readonly slots: WalSlots;
@@ -22,7 +21,6 @@ export interface SegmentRemovalOptions {
 /** Removes the files of segments that left their log, after Kafka's `file.delete.delay.ms`. */
 export class SegmentRemoval {
   readonly #options: SegmentRemovalOptions;
-  readonly #timers = new Set<Timer>();
 
   constructor(options: SegmentRemovalOptions) {
     this.#options = options;
@@ -30,7 +28,7 @@ export class SegmentRemoval {
 
   /** Renames the files at once. Errors: DiskError. */
   async remove(log: MaintainedLog, removed: readonly Segment[]): Promise<void> {
-    const { disk, clock, logger, files, writer, slots, flusher } = this.#options;
+    const { disk, removals, files, writer, slots, flusher } = this.#options;
     // The frames that say so must not be lost.
     if (removed.length > 0) await flusher.queue.run(() => slots.sync());
     for (const segment of removed) {
@@ -41,19 +39,8 @@ export class SegmentRemoval {
         return setSegmentAside(disk, files, segment);
       });
       const delayMs = flusher.diskFull === undefined ? log.segments.settings.fileDeleteDelayMs : 0;
-      const timer = clock.setTimer(delayMs, () => {
-        this.#timers.delete(timer);
-        for (const path of paths) {
-          disk.remove(path).catch((error: Error) => logger.warn({ path }, `not removed: ${error.message}`));
-        }
-      });
-      this.#timers.add(timer);
+      for (const path of paths) removals.add(path, delayMs, () => disk.remove(path));
     }
-  }
-
-  /** Cancels removals that are not due yet; retention removes these files after the next start. */
-  stop(): void {
-    for (const timer of this.#timers) timer.cancel();
   }
 }
 

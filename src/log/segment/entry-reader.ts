@@ -138,7 +138,7 @@ class EntryCut {
     }
     this.missingBytes = sizeBytes;
     if (restBytes < sizeBytes) return false;
-    if (!this.#segment.isVerified(position, position + sizeBytes)) checkBatch(this.#segment, this.#bytes, at, position);
+    checkBatch(this.#segment, this.#bytes, at, position);
     const data = this.#bytes.subarray(at, at + sizeBytes);
     return this.#take({ index, term: this.#request.termAt(index), kind: EntryKind.Data, data }, sizeBytes);
   }

@@ -62,27 +62,22 @@ export async function checkReceivedSegment(
 }
 
 /**
- * Checks the CRCs of the batches in a segment's first `endPosition` bytes, except those that this process has written
- * or checked: about `bytesMax` at a time, from where the last call ended. Errors: DiskError; LogError('damaged').
+ * Checks about `bytesMax` of the batches in [from, to) of a segment, and returns the position after them. Errors:
+ * DiskError; LogError('damaged').
  */
 export async function verifySegment(
   files: FileCache,
   segment: Segment,
-  endPosition: number,
-  bytesMax = Number.POSITIVE_INFINITY,
-): Promise<void> {
-  let position = segment.checkedTo;
-  if (segment.verifiedFrom <= position) position = Math.max(position, Math.min(segment.verifiedTo, endPosition));
-  const stopAt = position + bytesMax;
-  if (position < endPosition) {
-    const visit = (batch: { readonly position: number; readonly sizeBytes: number }): boolean => {
-      position = batch.position + batch.sizeBytes;
-      return position < stopAt;
-    };
-    // The Raft index is not used here.
-    await walkBatches(files, segment, { position, index: segment.firstIndex }, endPosition, visit, {
-      checkContents: true,
-    });
-  }
-  segment.checkedTo = Math.max(segment.checkedTo, position);
+  from: number,
+  to: number,
+  bytesMax: number,
+): Promise<number> {
+  let position = from;
+  const visit = (batch: { readonly position: number; readonly sizeBytes: number }): boolean => {
+    position = batch.position + batch.sizeBytes;
+    return position < from + bytesMax;
+  };
+  // The Raft index is not used here.
+  await walkBatches(files, segment, { position, index: segment.firstIndex }, to, visit, { checkContents: true });
+  return position;
 }

@@ -9,7 +9,7 @@ import type { ReadAhead } from './read-ahead.ts';
 import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
 import { completeIndex } from './segment-files.ts';
-import { checkBatch, checkedBatchBytes, expectedAt } from './segment-walk.ts';
+import { checkBatch, checkedBatchBytes, damaged, expectedAt } from './segment-walk.ts';
 
 /** Positions remembered for each log, so that as many sequential readers can continue without an index lookup. */
 const CURSORS_MAX = 16;
@@ -147,27 +147,10 @@ export class SegmentReader {
 
   #cut(segment: Segment, bytes: Buffer, from: ReadStart, request: LogReadRequest): Cut {
     const cut = cutBatches(segment, bytes, from, request);
-    this.#verify(segment, bytes, cut, from.position);
+    for (let at = cut.start; at < cut.end; at += batchHeader.sizeBytes(bytes, at)) {
+      checkBatch(segment, bytes, at, from.position + at);
+    }
     return cut;
-  }
-
-  /** Checks the CRCs of batches that this process has neither written nor checked before. */
-  #verify(segment: Segment, buffer: Buffer, cut: Cut, position: number): void {
-    const from = position + cut.start;
-    const to = position + cut.end;
-    if (from === to || segment.isVerified(from, to)) return;
-    for (let at = cut.start; at < cut.end; ) {
-      const sizeBytes = batchHeader.sizeBytes(buffer, at);
-      checkBatch(segment, buffer, at, position + at);
-      at += sizeBytes;
-    }
-    if (to < segment.verifiedFrom || from > segment.verifiedTo) {
-      segment.verifiedFrom = from;
-      segment.verifiedTo = to;
-    } else {
-      segment.verifiedFrom = Math.min(segment.verifiedFrom, from);
-      segment.verifiedTo = Math.max(segment.verifiedTo, to);
-    }
   }
 }
 
@@ -183,6 +166,12 @@ function wholeBatchBytes(buffer: Buffer, bytesMax: number): number {
     at += sizeBytes;
   }
   return at;
+}
+
+/** A damaged offset in a batch or in the index must not make a reader skip records. */
+function checkNoGap(segment: Segment, baseOffset: Offset, position: number, wanted: Offset): void {
+  if (segment.compacted || segment.hasGaps || baseOffset <= Math.max(wanted, segment.baseOffset)) return;
+  throw damaged(segment, position, `a batch has offset ${baseOffset}, not ${wanted}`);
 }
 
 /** Finds the whole batches in `buffer`, which begins at `from`, that the request asks for. */
@@ -206,7 +195,10 @@ function cutBatches(segment: Segment, buffer: Buffer, from: ReadStart, request: 
       at += sizeBytes;
       continue;
     }
-    if (start === -1) start = at;
+    if (start === -1) {
+      checkNoGap(segment, batchHeader.baseOffset(buffer, at), position + at, request.offset);
+      start = at;
+    }
     const isFirst = at === start;
     if (isFirst && batchHeader.baseOffset(buffer, at) >= request.endOffset) nextOffset = request.endOffset;
     if (batchEnd > request.endOffset) break;

@@ -66,6 +66,9 @@ export function checkedBatchBytes(
   if (expected !== undefined && (mayHaveGaps ? baseOffset < expected : baseOffset !== expected)) {
     throw damaged(segment, position, `a batch has offset ${baseOffset}, not ${expected}`);
   }
+  if (!mayHaveGaps && position + sizeBytes === segment.sizeBytes && lastOffset + 1 !== segment.nextOffset) {
+    throw damaged(segment, position, `the last batch ends at offset ${lastOffset}, not ${segment.nextOffset - 1}`);
+  }
   return sizeBytes;
 }
 

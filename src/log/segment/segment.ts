@@ -56,11 +56,12 @@ export class Segment {
   ownEntries: readonly OwnEntry[];
   /** Undefined until it is needed. */
   index: SegmentIndex | undefined;
-  /** Range that this process wrote or checked against the CRCs. The rest is checked when it is first read. */
-  verifiedFrom: number;
-  verifiedTo: number;
-  /** `verifySegment` has checked the segment from its start up to here; other reads do not change this. */
+  /** When this process created the segment or last checked all of it. */
+  checkedMs: TimestampMs = Number.NEGATIVE_INFINITY;
+  /** Where the background check continues. */
   checkedTo = 0;
+  /** Whether that check has found damage, and left the log in service. */
+  isDamaged = false;
   /**
    * Bytes before this position are read past the page cache, because most were written that way. If a batch reaches
    * across it, the rest of the batch is in memory.
@@ -91,8 +92,6 @@ export class Segment {
     this.ownEntries = image.ownEntries;
     this.swapNumber = image.swapNumber;
     this.#folder = folder;
-    this.verifiedFrom = image.sizeBytes;
-    this.verifiedTo = image.sizeBytes;
   }
 
   static create(folder: string, baseOffset: Offset, firstIndex: Index, createdMs: TimestampMs): Segment {
@@ -112,6 +111,7 @@ export class Segment {
       ownEntries: NO_ITEMS,
     });
     segment.index = new SegmentIndex(baseOffset, firstIndex, 0);
+    segment.checkedMs = createdMs;
     return segment;
   }
 
@@ -137,16 +137,10 @@ export class Segment {
     return nextOffset - this.baseOffset <= 0x7fff_ffff && index - this.firstIndex <= 0x7fff_ffff;
   }
 
-  /** Whether this process wrote [from, to), or has checked it. */
-  isVerified(from: number, to: number): boolean {
-    return to <= this.checkedTo || (this.verifiedFrom <= from && to <= this.verifiedTo);
-  }
-
   /** Marks the whole segment as unchecked, because its file may have changed. */
   markUnchecked(): void {
     this.checkedTo = 0;
-    this.verifiedFrom = this.sizeBytes;
-    this.verifiedTo = this.sizeBytes;
+    this.checkedMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Records an entry that was written at the end of the segment. */
@@ -172,7 +166,6 @@ export class Segment {
       this.maxTimestampOffset = lastOffset;
     }
     this.#bytesSincePlace += entry.sizeBytes;
-    if (this.verifiedTo === this.sizeBytes) this.verifiedTo += entry.sizeBytes;
     this.sizeBytes += entry.sizeBytes;
     this.nextOffset = entry.nextOffset;
   }

@@ -19,7 +19,7 @@ export class CopiedSegment implements SegmentCopy {
   readonly #segment: Segment;
   readonly #start: number;
   readonly #end: BatchPlace;
-  #verified: Promise<void> | undefined;
+  readonly #verifyTo: (position: number) => Promise<unknown>;
 
   /** Copies the batches from `start` to `end`. */
   constructor(
@@ -40,6 +40,7 @@ export class CopiedSegment implements SegmentCopy {
     this.#segment = segment;
     this.#start = start.position;
     this.#end = end;
+    this.#verifyTo = reader.verifier(segment, start.position, end.position);
   }
 
   async from(offset: Offset): Promise<SegmentCopy> {
@@ -49,9 +50,8 @@ export class CopiedSegment implements SegmentCopy {
   }
 
   async read(position: number): Promise<Chunk> {
-    this.#verified ??= this.#reader.verify(this.#segment, this.#end.position);
-    await this.#verified;
     const length = Math.min(READ_BYTES_MAX, this.sizeBytes - position);
+    await this.#verifyTo(this.#start + position + length);
     return this.#reader.readPiece(this.#segment, this.#start + position, length);
   }
 }

@@ -17,7 +17,7 @@ export class LogExport implements LogSnapshot {
   readonly #reader: LogReader;
   readonly #all: SegmentSet;
   readonly #files: readonly Segment[];
-  readonly #verified = new Map<number, Promise<void>>();
+  readonly #verifiers = new Map<number, (position: number) => Promise<unknown>>();
   #isReleased = false;
 
   /** `all`: pinned by the caller. `files`: the segments of the manifest, in its order. `encoded`: the manifest. */
@@ -43,9 +43,9 @@ export class LogExport implements LogSnapshot {
     const { sizeBytes } = this.segments[segment]!;
     assert(position >= 0 && length >= 0 && position + length <= sizeBytes, 'a snapshot is read within its bounds');
     // Check here: the receiver would find damage too, but not know on which node it is.
-    if (!this.#verified.has(segment))
-      this.#verified.set(segment, this.#reader.verify(this.#files[segment]!, sizeBytes));
-    await this.#verified.get(segment);
+    const verifyTo = this.#verifiers.get(segment) ?? this.#reader.verifier(this.#files[segment]!, 0, sizeBytes);
+    this.#verifiers.set(segment, verifyTo);
+    await verifyTo(position + length);
     const bytes = Buffer.allocUnsafeSlow(length);
     for (let at = 0; at < length; at += READ_BYTES_MAX) {
       const piece = await this.#reader.readPiece(

@@ -165,8 +165,6 @@ export class LogImport implements SnapshotInstall {
     );
     if (segment.sealed) await writeIndexFiles(files, segment, index);
     segment.index = index;
-    segment.verifiedFrom = 0;
-    segment.verifiedTo = segment.sizeBytes;
     incoming.isComplete = true;
   }
 

@@ -33,6 +33,8 @@ export interface WalSlotsOptions {
   readonly totalBytesMax: number;
   /** False: writes resolve when the operating system has the data. */
   readonly sync: boolean;
+  /** Whether the disk can spare this much for a slot that is not strictly needed. */
+  readonly claimRoom: (bytes: number) => boolean;
 }
 
 /**
@@ -125,7 +127,7 @@ export class WalSlots {
     if (slot === undefined) {
       const oversize = sizeBytes > this.#options.slotBytes;
       const isReached = this.sizeBytes + this.#options.slotBytes > this.#options.totalBytesMax;
-      if (isReached && !oversize && !beyondTotal) return undefined;
+      if (!oversize && !beyondTotal && (isReached || !this.#mayGrow())) return undefined;
       slot = await this.#create(Math.max(sizeBytes, this.#options.slotBytes));
     }
     this.markUsed(slot, generation, firstSequence);
@@ -160,7 +162,7 @@ export class WalSlots {
     if (this.#preparing !== undefined || isReady) return;
     // Small slots do not count: they are removed as soon as there is another.
     const usual = this.#slots.reduce((sum, slot) => sum + (slot.sizeBytes < slotBytes ? 0 : slot.sizeBytes), 0);
-    if (usual + slotBytes > totalBytesMax) return;
+    if (usual + slotBytes > totalBytesMax || !this.#mayGrow()) return;
     this.#fillLimit = 0;
     this.#preparing = this.#create(sizeBytes)
       .then(
@@ -170,6 +172,12 @@ export class WalSlots {
       .finally(() => {
         this.#preparing = undefined;
       });
+  }
+
+  /** Two slots can take turns; more only save checkpoints. */
+  #mayGrow(): boolean {
+    const { slotBytes, claimRoom } = this.#options;
+    return this.#slots.filter(({ sizeBytes }) => sizeBytes >= slotBytes).length < 2 || claimRoom(slotBytes);
   }
 
   #allowFillTo(upTo: number): void {

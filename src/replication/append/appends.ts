@@ -1,6 +1,6 @@
 import { type Clock, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
 import type { Offset } from '../../log/index.ts';
-import { ErrorCode } from '../../protocol/index.ts';
+import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { EntryListener, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -45,6 +45,13 @@ const READ_ONLY: WaitEnd = {
   errorCode: ErrorCode.POLICY_VIOLATION,
   errorMessage: 'the topic only shows records of another cluster (remote.source), so nothing can be written to it',
 };
+
+function noRoom(nodes: readonly number[]): WaitEnd {
+  return {
+    errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
+    errorMessage: `the disk of node ${nodes.join(', ')} is full up to its reserve; writes resume when space is freed (see chronik cluster status)`,
+  };
+}
 
 /**
  * Appends record batches to a partition: `append` validates a batch and proposes it to the Raft group. The events of
@@ -116,6 +123,9 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       return this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
     }
     const { batch } = verdict;
+    const full = this.#replicas.fullNodes(Math.max(this.#replicas.quorum, options.acks === -1 ? this.#minInSync : 0));
+    // Markers are small, and consumers wait for them.
+    if (full !== undefined && !batchHeader.isControl(batch, 0)) return Promise.resolve(this.#refused(noRoom(full)));
     const baseOffset = options.baseOffset ?? log.logEndOffset;
     if (baseOffset < log.logEndOffset) return Promise.resolve(this.#refused(OFFSET_TAKEN));
     const lastOffset = stamp(batch, baseOffset, group.term);

@@ -5,6 +5,7 @@ import type { GroupId, Transport } from '../../transport/index.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { SnapshotSource } from '../snapshots/snapshot-types.ts';
+import type { DiskPressure } from './disk-pressure.ts';
 import type { NodeScheduler } from './node-scheduler.ts';
 import type { StoppingPeers } from './stopping-peers.ts';
 
@@ -18,6 +19,7 @@ export interface GroupContext {
   /** Whether a peer is dead or silent. */
   readonly isGone: (peer: NodeId) => boolean;
   readonly stopping: StoppingPeers | undefined;
+  readonly disks: DiskPressure;
   readonly settings: ReplicationSettings;
   readonly newNode: RaftNodeFactory;
   readonly scheduler: NodeScheduler;

@@ -26,6 +26,7 @@ import type { GroupMetrics } from '../metrics.ts';
 import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import { takeOwnership } from './batch-memory.ts';
+import { FollowerChecks } from './follower-checks.ts';
 import { GroupMemory } from './group-memory.ts';
 import type { StorageOwner } from './group-storage.ts';
 import { GroupTimes } from './group-times.ts';
@@ -62,6 +63,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly #times: GroupTimes;
   readonly #snapshots: SnapshotSource | undefined;
   readonly #checks = new LeadershipChecks();
+  readonly #followerChecks: FollowerChecks;
   readonly #memory: GroupMemory;
   readonly #writes: LogWrites;
   /** Created with the first snapshot, which most groups never get. */
@@ -93,6 +95,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.metrics = options.metrics;
     this.#times = new GroupTimes(options.metrics, options.context.clock);
     this.#snapshots = options.snapshots;
+    this.#followerChecks = new FollowerChecks(options.log, options.context);
     this.#memory = new GroupMemory(options.context.pool, options.log);
     this.#writes = new LogWrites(options.log, this.#memory, options.metrics, this);
     this.#node = this.#openNode();
@@ -279,8 +282,9 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   // --- messages of peers ---
 
   /** Handles a message from a peer. For `release`, see the transport's `MessageHandler`. */
-  step(message: Message, release: (() => void) | undefined): void {
-    if (!this.#takesPart || this.#predatesLossOfData(message)) {
+  step(received: Message, release: (() => void) | undefined): void {
+    const message = this.#takesPart ? this.#followerChecks.admit(received, this.#node) : undefined;
+    if (message === undefined) {
       release?.();
       return;
     }
@@ -310,16 +314,6 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     }
     this.#node.step(message);
     this.#schedule();
-  }
-
-  /**
-   * Recognizes a heartbeat from before this node lost its data. The node rejoins only after the group has removed it,
-   * but a heartbeat may still be on its way that refers to the lost log. A leader that knows the new log does not send
-   * a commit index beyond its end.
-   */
-  #predatesLossOfData(message: Message): boolean {
-    if (message.type !== MessageType.Heartbeat) return false;
-    return message.commit > this.#node.lastIndex && this.#node.membership.voters.length === 0;
   }
 
   /** Called when a snapshot was received completely: it replaces the log if the Raft node accepts it. */
@@ -394,7 +388,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   #send(message: Message): void {
     const { transport } = this.#context;
-    if (transport === undefined) return;
+    if (transport === undefined || this.#followerChecks.withholds(message, this.#node)) return;
     if (message.type === MessageType.Append && message.entries.length > 0) {
       const done = this.#memory.hold(message.entries);
       if (!transport.send(this.id, message, done)) this.#node.reportUnreachable(message.to);

@@ -140,13 +140,25 @@ export class ReplicaSet implements StateListener {
     return nextMembershipStep(this.#group.membership, this.#target, this.#context.nodeId, isCaughtUp);
   }
 
-  /** The preferred leader, if that is another node which has kept up for long enough to lead. */
+  /** See DiskPressure.obstacles. */
+  fullNodes(needed: number): readonly NodeId[] | undefined {
+    return this.#context.disks.obstacles(this.#group.log.id.topic, this.#voters, needed);
+  }
+
+  /**
+   * The preferred leader, if that is another node which has kept up for long enough to lead. While this node's disk is
+   * full, any replica with room.
+   */
   preferredLeader(nowMs: number): NodeId | undefined {
+    const isFull = (id: NodeId): boolean => this.#context.disks.isFull(id, this.#group.log.id.topic);
+    if (isFull(this.#context.nodeId)) {
+      return this.#isr.find((id) => !isFull(id) && this.#mayLead(id) && this.#keepingUpMs(id, nowMs) > 0);
+    }
     const { preferredLeaderDelayMs, autoLeaderRebalance } = this.#replication();
     const [preferred] = this.#target.voters;
     if (!autoLeaderRebalance || preferred === undefined || preferred === this.#context.nodeId) return undefined;
     if (!this.#mayLead(preferred) || this.#keepingUpMs(preferred, nowMs) < preferredLeaderDelayMs) return undefined;
-    return preferred;
+    return isFull(preferred) ? undefined : preferred;
   }
 
   /**

@@ -2,6 +2,7 @@ import { type Clock, Limiter, type Logger } from '../../base/index.ts';
 import type { SnapshotInstall } from '../../log/index.ts';
 import type { NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
+import type { DiskPressure } from '../group/disk-pressure.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
 import {
   DONE_METHOD,
@@ -14,6 +15,7 @@ import {
 import type { SnapshotGroup } from './snapshot-types.ts';
 
 const FETCHES_AT_ONCE = 4;
+const NO_ROOM_PAUSE_MS = 3_000;
 const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 const PIECE_ATTEMPTS = 3;
@@ -28,6 +30,7 @@ interface Fetch {
 
 export interface SnapshotFetchesOptions {
   readonly transport: Transport;
+  readonly disks: Pick<DiskPressure, 'hasRoomFor'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: ReplicationMetrics;
@@ -71,10 +74,15 @@ export class SnapshotFetches {
 
   async #run(group: SnapshotGroup, message: SnapshotMessage, fetch: Fetch, manifestBytes: number): Promise<void> {
     const { topic, partition } = group.log.id;
-    const { logger } = this.#options;
+    const { logger, disks, after } = this.#options;
     const { index } = message.snapshot;
     let install: SnapshotInstall | undefined;
     let succeeded = false;
+    let lacksRoom = false;
+    const needRoom = (bytes: number): void => {
+      lacksRoom = !disks.hasRoomFor(topic, bytes);
+      if (lacksRoom) throw new Error(`the disk has no room for ${bytes} more bytes`);
+    };
     try {
       if (manifestBytes > MANIFEST_BYTES_MAX) throw new Error(`a manifest of ${manifestBytes} bytes is too large`);
       logger.info({ topic, partition, index, leader: fetch.leader }, 'fetching a snapshot of a partition');
@@ -85,8 +93,12 @@ export class SnapshotFetches {
       if (fetch.isCancelled) return;
       install = await group.log.installSnapshot(Buffer.concat(manifest));
       const received = install;
+      needRoom(totalBytes(received));
       for (const [at, { sizeBytes }] of received.segments.entries()) {
-        await this.#pieces(fetch, at, sizeBytes, (position, bytes) => received.write(at, position, bytes));
+        await this.#pieces(fetch, at, sizeBytes, (position, bytes) => {
+          needRoom(bytes.length);
+          return received.write(at, position, bytes);
+        });
       }
       if (fetch.isCancelled) return;
       group.metrics.noteSnapshot(received.index, totalBytes(received));
@@ -106,7 +118,9 @@ export class SnapshotFetches {
     } finally {
       if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
       await install?.abort().catch(() => {});
-      await this.#tell(fetch, succeeded);
+      // The leader offers the snapshot again as soon as it knows.
+      if (lacksRoom) after(NO_ROOM_PAUSE_MS, () => void this.#tell(fetch, false));
+      else await this.#tell(fetch, succeeded);
     }
   }
 

@@ -1,5 +1,6 @@
 import type { ClusterNode } from '../../cluster/index.ts';
 import { Cluster } from '../../cluster/index.ts';
+import { coordinatorTopics, METADATA_TOPIC } from '../../metadata/index.ts';
 import { ReplicaManager } from '../../replication/index.ts';
 import { HttpEndpoint } from '../metrics/http-endpoint.ts';
 import { NodeLink, replicationSettings } from '../node/node-link.ts';
@@ -32,6 +33,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     random,
     logger: loggerOf('replication'),
     buffers,
+    isInternal: (topic) => topic === METADATA_TOPIC || coordinatorTopics.has(topic),
     settings: () => replicationSettings(config),
     ...(transport === undefined ? {} : { transport }),
     ...(defer === undefined ? {} : { defer }),
@@ -61,7 +63,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
   link.serveAdmin(() => ({ ...cluster.operations, recovery: undefined }));
   const endpoint = new HttpEndpoint(
     () => cluster.waitingFor,
-    () => dependencies.further?.notReady,
+    () => cluster.outOfService ?? dependencies.further?.notReady,
   );
   const httpPort = await endpoint.start(options, config, loggerOf('http'), clock);
   disposers.defer(() => endpoint.close());

@@ -60,7 +60,7 @@ export async function serveKafka(
 function brokerOf(
   { options, dependencies, nodeId, config, clock, random, buffers, logLevels, loggerOf, disposers }: NodeContext,
   { dataDir }: StoragePart,
-  { link: { transport }, replicas, node: { metadata, controller } }: ClusterPart,
+  { link: { transport }, cluster, replicas, node: { metadata, controller } }: ClusterPart,
   { nodeRequests, coordinators, recovery, links }: ServicesPart,
 ): Broker {
   const { makeListener, onFatal } = dependencies;
@@ -99,6 +99,7 @@ function brokerOf(
         settingsOf: (groupId) => shareGroupSettings(config, metadata, groupId),
       },
       nodeRequests,
+      outOfService: () => cluster.outOfService,
       dataDir: dataDir ?? '',
       followerReads: config.boolean('allow.follower.reads'),
       onFatal,

@@ -135,6 +135,7 @@ export function replicationSettings(config: ServerConfig): ReplicationSettings {
     electionTimeoutMs: config.number('raft.election.timeout.ms'),
     replicaLagMsMax: config.number('replica.lag.time.max.ms'),
     autoLeaderRebalance: config.boolean('auto.leader.rebalance.enable'),
+    scrubIntervalMs: config.number('log.scrub.interval.ms'),
     syncsLog: config.boolean('wal.sync.enable'),
   };
 }

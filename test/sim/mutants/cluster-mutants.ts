@@ -14,6 +14,7 @@ import { ReplicaManager } from '../../../src/replication/replica-manager.ts';
 import type { AppendOptions } from '../../../src/replication/types.ts';
 import { startServer } from '../../../src/server/server.ts';
 import { type ClusterMutant, patch } from './cluster-mutant.ts';
+import { diskMutants } from './disk-mutants.ts';
 import { shareMutants } from './share-mutants.ts';
 import { tieringMutants } from './tiering-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
@@ -192,6 +193,7 @@ export const clusterMutants: readonly ClusterMutant[] = [
       },
     },
   },
+  ...diskMutants,
   ...transactionMutants,
   ...shareMutants,
   ...tieringMutants,

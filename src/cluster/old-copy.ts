@@ -1,0 +1,35 @@
+import { listed } from '../base/index.ts';
+import { METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
+import type { ClusterOptions } from './cluster-options.ts';
+
+/**
+ * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
+ * their groups have rebuilt them. That includes partitions which are newer than the copy. `metadata` must be current.
+ *
+ * One or two replicas cannot be rebuilt, and stay: the other of two has all committed records, and a single one is all
+ * that is left.
+ */
+export async function distrustOldReplicas(options: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { node, logs, config, logger } = options;
+  const { nodeId } = node.record;
+  const single: string[] = [];
+  // A deleted topic may occupy the folder of a newer one with its name.
+  for (const id of logs.found) {
+    if (id.topic !== METADATA_TOPIC && metadata.topicById(id.topicId) === undefined) await logs.delete(id);
+  }
+  for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
+    for (const { partition } of partitions) {
+      const holders = metadata.state.assignment(topicId, partition)?.holders ?? [];
+      if (!holders.includes(nodeId)) continue;
+      const log = await logs.open({ topic: name, topicId, partition }, config.topicSettings(configs));
+      const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
+      if (holders.length > 2 || !hasSameMembers)
+        log.distrust(`${name}-${partition} is from an old copy of the data folder`);
+      else if (holders.length === 1) single.push(`${name}-${partition}`);
+    }
+  }
+  await logs.checkpoint();
+  await node.update({ isOldCopy: false });
+  if (single.length === 0) return;
+  logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
+}

@@ -1,0 +1,90 @@
+import type { Clock } from '../../base/index.ts';
+import type { DiskSpace } from '../../log/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Transport } from '../../transport/index.ts';
+
+const METHOD = 'replication.disk-full';
+const ANNOUNCE_MS_MIN = 500;
+/** An announcement is repeated every second and expires by itself, so nothing is left by a lost call or a restart. */
+const VALID_MS = 2_500;
+const NOTHING = Buffer.alloc(0);
+
+export interface DiskPressureOptions {
+  readonly nodeId: NodeId;
+  readonly space: DiskSpace;
+  readonly clock: Clock;
+  readonly transport: Transport | undefined;
+  /** The nodes that share a partition with this one. */
+  readonly peers: () => Iterable<NodeId>;
+  readonly isGone: (peer: NodeId) => boolean;
+  /** Whether a topic may use the reserve. */
+  readonly isInternal: (topic: string) => boolean;
+}
+
+/** Knows which nodes have reached the reserve of their disk, and tells the others when this one has. */
+export class DiskPressure {
+  readonly #options: DiskPressureOptions;
+  readonly #fullUntilMs = new Map<NodeId, number>();
+  #announcedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: DiskPressureOptions) {
+    this.#options = options;
+    options.space.onMeasured(() => this.#announce());
+    options.transport?.serve(METHOD, (from) => {
+      this.#fullUntilMs.set(from, options.clock.monotonicMs() + VALID_MS);
+      return NOTHING;
+    });
+  }
+
+  /** Whether the node has no room for records of the topic. */
+  isFull(node: NodeId, topic: string): boolean {
+    const { nodeId, space, isInternal } = this.#options;
+    return (node === nodeId ? space.isAtReserve : this.#isPeerFull(node)) && !isInternal(topic);
+  }
+
+  /** The nodes whose disks keep this leader from accepting records that `needed` voters must store; mostly none. */
+  obstacles(topic: string, voters: readonly NodeId[], needed: number): readonly NodeId[] | undefined {
+    const { nodeId } = this.#options;
+    if (this.isFull(nodeId, topic)) return [nodeId];
+    if (this.#fullUntilMs.size === 0) return undefined;
+    const full = voters.filter((node) => this.isFull(node, topic));
+    return full.length > 0 && this.#countWithRoom(topic, voters) < needed ? full : undefined;
+  }
+
+  /**
+   * Whether this follower must not store records. If its group needs it for a majority, it still stores those that are
+   * not committed: the leader refuses producers then, so they are few, and markers and membership changes follow them.
+   */
+  refusesAsFollower(topic: string, voters: readonly NodeId[], areCommitted: boolean): boolean {
+    const { nodeId, space } = this.#options;
+    if (!this.isFull(nodeId, topic)) return false;
+    this.#announce();
+    return space.isExhausted && (areCommitted || 2 * this.#countWithRoom(topic, voters) > voters.length);
+  }
+
+  /** Whether a snapshot of this size fits beside the log that it replaces. */
+  hasRoomFor(topic: string, bytes: number): boolean {
+    return this.#options.isInternal(topic) || this.#options.space.hasRoomFor(bytes);
+  }
+
+  #isPeerFull(peer: NodeId): boolean {
+    if (this.#options.clock.monotonicMs() < (this.#fullUntilMs.get(peer) ?? Number.NEGATIVE_INFINITY)) return true;
+    this.#fullUntilMs.delete(peer);
+    return false;
+  }
+
+  #countWithRoom(topic: string, voters: readonly NodeId[]): number {
+    const { nodeId, isGone } = this.#options;
+    return voters.filter((node) => !this.isFull(node, topic) && (node === nodeId || !isGone(node))).length;
+  }
+
+  #announce(): void {
+    const { nodeId, space, clock, transport, peers } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (transport === undefined || !space.isAtReserve || nowMs - this.#announcedMs < ANNOUNCE_MS_MIN) return;
+    this.#announcedMs = nowMs;
+    for (const peer of peers()) {
+      if (peer !== nodeId) transport.call(peer, METHOD, NOTHING, { timeoutMs: ANNOUNCE_MS_MIN }).catch(() => {});
+    }
+  }
+}

@@ -1,0 +1,65 @@
+import type { PartitionLog } from '../../log/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
+import { type Entry, EntryKind, type Message, MessageType, type RaftNode, type Term } from '../../raft/index.ts';
+import type { GroupContext } from './group-types.ts';
+
+const FROM_LEADER: ReadonlySet<number> = new Set([MessageType.Append, MessageType.Heartbeat]);
+
+/** Keeps messages of a leader from the Raft node that this node's disk has no room for, or that its log contradicts. */
+export class FollowerChecks {
+  readonly #log: PartitionLog;
+  readonly #context: GroupContext;
+  /** The kind of records that were last refused for lack of space. */
+  #refused: 'committed' | 'new' | undefined;
+  #ignoredTerm: Term = -1;
+
+  constructor(log: PartitionLog, context: GroupContext) {
+    this.#log = log;
+    this.#context = context;
+  }
+
+  /** Returns what the Raft node may handle: the message, the message without its entries, or nothing. */
+  admit(message: Message, node: RaftNode): Message | undefined {
+    if (message.term === this.#ignoredTerm && FROM_LEADER.has(message.type)) return undefined;
+    if (message.type === MessageType.Heartbeat && message.commit > node.lastIndex && message.term >= node.term) {
+      this.#onEntriesMissing(message.term, node);
+      return undefined;
+    }
+    if (message.type !== MessageType.Append || message.entries.length === 0) return message;
+    const areCommitted = message.prevIndex < message.commit;
+    const isRefused = this.#refuses(node, areCommitted) && message.entries.some(hasRecords);
+    if (isRefused) this.#refused = areCommitted ? 'committed' : 'new';
+    else this.#refused = undefined;
+    return isRefused ? { ...message, entries: [] } : message;
+  }
+
+  /** Whether the message must not be sent: the leader would answer each response with the refused records. */
+  withholds({ type }: Message, node: RaftNode): boolean {
+    if (this.#refused === undefined) return false;
+    if (!this.#refuses(node, this.#refused === 'committed')) this.#refused = undefined;
+    return (
+      this.#refused !== undefined && (type === MessageType.AppendResponse || type === MessageType.HeartbeatResponse)
+    );
+  }
+
+  #refuses({ membership }: RaftNode, areCommitted: boolean): boolean {
+    return this.#context.disks.refusesAsFollower(this.#log.id.topic, membership.voters, areCommitted);
+  }
+
+  /** The commit index of a heartbeat is never beyond what this node has acknowledged, so the log has lost entries. */
+  #onEntriesMissing(term: Term, { membership: { voters } }: RaftNode): void {
+    // A heartbeat that refers to the log before a rebuild may still arrive.
+    if (voters.length === 0) return;
+    // One of two voters cannot be rebuilt, but the other has all committed entries. Without responses it steps down,
+    // and in its next term it assumes nothing about this log.
+    if (voters.length <= 2 && voters.includes(this.#context.nodeId)) this.#ignoredTerm = term;
+    else {
+      const { topic, partition } = this.#log.id;
+      this.#log.distrust(`${topic}-${partition} lacks entries that this node has acknowledged, as in an old copy`);
+    }
+  }
+}
+
+function hasRecords({ kind, data }: Entry): boolean {
+  return kind === EntryKind.Data && !batchHeader.isControl(data, 0);
+}
