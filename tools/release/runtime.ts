@@ -17,8 +17,7 @@ export function runtimeEntries(tarball: string, platform: Platform, work: string
   const [os, cpu] = platform.split('-');
   const target = [`--os=${os}`, `--cpu=${cpu}`, '--libc=glibc'];
   run(server, 'npm', 'ci', '--omit=dev', '--omit=peer', '--ignore-scripts', '--no-audit', '--no-fund', ...target);
-  const { version } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')).packages['node_modules/node'];
-  unpack(run(work, 'npm', 'pack', '--silent', `${PLATFORMS[platform].node}@${version}`), node);
+  unpack(downloadNode(PLATFORMS[platform].node, work), node);
   const binary = os === 'win32' ? 'node.exe' : 'node';
   return [
     ...folderEntries(server, (name) => !NOT_NEEDED.test(name)),
@@ -26,6 +25,16 @@ export function runtimeEntries(tarball: string, platform: Platform, work: string
     // The package for Windows has no licence file; the text is the same for all platforms.
     zipEntry('LICENSE-node', readFileSync(join(ROOT, `node_modules/node/node_modules/${ownNode()}/LICENSE`))),
   ];
+}
+
+/** Returns the file of the locked version, or else of the newest of its line: not every platform has every version. */
+function downloadNode(name: string, work: string): string {
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')).packages['node_modules/node'];
+  const line = `${name}@${version.split('.')[0]}`;
+  const versions: string[] = [JSON.parse(run(work, 'npm', 'view', line, 'version', '--json'))].flat();
+  const file = run(work, 'npm', 'pack', '--loglevel=error', versions.includes(version) ? `${name}@${version}` : line);
+  if (!versions.includes(version)) console.error(`release: there is no ${name}@${version}, so ${file} is used`);
+  return file;
 }
 
 function ownNode(): string {
