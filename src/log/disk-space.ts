@@ -165,7 +165,10 @@ export class DiskSpace {
     const timeLeftMs = bytesPerSecond > 0 ? Math.round((1_000 * aboveBytes) / bytesPerSecond) : null;
     if (this.isFull) return { state: 'full', bytesPerSecond, timeLeftMs: 0 };
     if (this.isAtReserve) return { state: 'reserve', bytesPerSecond, timeLeftMs: 0 };
-    const isSoon = timeLeftMs !== null && timeLeftMs < FILLING_MS && 2 * size.freeBytes < size.totalBytes;
+    // A short measurement may show only a burst, so it looks less far ahead.
+    const measuredMs = this.#options.clock.monotonicMs() - (this.#samples[0]?.atMs ?? 0);
+    const aheadMs = FILLING_MS * Math.min(1, measuredMs / RATE_PERIOD_MS);
+    const isSoon = timeLeftMs !== null && timeLeftMs < aheadMs && 2 * size.freeBytes < size.totalBytes;
     return { state: this.isShort || isSoon ? 'filling' : 'ok', bytesPerSecond, timeLeftMs };
   }
 

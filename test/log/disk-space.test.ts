@@ -75,3 +75,10 @@ test('an early warning names the time left and the topics that grow, and is not 
   await measureAfter(300_000);
   assert.equal(space.status()!.timeLeftMs, null, 'old growth is forgotten');
 });
+
+test('a burst right after the start causes no warning', async () => {
+  const { space, size, lines, measureAfter } = await watched(250 * GB, 73 * GB);
+  size.freeBytes -= 300 * MB;
+  await measureAfter(10_000);
+  assert.deepEqual([space.status()!.state, lines], ['ok', []]);
+});
