@@ -137,7 +137,7 @@ export async function within(work: Promise<void>, timeoutMs: number | undefined)
   }
 }
 
-function rethrow(error: Error): void {
+export function rethrow(error: Error): void {
   queueMicrotask(() => {
     throw error;
   });

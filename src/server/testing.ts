@@ -1,6 +1,6 @@
 /** Servers for tests on free ports. They end with `stop()`, or with the scope that declares them with `await using`. */
 import { readSeedFile, type Seed, seedOf } from '../seed/index.ts';
-import { within } from './chronik.ts';
+import { type Chronik, rethrow, within } from './chronik.ts';
 import type { ChronikOptions, ChronikTopic } from './options.ts';
 import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
 import { asConfigError } from './seeding/start-seed.ts';
@@ -73,7 +73,7 @@ export interface TestCluster extends TestControls, AsyncDisposable {
   stop(): Promise<void>;
 }
 
-export interface TestServer extends TestCluster {
+export interface TestServer extends TestCluster, Pick<Chronik, 'port' | 'clusterId' | 'nodeId' | 'closed'> {
   /** URL of /metrics; undefined unless `metricsPort` was given. */
   readonly metricsUrl: string | undefined;
 }
@@ -103,10 +103,16 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
 }
 
 async function start(nodes: number | undefined, options: TestServerOptions): Promise<TestServer> {
-  const mode = await TestMode.start({ nodes, seed: await seedOfOptions(options).catch(asConfigError), options });
+  const ending = Promise.withResolvers<Error | undefined>();
+  const onFatal = (error: Error): void => {
+    ending.resolve(error);
+    (options.onFatal ?? rethrow)(error);
+  };
+  const seed = await seedOfOptions(options).catch(asConfigError);
+  const mode = await TestMode.start({ nodes, seed, options: { ...options, onFatal } });
   const { server } = mode.nodes;
   const metricsUrl = urlOf(server, server.httpPort, server.isHttpEncrypted);
-  const stop = (): Promise<void> => within(mode.stop(), options.stopTimeoutMs);
+  const stop = (): Promise<void> => within(mode.stop(), options.stopTimeoutMs).then(() => ending.resolve(undefined));
   return {
     ...controlsOf(mode),
     bootstrapServers: mode.brokers.join(','),
@@ -114,6 +120,10 @@ async function start(nodes: number | undefined, options: TestServerOptions): Pro
     url: mode.url,
     consoleUrl: options.consolePort === undefined ? undefined : consoleUrlOf(server),
     metricsUrl: metricsUrl && `${metricsUrl}/metrics`,
+    port: server.kafka.port,
+    clusterId: server.clusterId,
+    nodeId: server.nodeId,
+    closed: ending.promise,
     stop,
     [Symbol.asyncDispose]: stop,
   };

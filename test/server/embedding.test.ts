@@ -39,6 +39,14 @@ test('two servers in one process do not affect each other', async () => {
   assert.deepEqual(await topics(second.bootstrapServers), ['yours']);
 });
 
+test('a test server has the fields of a Chronik', async () => {
+  const kafka = await startTestServer();
+  assert.deepEqual([kafka.bootstrapServers.endsWith(`:${kafka.port}`), kafka.nodeId], [true, 1]);
+  assert.match(kafka.clusterId, /^[\w-]{22}$/);
+  await kafka.stop();
+  assert.equal(await kafka.closed, undefined);
+});
+
 test('records in a folder survive a restart; records in memory do not', async () => {
   await withFolder(async (folder) => {
     for (const expected of ['0', '1']) {

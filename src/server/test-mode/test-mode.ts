@@ -4,6 +4,7 @@ import { type KafkaClient, KafkaError } from '../../client/index.ts';
 import { assign, ConfigError } from '../../config/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { EMPTY_SEED, Fields, InputError, type Seed } from '../../seed/index.ts';
+import { rethrow } from '../chronik.ts';
 import { type ChronikOptions, serverOptions } from '../options.ts';
 import { asConfigError, withListedTopics } from '../seeding/start-seed.ts';
 import type { Server } from '../server.ts';
@@ -185,10 +186,4 @@ async function startNodes(create: () => Promise<TestNodes>): Promise<TestNodes> 
       if (!isTaken || attempt === START_ATTEMPTS) throw error;
     }
   }
-}
-
-function rethrow(error: Error): void {
-  queueMicrotask(() => {
-    throw error;
-  });
 }
