@@ -57,7 +57,8 @@ groups:
         expr: chronik_disk_reserve_reached == 1
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} has no disk space for records, and accepts none from producers" }
+        annotations:
+          { summary: "{{ $labels.instance }} has no disk space for records, and accepts none from producers" }
       - alert: DataDamaged
         expr: chronik_damaged_replicas > 0
         for: 5m

@@ -14,9 +14,11 @@ const folder = process.argv[2]!;
 const manager = await openIn(folder, { tailBytesMax: 4 << 20, walBytesMax: 4 << 20, walSlotBytes: 1 << 20 });
 const writers = await Promise.all([0, 1, 2].map((partition) => Writer.open(manager, logId('killed', partition))));
 const STDOUT = 1;
+/** Bounds the log on a busy machine, where the kill can come late. */
+let appendsLeft = Number(process.argv[3]);
 
-async function appendForever(writer: Writer, partition: number): Promise<void> {
-  for (;;) {
+async function appendMany(writer: Writer, partition: number): Promise<void> {
+  while (appendsLeft-- > 0) {
     await manager.waitForRoom();
     const offset = writer.log.logEndOffset;
     await writer.append({ values: [`${partition}/${offset}`.padEnd(offset % 9 === 0 ? 200_000 : 2_000)] });
@@ -24,4 +26,4 @@ async function appendForever(writer: Writer, partition: number): Promise<void> {
   }
 }
 
-await Promise.all(writers.flatMap((writer, partition) => [appendForever(writer, partition)]));
+await Promise.all(writers.flatMap((writer, partition) => [appendMany(writer, partition)]));

@@ -14,7 +14,7 @@ const KILLS = Number(process.env['CHRONIK_LOG_KILLS'] ?? 2);
  * offset of each partition.
  */
 async function appendUntilKilled(folder: string, count: number): Promise<Map<number, number>> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'kill-child.ts'), folder], {
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'kill-child.ts'), folder, `${2 * count}`], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let output = '';
