@@ -73,7 +73,7 @@ async function planNewTopic(client: KafkaClient, topic: SeedTopic): Promise<Topi
  */
 export async function planRecords(
   client: KafkaClient,
-  { name, place, records }: SeedTopic,
+  { name, place, configs, records }: SeedTopic,
   { partitions, partitionsBefore }: TopicPlan,
   schemas: SchemaSource,
   hasSchemas: boolean,
@@ -82,7 +82,9 @@ export async function planRecords(
   const step = { kind: 'records', name, place } as const;
   if (partitionsBefore > 0 && (await endOffsets(client, name, partitionsBefore)).some((offset) => offset > 0))
     return [{ ...step, action: 'keep', detail: 'the topic has records already' }];
-  const encode = () => encodeRecords(records, name, partitions, schemas);
+  // The broker would refuse only the batch with a keyless record, and the others would count as the topic's records.
+  const isCompacted = configs.some((each) => each.name === 'cleanup.policy' && each.value.includes('compact'));
+  const encode = () => encodeRecords(records, name, partitions, schemas, isCompacted);
   const encoded = hasSchemas ? await encode() : undefined;
   const run = async (): Promise<unknown> => (encoded ?? (await encode())).send(client);
   return [{ ...step, action: 'create', detail: counted(records.length, 'record'), run }];

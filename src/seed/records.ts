@@ -10,6 +10,7 @@ export async function encodeRecords(
   topic: string,
   partitions: number,
   schemas: SchemaSource,
+  isCompacted = false,
 ): Promise<Outbox> {
   // Loaded here, because most seeds have no records.
   const [{ parseJsonAsWritten, RecordSides }, { Outbox, readInputRecord }] = await Promise.all([
@@ -19,8 +20,12 @@ export async function encodeRecords(
   const sides = new RecordSides(schemas, { topic });
   const outbox = new Outbox(topic, partitions, 0);
   try {
-    for (const { json, place } of records)
-      outbox.add(await readInputRecord(parseJsonAsWritten(json), topic, sides, `${place}: `), `${place}: `);
+    for (const { json, place } of records) {
+      const record = await readInputRecord(parseJsonAsWritten(json), topic, sides, `${place}: `);
+      if (isCompacted && record.key === null)
+        throw new InputError(`${place}: the record needs a key, because ${topic} is compacted`);
+      outbox.add(record, `${place}: `);
+    }
   } catch (error) {
     throw error instanceof HttpError ? new InputError(error.message) : error;
   }

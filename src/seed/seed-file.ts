@@ -1,36 +1,54 @@
-import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { InputError, type Path } from './fields.ts';
+import { readText } from './file-text.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
+/** YAML's types that JSON does not have. */
+const YAML_ONLY_TAG = /^tag:yaml.org,2002:(binary|set|omap)$/;
 
 /** Reads a seed in YAML or JSON. Throws InputError. */
 export async function readSeedFile(path: string, environment: Environment): Promise<Seed> {
-  const text = await readFile(path, 'utf8').catch((error: Error) => {
-    throw new InputError(`${path}: cannot read the seed file: ${error.message}`);
-  });
+  let text: string;
+  try {
+    text = readText(path);
+  } catch (error) {
+    throw new InputError(`${path}: cannot read the seed file: ${(error as Error).message}`);
+  }
   return parseSeed(text, path, environment, dirname(path));
 }
 
 /** `name` begins the messages. Files of schemas are relative to `folder`. Throws InputError. */
 export async function parseSeed(text: string, name: string, environment: Environment, folder = '.'): Promise<Seed> {
-  const { isMap, isNode, isSeq, LineCounter, parseDocument, visit } = (await import('yaml')).default;
+  const { isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } = (await import('yaml')).default;
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, stringKeys: true });
   const placeAt = (position: number): string => `${name}:${lineCounter.linePos(position).line}`;
   const [error] = [...document.errors, ...document.warnings];
-  if (error !== undefined) throw new InputError(`${placeAt(error.pos[0])}: ${error.message}`);
+  if (error !== undefined) {
+    const message = error.code === 'MULTIPLE_DOCS' ? 'a seed is one YAML document; join the parts' : error.message;
+    throw new InputError(`${placeAt(error.pos[0])}: ${message}`);
+  }
   visit(document, {
     Alias(_, alias) {
       if (alias.resolve(document) === undefined)
         throw new InputError(`${placeAt(alias.range![0])}: there is no anchor ${alias.source}; put text in quotes`);
     },
-    // Records keep the digits of 9007199254740993 and 1.50.
-    Scalar(_, scalar) {
-      const { value, source = '' } = scalar;
-      if (typeof value === 'number' && String(value) !== source && JSON_NUMBER.test(source))
-        scalar.value = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(source);
+    Value(_, node, parents) {
+      const mistake = (message: string): InputError => new InputError(`${placeAt(node.range![0])}: ${message}`);
+      const [, type] = YAML_ONLY_TAG.exec(node.tag ?? '') ?? [];
+      if (type !== undefined)
+        throw mistake(
+          `!!${type} has no form in JSON; use ${type === 'binary' ? 'keyBase64 or valueBase64' : 'a list'}`,
+        );
+      if (!isScalar(node)) return;
+      const { value, source = '' } = node;
+      if (typeof value !== 'number' || String(value) === source) return;
+      // Records keep the digits of 9007199254740993 and 1.50. JSON has no such numbers as 007, +49, 0x1F and .inf.
+      if (JSON_NUMBER.test(source))
+        node.value = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(source);
+      else if (parents.some((each) => isPair(each) && String(each.key) === 'records'))
+        throw mistake(`${source} would become ${JSON.stringify(value)}; put it in quotes, or write it as in JSON`);
     },
   });
   /** The line of the last key or item of the path that exists. */

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../api/index.ts';
 import { ACL_PRESETS, AclPermission, type AclRule, PatternType, presetAcls, problemOf } from '../security/index.ts';
 import { Fields, InputError, type Locate } from './fields.ts';
+import { readText } from './file-text.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -108,6 +108,32 @@ export function topicsOfList(list: string, place: string): SeedTopic[] {
   });
 }
 
+/** Adds topics without records. One that is declared already gains what it left open. Throws InputError. */
+export function withTopics(seed: Seed, added: readonly SeedTopic[]): Seed {
+  const topics = new Map<string, SeedTopic>();
+  // The option `topics` of a test server may repeat a name; the first counts.
+  for (const topic of seed.topics) if (!topics.has(topic.name)) topics.set(topic.name, topic);
+  for (const topic of added) {
+    const first = topics.get(topic.name) ?? topic;
+    const agreed = <Value>(field: string, declared: Value | undefined, value: Value | undefined): Value | undefined => {
+      if (declared === undefined || value === undefined || declared === value) return declared ?? value;
+      throw new InputError(
+        `${topic.place}: ${topic.name} has ${field} ${value}, but ${declared} at ${first.place}; remove one of them`,
+      );
+    };
+    const configs = [...first.configs];
+    for (const setting of topic.configs) {
+      const declared = configs.find(({ name }) => name === setting.name);
+      if (declared === undefined) configs.push(setting);
+      else agreed(setting.name, declared.value, setting.value);
+    }
+    const partitions = agreed('partitions', first.partitions, topic.partitions);
+    const replicationFactor = agreed('replicationFactor', first.replicationFactor, topic.replicationFactor);
+    topics.set(topic.name, { ...first, partitions, replicationFactor, configs });
+  }
+  return { ...seed, topics: [...topics.values()] };
+}
+
 function distinct<Item extends Placed & { readonly name: string }>(items: Item[]): Item[] {
   for (const [first, second] of Map.groupBy(items, ({ name }) => name).values())
     if (second !== undefined) throw new InputError(`${second.place}: ${second.name} is already at ${first!.place}`);
@@ -132,7 +158,7 @@ function schemaOf(fields: Fields, folder: string): SeedSchema {
   if ((given === undefined) === (file === undefined)) throw fields.mistake('a schema needs either schema or file');
   let schema = typeof given === 'string' ? given : JSON.stringify(given);
   try {
-    if (file !== undefined) schema = readFileSync(resolve(folder, file), 'utf8').replace(/^\ufeff/, '');
+    if (file !== undefined) schema = readText(resolve(folder, file));
   } catch (error) {
     throw fields.mistake(`cannot read the schema: ${(error as Error).message}`, 'file');
   }

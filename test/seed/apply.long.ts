@@ -60,6 +60,10 @@ test('what the cluster refuses is reported with file and line before anything is
     for (const [text, message] of [
       ['  - {name: b, configs: {retention: 1}}', /seed.yaml:3: .*retention/],
       ['  - name: b\n    records:\n      - {value: a, partition: 1}', /seed.yaml:5: b has no partition 1/],
+      [
+        '  - name: b\n    configs: {cleanup.policy: compact}\n    records:\n      - {key: a}\n      - {value: a}',
+        /seed.yaml:7: the record needs a key/,
+      ],
       ['settings:\n  log.retention.ms: 1\n  num.partition: 1', /seed.yaml:5: .*num.partition/],
       ['groups:\n  - name: g\n    offsets:\n      - {topic: missing, offset: 1}', /seed.yaml:6: .*missing/],
       ['acls:\n  - {principal: "User:a", operations: [Read], cluster: true}', /seed.yaml:4: .*SECURITY_DISABLED/],

@@ -12,6 +12,7 @@ import {
   readSeedFile,
   type Seed,
   topicsOfList,
+  withTopics,
 } from '../../seed/index.ts';
 import type { NodeHooks } from '../assembly/context.ts';
 import type { Server } from '../server.ts';
@@ -26,14 +27,10 @@ export function asConfigError(error: unknown): never {
   throw error instanceof InputError ? new ConfigError(error.message, { cause: error }) : error;
 }
 
-/** Adds the topics of the setting `create.topics`, unless the seed has them. Throws InputError. */
+/** Adds the topics of the setting `create.topics`. Throws InputError. */
 export function withListedTopics(seed: Seed, { settings, labels }: ServerOptions): Seed {
   const listed = topicsOfList(settings.get('create.topics') ?? '', labels?.get('create.topics') ?? 'create.topics');
-  const topics = [...seed.topics, ...listed];
-  return {
-    ...seed,
-    topics: topics.filter(({ name }, index) => topics.findIndex((each) => each.name === name) === index),
-  };
+  return withTopics(seed, listed);
 }
 
 /** The seed of the settings `seed.file` and `create.topics`. Throws ConfigError. */
