@@ -1,3 +1,4 @@
+import { invalidTopicName } from '../../metadata/index.ts';
 import { ApiKey, ErrorCode } from '../../protocol/index.ts';
 import type { Fields } from '../../seed/index.ts';
 import { ERROR_APIS } from './injected-error.ts';
@@ -27,10 +28,13 @@ export function readRule(fields: Fields, nodes: number): FaultRule {
       throw fields.mistake(`a rule for ${api} cannot match a ${name}; this works for ${apis.join(', ')}`);
   if (action === 'error' && !ERROR_APIS.includes(api ?? ''))
     throw fields.mistake(`the action error needs one of these as api: ${ERROR_APIS.join(', ')}`);
+  const topic = fields.text('topic');
+  if (topic !== undefined && invalidTopicName(topic) !== undefined)
+    throw fields.mistake(`no topic can be named "${topic}"; name one topic, or leave the field out to match all`);
   const rule = {
     action,
     api,
-    topic: fields.text('topic'),
+    topic,
     partition: fields.integer('partition'),
     group: fields.text('group'),
     clientId: fields.text('clientId'),

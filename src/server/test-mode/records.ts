@@ -63,7 +63,8 @@ export async function readRecords(client: KafkaClient, schemas: SchemaSource, fi
     const each = [...read].map(([partition, { records }]) => `${records.length} in partition ${partition}`);
     return total >= count ? undefined : `it has ${total} (${listed(each, 10)})`;
   };
-  await waitUntil(`${counted(count, 'record')} in ${topic}`, look, fields.integer('timeoutMs'));
+  const goal = `${count === 0 ? 'the records' : counted(count, 'record')} in ${topic}`;
+  await waitUntil(goal, look, fields.integer('timeoutMs'));
   const { decoder } = new RecordSides(schemas, { topic });
   const texts: string[] = [];
   for (const [partition, { records }] of read)

@@ -7,6 +7,8 @@ export const CLUSTER_WAIT_MS = 60_000;
 const POLL_MS = 5;
 /** A look that began before the timeout may take this much longer. */
 const LAST_LOOK_MS = 1_000;
+/** A timer with a longer delay fires at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 const LATE = Symbol('late');
 
 /**
@@ -21,13 +23,18 @@ export async function waitUntil(
   const endMs = performance.now() + timeoutMs;
   // Requests that the cluster cannot answer are retried for longer than the timeout may be.
   const late = Promise.withResolvers<typeof LATE>();
-  const timer = setTimeout(() => late.resolve(LATE), Math.max(timeoutMs, WAIT_MS) + LAST_LOOK_MS);
+  const limitMs = Math.min(Math.max(timeoutMs, WAIT_MS) + LAST_LOOK_MS, TIMER_MS_MAX);
+  const timer = setTimeout(() => late.resolve(LATE), limitMs);
+  let waitedMs = timeoutMs;
   let seen = 'the cluster does not answer';
   try {
     do {
       const result = await Promise.race([look(), late.promise]);
       if (result === undefined) return;
-      if (result === LATE) break;
+      if (result === LATE) {
+        waitedMs = limitMs;
+        break;
+      }
       seen = result;
       await sleep(POLL_MS);
     } while (performance.now() < endMs);
@@ -35,5 +42,5 @@ export async function waitUntil(
     clearTimeout(timer);
   }
   // Not 408, after which some HTTP clients repeat the request.
-  throw new HttpError(504, `waited ${timeoutMs} ms for ${goal}, but ${seen}`);
+  throw new HttpError(504, `waited ${waitedMs} ms for ${goal}, but ${seen}`);
 }

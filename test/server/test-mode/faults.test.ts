@@ -204,6 +204,8 @@ test('a rule that could never fire, or has a field without effect, is refused wi
     [{ action: 'disconnect', ms: 5 }, /ms applies only to the action delay or throttle/],
     [{ action: 'disconnect', api: 'Heartbeat', topic: 'a' }, /a rule for Heartbeat cannot match a topic/],
     [{ action: 'disconnect', node: 2 }, /node must be a whole number from 1 to 1/],
+    [{ action: 'disconnect', topic: 'orders*' }, /no topic can be named "orders\*"/],
+    [{ action: 'disconnect', topic: '' }, /leave the field out to match all/],
     [{ action: 'delay' }, /ms is missing/],
     [{ action: 'error', error: 'CORRUPT_MESSAGE' }, /needs one of these as api: Produce/],
     [{ action: 'error', api: 'Fetch', error: 'CORRUPT' }, /unknown error "CORRUPT"/],
