@@ -110,9 +110,7 @@ export function topicsOfList(list: string, place: string): SeedTopic[] {
 
 /** Adds topics without records. One that is declared already gains what it left open. Throws InputError. */
 export function withTopics(seed: Seed, added: readonly SeedTopic[]): Seed {
-  const topics = new Map<string, SeedTopic>();
-  // The option `topics` of a test server may repeat a name; the first counts.
-  for (const topic of seed.topics) if (!topics.has(topic.name)) topics.set(topic.name, topic);
+  const topics = new Map(seed.topics.map((topic) => [topic.name, topic]));
   for (const topic of added) {
     const first = topics.get(topic.name) ?? topic;
     const agreed = <Value>(field: string, declared: Value | undefined, value: Value | undefined): Value | undefined => {

@@ -1,5 +1,5 @@
 /** Servers for tests on free ports. They end with `stop()`, or with the scope that declares them with `await using`. */
-import { readSeedFile, type Seed, seedOf } from '../seed/index.ts';
+import { readSeedFile, type Seed, seedOf, withTopics } from '../seed/index.ts';
 import { type Chronik, rethrow, within } from './chronik.ts';
 import type { ChronikOptions, ChronikTopic } from './options.ts';
 import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
@@ -133,11 +133,15 @@ async function seedOfOptions({ seed, topics = [] }: TestServerOptions): Promise<
   const locate = (path: readonly unknown[]): string => ['options.seed', ...path].join('.').replace(/\.(\d+)/g, '[$1]');
   const given =
     typeof seed === 'string' ? await readSeedFile(seed, process.env) : seedOf(seed ?? {}, locate, process.env);
-  // Each is read alone, because a topic may be named twice here. -1 stands for the default number of partitions.
+  // Each is read alone, because a topic may be named twice here; the first counts.
+  // -1 stands for the default number of partitions.
   const more = topics.flatMap((topic, index) => {
     const isDefault = typeof topic === 'object' && topic.partitions === -1;
     const content = { topics: [isDefault ? { ...topic, partitions: undefined } : topic] };
     return seedOf(content, () => `options.topics[${index}]`, {}).topics;
   });
-  return { ...given, topics: [...given.topics, ...more] };
+  return withTopics(
+    given,
+    more.filter(({ name }, index) => more.findIndex((each) => each.name === name) === index),
+  );
 }

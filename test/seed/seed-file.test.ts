@@ -94,8 +94,6 @@ test('a listed topic completes that of the seed, and may not contradict it', asy
     [topic!.partitions, topic!.configs.map(({ value }) => value), topic!.records.length, others.length],
     [3, ['compact'], 1, 1],
   );
-  const twice = { ...seed, topics: [...seed.topics, ...topicsOfList('a:3', 'options')] };
-  assert.deepEqual(withTopics(twice, []).topics, seed.topics);
   assert.throws(() => add('a:1:3'), /list: a has replicationFactor 3, but 1 at seed.yaml:1/);
   assert.throws(() => add('b:1,b:2'), /b has partitions 2, but 1/);
   assert.throws(() => add('b:::compact,b:::delete'), /b has cleanup.policy delete, but compact/);

@@ -47,6 +47,11 @@ test('a test server has the fields of a Chronik', async () => {
   assert.equal(await kafka.closed, undefined);
 });
 
+test('the option topics may not contradict the seed', async () => {
+  const options = { seed: { topics: [{ name: 'a', partitions: 1 }] }, topics: [{ name: 'a', partitions: 2 }] };
+  await assert.rejects(startTestServer(options), /options\.topics\[0\]: a has partitions 2, but 1 at options\.seed/);
+});
+
 test('records in a folder survive a restart; records in memory do not', async () => {
   await withFolder(async (folder) => {
     for (const expected of ['0', '1']) {
