@@ -12,6 +12,7 @@ const USAGE = `Runs scenarios with real processes and clients.
   --except NAME   leave this one out; can be repeated
   --extra         run those that are left out by default
   --all           run the default and the extra ones
+  --part K/N      run every Nth of them, beginning with the Kth
   --start KIND    chronik (default) or kafka
   --seed N        repeat a run
   --keep          keep data and logs`;
@@ -56,6 +57,7 @@ export async function runScenarios(
       extra: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
       all: { type: 'boolean', default: false },
+      part: { type: 'string', default: '1/1' },
       start: { type: 'string', default: 'chronik' },
       seed: { type: 'string', default: `${Math.floor(Math.random() * 1e9)}` },
       keep: { type: 'boolean', default: false },
@@ -70,12 +72,14 @@ export async function runScenarios(
   }
   const kind = values.start as BrokerKind;
   const wanted = [...values.only, ...positionals].flatMap((name) => name.split(','));
+  const [part = 0, parts = 0] = values.part.split('/').map(Number);
   const chosen = Object.entries(scenarios)
     .filter(([name, { isExtra = false }]) =>
       wanted.length > 0 ? wanted.includes(name) : values.all || isExtra === values.extra,
     )
     .filter(([name]) => !values.except.includes(name))
-    .filter(([, { chronikOnly }]) => !(kind === 'kafka' && chronikOnly));
+    .filter(([, { chronikOnly }]) => !(kind === 'kafka' && chronikOnly))
+    .filter((_, index) => (index % parts) + 1 === part);
   const directory = temporaryDirectory(title);
   let stage: Stage | undefined;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
@@ -89,7 +93,7 @@ export async function runScenarios(
   try {
     const unknown = [...wanted, ...values.except].filter((name) => !(name in scenarios));
     if (unknown.length > 0) throw new Error(`no scenario is called ${unknown.join(', ')}`);
-    if (chosen.length === 0) throw new Error(`none of these scenarios runs with ${kind}`);
+    if (chosen.length === 0) throw new Error(`none of these scenarios runs with ${kind} in part ${values.part}`);
     console.log(`${title} of ${kind}: ${chosen.length} scenarios, seed ${values.seed}`);
     let passed = 0;
     for (const [name, scenario] of chosen) {

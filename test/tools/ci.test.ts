@@ -47,7 +47,7 @@ test('every path of a stage exists', () => {
 test('some stage runs each program of compat/ and bench/, and each long test', () => {
   const scripts = globSync('.ci/stages/*').map((file) => readFileSync(file, 'utf8'));
   const commands = [...STAGES.flatMap((stage) => stage.commands), ...scripts].join('\n');
-  const run = new Set(globSync(commands.match(/(compat|bench|test)\/[\w/*.-]+\.ts/g) ?? []));
+  const run = new Set(globSync(commands.match(/(compat|bench|test)\/[\w/*.!(|)-]+\.ts/g) ?? []));
   const sources = globSync('{compat,bench}/**/*.ts', { exclude: ['**/node_modules'] });
   const text = sources.map((file) => readFileSync(file, 'utf8')).join('\n');
   const isModule = (file: string): boolean =>

@@ -27,7 +27,8 @@ async function sendAndWait(port: number, bytes: Buffer): Promise<Buffer> {
   const chunks: Buffer[] = [];
   socket.on('data', (chunk) => chunks.push(chunk));
   socket.on('error', () => {});
-  const closed = once(socket, 'close');
+  // Unlike `once`, this does not fail when the node resets the connection.
+  const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(bytes);
   await within(closed, 'the node closes the connection');
   return Buffer.concat(chunks);

@@ -53,7 +53,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'seeds',
     when: 'quick',
-    seconds: 70,
+    seconds: 200,
     lane: 'background',
     commands: [
       seeds('core', 1000),
@@ -66,20 +66,20 @@ export const STAGES: readonly Stage[] = [
   },
 
   { name: 'manual', when: 'always', seconds: 60, needs: ['debian'], commands: ['node compat/manual.ts'] },
-  { name: 'promise', when: 'always', seconds: 300, needs: ['python'], commands: ['bash .ci/stages/promise.sh'] },
+  { name: 'promise', when: 'always', seconds: 330, needs: ['python'], commands: ['bash .ci/stages/promise.sh'] },
   {
     name: 'clients',
     when: 'always',
-    seconds: 300,
+    seconds: 400,
     needs: CLIENTS,
     commands: ['node compat/run.ts --jobs 2', 'node compat/answers.ts'],
   },
-  { name: 'upgrade', when: 'always', seconds: 60, needs: CLIENTS, commands: [scenarios('rolling-upgrade')] },
+  { name: 'upgrade', when: 'always', seconds: 45, needs: CLIENTS, commands: [scenarios('rolling-upgrade')] },
 
   {
     name: 'sim-raft',
     when: [...STORAGE, 'sim/', 'test/sim/'],
-    seconds: 200,
+    seconds: 280,
     lane: 'background',
     commands: [
       tests('test/sim/mutants.long.ts'),
@@ -99,14 +99,14 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-store',
     when: [...STORE, ...src('backup', 'log'), 'sim/restore/', 'sim/object-store/'],
-    seconds: 150,
+    seconds: 200,
     lane: 'background',
     commands: [tests('test/sim/restore-mutants.long.ts'), seeds('tiered', 45, 5), seeds('restore', 90, 10)],
   },
   {
     name: 'sim-links',
     when: [...LINKS, 'sim/links/'],
-    seconds: 100,
+    seconds: 170,
     lane: 'background',
     commands: [tests('test/sim/link-mutants.long.ts'), seeds('links', 22, 3)],
   },
@@ -128,7 +128,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'crash',
     when: [...STORAGE, 'compat/crash.ts'],
-    seconds: 150,
+    seconds: 300,
     needs: ['go'],
     commands: ['node compat/crash.ts --kills 50 --seed $SEED'],
   },
@@ -153,24 +153,25 @@ export const STAGES: readonly Stage[] = [
     needs: ['keycloak'],
     commands: ['node compat/keycloak.ts'],
   },
-  {
-    name: 'cluster',
-    when: [
-      ...STORAGE,
-      ...CLUSTER,
-      ...src('coordinator'),
-      'compat/cluster',
-      'test/support/system/',
-      'compat/million.ts',
-    ],
-    seconds: 800,
+  // All scenarios together would never fit into a default run.
+  ...[1, 2, 3].map((part) => ({
+    name: `cluster-${part}`,
+    when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'test/support/system/'],
+    seconds: 300,
     needs: CLIENTS,
-    commands: ['node compat/cluster.ts --seed $SEED --except rolling-upgrade', 'node compat/million.ts --seed $SEED'],
+    commands: [`node compat/cluster.ts --seed $SEED --except rolling-upgrade --part ${part}/3`],
+  })),
+  {
+    name: 'million',
+    when: [...STORAGE, ...CLUSTER, 'compat/million.ts'],
+    seconds: 120,
+    needs: CLIENTS,
+    commands: ['node compat/million.ts --seed $SEED'],
   },
   {
     name: 'chaos',
     when: [...STORAGE, ...CLUSTER, 'compat/chaos'],
-    seconds: 330,
+    seconds: 380,
     needs: CLIENTS,
     commands: ['bash .ci/stages/chaos.sh'],
   },
@@ -196,7 +197,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'console',
     when: [...src('web', 'diagnosis'), 'ui/', 'compat/console'],
-    seconds: 200,
+    seconds: 330,
     lane: 'alone',
     needs: CLIENTS,
     commands: ['node node_modules/typescript-native/bin/tsc -p compat/tsconfig.json', 'node compat/console.ts'],
@@ -231,7 +232,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'image',
     when: ['deploy/', 'bin/', 'package.json', 'src/config/image-', 'compat/image', 'compat/chart'],
-    seconds: 200,
+    seconds: 250,
     needs: [...CLIENTS, 'kubernetes'],
     commands: ['bash .ci/stages/image.sh'],
   },
@@ -245,7 +246,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sizes',
     when: [...KAFKA, ...src('metadata', 'cluster'), 'bench/sizes', 'bench/partitions'],
-    seconds: 100,
+    seconds: 75,
     lane: 'alone',
     needs: CLIENTS,
     commands: [
@@ -257,14 +258,15 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   // The benchmarks run with a small load, to show that they work; their figures are not judged.
-  { name: 'bench', when: ['bench/'], seconds: 100, needs: CLIENTS, commands: ['node bench/main.ts --quick'] },
+  { name: 'bench', when: ['bench/'], seconds: 150, needs: CLIENTS, commands: ['node bench/main.ts --quick'] },
 
   {
     name: 'other-benchmarks',
     when: 'all',
-    seconds: 240,
-    needs: S3,
+    seconds: 400,
+    needs: [...S3, 'embedded-kafka'],
     commands: [
+      'node bench/first-record.ts 1',
       'node bench/protocol.ts',
       'node bench/search.ts 20000 10',
       'node bench/schemas.ts 0.2',
@@ -280,7 +282,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'older-upgrades',
     when: 'all',
-    seconds: 100,
+    seconds: 200,
     needs: CLIENTS,
     commands: ['node compat/cluster.ts --seed $SEED --extra'],
   },
