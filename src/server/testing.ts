@@ -82,6 +82,7 @@ export interface TestServer extends TestCluster, Pick<Chronik, 'port' | 'cluster
 export async function startTestServer(
   options: TestServerOptions & { readonly consolePort: number },
 ): Promise<TestServer & { readonly consoleUrl: string }>;
+export async function startTestServer(options?: ChronikOptions): Promise<TestServer>;
 export async function startTestServer(options?: TestServerOptions): Promise<TestServer>;
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
   checkOptions(options, [...SERVER_OPTIONS, 'seed']);

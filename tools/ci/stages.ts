@@ -46,6 +46,7 @@ export const STAGES: readonly Stage[] = [
     name: 'long-tests',
     when: 'always',
     seconds: 200,
+    lane: 'alone',
     // The runner has just made the bundle.
     commands: [`TEST_BUNDLED_WORKERS=true ${tests("'test/!(sim|package)/**/*.long.ts' test/sim/clusters.long.ts")}`],
   },
