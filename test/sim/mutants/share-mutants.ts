@@ -35,7 +35,7 @@ export const shareMutants: readonly ClusterMutant[] = [
   {
     name: 'forget retry delays when the state is loaded',
     bug: 'after a change of the leader, a released record is delivered again at once',
-    seedsMax: 60,
+    seedsMax: 150,
     needs: ({ load }) => (load.shareConsumers ?? 0) > 0 && load.shareBackoffMs === 1000,
     sabotage: () => patch(Deliveries.prototype, 'delay', () => ({ value: () => undefined })),
   },
