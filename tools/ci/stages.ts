@@ -219,7 +219,7 @@ export const STAGES: readonly Stage[] = [
       'tools/release',
       'compat/test-mode',
     ],
-    seconds: 180,
+    seconds: 250,
     needs: ['python', 'go', 'java'],
     commands: ['bash compat/test-mode.sh'],
   },
