@@ -8,6 +8,8 @@ import { freePort } from '../support/free-port.ts';
 import { missing, type Page, wordsOf } from './pages.ts';
 
 const METRIC = /\bchronik_[a-z\d_]+/g;
+/** The Python package and its options for pytest, which only look like metrics. */
+const PYTHON_NAMES = new Set(['chronik_stream', 'chronik_seed', 'chronik_nodes']);
 
 test('every metric that a page names exists', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-docs-'));
@@ -33,7 +35,7 @@ test('every metric that a page names exists', async (t) => {
       ? names.some((each) => each.startsWith(name))
       : names.includes(name) || names.includes(name.replace(/_(bucket|sum|count)$/, ''));
   assert.deepEqual(
-    missing(({ text }: Page) => text.match(METRIC) ?? [], exists),
+    missing(({ text }: Page) => text.match(METRIC)?.filter((name) => !PYTHON_NAMES.has(name)) ?? [], exists),
     [],
   );
 });
