@@ -59,7 +59,8 @@ async function fillAndFree(cluster: Cluster): Promise<void> {
   await cluster.launch();
   await chronik(first.bootstrap, 'topic create other --replication-factor 3');
   await chronik(first.bootstrap, 'consume big --group readers --max 1');
-  contains(await chronikCluster([first], ['status']), [/disk of node 1(, [23])+ full/, /The disk of node 1 .* big/]);
+  // The larger disks can have room again by now.
+  contains(await chronikCluster([first], ['status']), [/disk of node 1(, [23])* full/, /The disk of node 1 .* big/]);
   await chronik(first.bootstrap, 'config set topic:big retention.ms=1000');
   await until(WAIT_MS, 'writes resume', async () => (await produce(cluster, 'again\n')).code === 0);
   await allInSync(cluster, WAIT_MS);

@@ -21,6 +21,9 @@ const RELEASE_1: Release = { version: '0.1.0', level: 3, hasTransactions: false 
 const RELEASE_2: Release = { version: '0.2.0', level: 5, hasTransactions: true };
 const RELEASE_3: Release = { version: '0.3.0', level: 6, hasTransactions: true };
 
+/** An older release refuses the format or the feature level, whichever it finds raised first. */
+const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
+
 /** Restarts a node with another chronik-server; undefined: the one under test. */
 async function replace(node: ClusterNode, cluster: Cluster, program: string | undefined): Promise<void> {
   node.program = program;
@@ -103,7 +106,7 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
       if (level === from.level) return;
       await cluster.node(2).stop();
       cluster.node(2).program = older;
-      await refuses(stage, cluster.node(2), /format says .* use the program that wrote it/);
+      await refuses(stage, cluster.node(2), TOO_OLD);
     },
   };
 }
