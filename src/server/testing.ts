@@ -63,7 +63,7 @@ export interface TestClusterOptions extends Pick<TestServerOptions, 'settings' |
 export interface TestCluster extends TestControls, AsyncDisposable {
   /** `host:port` of all nodes, separated by commas. */
   readonly bootstrapServers: string;
-  /** The same addresses in an array, as kafkajs takes them. */
+  /** The `host:port` of each node, for the `brokers` option of kafkajs. */
   readonly brokers: string[];
   /** URL of the schema registry, the console and the routes below /test/. */
   readonly url: string;
