@@ -72,12 +72,13 @@ export async function runScenarios(
   }
   const kind = values.start as BrokerKind;
   const wanted = [...values.only, ...positionals].flatMap((name) => name.split(','));
+  const excepted = values.except.flatMap((name) => name.split(','));
   const [part = 0, parts = 0] = values.part.split('/').map(Number);
   const chosen = Object.entries(scenarios)
     .filter(([name, { isExtra = false }]) =>
       wanted.length > 0 ? wanted.includes(name) : values.all || isExtra === values.extra,
     )
-    .filter(([name]) => !values.except.includes(name))
+    .filter(([name]) => !excepted.includes(name))
     .filter(([, { chronikOnly }]) => !(kind === 'kafka' && chronikOnly))
     .filter((_, index) => (index % parts) + 1 === part);
   const directory = temporaryDirectory(title);
@@ -91,7 +92,7 @@ export async function runScenarios(
     });
   }
   try {
-    const unknown = [...wanted, ...values.except].filter((name) => !(name in scenarios));
+    const unknown = [...wanted, ...excepted].filter((name) => !(name in scenarios));
     if (unknown.length > 0) throw new Error(`no scenario is called ${unknown.join(', ')}`);
     if (chosen.length === 0) throw new Error(`none of these scenarios runs with ${kind} in part ${values.part}`);
     console.log(`${title} of ${kind}: ${chosen.length} scenarios, seed ${values.seed}`);

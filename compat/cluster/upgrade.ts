@@ -1,13 +1,15 @@
 import { join } from 'node:path';
+import { brokerSchema, topicSchema } from '../../src/config/schema/index.ts';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
-import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
+import { contains, equal, expect, pause, until } from '../../test/support/system/expect.ts';
 import { Load } from '../../test/support/system/load.ts';
 import { expectWithinPromise } from '../../test/support/system/machine.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { unpackRelease } from '../../test/support/system/releases.ts';
-import { kafkaTool } from '../../test/support/system/tools.ts';
+import { kafkaTool, type Run, runProgram } from '../../test/support/system/tools.ts';
 import { restart, restartGapMs, underLoad } from './failover.ts';
 import { refuses } from './refusals.ts';
-import { ms, type Scenario } from './scenario.ts';
+import { allInSync, ms, type Scenario } from './scenario.ts';
 
 /** A release in compat/releases/. */
 interface Release {
@@ -111,8 +113,91 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
   };
 }
 
+function chronik(cluster: Cluster, parameters: readonly string[], input = ''): Promise<Run> {
+  return runProgram(join(repositoryRoot, 'bin', 'chronik'), [...parameters, '-b', cluster.bootstrap], { input });
+}
+
+/** Release 0.3.0 could not change any setting of a broker or topic that has one which it does not know. */
+async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string): Promise<void> {
+  const known = new Set(olderSettings.split(/\s+/));
+  const resources = [
+    ['broker:', [...brokerSchema.values()].filter(({ update }) => update !== 'read-only')],
+    ['topic:kept', [...topicSchema.values()]],
+  ] as const;
+  for (const [resource, settings] of resources) {
+    for (const { name, defaultValue } of settings.filter(({ name, works }) => works && !known.has(name))) {
+      const { output } = await chronik(cluster, ['config', 'set', resource, `${name}=${defaultValue || 'x'}`]);
+      expect(output.includes('finalize the upgrade'), `${name} needs a feature level in NEWER_SETTINGS: ${output}`);
+    }
+  }
+}
+
+/** Upgrades all nodes from 0.3.0 with a held feature level, goes back, upgrades again and finalizes. */
+function heldUpgrade(nodes: number): Scenario {
+  return {
+    shows: `${nodes} node(s) go from 0.3.0 to this release, back, and forward again; after finalize 0.3.0 is refused`,
+    chronikOnly: true,
+    run: async (stage) => {
+      const older = unpackRelease(RELEASE_3.version, join(stage.directory, RELEASE_3.version));
+      const cluster = await stage.plan({ nodes });
+      const start = async (node: ClusterNode, program: string | undefined): Promise<void> => {
+        // Killed on the way back, so that 0.3.0 replays the write-ahead log of this release.
+        if (node.running) await (program === older && node.id === 1 ? node.kill() : node.stop());
+        node.program = program;
+        // Release 0.3.0 refuses settings that it does not know.
+        node.settings = program === older ? {} : { 'auto.finalize.enable': 'false' };
+        if (nodes === 1) node.launchAlone();
+        else node.launch();
+      };
+      const run = async (line: string, input = ''): Promise<string> => {
+        const { code, output } = await chronik(cluster, line.split(' '), input);
+        equal(code, 0, `exit code of ${line} (${output})`);
+        return output;
+      };
+      const written: string[] = [];
+      const write = async (value: string): Promise<void> => {
+        await run('produce kept', `${value}\n`);
+        written.push(value);
+      };
+      for (const node of cluster.nodes) await start(node, older);
+      await cluster.formed(60_000);
+      await run('topic create kept --partitions 1');
+      await write('before-the-upgrade');
+      const olderSettings = (await run('config get broker:1 --all')) + (await run('config get topic:kept --all'));
+
+      for (const [round, program] of [undefined, older, undefined].entries()) {
+        for (const node of cluster.nodes) {
+          await start(node, program);
+          await cluster.formed(60_000);
+          await allInSync(cluster);
+        }
+        await write(`after-round-${round}`);
+        await run(`config set broker: log.retention.ms=${86_400_000 + round}`);
+        if (round === 0) await expectNewSettingsRefused(cluster, olderSettings);
+        if (nodes > 1) await run(`cluster reassign kept:0=${round === 1 ? '1,2,3' : '3,2,1'}`);
+        contains(await run('cluster finalize --dry-run'), [
+          `level ${program === older ? '' : 'would rise from '}${RELEASE_3.level}`,
+        ]);
+      }
+
+      contains(await run('cluster finalize'), [`has risen from ${RELEASE_3.level}`]);
+      await write('after-finalize');
+      await run('config set broker: log.scrub.interval.ms=60000');
+      const { known, finalized } = await levels(cluster);
+      equal(finalized, known, 'level after finalize');
+      contains(await run('consume kept'), written);
+      const first = cluster.node(1);
+      await start(first, older);
+      equal((await first.exited(20_000)).code, 1, 'exit code of 0.3.0');
+      contains(first.log(), [`its cluster uses level ${finalized}`]);
+    },
+  };
+}
+
 export const upgrades: Readonly<Record<string, Scenario>> = {
   'rolling-upgrade': rollingUpgrade(RELEASE_3),
+  'held-upgrade': heldUpgrade(3),
+  'held-upgrade-standalone': heldUpgrade(1),
   'upgrade-0.2-to-0.3': { ...rollingUpgrade(RELEASE_2, RELEASE_3), isExtra: true },
   'upgrade-from-0.1': { ...rollingUpgrade(RELEASE_1), isExtra: true },
 };

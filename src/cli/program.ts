@@ -183,7 +183,7 @@ async function nameCluster(program: Command, command: Command): Promise<void> {
   program.setOptionValue('security', await securityOf(file, cluster.settings));
   program.setOptionValue('clientSettings', file === undefined ? cluster.settings : readConnectionSettings(file));
   if (file !== undefined) noteReplacedSettings(file, path[1]!);
-  const isAskedByRaftAddress = path[1] === 'cluster' && path[2] !== 'info';
+  const isAskedByRaftAddress = path[1] === 'cluster' && path[2] !== 'info' && path[2] !== 'finalize';
   if (cluster.bootstrap !== undefined) program.setOptionValue('bootstrap', cluster.bootstrap);
   else if (!isAskedByRaftAddress) {
     const { brokerAddresses } = await import('./connection/cluster-session.ts');

@@ -19,7 +19,7 @@ import { Fencing } from './fencing.ts';
 import { LeaderReportHandler } from './leader-report-handler.ts';
 import type { LeaderReports } from './leader-reports.ts';
 import { MemberController } from './member-controller.ts';
-import type { JoinRequest, Registration } from './member-requests.ts';
+import type { JoinRequest, RegistrationRequest } from './member-requests.ts';
 import { MetadataGroup } from './metadata-group.ts';
 import { NodeRemoval } from './node-removal.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
@@ -101,7 +101,10 @@ export class ActiveController {
     const reports = this.#leaderReports;
     channel.serve('controller.join', (request: JoinRequest) => members.join(request));
     channel.serve('controller.rejoin', (request: JoinRequest) => members.rejoin(request));
-    channel.serve('controller.register', (request: Registration) => members.register(request));
+    channel.serve('controller.register', (request: RegistrationRequest) => members.register(request));
+    channel.serve('controller.finalize', ({ level, validateOnly }: { level: number; validateOnly: boolean }) =>
+      members.finalize(level, validateOnly),
+    );
     channel.serve('controller.stopping', ({ nodeId, reason }: { nodeId: NodeId; reason?: string }) =>
       members.fence(nodeId, reason ?? 'it is stopping'),
     );

@@ -1,5 +1,13 @@
 import { assert } from '../base/index.ts';
-import { ApiError, ClusterError, followDynamicConfigs, METADATA_TOPIC, nextEvent } from '../metadata/index.ts';
+import {
+  ApiError,
+  ClusterError,
+  followDynamicConfigs,
+  METADATA_TOPIC,
+  type Metadata,
+  NODE_ZERO_LEVEL,
+  nextEvent,
+} from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -9,7 +17,7 @@ import { type ClusterComponents, type ClusterNode, createComponents } from './cl
 import type { ClusterOptions } from './cluster-options.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 import { FolderCheck } from './folder-check.ts';
-import type { Registration } from './member-requests.ts';
+import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
 import { distrustOldReplicas } from './old-copy.ts';
@@ -159,7 +167,8 @@ export class Cluster {
     const { nodeId, directoryId } = node.record;
     const { release, featureLevel } = node.identity;
     const raft = transport === undefined ? { host: '', port: 0 } : this.#raftAddress();
-    const registration: Registration = {
+    const heldLevel = this.#heldLevel(this.#components.metadata);
+    const registration: RegistrationRequest = {
       nodeId,
       ...address,
       rack,
@@ -170,7 +179,8 @@ export class Cluster {
       incarnation: node.incarnation,
       release,
       featureLevelMin: featureLevel.min,
-      featureLevelMax: featureLevel.max,
+      featureLevelMax: heldLevel ?? featureLevel.max,
+      ...(heldLevel === undefined ? {} : { supportedLevelMax: featureLevel.max }),
     };
     try {
       await this.#components.registrar.register(registration);
@@ -249,6 +259,19 @@ export class Cluster {
         logger.info({}, this.#waitingFor);
       }
     }
+  }
+
+  /** The feature level at which this node holds its cluster until the upgrade is finalized; undefined: none. */
+  #heldLevel({ state, featureLevel, featureLevelsKnown, nodeId }: Metadata): number | undefined {
+    const { config, logger } = this.#options;
+    // A new cluster begins at a low level, and has no previous release to return to.
+    const isNew = featureLevel <= NODE_ZERO_LEVEL && (state.members.get(nodeId)?.release ?? '') === '';
+    if (isNew || featureLevel >= featureLevelsKnown.max || config.boolean('auto.finalize.enable')) return undefined;
+    logger.info(
+      { featureLevel },
+      `the cluster stays at feature level ${featureLevel} until you run: chronik cluster finalize`,
+    );
+    return featureLevel;
   }
 
   #raftAddress(): { readonly host: string; readonly port: number } {

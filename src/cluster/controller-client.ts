@@ -105,6 +105,10 @@ export class ControllerClient implements Controller {
     return isDone !== false;
   }
 
+  async finalize(level: number, { validateOnly }: { validateOnly: boolean }): Promise<void> {
+    await this.#call('controller.finalize', { level, validateOnly });
+  }
+
   allocateProducerIds(count: number): Promise<{ readonly first: number; readonly count: number }> {
     return this.#call('controller.producer-ids', { count });
   }

@@ -13,7 +13,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
-import type { JoinRequest, Registration } from './member-requests.ts';
+import type { JoinRequest, Registration, RegistrationRequest } from './member-requests.ts';
 import { isIn, METADATA_VOTERS_MAX, mayVote } from './metadata-voters.ts';
 
 /** How long a node that came back without its data waits until its old replica has left the group of `__meta`. */
@@ -85,12 +85,12 @@ export class MemberController {
   }
 
   /** Registers a member that serves clients. Writes nothing if nothing has changed. Rejects with ApiError. */
-  register(request: Registration): Promise<void> {
+  register({ supportedLevelMax, ...request }: RegistrationRequest): Promise<void> {
     return this.#queue.run('members', async () => {
       const { metadata, logger } = this.#options;
       const { nodeId, directoryId } = request;
       const member = metadata.state.members.get(nodeId);
-      this.#checkRegistration(request, member);
+      this.#checkRegistration({ ...request, featureLevelMax: supportedLevelMax ?? request.featureLevelMax }, member);
       if (member === undefined || !isSame(member, request)) {
         const events: MetadataEvent[] = [{ kind: 'broker-registered', ...request, fenced: false }];
         if (member?.fenced !== false)
@@ -99,6 +99,31 @@ export class MemberController {
       }
       await this.#addToMetadata(nodeId);
       await this.#raiseFeatureLevel();
+    });
+  }
+
+  /**
+   * Raises the feature level on request. Every member must be running: one that is down may have returned to an older
+   * release since it registered. Rejects with ApiError.
+   */
+  finalize(level: number, validateOnly: boolean): Promise<void> {
+    return this.#queue.run('members', async () => {
+      const { metadata, transport, logger, nodeId: ownId } = this.#options;
+      if (level <= metadata.featureLevel) return;
+      for (const { nodeId } of metadata.state.members.values()) {
+        const peer = transport?.peer(nodeId);
+        const running = peer?.state === 'up' ? peer.identity?.featureLevel : undefined;
+        const supported = nodeId === ownId ? metadata.featureLevelsKnown : running;
+        if (supported !== undefined && supported.max >= level) continue;
+        const problem =
+          supported === undefined
+            ? 'is down: start or remove it first'
+            : `supports feature levels up to ${supported.max}, not ${level}: upgrade it first`;
+        throw new ApiError(ErrorCode.INVALID_UPDATE_VERSION, `Nothing was changed. Node ${nodeId} ${problem}.`);
+      }
+      if (validateOnly) return;
+      logger.info({ featureLevel: level }, `the upgrade is finalized: feature level ${level} is used from now on`);
+      await metadata.propose([{ kind: 'feature-level', level }]);
     });
   }
 

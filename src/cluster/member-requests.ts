@@ -31,7 +31,16 @@ export interface Registration {
   readonly incarnation: Uuid;
   readonly release: string;
   readonly featureLevelMin: number;
+  /** The level up to which the controller may raise the cluster by itself. */
   readonly featureLevelMax: number;
+}
+
+export interface RegistrationRequest extends Registration {
+  /**
+   * The highest level that the node supports, if it holds the cluster at a lower `featureLevelMax`. Holding works
+   * through that field so that controllers of older releases respect it too.
+   */
+  readonly supportedLevelMax?: number;
 }
 
 /** Whether the node was refused for good, so that retrying does not help. */

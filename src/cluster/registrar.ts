@@ -3,7 +3,7 @@ import type { Metadata } from '../metadata/index.ts';
 import { ApiError } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { ControllerChannel } from './controller-channel.ts';
-import { isFinalRefusal, type Registration } from './member-requests.ts';
+import { isFinalRefusal, type RegistrationRequest } from './member-requests.ts';
 
 const RETRY_MS = 200;
 const CALL_TIMEOUT_MS = 5_000;
@@ -26,7 +26,7 @@ export interface RegistrarOptions {
  */
 export class Registrar {
   readonly #options: RegistrarOptions;
-  #registration: Registration | undefined;
+  #registration: RegistrationRequest | undefined;
   #calling: Promise<void> | undefined;
   #wanted = false;
   #timer: Timer | undefined;
@@ -45,7 +45,7 @@ export class Registrar {
    * Registers the address at which this node serves clients. Resolves when the cluster has accepted it. Rejects with
    * ApiError only if it never will, or after `close`.
    */
-  async register(registration: Registration): Promise<void> {
+  async register(registration: RegistrationRequest): Promise<void> {
     this.#registration = registration;
     for (;;) {
       try {
@@ -107,7 +107,7 @@ export class Registrar {
   #call(): Promise<void> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, idempotent: true };
     this.#calling ??= this.#options.channel
-      .call<Registration, void>('controller.register', this.#registration!, options)
+      .call<RegistrationRequest, void>('controller.register', this.#registration!, options)
       .finally(() => {
         this.#calling = undefined;
       });

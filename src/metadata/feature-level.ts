@@ -44,16 +44,26 @@ export const LINKS_LEVEL = 6;
 /** From this level on, the brokers of all members accept the tickets of console sessions. */
 export const SESSIONS_LEVEL = 6;
 
-/** From this level on, all members apply the settings for schema validation and for the retry delay of share groups. */
-const NEWER_SETTINGS_LEVEL = 6;
-const NEWER_SETTINGS = /^(confluent\.(key|value)\.|(key|value)\.payload\.validation$|share\.retry\.backoff\.)/;
+/** Data format 4. From this level on, all members understand the events and calls that release 0.3 lacks. */
+export const OPERATIONS_LEVEL = 7;
+
+/**
+ * The level from which all members apply a dynamic setting. Older releases ignore it, and refuse to change other
+ * settings of the resource while it is stored.
+ */
+const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
+  [6, /^(confluent\.(key|value)\.|(key|value)\.payload\.validation$|share\.retry\.backoff\.)/],
+  [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms)$/],
+];
 
 /** Throws ApiError for a setting that some members would ignore. */
 export function checkSettingsSupported(settings: Iterable<readonly [string, string | null]>, level: number): void {
-  if (level >= NEWER_SETTINGS_LEVEL) return;
   for (const [name, value] of settings) {
-    if (value === null || !NEWER_SETTINGS.test(name)) continue;
-    throw new ApiError(ErrorCode.INVALID_CONFIG, `Some nodes run a release that ignores ${name}: upgrade them first.`);
+    if (value === null || !NEWER_SETTINGS.some(([from, names]) => level < from && names.test(name))) continue;
+    throw new ApiError(
+      ErrorCode.INVALID_CONFIG,
+      `Some nodes run a release that ignores ${name}, or may return to one: upgrade them first, and finalize the upgrade.`,
+    );
   }
 }
 

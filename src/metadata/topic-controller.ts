@@ -34,7 +34,10 @@ export interface TopicControllerOptions {
  * The changes of topics and settings that the controller makes itself. Leaders are elected by the partitions' Raft
  * groups.
  */
-export type TopicChanges = Omit<Controller, 'catchUp' | 'electLeaders' | 'transferLeader' | 'listReassignments'>;
+export type TopicChanges = Omit<
+  Controller,
+  'catchUp' | 'electLeaders' | 'finalize' | 'transferLeader' | 'listReassignments'
+>;
 
 /**
  * The active controller, on the leader of `__meta`: validates a change against the state, proposes it and waits until

@@ -144,6 +144,8 @@ export interface Controller {
     changes: ReadonlyMap<string, string | null>,
     options: AlterConfigsOptions,
   ): Promise<boolean>;
+  /** Raises the feature level to one that all members support. Older releases cannot be used after that. */
+  finalize(level: number, options: { validateOnly: boolean }): Promise<void>;
   /** Returns a block of producer ids that were never allocated before, not even before a restart. */
   allocateProducerIds(count: number): Promise<{ readonly first: number; readonly count: number }>;
   /**

@@ -125,6 +125,12 @@ test('an upgrade to the release of Apache Kafka whose APIs the cluster has succe
   assert.equal((await cluster.levels())['transaction.version'], 2);
 });
 
+test('an upgrade of chronik.version raises the feature level', async () => {
+  const cluster = await Cluster.start(1);
+  assert.equal((await cluster.update('chronik.version', TRANSACTIONS_LEVEL, UPGRADE)).errorCode, NONE);
+  assert.equal((await cluster.levels())['chronik.version'], TRANSACTIONS_LEVEL);
+});
+
 test('an update that the cluster cannot follow is refused with the reason, and changes nothing', async () => {
   const cluster = await Cluster.start();
   for (const [feature, level, type, message] of [
@@ -134,7 +140,8 @@ test('an update that the cluster cannot follow is refused with the reason, and c
     ['transaction.version', 2, 7, /upgrade type 7/],
     ['metadata.version', 30, SAFE_DOWNGRADE, /only level 33/],
     ['eligible.leader.replicas.version', 0, SAFE_DOWNGRADE, /only level 1/],
-    ['chronik.version', 9, UPGRADE, /rises by itself/],
+    ['chronik.version', 9, UPGRADE, /levels 1 to 5/],
+    ['chronik.version', 4, SAFE_DOWNGRADE, /never goes back/],
     ['other.version', 1, UPGRADE, /does not have the feature/],
   ] as const) {
     const { errorCode, errorMessage } = await cluster.update(feature, level, type);

@@ -9,6 +9,7 @@ const THREE = [1, 2, 3];
 const FORMER = { members: THREE, featureLevel: { min: 1, max: 1 } };
 const NEXT = { members: THREE, featureLevel: { min: 1, max: 2 } };
 const LAST = { members: THREE, featureLevel: { min: 2, max: 3 } };
+const HOLD = { 'auto.finalize.enable': 'false' };
 
 describe('the feature level of a cluster', () => {
   let nodes: TestNodes;
@@ -25,6 +26,40 @@ describe('the feature level of a cluster', () => {
     await nodes.restart(1, NEXT);
     assert.deepEqual(levels(), [1, 1, 1]);
     await nodes.restart(2, NEXT);
+    await allAt(2);
+  });
+
+  it('a held feature level rises only when it is finalized, with all members running the new release', async () => {
+    const finalize = (validateOnly = false) => nodes.nodes.get(1)!.controller.finalize(2, { validateOnly });
+    await nodes.found(THREE, FORMER);
+    for (const id of THREE) await nodes.restart(id, { ...NEXT, settings: HOLD });
+    await nodes.restart(2, FORMER);
+    await assert.rejects(finalize(), /Node 2 supports feature levels up to 1, not 2/);
+    await nodes.restart(2, NEXT);
+    await finalize(true);
+    assert.deepEqual(levels(), [1, 1, 1]);
+    await nodes.nodes.get(3)!.kill();
+    await nodes.sleep(1_000);
+    await assert.rejects(finalize(), /Node 3 is down/);
+    await nodes.restart(3, { ...NEXT, settings: HOLD });
+    await finalize();
+    await allAt(2);
+    // The other members register again with the next controller, still with the level that they held.
+    await nodes.restart(THREE.find((id) => nodes.nodes.get(id)!.running.election.isActive && id !== 3) ?? 1, NEXT);
+    await nodes.sleep(1_000);
+    for (const node of nodes.nodes.values()) assert.deepEqual(node.fatal, []);
+  });
+
+  it('a standalone node holds its feature level too', async () => {
+    await nodes.restart(1, { alone: true });
+    const node = await nodes.restart(1, { alone: true, featureLevel: NEXT.featureLevel, settings: HOLD });
+    assert.equal(node.metadata.featureLevel, 1);
+    await node.controller.finalize(2, { validateOnly: false });
+    assert.equal(node.metadata.featureLevel, 2);
+  });
+
+  it('a new cluster is not held at its first level', async () => {
+    await nodes.found(THREE, { ...NEXT, settings: HOLD });
     await allAt(2);
   });
 

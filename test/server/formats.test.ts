@@ -82,7 +82,11 @@ test('a node of a cluster raises the format of its folder when the feature level
     const format = (): Promise<string> => readFile(join(folder, 'format'), 'utf8');
     const server = await startServer(options, { logger: silentLogger, onFatal });
     // Written before the node knew whether members of release 0.1 exist.
-    const atStart = await format().finally(() => server.stop());
+    const atStart = await format();
+    const { featureLevel } = await server.admin.status().finally(() => server.stop());
+    assert.equal(featureLevel, 7);
+    const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
+    assert.ok(manual.includes(`| this one | 4 | ${featureLevel} |`), 'the manual calls that level data format 4');
     assert.equal(atStart, 'chronik-log 1\n');
     assert.equal(await format(), 'chronik-log 2\n');
   });

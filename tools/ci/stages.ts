@@ -39,6 +39,7 @@ function seeds(layer: string, count: number, skip = 0): string {
 }
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
+const WAY_BACK = 'held-upgrade,held-upgrade-standalone';
 
 export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
@@ -160,8 +161,15 @@ export const STAGES: readonly Stage[] = [
     when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'test/support/system/'],
     seconds: 300,
     needs: CLIENTS,
-    commands: [`node compat/cluster.ts --seed $SEED --except rolling-upgrade --part ${part}/3`],
+    commands: [`node compat/cluster.ts --seed $SEED --except rolling-upgrade,${WAY_BACK} --part ${part}/3`],
   })),
+  {
+    name: 'way-back',
+    when: [...STORAGE, ...CLUSTER, ...src('config'), 'compat/cluster/upgrade.ts'],
+    seconds: 60,
+    needs: CLIENTS,
+    commands: [scenarios(WAY_BACK)],
+  },
   {
     name: 'million',
     when: [...STORAGE, ...CLUSTER, 'compat/million.ts'],

@@ -65,7 +65,11 @@ async function change(
       if (problem !== undefined)
         throw new ApiError(ErrorCode.INVALID_UPDATE_VERSION, `Nothing was changed. ${problem}`);
     }
-    const changed = updates.filter(({ feature, maxVersionLevel }) => known.get(feature)!.level !== maxVersionLevel);
+    const wanted = updates.filter(({ feature, maxVersionLevel }) => known.get(feature)!.level !== maxVersionLevel);
+    // First, since only the controller knows whether all nodes support the level.
+    const raised = wanted.find(({ feature }) => feature === CLUSTER_FEATURE);
+    if (raised !== undefined) await controller.finalize(raised.maxVersionLevel, { validateOnly });
+    const changed = wanted.filter((update) => update !== raised);
     if (changed.length === 0 || validateOnly) return;
     const changes = metadata.dynamicConfigs(resourceType, resourceName).get(CHANGES) ?? null;
     const levels = changed.map(({ feature, maxVersionLevel }) => [feature, String(maxVersionLevel)] as const);
@@ -94,10 +98,8 @@ function problemOf(
     return refused(`This cluster does not have the feature. It has ${[...known.keys()].join(', ')}.`);
   }
   if (level === feature.level) return undefined;
-  if (name === CLUSTER_FEATURE) {
-    return refused(
-      `The cluster uses level ${feature.level}. It rises by itself when all nodes run a release that supports more, and never goes back.`,
-    );
+  if (name === CLUSTER_FEATURE && level < feature.level) {
+    return refused(`The cluster uses level ${feature.level}, and never goes back.`);
   }
   if (level < feature.min || level > feature.max) {
     const supported =

@@ -231,6 +231,11 @@ export const clusterSettings: readonly Setting[] = [
     'Transfer leadership to the preferred leader, which is the first replica, once it has been in sync for a while.',
     { importance: 'high' },
   ),
+  boolean(
+    'auto.finalize.enable',
+    true,
+    'Raise the feature level and the data format as soon as all nodes run a new release. If false on any node, they stay until chronik cluster finalize, and every node can return to the previous release until then.',
+  ),
   boolean('controlled.shutdown.enable', true, 'Transfer leadership to other replicas before this node stops.'),
   int('controlled.shutdown.timeout.ms', 5_000, 'Time limit for transferring leadership when the node stops.', {
     min: 0,

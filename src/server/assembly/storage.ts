@@ -41,8 +41,10 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     onFatal,
     openRemote: tiering?.openRemote,
     directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
-    // A standalone node is upgraded at once. A cluster node can be rolled back until all nodes are upgraded.
-    raiseFormat: () => options.raft === null || features.featureLevel >= BINARY_CHECKPOINTS_LEVEL,
+    // A standalone node has no peers to wait for, but its operator may want a way back to the previous release.
+    raiseFormat: () =>
+      (options.raft === null && config.boolean('auto.finalize.enable')) ||
+      features.featureLevel >= BINARY_CHECKPOINTS_LEVEL,
     ...(defer === undefined ? {} : { defer }),
   });
   disposers.defer(() => logs.close());

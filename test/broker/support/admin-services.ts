@@ -81,6 +81,9 @@ export class AdminServices {
         return answer(moves);
       },
       listReassignments: () => this.reassignments,
+      finalize: async (level, { validateOnly }) => {
+        if (!validateOnly) await this.cluster.metadata.propose([{ kind: 'feature-level', level }]);
+      },
       electLeaders: async (kind, partitions) => {
         this.asked.push({ kind, partitions });
         return answer(partitions);

@@ -59,6 +59,7 @@ export interface OddOptions {
 interface Changes {
   readonly program: string | undefined;
   readonly raftPort: number;
+  readonly settings: Readonly<Record<string, string>>;
 }
 
 /** One node of a cluster under test: a process with an address. */
@@ -68,6 +69,8 @@ export class ClusterNode extends ServerProcess {
   program: string | undefined;
   /** The port on which it listens for other nodes, from the next start on. The others are not informed. */
   raftPort: number;
+  /** Added to the settings of the cluster, from the next start on. */
+  settings: Readonly<Record<string, string>> = {};
   /** See ClusterOptions. */
   ask = describe;
   readonly #command: (alone: boolean, changes: Changes) => ServerCommand;
@@ -148,8 +151,9 @@ export class Cluster {
       };
       mkdirSync(facts.directory, { recursive: true });
       const told = members.slice(0, Math.max(founders, member.id));
-      return new ClusterNode(member, join(directory, `node-${member.id}.log`), (alone, { program, raftPort }) => {
-        const node = { ...facts, program, raftPort };
+      return new ClusterNode(member, join(directory, `node-${member.id}.log`), (alone, changes) => {
+        const { program, raftPort } = changes;
+        const node = { ...facts, program, raftPort, settings: { ...facts.settings, ...changes.settings } };
         const named = told.map((each) => (each.id === node.id ? node : each));
         const chronik = alone ? standaloneCommand(node) : chronikCommand(form, node, named);
         return enter(place, kind === 'kafka' ? kafkaCommand(facts, told, options.kafka) : chronik);

@@ -7,6 +7,7 @@ import { printJson, printLine, printTable } from '../../output/output.ts';
 import { watchable } from '../../output/watch.ts';
 import { restoreCluster } from '../backup/cluster-restore.ts';
 import { addNode, reassign, rebalance, removeNode, transferLeader } from './cluster-changes.ts';
+import { finalize } from './cluster-finalize.ts';
 import { showStatus } from './cluster-status.ts';
 
 const HELP = `
@@ -73,6 +74,12 @@ export function addClusterCommands(program: Command): void {
     .option('--cancel', 'stop moves that are under way; then without =nodes')
     .option('--no-wait', 'do not wait until the replicas are in their places')
     .action((words: string[], _: unknown, command: Command) => reassign(words, command.optsWithGlobals()));
+
+  cluster
+    .command('finalize')
+    .description('end an upgrade that auto.finalize.enable=false holds; no node can go back after that')
+    .option('--dry-run', 'only check that all nodes are ready')
+    .action((_: unknown, command: Command) => finalize(command.optsWithGlobals()));
 
   onNodes(cluster.command('restore'))
     .description('restore a lost cluster, from its object store, as this new and empty one')
