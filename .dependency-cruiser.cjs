@@ -3,7 +3,7 @@ const layers = [
   ['main', 'cli'],
   ['server'],
   ['broker', 'http', 'admin', 'disaster-recovery', 'links'],
-  ['coordinator', 'backup', 'seed'],
+  ['coordinator', 'audit', 'backup', 'seed'],
   ['cluster', 'tiering', 'diagnosis', 'json-records'],
   ['metadata', 'client', 'copies', 'decoding'],
   ['replication', 'schemas'],

@@ -7,6 +7,7 @@ import { startBrowser } from './console/browser.ts';
 import type { Check } from './console/check.ts';
 import { access } from './console/checks/access.ts';
 import { acls } from './console/checks/acls.ts';
+import { audit } from './console/checks/audit.ts';
 import { beginner } from './console/checks/beginner.ts';
 import { connect } from './console/checks/connect.ts';
 import { deadLetters } from './console/checks/dead-letters.ts';
@@ -55,6 +56,7 @@ const checks: Readonly<Record<string, Check>> = {
   tail,
   tiering,
   units,
+  audit,
   pages,
   'sign-on': signOnCheck,
   'lag-history': lagHistory,

@@ -1,5 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import type * as Grpc from '@grpc/grpc-js';
+import { forwardedFor } from '../base/index.ts';
 import type {
   ClusterRestoreRequest,
   ClusterStatus,
@@ -10,7 +11,7 @@ import type {
   TopicRestoreRequest,
 } from '../cluster/index.ts';
 import type { PartitionMove, PartitionOutcome, TopicPartition } from '../metadata/index.ts';
-import { type Method, methods } from './methods.ts';
+import { FORWARDED_FOR_HEADER, type Method, methods } from './methods.ts';
 import { planFromReply, statusFromReply, stepFromReply } from './replies.ts';
 
 const CONNECT_TIMEOUT_MS = 3_000;
@@ -189,10 +190,10 @@ export class AdminClient {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve) => {
-      this.#client!.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, options, (error, reply) => {
-        if (error !== null) resolve({ error });
-        else resolve({ reply: reply! });
-      });
+      const done = (error: Grpc.ServiceError | null, reply?: Reply): void =>
+        resolve(error === null ? { reply: reply! } : { error });
+      const headers = this.#headers();
+      this.#client!.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, headers, options, done);
     });
   }
 
@@ -202,7 +203,8 @@ export class AdminClient {
     request: Request,
     signal: AbortSignal,
   ): AsyncGenerator<Reply> {
-    const call = this.#client!.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request);
+    const headers = this.#headers();
+    const call = this.#client!.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, headers);
     const cancel = (): void => call.cancel();
     signal.addEventListener('abort', cancel, { once: true });
     try {
@@ -213,6 +215,13 @@ export class AdminClient {
       signal.removeEventListener('abort', cancel);
       call.cancel();
     }
+  }
+
+  #headers(): Grpc.Metadata {
+    const headers = new this.#grpc.Metadata();
+    const visitor = forwardedFor.getStore();
+    if (visitor !== undefined) headers.set(FORWARDED_FOR_HEADER, Buffer.from(visitor).toString('base64'));
+    return headers;
   }
 
   #failure(error: Grpc.ServiceError): AdminError {

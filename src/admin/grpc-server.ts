@@ -1,6 +1,7 @@
 import type Http2 from 'node:http2';
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 
 /*
  * The part of gRPC that the admin service needs, on Node's HTTP/2: calls with one request and any number of replies,
@@ -31,7 +32,14 @@ export interface GrpcStatus {
 }
 
 /** Handles a call and yields the encoded replies. `signal` aborts when the client has cancelled or disconnected. */
-export type GrpcHandler = (request: Buffer, signal: AbortSignal) => AsyncIterable<Buffer>;
+export type GrpcHandler = (request: Buffer, signal: AbortSignal, caller: GrpcCaller) => AsyncIterable<Buffer>;
+
+export interface GrpcCaller {
+  readonly host: string;
+  /** The common name in the client's certificate; undefined without one. */
+  readonly commonName: string | undefined;
+  readonly headers: IncomingHttpHeaders;
+}
 
 export interface GrpcServerOptions {
   /** By path: `/package.Service/Method`. */
@@ -106,8 +114,9 @@ async function serve(
   try {
     const handler = handlers.get(path);
     if (handler === undefined) throw new GrpcError(GrpcCode.Unimplemented, `This release has no method ${path}.`);
+    const caller = callerOf(stream, headers);
     const request = await readMessage(stream, requestBytesMax);
-    for await (const reply of handler(request, abort.signal)) {
+    for await (const reply of handler(request, abort.signal, caller)) {
       if (abort.signal.aborted) return;
       if (!stream.headersSent)
         stream.respond({ ':status': 200, 'content-type': CONTENT_TYPE }, { waitForTrailers: true });
@@ -118,6 +127,15 @@ async function serve(
     status = error instanceof GrpcError ? error : statusOf(error, path);
   }
   if (!abort.signal.aborted) end(stream, status);
+}
+
+function callerOf({ session }: ServerHttp2Stream, headers: IncomingHttpHeaders): GrpcCaller {
+  const socket = session?.socket as Partial<TLSSocket> | undefined;
+  return {
+    host: socket?.remoteAddress?.replace(/^::ffff:/, '') ?? 'unknown',
+    commonName: socket?.getPeerCertificate?.()?.subject?.CN?.toString(),
+    headers,
+  };
 }
 
 function end(stream: ServerHttp2Stream, { code, message, metadata }: GrpcStatus): void {

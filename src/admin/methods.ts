@@ -16,6 +16,9 @@ import { type Decoded, decode, encode, type MessageType } from './protobuf.ts';
 
 const SERVICE = 'chronik.admin.v1.ClusterAdmin';
 
+/** Header with which the console names the user and address that it acts for, in Base64. */
+export const FORWARDED_FOR_HEADER = 'chronik-forwarded-for';
+
 /** A method of the service, in the form that grpc-js expects. */
 export interface Method<Request, Reply> {
   readonly path: string;

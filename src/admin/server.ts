@@ -1,11 +1,20 @@
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import type { AuditActor } from '../api/index.ts';
+import type { CommandAudit } from '../audit/index.ts';
 import { type Logger, ProtobufError } from '../base/index.ts';
 import type { ClusterAdmin, ClusterRecovery, RestoreStep } from '../cluster/index.ts';
 import { ApiError, type Controller } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import { createGrpcServer, GrpcCode, type GrpcHandler, type GrpcServer, type GrpcStatus } from './grpc-server.ts';
-import { type Method, methods } from './methods.ts';
+import {
+  createGrpcServer,
+  type GrpcCaller,
+  GrpcCode,
+  type GrpcHandler,
+  type GrpcServer,
+  type GrpcStatus,
+} from './grpc-server.ts';
+import { FORWARDED_FOR_HEADER, type Method, methods } from './methods.ts';
 import { planToReply, statusToReply, stepToReply } from './replies.ts';
 
 /** Limit of simultaneous connections of commands and tools; further ones are closed. */
@@ -41,6 +50,8 @@ export interface ClusterOperations {
 export interface AdminServerDependencies {
   /** Called for each command. Throws ApiError while this node is not part of its cluster. */
   readonly cluster: () => ClusterOperations;
+  /** Returns undefined until this node has the cluster's metadata. */
+  readonly audit?: () => CommandAudit | undefined;
   readonly logger: Logger;
 }
 
@@ -78,14 +89,17 @@ export function createAdminServer(dependencies: AdminServerDependencies): AdminS
   };
 }
 
-function handlersOf({ cluster }: AdminServerDependencies): ReadonlyMap<string, GrpcHandler> {
+function handlersOf({ cluster, audit }: AdminServerDependencies): ReadonlyMap<string, GrpcHandler> {
   const handlers = new Map<string, GrpcHandler>();
   const stream = <Request, Reply>(
     { path, requestDeserialize, responseSerialize }: Method<Request, Reply>,
     replies: (request: Request, cluster: ClusterOperations, signal: AbortSignal) => AsyncIterable<Reply>,
   ): void => {
-    handlers.set(path, async function* (bytes, signal) {
-      for await (const reply of replies(requestDeserialize(bytes), cluster(), signal)) yield responseSerialize(reply);
+    handlers.set(path, async function* (bytes, signal, caller) {
+      const request = requestDeserialize(bytes);
+      const plain = replies(request, cluster(), signal);
+      const audited = audit?.()?.(path.slice(path.lastIndexOf('/') + 1), request, actorOf(caller), plain);
+      for await (const reply of audited ?? plain) yield responseSerialize(reply);
     });
   };
   const unary = <Request, Reply>(
@@ -130,6 +144,17 @@ function handlersOf({ cluster }: AdminServerDependencies): ReadonlyMap<string, G
     return replies(recoveryOf(recovery).restoreTopic({ topic, as, to }, signal));
   });
   return handlers;
+}
+
+function actorOf({ host, commonName, headers }: GrpcCaller): AuditActor {
+  const visitor = headers[FORWARDED_FOR_HEADER];
+  return {
+    principal: commonName === undefined ? 'User:ANONYMOUS' : `User:CN=${commonName}`,
+    host,
+    via: 'admin',
+    clientId: null,
+    forwardedFor: typeof visitor === 'string' ? Buffer.from(visitor, 'base64').toString() : null,
+  };
 }
 
 function recoveryOf(recovery: ClusterRecovery | undefined): ClusterRecovery {

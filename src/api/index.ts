@@ -1,4 +1,26 @@
 export { AclOperation, AclResource, CLUSTER_RESOURCE, OPERATIONS_NOT_ASKED, operationBits } from './acl.ts';
+export {
+  AUDIT_KINDS,
+  type AuditActor,
+  type AuditChange,
+  type AuditEntry,
+  type AuditKind,
+  type AuditPage,
+  type AuditQuery,
+  type AuditValue,
+  auditValuesText,
+  FORWARDED_FOR_TAG,
+  REGISTRY_PRODUCER_ID,
+} from './audit.ts';
+export {
+  type ClusterFacts,
+  type HealthFacts,
+  HIDDEN_TOPIC,
+  type ImpairedPartitionFacts,
+  type MemberFacts,
+  type NodeLoad,
+  visibleStorage,
+} from './cluster-facts.ts';
 export type { CopyError, CopyState } from './copy-state.ts';
 export type { Access, AnyApiHandler, ApiHandler, SupportedApi } from './handler.ts';
 export type { Login, LoginAnswer } from './login.ts';

@@ -24,6 +24,8 @@ export interface RequestContext {
   /** '' when the client sent null. */
   readonly clientId: string;
   readonly clientHost: string;
+  /** For whom the client claims to act; see AuditActor. */
+  readonly forwardedFor?: string | undefined;
   readonly connectionId: string;
   /** A WeakMap key for what a handler keeps about the connection. Undefined for a request of another node. */
   readonly connection?: object;

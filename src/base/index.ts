@@ -12,6 +12,7 @@ export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
 export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
+export { forwardedFor } from './forwarded-for.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { HttpError } from './http-error.ts';
 export { IntervalTask } from './interval-task.ts';

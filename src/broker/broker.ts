@@ -1,5 +1,6 @@
 import type { AddressInfo } from 'node:net';
 import type { AclOperation, AclResource, AnyApiHandler, Principal } from '../api/index.ts';
+import { auditedHandlers } from '../audit/index.ts';
 import { type AssertionError, assert, BufferPool } from '../base/index.ts';
 import type { ListenerOptions } from '../config/index.ts';
 import { aclPolicy } from '../security/index.ts';
@@ -105,6 +106,8 @@ export interface Broker {
   shareDeliveries(groupId: string): readonly PartitionDeliveries[];
   /** Sets the source for DescribeGroupProgress. That source asks the brokers of all nodes, so it is created later. */
   readGroupProgressFrom(source: NonNullable<BrokerServices['groupProgress']>): void;
+  /** Likewise for DescribeHealth. */
+  readHealthFrom(source: NonNullable<BrokerServices['health']>): void;
   /**
    * Stops accepting connections and requests, responds to those received, and closes all connections after `timeoutMs`
    * at the latest.
@@ -139,15 +142,24 @@ class KafkaBroker implements Broker {
   #logins: Logins | undefined;
   #endConfigWatch: (() => void) | undefined;
   #groupProgress: BrokerServices['groupProgress'];
+  #health: BrokerServices['health'];
 
   constructor(services: BrokerServices, options: BrokerOptions) {
-    this.#services = { ...services, groupProgress: (groupId) => this.#groupProgress?.(groupId) };
+    this.#services = {
+      ...services,
+      groupProgress: (groupId) => this.#groupProgress?.(groupId),
+      health: (includeLoads) => this.#health?.(includeLoads),
+    };
     this.#options = options;
     this.telemetry = new ClientTelemetry(services);
   }
 
   readGroupProgressFrom(source: NonNullable<BrokerServices['groupProgress']>): void {
     this.#groupProgress = source;
+  }
+
+  readHealthFrom(source: NonNullable<BrokerServices['health']>): void {
+    this.#health = source;
   }
 
   async listen(announce?: (addresses: readonly AddressInfo[]) => Promise<void>): Promise<AddressInfo> {
@@ -193,8 +205,11 @@ class KafkaBroker implements Broker {
       this.#shareGroups = new ShareGroups(services, options.share);
       this.metrics.shareGroups = this.#shareGroups.metrics;
     }
-    const handlers = createHandlers(services, this.#shareGroups, options.handlers ?? []);
-    options.nodeRequests?.serve(handlers);
+    let handlers = createHandlers(services, this.#shareGroups, options.handlers ?? []);
+    const { nodeRequests: requests } = options;
+    requests?.serve(handlers);
+    if (services.audit !== undefined && requests !== undefined)
+      handlers = auditedHandlers(handlers, services.audit, { ...services, requests });
     const names = options.listeners?.map(({ name }) => name) ?? [];
     const limits: ConnectionLimits = { ...readLimits(config, logger, names), ...options.limits };
     const server = new NetworkServer({

@@ -1,3 +1,5 @@
+import type { HealthFacts } from '../api/index.ts';
+import type { AuditLog } from '../audit/index.ts';
 import type { BufferPool, Clock, Logger, LogLevels, Random, Uuid } from '../base/index.ts';
 import type { LiveConfig } from '../config/index.ts';
 import type { TransactionParticipant } from '../coordinator/index.ts';
@@ -41,6 +43,8 @@ export interface BrokerServices {
   readonly config: LiveConfig;
   readonly metadata: MetadataView;
   readonly controller: Controller;
+  /** Undefined: changes are not recorded. */
+  readonly audit?: AuditLog | undefined;
   /** Completes a new topic that shows records of another cluster (remote.source). Undefined without an object store. */
   readonly attachTopic?: ((topic: NewTopic) => Promise<NewTopic>) | undefined;
   /** Set by `Broker.readGroupProgressFrom`. Returns undefined while the node starts. */
@@ -49,6 +53,8 @@ export interface BrokerServices {
   ) =>
     | Promise<Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries' | 'joins'>>
     | undefined;
+  /** Set by `Broker.readHealthFrom`. Returns undefined while the node starts. */
+  readonly health?: (includeLoads: boolean) => Promise<HealthFacts> | undefined;
   /** Loads the code of links at its first call. */
   readonly links?: (() => Promise<LinkRequests>) | undefined;
   /** For topics that validate schemas. */

@@ -2,10 +2,12 @@ import { Command, CommanderError, Option } from 'commander';
 import { version } from '../base/index.ts';
 import { addAclCommands } from './commands/acl/acl.ts';
 import { addApplyCommand } from './commands/apply.ts';
+import { addAuditCommand } from './commands/audit.ts';
 import { addClientCommands } from './commands/client.ts';
 import { addCompletionCommand } from './commands/completion.ts';
 import { addConfigCommands } from './commands/config.ts';
 import { addContextCommands } from './commands/context.ts';
+import { addDoctorCommand } from './commands/doctor/doctor.ts';
 import { addGroupCommands } from './commands/group/group.ts';
 import { addShareGroupCommands } from './commands/group/share-group.ts';
 import { addQuotaCommands } from './commands/quota.ts';
@@ -42,6 +44,8 @@ const LIGHT = new Set([
   'user',
   'acl',
   'quota',
+  'audit',
+  'doctor',
   'cluster',
   'context',
   'sql',
@@ -123,6 +127,8 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   addSecureCommand(program);
   addAclCommands(program);
   addQuotaCommands(program);
+  addAuditCommand(program);
+  addDoctorCommand(program);
   if (!isLight) (await import('./commands/bench/bench.ts')).addBenchCommand(program);
   if (!isLight || args.includes('cluster')) (await import('./commands/cluster/cluster.ts')).addClusterCommands(program);
   const isAboutRecords = args.some((arg) => RECORDS.has(arg));

@@ -1,4 +1,5 @@
 export { createAcls, deleteAcls, listAcls } from './admin/acls.ts';
+export { readAudit } from './admin/audit.ts';
 export { linkTotals } from './admin/link-totals.ts';
 export { transactionalTopics } from './admin/link-transactions.ts';
 export {

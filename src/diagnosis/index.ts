@@ -1,7 +1,19 @@
 export { isBookkeeping, KEEP_BOOKKEEPING } from './bookkeeping.ts';
 export { brokerSources } from './broker-sources.ts';
+export {
+  allFindings,
+  groupProblems,
+  type IsVisible,
+  lackingReplicas,
+  linkProblems,
+  mostUrgentFirst,
+  NAMED_GROUPS_MAX,
+  type Problem,
+  problemsOf,
+} from './cluster-problems.ts';
 export { DeadLetterCounts } from './dead-letter-counts.ts';
 export { diagnoseGroup, findingsAtAGlance, type GroupSources, noteLag } from './diagnose-group.ts';
+export { type Examination, examineCluster } from './examine-cluster.ts';
 export { LEFT_MS_MAX } from './findings.ts';
 export { LagHistory, type LagRates, type LagSums, ratesOf } from './lag-history.ts';
 export { type GroupReading, readGroup, sharePartitions } from './read-group.ts';

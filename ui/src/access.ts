@@ -88,6 +88,7 @@ const PAGE_NEEDS: Readonly<Record<string, Needs>> = {
   schemas: 'Read schemas',
   connect: 'DescribeConfigs cluster',
   transactions: 'Describe any transactional id',
+  audit: 'Alter cluster',
   settings: ['Describe cluster', 'DescribeConfigs cluster'],
 };
 

@@ -28,7 +28,7 @@ export function describeLoggers({ logLevels }: BrokerServices): readonly Describ
  * (KIP-412).
  */
 export function alterLoggers(
-  { logLevels, logger }: BrokerServices,
+  { nodeId, logLevels, logger, audit }: BrokerServices,
   changes: readonly IncrementalAlterConfigsRequestAlterableConfig[],
   validateOnly: boolean,
 ): void {
@@ -40,6 +40,9 @@ export function alterLoggers(
   // Logged before the change, because the new levels might suppress this line.
   for (const { name, level } of levels)
     logger.warn({ logger: name, to: level ?? ROOT_LOGGER }, 'the level of a logger is changed');
+  const before = logLevels.all();
+  const values = levels.map(({ name, level }) => ({ name, before: before.get(name) ?? null, after: level ?? null }));
+  audit?.record({ kind: 'broker', name: `loggers:${nodeId}`, action: 'alter', values });
   for (const { name, level } of levels) logLevels.set(name, level);
 }
 

@@ -16,11 +16,13 @@ import { deleteAclsHandler } from './delete-acls.ts';
 import { deleteRecordsHandler } from './delete-records.ts';
 import { deleteTopicsHandler } from './delete-topics.ts';
 import { describeAclsHandler } from './describe-acls.ts';
+import { describeAuditHandler } from './describe-audit.ts';
 import { describeClientQuotasHandler } from './describe-client-quotas.ts';
 import { describeClusterHandler } from './describe-cluster.ts';
 import { describeConfigsHandler } from './describe-configs.ts';
 import { describeDelegationTokenHandler } from './describe-delegation-token.ts';
 import { describeGroupProgressHandler } from './describe-group-progress.ts';
+import { describeHealthHandler } from './describe-health.ts';
 import { describeLogDirsHandler } from './describe-log-dirs.ts';
 import { describeProducersHandler } from './describe-producers.ts';
 import { describeQuorumHandler } from './describe-quorum.ts';
@@ -97,6 +99,8 @@ export function createHandlers(
     restoreRecordsHandler(services),
     ...linkHandlers(services),
     describeGroupProgressHandler(services),
+    describeHealthHandler(services),
+    ...(services.audit === undefined ? [] : [describeAuditHandler(services.audit)]),
     ...others,
   ];
   const features = new Features(services.metadata, handlers);

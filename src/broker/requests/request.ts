@@ -18,6 +18,8 @@ export class Request implements RequestContext, TransferableBuffer {
   /** The request was handled. If `response` is undefined then, no response is sent. */
   isDone = false;
   response: unknown;
+  /** See RequestContext. */
+  forwardedFor: string | undefined;
   /** How long its handler has kept the event loop busy before it first waited; 0 if nobody asks. */
   busyMs = 0;
   /** See RequestContext.letNextBegin. */

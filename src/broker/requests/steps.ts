@@ -1,3 +1,4 @@
+import { FORWARDED_FOR_TAG } from '../../api/index.ts';
 import { ApiKey, type ApiVersionsRequest, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
 import type { Client } from './client.ts';
 import { InvalidRequest } from './invalid-request.ts';
@@ -43,10 +44,12 @@ export class RequestSteps {
     }
     const clientIdEnd = readClientId(client, frame);
     const body = new Reader(frame, { position: clientIdEnd });
-    if (isSupported && route.api.requestHeaderVersion(version) >= 2) body.skipTags();
+    const forwardedFor = isSupported && route.api.requestHeaderVersion(version) >= 2 ? readTags(body) : undefined;
     route.metrics.requests++;
     route.metrics.bytesIn += frame.length;
-    return new Request(client, route, version, correlationId, body, frame.length, receivedMs);
+    const request = new Request(client, route, version, correlationId, body, frame.length, receivedMs);
+    request.forwardedFor = forwardedFor;
+    return request;
   }
 
   /** Decodes, authorizes and handles a request. Returns the response, or a promise of it. */
@@ -133,6 +136,20 @@ function readClientId(client: Client, frame: Buffer): number {
   }
   client.readId(frame, start, end);
   return end;
+}
+
+/** Reads the tagged fields of a header. Returns for whom the client claims to act, if it says so. */
+function readTags(header: Reader): string | undefined {
+  let forwardedFor: string | undefined;
+  for (let left = header.tagCount(); left > 0; left--) {
+    const tag = header.uvarint();
+    const end = header.tagEnd();
+    if (tag === FORWARDED_FOR_TAG) {
+      forwardedFor = header.compactString();
+      header.expectTagEnd(end);
+    } else header.skipTo(end);
+  }
+  return forwardedFor;
 }
 
 /** Whether the handler does not support the version. Only ApiVersions requests get that far with such a version. */

@@ -1,5 +1,6 @@
 import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
-import { formatAddress } from '../../base/index.ts';
+import { FORWARDED_FOR_TAG } from '../../api/index.ts';
+import { formatAddress, forwardedFor } from '../../base/index.ts';
 import { apiVersionsApi } from '../../protocol/generated/api-versions.ts';
 import { type Api, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
 import { BrokerUnavailableError, type Failure, KafkaError } from '../errors.ts';
@@ -227,7 +228,7 @@ export class BrokerConnection {
     writer.int16(version);
     writer.int32(correlationId);
     writer.nullableString(this.#clientId);
-    if (api.requestHeaderVersion(version) >= 2) writer.uvarint(0);
+    if (api.requestHeaderVersion(version) >= 2) writeHeaderTags(writer);
     api.writeRequest(writer, body, version);
     const timer = setTimeout(() => this.#fail('silent', `no answer in ${REQUEST_TIMEOUT_MS} ms`), REQUEST_TIMEOUT_MS);
     try {
@@ -250,4 +251,13 @@ export class BrokerConnection {
     for (const { reject } of this.#waiting.values()) reject(this.#failure);
     this.#waiting.clear();
   }
+}
+
+function writeHeaderTags(writer: Writer): void {
+  const visitor = forwardedFor.getStore();
+  writer.uvarint(visitor === undefined ? 0 : 1);
+  if (visitor === undefined) return;
+  const mark = writer.beginTag(FORWARDED_FOR_TAG);
+  writer.compactString(visitor);
+  writer.endTag(mark);
 }

@@ -1,3 +1,4 @@
+import { AUDIT_RESOURCE } from '../../audit/index.ts';
 import { ResourceType } from '../../config/index.ts';
 import { type Controller, LINK_RESOURCE, type Metadata, type MetadataState } from '../../metadata/index.ts';
 import { SecurityResource } from '../../security/index.ts';
@@ -34,7 +35,7 @@ export async function restoreSettings(
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';
     // The entry with an empty user name holds a cluster secret, not a user.
-    if (kind !== 'users' || resourceName !== '') counts[kind]++;
+    if (resourceType !== AUDIT_RESOURCE && (kind !== 'users' || resourceName !== '')) counts[kind]++;
     if (isDryRun) continue;
     const present = metadata.dynamicConfigs(resourceType, resourceName);
     const changes = new Map(Object.entries(event.changes).filter(([name]) => !present.has(name)));

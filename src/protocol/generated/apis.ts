@@ -98,6 +98,8 @@ import { describeLinksApi } from './describe-links.ts';
 import { alterLinkApi } from './alter-link.ts';
 import { deleteLinkApi } from './delete-link.ts';
 import { describeGroupProgressApi } from './describe-group-progress.ts';
+import { describeAuditApi } from './describe-audit.ts';
+import { describeHealthApi } from './describe-health.ts';
 
 /** Every API that has a layout, by its key. Loads all of them: a server takes what it needs with `loadApi`. */
 export const apis: ReadonlyMap<number, Api> = new Map<number, Api>([
@@ -198,4 +200,6 @@ export const apis: ReadonlyMap<number, Api> = new Map<number, Api>([
   [253, alterLinkApi],
   [254, deleteLinkApi],
   [255, describeGroupProgressApi],
+  [260, describeAuditApi],
+  [261, describeHealthApi],
 ]);

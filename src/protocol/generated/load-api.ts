@@ -101,6 +101,8 @@ export const ApiKey = {
   AlterLink: 253,
   DeleteLink: 254,
   DescribeGroupProgress: 255,
+  DescribeAudit: 260,
+  DescribeHealth: 261,
 } as const;
 
 /** Loads the codecs of one API; undefined if no API has this key. Takes about 0.3 ms, so that a server starts with those it answers. */
@@ -300,6 +302,10 @@ export async function loadApi(apiKey: number): Promise<Api | undefined> {
       return (await import('./delete-link.ts')).deleteLinkApi;
     case 255:
       return (await import('./describe-group-progress.ts')).describeGroupProgressApi;
+    case 260:
+      return (await import('./describe-audit.ts')).describeAuditApi;
+    case 261:
+      return (await import('./describe-health.ts')).describeHealthApi;
     default:
       return undefined;
   }

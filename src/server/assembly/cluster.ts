@@ -1,6 +1,7 @@
+import { AuditLog, auditCommands, auditedController, auditMembers } from '../../audit/index.ts';
 import type { ClusterNode } from '../../cluster/index.ts';
 import { Cluster } from '../../cluster/index.ts';
-import { coordinatorTopics, METADATA_TOPIC } from '../../metadata/index.ts';
+import { type Controller, coordinatorTopics, METADATA_TOPIC } from '../../metadata/index.ts';
 import { ReplicaManager } from '../../replication/index.ts';
 import { HttpEndpoint } from '../metrics/http-endpoint.ts';
 import { NodeLink, replicationSettings } from '../node/node-link.ts';
@@ -13,6 +14,9 @@ export interface ClusterPart {
   readonly replicas: ReplicaManager;
   readonly cluster: Cluster;
   readonly node: ClusterNode;
+  readonly audit: AuditLog;
+  /** The controller of `node`, with each change recorded in the audit. */
+  readonly controller: Controller;
   /** Serves /metrics and the health checks. */
   readonly endpoint: HttpEndpoint;
   readonly httpPort: number | undefined;
@@ -68,7 +72,13 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
   const httpPort = await endpoint.start(options, config, loggerOf('http'), clock);
   disposers.defer(() => endpoint.close());
   const node = await orStartError(cluster.start());
-  return { link, replicas, cluster, node, endpoint, httpPort };
+  const { metadata, controller } = node;
+  const audit = new AuditLog({ nodeId, metadata, controller, clock, logger: loggerOf('audit') });
+  disposers.defer(() => audit.close());
+  disposers.defer(auditMembers(audit, metadata, nodeId));
+  link.auditWith(auditCommands(audit, metadata));
+  const audited = auditedController(controller, metadata, audit);
+  return { link, replicas, cluster, node, audit, controller: audited, endpoint, httpPort };
 }
 
 /**

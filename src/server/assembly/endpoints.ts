@@ -77,6 +77,7 @@ export async function serveWeb(
       transport: link.transport,
       clock,
       logger: loggerOf('web'),
+      audit: parts.audit,
       auditLogger: () => loggerOf('audit'),
       address: () => webAddress(options, config, addresses, listeners),
       advertisedHost: listeners[0]!.host,
@@ -89,5 +90,10 @@ export async function serveWeb(
   );
   disposers.defer(() => web.close());
   broker.readGroupProgressFrom((group) => groupProgress(web.answers, group));
+  broker.readHealthFrom(async (includeLoads) => {
+    const { clusterStatus, history } = web.answers;
+    const [cluster, loads] = await Promise.all([clusterStatus(null), includeLoads ? history(null) : []]);
+    return { cluster, loads, alerts };
+  });
   return web;
 }

@@ -60,7 +60,7 @@ export async function serveKafka(
 function brokerOf(
   { options, dependencies, nodeId, config, clock, random, buffers, logLevels, loggerOf, disposers }: NodeContext,
   { dataDir }: StoragePart,
-  { link: { transport }, cluster, replicas, node: { metadata, controller } }: ClusterPart,
+  { link: { transport }, cluster, replicas, node: { metadata }, controller, audit }: ClusterPart,
   { nodeRequests, coordinators, recovery, links }: ServicesPart,
 ): Broker {
   const { makeListener, onFatal } = dependencies;
@@ -73,6 +73,7 @@ function brokerOf(
       config,
       metadata,
       controller,
+      audit,
       attachTopic: recovery?.attachTopic,
       links: () => links.admin(),
       schemas: new SchemaValidation(schemaThread.check, clock, loggerOf('broker')),

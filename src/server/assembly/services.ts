@@ -23,8 +23,8 @@ export async function startServices(
 ): Promise<ServicesPart> {
   const { dependencies, nodeId, config, clock, random, loggerOf, disposers } = context;
   const { defer } = dependencies;
-  const { link, replicas, node } = clusterPart;
-  const { metadata, controller } = node;
+  const { link, replicas, node, controller } = clusterPart;
+  const { metadata } = node;
   const nodeRequests = new TransportRequests(nodeId, link.transport);
   const coordinators = new Coordinators({
     nodeId,

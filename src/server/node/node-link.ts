@@ -1,4 +1,5 @@
 import { type AdminServer, type ClusterOperations, createAdminServer } from '../../admin/index.ts';
+import type { CommandAudit } from '../../audit/index.ts';
 import { type BufferPool, type Clock, type Logger, type Network, type Random, version } from '../../base/index.ts';
 import { diskNodeStateStore, NodeState } from '../../cluster/index.ts';
 import type { ServerConfig, ServerOptions } from '../../config/index.ts';
@@ -44,6 +45,7 @@ export class NodeLink {
   readonly peers: ReadonlyMap<NodeId, { readonly host: string; readonly port: number }>;
   readonly #options: ServerOptions;
   readonly #logger: Logger;
+  #audit: CommandAudit | undefined;
   #adminServer: AdminServer | undefined;
   #operations: (() => ClusterOperations) | undefined;
 
@@ -107,7 +109,16 @@ export class NodeLink {
   serveAdmin(cluster: () => ClusterOperations): void {
     this.#operations = cluster;
     if (this.transport === undefined) return;
-    this.#adminServer ??= createAdminServer({ cluster: () => this.#operations!(), logger: this.#logger });
+    this.#adminServer ??= createAdminServer({
+      cluster: () => this.#operations!(),
+      audit: () => this.#audit,
+      logger: this.#logger,
+    });
+  }
+
+  /** Records the commands from now on. */
+  auditWith(audit: CommandAudit): void {
+    this.#audit = audit;
   }
 
   async stop(): Promise<void> {

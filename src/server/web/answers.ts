@@ -1,4 +1,5 @@
 import type { NodeRequests } from '../../api/index.ts';
+import type { AuditLog } from '../../audit/index.ts';
 import type { ClusterAdmin } from '../../cluster/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
@@ -19,6 +20,7 @@ export interface WebSources {
   readonly logs: Pick<LogManager, 'logs'>;
   readonly metadata: Pick<MetadataView, 'topic'>;
   readonly requests: NodeRequests;
+  readonly audit: Pick<AuditLog, 'record' | 'stored'>;
   /** Undefined if this node serves no console. */
   readonly history: () => ClusterHistory | undefined;
 }
@@ -31,6 +33,7 @@ export function webAnswers({
   logs,
   metadata,
   requests,
+  audit,
   history,
 }: WebSources): Omit<WebAnswers, keyof SessionAnswers> {
   return {
@@ -53,6 +56,11 @@ export function webAnswers({
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
     searchable: async () => (await nodes.ownLoops('searchable', null)).flatMap(({ answer }) => answer),
+    async recordChanges({ actor, changes }) {
+      for (const change of changes) audit.record(change, actor);
+      await audit.stored();
+      return null;
+    },
     relay: (request) => relay(requests, request),
     connections: async () => {
       const answers = await nodes.all('connections', null);

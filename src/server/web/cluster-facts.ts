@@ -6,12 +6,17 @@ export function clusterFacts(status: ClusterStatus): ClusterFacts {
   const { members, reassignments, featureLevel: _, ...rest } = status;
   return {
     ...rest,
-    // Disks and damage name topics, which the user may not be allowed to see.
-    members: members.map(({ disk: _disk, damage: _damage, ...member }) => ({
-      ...member,
-      lagEntriesMax: member.lagEntriesMax ?? null,
-      lagMsMax: member.lagMsMax ?? null,
-    })),
+    members: members.map(({ disk, damage, ...member }) => {
+      const damaged = damage
+        .filter(({ state }) => state !== 'repaired')
+        .map(({ topic, partition }) => ({ topic, partition }));
+      return {
+        ...member,
+        lagEntriesMax: member.lagEntriesMax ?? null,
+        lagMsMax: member.lagMsMax ?? null,
+        storage: { disk, damagedCount: damaged.length, damaged },
+      };
+    }),
     reassignments: reassignments.map(
       ({ topic, partition, replicas, addingReplicas, removingReplicas, lagEntries }) => ({
         topic,

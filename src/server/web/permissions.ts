@@ -41,6 +41,7 @@ const PERMISSIONS: Permissions = {
   endSession: () => 'none',
   endSessionsOf: () => 'none',
   audit: () => 'none',
+  recordChanges: () => 'none',
   // For reading the files of the log. Each file is read only after a broker has sent one of its batches to the user.
   flushedOffsets(topicId, topicOf) {
     const topic = topicOf(topicId);

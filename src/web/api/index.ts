@@ -1,9 +1,5 @@
-export type {
-  ClusterFacts,
-  ImpairedPartitionFacts,
-  MemberFacts,
-  ReassignmentFacts,
-} from './cluster-facts.ts';
+export type { ClusterFacts, MemberFacts } from '../../api/index.ts';
+export { actorOf } from './actor.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
 export { statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';

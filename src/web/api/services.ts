@@ -1,9 +1,8 @@
-import type { CopyState } from '../../api/index.ts';
+import type { AuditActor, AuditChange, ClusterFacts, CopyState } from '../../api/index.ts';
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { SchemaSource } from '../../schemas/index.ts';
-import type { ClusterFacts } from './cluster-facts.ts';
 import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
 import type { Instances } from './instances.ts';
@@ -61,6 +60,11 @@ export interface NodeQuestions extends SessionQuestions {
   readonly shareDeliveries: { readonly parameter: string; readonly answer: readonly ShareDeliveries[] };
   /** Upload progress of a topic's partitions to the object store. Omits those whose leaders do not respond. */
   readonly copyStates: { readonly parameter: string; readonly answer: readonly CopyState[] };
+  /** Adds entries to the audit, for changes that no broker recognizes as such. */
+  readonly recordChanges: {
+    readonly parameter: { readonly actor: AuditActor; readonly changes: readonly AuditChange[] };
+    readonly answer: null;
+  };
   /** The partitions that this node must index. */
   readonly searchable: { readonly parameter: null; readonly answer: readonly SearchablePartition[] };
   /** Sends a read-only Kafka request to a node, with this node's permissions. Returns the response in Base64. */

@@ -1,4 +1,5 @@
 export { accessModule } from './access-module.ts';
+export { auditModule } from './audit-module.ts';
 export { connectModule } from './connect-module.ts';
 export { groupsModule } from './groups-module.ts';
 export { linksModule } from './links-module.ts';

@@ -9,6 +9,7 @@ import type { clusterOverview } from './nodes/overview.ts';
 import type { listTopics } from './topics/list-topics.ts';
 import type { tieringOf } from './topics/tiering.ts';
 
+export type { AuditEntry, AuditPage } from '../../api/index.ts';
 export type { Finding } from '../../diagnosis/index.ts';
 export type { SavePreview } from './connect/save.ts';
 export type { ShownSetting } from './settings/list-settings.ts';

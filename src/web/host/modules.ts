@@ -1,6 +1,7 @@
 import type { MakeWebModule } from '../api/index.ts';
 import {
   accessModule,
+  auditModule,
   connectModule,
   groupsModule,
   linksModule,
@@ -16,6 +17,7 @@ import { sqlModule } from '../sql/index.ts';
 /** The parts of the web process. */
 export const modules: readonly MakeWebModule[] = [
   accessModule,
+  auditModule,
   connectModule,
   groupsModule,
   linksModule,

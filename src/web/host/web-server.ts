@@ -15,6 +15,7 @@ import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';
 import { answerClientError } from './client-error.ts';
+import { forwardVisitors } from './forwarding.ts';
 import { httpsOptions, renewCertificate } from './login/certificate.ts';
 import { requireLogins } from './login/logins.ts';
 import { addOpenSessionRoute } from './login/session-routes.ts';
@@ -84,6 +85,7 @@ export class WebServer {
     const refusalOfChange = guard(app, host);
     limitRequests(app);
     convertRequests(app);
+    forwardVisitors(app);
     answerErrors(app, host);
     const description = new ApiDescription(login !== undefined);
     description.follow(app);

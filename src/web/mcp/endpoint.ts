@@ -5,6 +5,7 @@ import { toJson } from '../../decoding/index.ts';
 import { disconnectSignal, onClose, Slots } from '../api/index.ts';
 import { InnerServer } from './inner-server.ts';
 import { Routes, tooLarge } from './routes.ts';
+import { clusterTools } from './tools/cluster.ts';
 import { groupTools } from './tools/groups.ts';
 import { queryTools } from './tools/queries.ts';
 import { recordTools } from './tools/records.ts';
@@ -12,7 +13,14 @@ import { schemaTools } from './tools/schemas.ts';
 import type { Tool } from './tools/tool.ts';
 import { topicTools } from './tools/topics.ts';
 
-const TOOLS: readonly Tool[] = [...topicTools, ...recordTools, ...schemaTools, ...groupTools, ...queryTools];
+const TOOLS: readonly Tool[] = [
+  ...clusterTools,
+  ...topicTools,
+  ...recordTools,
+  ...schemaTools,
+  ...groupTools,
+  ...queryTools,
+];
 const CALLS_MAX = 32;
 /** Clients of the first revision of 2025 can send batches. One request must not take all slots. */
 const BATCH_MAX = 8;

@@ -180,6 +180,11 @@ export const FORBIDDEN_REQUESTS: Readonly<Record<number, readonly [body: object,
   [ApiKey.AlterLink]: [{ name: 'move', action: 'pause', options: [] }, ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
   [ApiKey.DeleteLink]: [{ name: 'move' }, ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
   [ApiKey.DescribeGroupProgress]: [{ groupId: 'secret' }, groupRefused],
+  [ApiKey.DescribeAudit]: [
+    { kind: '', filter: '', sinceMs: 0, offset: 0, limit: 1 },
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  ],
+  [ApiKey.DescribeHealth]: [{ includeLoads: false }, ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
   [ApiKey.RestoreRecords]: [
     { topic: 'secret', partition: 0, logEndOffset: 0, timeoutMs: 0, records: null },
     ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { groupProblems, problemsOf } from '../../../src/diagnosis/index.ts';
 import type { ClusterFacts, MemberFacts, NodeHistory } from '../../../src/web/api/index.ts';
 import { GroupList } from '../../../src/web/console/groups/list-groups.ts';
 import { overviewModule } from '../../../src/web/console/index.ts';
-import { groupProblems, problemsOf } from '../../../src/web/console/overview/problems.ts';
 import { startWeb } from '../host/support/web.ts';
 
 const member = (nodeId: number, change: Partial<MemberFacts> = {}): MemberFacts => ({
@@ -58,6 +58,29 @@ suite('the overview', () => {
         'warn Node 1 is at its limit /nodes',
       ],
     );
+  });
+
+  test("prefers a node's own warning to the share of its disk, and reports damage", () => {
+    const topics = ['orders', 'salaries'].map((topic) => ({ topic, sizeBytes: 2_048, bytesPerSecond: 0 }));
+    const sizes = { totalBytes: 10_240, freeBytes: 1_024, reserveBytes: 512, bytesPerSecond: 1 };
+    const storage = {
+      disk: { state: 'filling', ...sizes, timeLeftMs: 3 * 3_600_000, topics },
+      damagedCount: 2,
+      damaged: topics.map(({ topic }) => ({ topic, partition: 0 })),
+    } as const;
+    const cluster = { ...healthy, members: [member(1, { storage })] };
+    const disk = { nodeId: 1, diskBytes: 100, diskFreeBytes: 10 };
+    const textsWithout = (hidden: string): string[] =>
+      problemsOf(cluster, [disk], [], [], ({ topic }) => topic !== hidden).map(({ text }) => text);
+    const filling = 'The disk of node 1 has 1.0 KB free, and reaches its reserve in 3 h at this rate';
+    assert.deepEqual(textsWithout(''), [
+      'Node 1 has 2 damaged replicas: orders-0 and salaries-0',
+      `${filling}; topics: orders (2.0 KB), salaries (2.0 KB)`,
+    ]);
+    assert.deepEqual(textsWithout('salaries'), [
+      'Node 1 has 2 damaged replicas',
+      `${filling}; topics: orders (2.0 KB)`,
+    ]);
   });
 
   test('takes a new replica that is still being copied for no problem', () => {

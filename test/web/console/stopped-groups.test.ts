@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commitOffsets, Fetcher, sendRecords } from '../../../src/client/index.ts';
+import { groupProblems } from '../../../src/diagnosis/index.ts';
 import { nextRecords } from '../../../src/diagnosis/next-records.ts';
 import { groupsModule, topicsModule } from '../../../src/web/console/index.ts';
-import { groupProblems } from '../../../src/web/console/overview/problems.ts';
 import { TransactionalClient } from '../../support/transactional-client.ts';
 import { WireClient } from '../../support/wire-client.ts';
 import { startWeb } from '../host/support/web.ts';

@@ -62,7 +62,7 @@ after(async () => {
 test('clients of the newest protocol and of that of 2025 get the same read-only tools', async () => {
   assert.notEqual(admin.client.getNegotiatedProtocolVersion(), alice.client.getNegotiatedProtocolVersion());
   const { tools } = await admin.client.listTools();
-  assert.equal(tools.length, 11);
+  assert.equal(tools.length, 12);
   assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint === true));
   assert.deepEqual(
     (await alice.client.listTools()).tools.map(({ name }) => name),

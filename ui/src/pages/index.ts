@@ -22,6 +22,7 @@ export const pages: readonly PageEntry[] = [
   { path: 'nodes', title: 'Nodes', load: () => import('./nodes/index.tsx') },
   { path: 'links', title: 'Links', load: () => import('./links/index.tsx') },
   { path: 'access', title: 'Access', load: () => import('./access/index.tsx') },
+  { path: 'audit', title: 'Audit', load: () => import('./audit.tsx') },
   { path: 'settings', title: 'Settings', load: () => import('./settings/index.tsx') },
 ];
 

@@ -1,9 +1,10 @@
 import type { KafkaClient } from '../../../client/index.ts';
+import { type IsVisible, lackingReplicas } from '../../../diagnosis/index.ts';
 import { describeQuorumApi } from '../../../protocol/generated/describe-quorum.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { ClusterFacts, WebServices } from '../../api/index.ts';
 import { type BrokerSnapshot, snapshotsOf } from '../snapshot/index.ts';
-import { type IsVisible, lackingReplicas, visibleTo } from './impaired.ts';
+import { visibleTo } from './impaired.ts';
 
 /** Maximum partitions of each kind in the response; the totals count all. */
 const LISTED_MAX = 500;
@@ -25,7 +26,7 @@ export async function clusterOverview(services: WebServices) {
     isAlone: isAlone(status),
     topics: status.topics,
     partitions: status.partitions,
-    members: status.members.map((member) => ({ ...member, ...diskOf(disks.get(member.nodeId)) })),
+    members: status.members.map(({ storage: _, ...member }) => ({ ...member, ...diskOf(disks.get(member.nodeId)) })),
     leaderless: cut(status.leaderless, isVisible),
     underReplicated: cut(lackingReplicas(status), isVisible),
     reassignments: cut(status.reassignments, isVisible),

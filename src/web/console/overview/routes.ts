@@ -2,15 +2,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { counted } from '../../../base/index.ts';
 import { describeLinks } from '../../../client/index.ts';
+import {
+  groupProblems,
+  linkProblems,
+  mostUrgentFirst,
+  NAMED_GROUPS_MAX,
+  problemsOf,
+} from '../../../diagnosis/index.ts';
 import { groupListOf } from '../groups/list-groups.ts';
 import { visibleTo } from '../nodes/impaired.ts';
 import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
-import { groupProblems, linkProblems, problemsOf } from './problems.ts';
 
 const tags = ['node'];
 const DETAILS_MS_MAX = 2_000;
-/** Maximum number of groups reported individually; one more problem counts the rest. */
-const GROUPS_MAX = 5;
 
 /** Gives up on a slow or failed request, so that the overview works while coordinators or leaders do not respond. */
 function ifQuick<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
@@ -33,7 +37,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         services.node.ask('clusterStatus', null),
         services.node.ask('history', null),
         snapshotsOf(services).latest(),
-        ifQuick(groupListOf(services).page({ problems: true, offset: 0, limit: GROUPS_MAX })),
+        ifQuick(groupListOf(services).page({ problems: true, offset: 0, limit: NAMED_GROUPS_MAX })),
         ifQuick(describeLinks(services.kafka, null)),
       ]);
       return {
@@ -49,7 +53,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
-        problems: [
+        problems: mostUrgentFirst([
           ...problemsOf(
             cluster,
             snapshot.brokers,
@@ -59,7 +63,7 @@ export function overviewRoutes(app: FastifyInstance): void {
           ),
           ...linkProblems(links ?? []),
           ...groupProblems(stopped?.groups ?? [], stopped?.total ?? 0),
-        ],
+        ]),
         /** The checks that failed or took too long. The cluster is healthy only without these and without problems. */
         unchecked: [
           ...(links === undefined ? ['links'] : []),

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { assert } from '../../../base/index.ts';
+import { actorOf } from '../../api/index.ts';
 import { errors, RegistryError } from '../errors.ts';
 import { checkSubject } from '../lookup.ts';
 import { SchemaRegistry } from '../schema-registry.ts';
@@ -13,12 +14,18 @@ export const VERSION_MAX = 2 ** 31 - 1;
 export type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 /** The registry for the user of a request. */
-export function registryOf({ services }: FastifyRequest): SchemaRegistry {
+export function registryOf(request: FastifyRequest): SchemaRegistry {
+  const { services } = request;
+  const actor = { ...actorOf(request), via: 'registry', clientId: null, forwardedFor: null } as const;
   assert(services.schemas instanceof SchemaStore, 'the schemas of the web process come from its registry');
   return new SchemaRegistry(
     services.schemas,
     services.kafka,
     services.host.config.string('console.changes') === 'none',
+    (changes) =>
+      services.host.ownNode.ask('recordChanges', { actor, changes }).catch((error: unknown) => {
+        services.logger.warn({ err: error, ...actor, changes }, 'cannot add a change of schemas to the audit');
+      }),
   );
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { REGISTRY_PRODUCER_ID } from '../../../api/index.ts';
 import {
   batchRecords,
   type Fetched,
@@ -15,11 +16,6 @@ import { batchHeader, buildBatch, ErrorCode, iterateBatches, type KafkaRecord } 
 import { errors, RegistryError } from '../errors.ts';
 import { type Change, encodeChange, type KeyAndValue, type Origin } from './records.ts';
 
-/**
- * The producer id shared by all registries of a cluster ("REGIST" as a number). Brokers allocate ids from 0 and never
- * reach this value.
- */
-const PRODUCER_ID = 0x52_45_47_49_53_54;
 const ACKS_ALL = -1;
 const FETCH_BYTES = 4 * 1024 * 1024;
 /** The last version that names topics instead of their ids. */
@@ -165,7 +161,7 @@ export class SchemaLog {
     const timestamp = Date.now();
     const batch = buildBatch(
       records.map((record) => ({ ...record, timestamp })),
-      { producerId: PRODUCER_ID, producerEpoch: epoch, baseSequence: sequence },
+      { producerId: REGISTRY_PRODUCER_ID, producerEpoch: epoch, baseSequence: sequence },
     );
     const { INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER } = ErrorCode;
     const topicData = [{ name: this.#topic, partitionData: [{ index: 0, records: batch }] }];
@@ -230,7 +226,7 @@ export class SchemaLog {
     for (const bytes of visibleBatches(fetched)) {
       for (const at of iterateBatches(bytes)) {
         const records = [...batchRecords(bytes, at, this.#nextOffset)].flat();
-        const isOwn = batchHeader.producerId(bytes, at) === PRODUCER_ID;
+        const isOwn = batchHeader.producerId(bytes, at) === REGISTRY_PRODUCER_ID;
         for (const { key, value, timestamp, offset } of records)
           this.#reader.apply(key, value, { isOwn, timestamp, offset });
         this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;

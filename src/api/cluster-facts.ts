@@ -1,3 +1,5 @@
+import type { DiskStatus } from '../base/index.ts';
+
 interface Partition {
   readonly topic: string;
   readonly partition: number;
@@ -16,6 +18,27 @@ export interface ReassignmentFacts extends Partition {
   readonly removingReplicas: readonly number[];
   /** Lag of each replica that is being added; null if its leader did not respond. */
   readonly lag: readonly { readonly nodeId: number; readonly entries: number | null }[];
+}
+
+interface StorageFacts {
+  /** Null if the node has not reported it, or keeps its data in memory. */
+  readonly disk: DiskStatus | null;
+  /** Number of replicas with damage that is not repaired yet. */
+  readonly damagedCount: number;
+  /** Those of them that the user may see. */
+  readonly damaged: readonly { readonly topic: string; readonly partition: number }[];
+}
+
+/** Removes the topics that a user may not describe. */
+export function visibleStorage(
+  { disk, damagedCount, damaged }: StorageFacts,
+  isVisible: (each: { readonly topic: string }) => boolean,
+): StorageFacts {
+  return {
+    disk: disk && { ...disk, topics: disk.topics.filter(isVisible) },
+    damagedCount,
+    damaged: damaged.filter(isVisible),
+  };
 }
 
 export interface MemberFacts {
@@ -37,6 +60,8 @@ export interface MemberFacts {
   /** Largest lag of the member's replicas behind their leaders; null if no node reported one. */
   readonly lagEntriesMax: number | null;
   readonly lagMsMax: number | null;
+  /** Names topics, which a user may not be allowed to see: pass it on only through `visibleStorage`. */
+  readonly storage?: StorageFacts;
 }
 
 /** Cluster status, as `chronik cluster status` shows it. Also available on a standalone node. */
@@ -52,3 +77,19 @@ export interface ClusterFacts {
   readonly leaderless: readonly ImpairedPartitionFacts[];
   readonly reassignments: readonly ReassignmentFacts[];
 }
+
+/** The share of time in which a node's event loop was busy, one value for ten seconds; or why it is not known. */
+export type NodeLoad =
+  | { readonly nodeId: number; readonly metrics: { readonly loopBusy: readonly (number | null)[] } }
+  | { readonly nodeId: number; readonly missing: string };
+
+/** What the diagnosis of a cluster needs beyond Kafka's APIs. */
+export interface HealthFacts {
+  readonly cluster: ClusterFacts;
+  readonly loads: readonly NodeLoad[];
+  /** The findings on the security of the node that responds. */
+  readonly alerts: readonly string[];
+}
+
+/** Begins the name of a topic that the client may not describe. No real name can contain it. */
+export const HIDDEN_TOPIC = '?';

@@ -1,0 +1,256 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import {
+  AUDIT_KINDS,
+  type AuditActor,
+  type AuditChange,
+  type AuditEntry,
+  type AuditKind,
+  type AuditPage,
+  type AuditQuery,
+  type AuditValue,
+  auditValuesText,
+} from '../api/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
+import { type Controller, type MetadataView, nextEvent } from '../metadata/index.ts';
+
+/**
+ * Entries are stored like the settings of resources of this type, one resource for each kind. It is above 127, so no
+ * Kafka request can name it.
+ */
+export const AUDIT_RESOURCE = 1020;
+
+/** Characters kept of each kind; about 1,500 entries. All nodes have them in memory. */
+const KIND_LENGTH_MAX = 512 * 1024;
+/** Characters in one write to the metadata. */
+const BATCH_LENGTH_MAX = 64 * 1024;
+/** Characters that wait while the metadata cannot be written. Further entries are only logged. */
+const PENDING_LENGTH_MAX = 8 * 1024 * 1024;
+/** A change with more values continues in further entries. */
+const VALUES_LENGTH_MAX = 8 * 1024;
+const TEXT_LENGTH_MAX = 1_000;
+/** How long a response waits for its entries to be stored. */
+const STORE_MS_MAX = 1_000;
+const CATCH_UP_MS_MAX = 2_000;
+const RETRY_MS = 1_000;
+
+interface Services {
+  readonly nodeId: number;
+  readonly metadata: Pick<MetadataView, 'dynamicConfigs'>;
+  readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Pending {
+  readonly id: string;
+  readonly kind: AuditKind;
+  readonly text: string;
+  readonly stored: PromiseWithResolvers<void>;
+}
+
+interface Scope {
+  readonly actor: AuditActor;
+  /** Timers that a request has started keep its scope, but what they do later is not the client's change. */
+  isOpen: boolean;
+  hasEntries: boolean;
+}
+
+/** Who changed what: logs each entry, and stores it in the cluster's metadata. See docs/audit.md. */
+export class AuditLog {
+  readonly #services: Services;
+  readonly #scopes = new AsyncLocalStorage<Scope>();
+  readonly #pending: Pending[] = [];
+  #pendingLength = 0;
+  #sequence = 0;
+  #isWriting = false;
+  #isClosed = false;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { stored } of this.#pending) stored.resolve();
+  }
+
+  /** Attributes the changes that `work` makes to `actor`. A promise as its result also waits for their entries. */
+  actAs(actor: AuditActor, work: () => unknown): unknown {
+    const scope: Scope = { actor, isOpen: true, hasEntries: false };
+    const result = this.#scopes.run(scope, work);
+    if (!(result instanceof Promise)) {
+      scope.isOpen = false;
+      return result;
+    }
+    return result.finally(() => {
+      scope.isOpen = false;
+      return scope.hasEntries ? this.stored() : undefined;
+    });
+  }
+
+  /** The client whose request is being handled, or else this node. */
+  get actor(): AuditActor {
+    const scope = this.#scopes.getStore();
+    return scope?.isOpen === true ? scope.actor : this.ownActor;
+  }
+
+  get ownActor(): AuditActor {
+    return { principal: `Node:${this.#services.nodeId}`, host: '', via: 'node', clientId: null, forwardedFor: null };
+  }
+
+  /** The values must not contain secrets. */
+  record(change: AuditChange, actor: AuditActor = this.actor): void {
+    const { nodeId, clock, logger } = this.#services;
+    const timeMs = clock.wallMs();
+    const facts = {
+      timeMs,
+      nodeId,
+      principal: shortened(actor.principal),
+      host: actor.host,
+      via: actor.via,
+      clientId: actor.clientId && shortened(actor.clientId),
+      forwardedFor: actor.forwardedFor && shortened(actor.forwardedFor),
+      kind: change.kind,
+      name: shortened(change.name),
+      action: shortened(change.action),
+      ...(change.isUncertain === true ? { isUncertain: true } : {}),
+    };
+    for (const values of inParts(change.values)) {
+      const id = `${String(timeMs).padStart(14, '0')}-${nodeId}-${String(this.#sequence++).padStart(9, '0')}`;
+      const entry: AuditEntry = { id, ...facts, values };
+      logger.info({ auditId: id, principal: entry.principal, host: entry.host, via: entry.via }, lineOf(entry));
+      this.#enqueue(entry);
+    }
+    const scope = this.#scopes.getStore();
+    if (scope !== undefined) scope.hasEntries = true;
+  }
+
+  /** Resolves when the entries so far are stored, or after a second: a change does not fail because of its entry. */
+  async stored(): Promise<void> {
+    const last = this.#pending.at(-1);
+    if (last !== undefined) await this.#succeeds(last.stored.promise, STORE_MS_MAX);
+  }
+
+  async read({ kind, filter, sinceMs, offset, limit }: AuditQuery): Promise<AuditPage> {
+    const { metadata, controller } = this.#services;
+    const isCurrent = await this.#succeeds(controller.catchUp(), CATCH_UP_MS_MAX);
+    const texts = new Map([
+      ...AUDIT_KINDS.flatMap((each) => [...metadata.dynamicConfigs(AUDIT_RESOURCE, each)]),
+      ...this.#pending.map(({ id, text }): [string, string] => [id, text]),
+    ]);
+    const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+    const matching = [...texts.values()]
+      .map((text) => JSON.parse(text) as AuditEntry)
+      .filter((entry) => entry.timeMs >= sinceMs && (kind === '' || entry.kind === kind))
+      .filter((entry) => {
+        const line = words.length === 0 ? '' : lineOf(entry).toLowerCase();
+        return words.every((word) => line.includes(word));
+      })
+      .sort((a, b) => (a.id < b.id ? 1 : -1));
+    return { total: matching.length, isCurrent, entries: matching.slice(offset, offset + limit) };
+  }
+
+  #enqueue(entry: AuditEntry): void {
+    const { id, kind } = entry;
+    const text = JSON.stringify(entry);
+    if (this.#isClosed || this.#pendingLength + text.length > PENDING_LENGTH_MAX) {
+      const message = 'the audit cannot store this change now, so it is only in this log';
+      this.#services.logger.warn({ auditId: id }, `${message}: ${lineOf(entry)}`);
+      return;
+    }
+    this.#pending.push({ id, kind, text, stored: Promise.withResolvers<void>() });
+    this.#pendingLength += text.length;
+    if (!this.#isWriting) void this.#writeAll();
+  }
+
+  /** Writing an entry again changes nothing, so a write with an unknown result is simply repeated. */
+  async #writeAll(): Promise<void> {
+    const { clock, logger } = this.#services;
+    this.#isWriting = true;
+    let hasFailed = false;
+    while (this.#pending.length > 0 && !this.#isClosed) {
+      const batch = this.#nextBatch();
+      try {
+        for (const [kind, entries] of Map.groupBy(batch, (each) => each.kind)) await this.#write(kind, entries);
+      } catch (error) {
+        if (this.#isClosed) break;
+        if (!hasFailed) logger.warn({ err: error }, 'cannot store entries of the audit now; they wait in memory');
+        hasFailed = true;
+        await nextEvent(clock, RETRY_MS);
+        continue;
+      }
+      for (const { text, stored } of this.#pending.splice(0, batch.length)) {
+        this.#pendingLength -= text.length;
+        stored.resolve();
+      }
+    }
+    this.#isWriting = false;
+  }
+
+  #nextBatch(): Pending[] {
+    const batch: Pending[] = [];
+    let length = 0;
+    for (const each of this.#pending) {
+      if (length >= BATCH_LENGTH_MAX) break;
+      batch.push(each);
+      length += each.text.length;
+    }
+    return batch;
+  }
+
+  /** Adds entries, and removes the oldest ones beyond the limit in the same step. */
+  async #write(kind: AuditKind, entries: readonly Pending[]): Promise<void> {
+    const { metadata, controller } = this.#services;
+    const known = metadata.dynamicConfigs(AUDIT_RESOURCE, kind);
+    const changes = new Map<string, string | null>(entries.map(({ id, text }) => [id, text]));
+    let length = entries.reduce((sum, { text }) => sum + text.length, 0);
+    for (const [id, text] of known) if (!changes.has(id)) length += text.length;
+    // The map has the order of the writes, which a wrong clock cannot change.
+    for (const [id, text] of known) {
+      if (length <= KIND_LENGTH_MAX) break;
+      if (changes.has(id)) continue;
+      changes.set(id, null);
+      length -= text.length;
+    }
+    await controller.alterConfigs(AUDIT_RESOURCE, kind, changes, { validateOnly: false });
+  }
+
+  /** Whether `work` succeeds in time. */
+  #succeeds(work: Promise<unknown>, timeoutMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = this.#services.clock.setTimer(timeoutMs, () => resolve(false));
+      const settle = (isDone: boolean) => (): void => {
+        timer.cancel();
+        resolve(isDone);
+      };
+      work.then(settle(true), settle(false));
+    });
+  }
+}
+
+function lineOf({ principal, host, forwardedFor, action, kind, name, values, isUncertain }: AuditEntry): string {
+  const who = `${principal}${host === '' ? '' : ` from ${host}`}${forwardedFor === null ? '' : ` for ${forwardedFor}`}`;
+  const what = `${action} ${kind} ${name}${isUncertain === true ? ' (result unknown)' : ''}`;
+  return `${who}: ${what}${values.length === 0 ? '' : `; ${auditValuesText(values)}`}`;
+}
+
+function inParts(values: readonly AuditValue[]): AuditValue[][] {
+  const parts: AuditValue[][] = [[]];
+  let length = 0;
+  for (const { name, before, after } of values) {
+    if (length >= VALUES_LENGTH_MAX) {
+      parts.push([]);
+      length = 0;
+    }
+    const value = { name: shortened(name), before: before && shortened(before), after: after && shortened(after) };
+    parts.at(-1)!.push(value);
+    length += JSON.stringify(value).length;
+  }
+  return parts;
+}
+
+/** Also replaces control characters, so that a client's text cannot look like a further line of the log. */
+function shortened(text: string): string {
+  const start = text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
+  return start.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, '\uFFFD');
+}

@@ -1,0 +1,5 @@
+export { AUDIT_RESOURCE, AuditLog } from './audit-log.ts';
+export { auditCommands, type CommandAudit } from './commands.ts';
+export { auditedController } from './controller.ts';
+export { auditedHandlers } from './handlers.ts';
+export { auditMembers } from './members.ts';

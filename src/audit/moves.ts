@@ -1,0 +1,30 @@
+import type { AuditChange } from '../api/index.ts';
+import type { MetadataView, PartitionMove, PartitionOutcome, TopicPartition } from '../metadata/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
+
+type Outcome = Pick<PartitionOutcome, 'topic' | 'partition' | 'errorCode'>;
+
+/** Notes the present replicas. Returns a function that describes the moves that were accepted. */
+export function describeMoves(
+  metadata: MetadataView,
+  moves: readonly PartitionMove[],
+): (outcomes: readonly Outcome[]) => AuditChange[] {
+  const planned = moves.map(({ topic, partition, replicas }) => ({
+    topic,
+    name: keyOf({ topic, partition }),
+    before: metadata.topic(topic)?.partitions[partition]?.replicas.join(',') ?? null,
+    after: replicas?.join(',') ?? 'cancelled',
+  }));
+  return (outcomes) => {
+    const accepted = new Set(outcomes.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(keyOf));
+    const byTopic = Map.groupBy(
+      planned.filter(({ name }) => accepted.has(name)),
+      ({ topic }) => topic,
+    );
+    return [...byTopic].map(([name, values]): AuditChange => ({ kind: 'topic', name, action: 'reassign', values }));
+  };
+}
+
+export function keyOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}

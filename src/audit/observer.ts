@@ -1,0 +1,29 @@
+import type { AuditChange, NodeRequests, RequestContext } from '../api/index.ts';
+import type { Clock } from '../base/index.ts';
+import type { LiveConfig } from '../config/index.ts';
+import type { MetadataView } from '../metadata/index.ts';
+import type { PartitionDirectory } from '../replication/index.ts';
+
+export interface ObserverServices {
+  readonly nodeId: number;
+  readonly config: LiveConfig;
+  readonly metadata: MetadataView;
+  readonly partitions: PartitionDirectory;
+  readonly requests: NodeRequests;
+  readonly clock: Clock;
+}
+
+/** Describes what a request has changed, given its response. */
+export type Describe<Response> = (response: Response) => readonly AuditChange[];
+
+/**
+ * Runs before the handler of an API whose changes do not pass the audited controller, and notes the old values.
+ * Returns undefined for a request that is not recorded.
+ */
+export type Observer<Request, Response> = (
+  request: Request,
+  context: RequestContext,
+) => Promise<Describe<Response>> | undefined;
+
+/** By API key. */
+export type Observers = readonly (readonly [number, Observer<never, never>])[];

@@ -1,0 +1,289 @@
+import {
+  type ClusterFacts,
+  type ImpairedPartitionFacts,
+  type MemberFacts,
+  type NodeLoad,
+  visibleStorage,
+} from '../api/index.ts';
+import { counted, describeDisk, isRefusingRecords, listed } from '../base/index.ts';
+import type { DescribedLink } from '../client/index.ts';
+
+export type IsVisible = (partition: { readonly topic: string }) => boolean;
+
+export interface DiskFacts {
+  readonly nodeId: number;
+  /** Null if the node does not report it. */
+  readonly diskBytes: number | null;
+  readonly diskFreeBytes: number | null;
+}
+
+/** Something that is wrong now, in sentences. */
+export interface Problem {
+  readonly tone: 'bad' | 'warn';
+  readonly text: string;
+  readonly advice: string;
+  /** The command that shows more about it. */
+  readonly command?: string;
+  /** Number of problems that this one summarizes; 1 if absent. */
+  readonly count?: number;
+  /** Path and query of the console page with the details. */
+  readonly path: readonly string[];
+  readonly query?: Readonly<Record<string, string | boolean>>;
+}
+
+/** Groups that are named as problems of their own; one more problem counts the rest. */
+export const NAMED_GROUPS_MAX = 5;
+
+const STATUS = 'chronik cluster status';
+const DISK_FULL = 0.95;
+const DISK_NEARLY_FULL = 0.85;
+const BUSY = 0.9;
+/** Number of samples in a minute; a shorter burst is not a problem. */
+const BUSY_SAMPLES = 6;
+
+/** Problems of nodes and partitions, the most urgent first. `cluster` is undefined if its status cannot be read. */
+export function problemsOf(
+  cluster: ClusterFacts | undefined,
+  disks: readonly DiskFacts[],
+  loads: readonly NodeLoad[],
+  alerts: readonly string[] = [],
+  isVisible: IsVisible = () => true,
+): Problem[] {
+  const members = cluster?.members ?? [];
+  // A node's own warning says more than the share of its disk that is used.
+  const hasWarned = ({ nodeId }: DiskFacts): boolean =>
+    members.some((member) => member.nodeId === nodeId && (member.storage?.disk?.state ?? 'ok') !== 'ok');
+  return mostUrgentFirst([
+    ...(cluster === undefined ? [] : controllerProblems(cluster)),
+    ...leaderless(cluster?.leaderless ?? [], isVisible),
+    ...memberProblems(members),
+    ...members.flatMap((member) => storageProblems(member, isVisible)),
+    ...disks.filter((disk) => !hasWarned(disk)).flatMap(diskProblems),
+    ...underReplicated(cluster === undefined ? [] : lackingReplicas(cluster), isVisible),
+    ...loads.flatMap(busyNodes),
+    ...alerts.map(securityProblem),
+  ]);
+}
+
+export function mostUrgentFirst(problems: readonly Problem[]): Problem[] {
+  return problems.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+/** Adds a finding for each check that could not run, so that only a cluster without findings is healthy. */
+export function allFindings(problems: readonly Problem[], unchecked: readonly string[]): Problem[] {
+  const advice = 'It may have a problem too. Solve the other findings, check your permissions, and try again.';
+  return [
+    ...mostUrgentFirst(problems),
+    ...unchecked.map(
+      (subject): Problem => ({ tone: 'warn', text: `Could not check ${subject}`, advice, path: ['nodes'] }),
+    ),
+  ];
+}
+
+/** The under-replicated partitions, without those that only wait for the new replicas of a reassignment. */
+export function lackingReplicas({ underReplicated, reassignments }: ClusterFacts): ImpairedPartitionFacts[] {
+  const adding = new Map(reassignments.map((each) => [`${each.topic}-${each.partition}`, each.addingReplicas]));
+  return underReplicated.filter(({ topic, partition, replicas, isr }) =>
+    replicas.some((id) => !isr.includes(id) && adding.get(`${topic}-${partition}`)?.includes(id) !== true),
+  );
+}
+
+/** One problem for each of `groups`, and one for the rest of `total`. */
+export function groupProblems(
+  groups: readonly { readonly group: string; readonly problem: string | null }[],
+  total: number,
+): Problem[] {
+  const advice = 'The details of the group say what to do.';
+  const named = groups.map(({ group, problem }): Problem => {
+    const command = `chronik group describe ${/^\w[\w.-]*$/.test(group) ? group : 'GROUP'}`;
+    return { tone: 'warn', text: `Group ${group}: ${problem}`, advice, command, path: ['groups', group] };
+  });
+  if (total === groups.length) return named;
+  const rest = total - groups.length;
+  const text = `${counted(rest, 'more group')} ${rest === 1 ? 'has' : 'have'} a problem`;
+  return [
+    ...named,
+    {
+      tone: 'warn',
+      text,
+      advice: "The console's list of groups names them.",
+      count: rest,
+      path: ['groups'],
+      query: { problems: true },
+    },
+  ];
+}
+
+/** At most one problem for each link. Names no topics, since the user may not be allowed to see them. */
+export function linkProblems(links: readonly DescribedLink[]): Problem[] {
+  return links.flatMap(({ name, topics, problems }): Problem[] => {
+    const states = topics.flatMap(({ partitions }) => partitions.map(({ state }) => state));
+    const [stopped, waiting] = ['stopped', 'waiting'].map((state) => states.filter((each) => each === state).length);
+    const problem = (tone: Problem['tone'], text: string): Problem[] => [
+      {
+        tone,
+        text,
+        advice: 'The status of the link names the cause.',
+        command: `chronik link status ${name}`,
+        path: ['links', name],
+      },
+    ];
+    if (stopped! > 0) return problem('bad', `The link ${name} has stopped copying ${counted(stopped!, 'partition')}`);
+    if (problems.some(({ kind }) => kind === 'late-writes'))
+      return problem('bad', `The source of the link ${name} has records that its promoted topics lack`);
+    if (waiting! > 0) return problem('warn', `The link ${name} cannot copy ${counted(waiting!, 'partition')} now`);
+    return [];
+  });
+}
+
+function securityProblem(advice: string): Problem {
+  return { tone: 'bad', text: 'This node is less protected than it seems', advice, path: ['nodes'] };
+}
+
+function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] {
+  if (controllerId !== -1) return [];
+  return [
+    {
+      tone: 'bad',
+      text: 'The cluster has no controller',
+      advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other. Start those that are down.`,
+      command: STATUS,
+      path: ['nodes'],
+    },
+  ];
+}
+
+function leaderless(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {
+  if (partitions.length === 0) return [];
+  const names = partitions.every(isVisible) ? listed(partitions.map(nameOf)) : counted(partitions.length, 'partition');
+  return [
+    {
+      tone: 'bad',
+      text: `${names} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
+      advice: 'Nobody can write or read there until more than half of the replicas are running. Start their nodes.',
+      command: STATUS,
+      ...placeOf(partitions.filter(isVisible)),
+    },
+  ];
+}
+
+function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {
+  // Partitions without a leader are reported separately.
+  const impaired = partitions.filter(({ leaderId }) => leaderId !== -1);
+  if (impaired.length === 0) return [];
+  const missing = new Set(impaired.flatMap(({ replicas, isr }) => replicas.filter((id) => !isr.includes(id))));
+  return [
+    {
+      tone: 'warn',
+      text: `${counted(impaired.length, 'partition')} ${impaired.length === 1 ? 'lacks' : 'lack'} a replica in sync`,
+      advice: `Replicas on ${missing.size === 1 ? 'node' : 'nodes'} ${listed([...missing].sort((a, b) => a - b))} are behind or not running. All records are still there. Start those nodes, or check their network and disks.`,
+      command: STATUS,
+      ...placeOf(impaired.filter(isVisible)),
+    },
+  ];
+}
+
+function memberProblems(members: readonly MemberFacts[]): Problem[] {
+  return members.flatMap((member): Problem[] => {
+    const { nodeId, state, host, hasLostMetadata } = member;
+    const path = ['nodes'];
+    if (hasLostMetadata)
+      return [
+        {
+          tone: 'bad',
+          text: `Node ${nodeId} has lost its copy of the metadata`,
+          advice: 'It does not vote until the other nodes have replaced it. This happens by itself.',
+          path,
+        },
+      ];
+    if (state === 'fenced')
+      return [
+        {
+          tone: 'bad',
+          text: `Node ${nodeId} does not respond`,
+          advice: `Is the process on ${host} running, and can the other nodes reach it?`,
+          path,
+        },
+      ];
+    if (state === 'draining')
+      return [
+        {
+          tone: 'warn',
+          text: `Node ${nodeId} is being removed`,
+          advice: 'Its partitions move to the other nodes.',
+          path,
+        },
+      ];
+    return [];
+  });
+}
+
+function storageProblems({ nodeId, storage }: MemberFacts, isVisible: IsVisible): Problem[] {
+  if (storage === undefined) return [];
+  const { disk, damagedCount, damaged } = visibleStorage(storage, isVisible);
+  const problems: Problem[] = [];
+  if (disk !== null && disk.state !== 'ok') {
+    const isRefusing = isRefusingRecords(disk.state);
+    const effect = isRefusing ? 'The node refuses producers until there is space again. ' : '';
+    problems.push({
+      tone: isRefusing ? 'bad' : 'warn',
+      text: `The disk of node ${nodeId} ${describeDisk(disk)}`,
+      advice: `${effect}Shorten the retention of large or growing topics, move partitions, or give the node more space.`,
+      command: STATUS,
+      path: ['topics'],
+      query: { sort: '-sizeBytes' },
+    });
+  }
+  if (damagedCount > 0) {
+    const names = damaged.length === damagedCount ? `: ${listed(damaged.map(nameOf))}` : '';
+    problems.push({
+      tone: 'bad',
+      text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
+      advice:
+        'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names.',
+      command: STATUS,
+      path: ['nodes'],
+    });
+  }
+  return problems;
+}
+
+function diskProblems({ nodeId, diskBytes, diskFreeBytes }: DiskFacts): Problem[] {
+  if (diskBytes === null || diskFreeBytes === null || diskBytes === 0) return [];
+  const used = 1 - diskFreeBytes / diskBytes;
+  if (used < DISK_NEARLY_FULL) return [];
+  return [
+    {
+      tone: used > DISK_FULL ? 'bad' : 'warn',
+      text: `The disk of node ${nodeId} is ${Math.floor(used * 100)}% full`,
+      advice: 'Shorten the retention of large topics, or give the node more space.',
+      path: ['topics'],
+      query: { sort: '-sizeBytes' },
+    },
+  ];
+}
+
+function busyNodes(history: NodeLoad): Problem[] {
+  if ('missing' in history) return [];
+  const latest = history.metrics.loopBusy.slice(-BUSY_SAMPLES);
+  if (latest.length < BUSY_SAMPLES || latest.some((each) => (each ?? 0) < BUSY)) return [];
+  return [
+    {
+      tone: 'warn',
+      text: `Node ${history.nodeId} is at its limit`,
+      advice: 'Its main thread has been busy all the time for a minute: move partitions to other nodes.',
+      path: ['nodes'],
+    },
+  ];
+}
+
+function nameOf({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
+  return `${topic}-${partition}`;
+}
+
+function placeOf(partitions: readonly ImpairedPartitionFacts[]): Pick<Problem, 'path' | 'query'> {
+  const topics = new Set(partitions.map(({ topic }) => topic));
+  if (topics.size === 0) return { path: ['nodes'] };
+  if (topics.size === 1) return { path: ['topics', [...topics][0]!], query: { tab: 'partitions' } };
+  return { path: ['topics'], query: { problems: true } };
+}
