@@ -180,7 +180,12 @@ function heldUpgrade(nodes: number): Scenario {
         ]);
       }
 
+      const findings = async (): Promise<string> => (await chronik(cluster, ['doctor'])).output;
+      contains(await findings(), ['The upgrade is not finalized', 'Next: chronik cluster finalize']);
       contains(await run('cluster finalize'), [`has risen from ${RELEASE_3.level}`]);
+      await until(10_000, 'no finding on the upgrade', async () => !(await findings()).includes('not finalized'));
+      // The entry of the first round has outlasted the return to 0.3.0.
+      contains(await run('audit'), [`feature level: ${RELEASE_3.level} ->`, 'log.retention.ms: none -> 86400000']);
       await write('after-finalize');
       await run('config set broker: log.scrub.interval.ms=60000');
       const { known, finalized } = await levels(cluster);

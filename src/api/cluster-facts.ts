@@ -70,6 +70,8 @@ export interface ClusterFacts {
   /** -1 if there is none. */
   readonly controllerId: number;
   readonly controllerEpoch: number;
+  /** Present while the cluster's feature level is below the highest one of the node that responds. */
+  readonly upgrade?: { readonly fromLevel: number; readonly toLevel: number };
   readonly members: readonly MemberFacts[];
   readonly topics: number;
   readonly partitions: number;

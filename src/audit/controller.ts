@@ -63,6 +63,12 @@ export function auditedController(controller: Controller, metadata: MetadataView
       if (options.validateOnly || values.length === 0) return call;
       return recorded(call, (outcome) => (outcome?.result === false ? [] : [settingsChange(type, name, values)]));
     },
+    finalize(level, options) {
+      const values = [{ name: 'feature level', before: String(metadata.featureLevel), after: String(level) }];
+      const call = controller.finalize(level, options);
+      if (options.validateOnly) return call;
+      return recorded(call, () => [{ kind: 'node', name: '(all)', action: 'finalize', values }]);
+    },
     reassign(moves, options) {
       const describe = describeMoves(metadata, moves);
       return recorded(controller.reassign(moves, options), (outcome) =>

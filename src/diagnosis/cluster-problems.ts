@@ -61,6 +61,7 @@ export function problemsOf(
     ...disks.filter((disk) => !hasWarned(disk)).flatMap(diskProblems),
     ...underReplicated(cluster === undefined ? [] : lackingReplicas(cluster), isVisible),
     ...loads.flatMap(busyNodes),
+    ...(cluster === undefined ? [] : upgradeProblems(cluster)),
     ...alerts.map(securityProblem),
   ]);
 }
@@ -148,6 +149,24 @@ function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] 
       text: 'The cluster has no controller',
       advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other. Start those that are down.`,
       command: STATUS,
+      path: ['nodes'],
+    },
+  ];
+}
+
+function upgradeProblems({ upgrade, members }: ClusterFacts): Problem[] {
+  // A new cluster has a low level until each of its nodes has started once.
+  if (upgrade === undefined || members.some(({ release }) => release === '')) return [];
+  const releases = [...new Set(members.map(({ release }) => release))].sort();
+  const isMixed = releases.length > 1;
+  return [
+    {
+      tone: 'warn',
+      text: `The upgrade is not finalized: the cluster has feature level ${upgrade.fromLevel} of ${upgrade.toLevel}`,
+      advice: isMixed
+        ? `The nodes run the releases ${listed(releases)}. Upgrade the older ones.`
+        : 'Some new features stay off until then. Finalize once you need no way back to the previous release.',
+      command: isMixed ? STATUS : 'chronik cluster finalize',
       path: ['nodes'],
     },
   ];

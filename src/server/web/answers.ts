@@ -18,7 +18,7 @@ export interface WebSources {
   readonly admin: Pick<ClusterAdmin, 'status'>;
   readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops'>;
   readonly logs: Pick<LogManager, 'logs'>;
-  readonly metadata: Pick<MetadataView, 'topic'>;
+  readonly metadata: Pick<MetadataView, 'topic' | 'featureLevelsKnown'>;
   readonly requests: NodeRequests;
   readonly audit: Pick<AuditLog, 'record' | 'stored'>;
   /** Undefined if this node serves no console. */
@@ -48,7 +48,7 @@ export function webAnswers({
         const link = metadata.topic(topic)?.configs.get(LINK_SOURCE)?.split(':')[0];
         return link === undefined ? [] : [[topic, link] as const];
       }),
-    clusterStatus: async () => clusterFacts(await admin.status()),
+    clusterStatus: async () => clusterFacts(await admin.status(), metadata.featureLevelsKnown.max),
     history: () => history()?.read() ?? [],
     commitTimes: async (group) => (await nodes.all('commitTimes', group)).flatMap(({ answer }) => answer),
     groupJoins: async (group) => (await nodes.all('groupJoins', group)).flatMap(({ answer }) => answer),

@@ -2,10 +2,11 @@ import type { ClusterStatus } from '../../cluster/index.ts';
 import type { ClusterFacts } from '../../web/api/index.ts';
 
 /** The status of the cluster in a form that can be sent as JSON. */
-export function clusterFacts(status: ClusterStatus): ClusterFacts {
-  const { members, reassignments, featureLevel: _, ...rest } = status;
+export function clusterFacts(status: ClusterStatus, levelMax: number): ClusterFacts {
+  const { members, reassignments, featureLevel, ...rest } = status;
   return {
     ...rest,
+    ...(featureLevel < levelMax && { upgrade: { fromLevel: featureLevel, toLevel: levelMax } }),
     members: members.map(({ disk, damage, ...member }) => {
       const damaged = damage
         .filter(({ state }) => state !== 'repaired')

@@ -14,7 +14,7 @@ let isAlone = false;
 /** The status of the fake cluster, at the address where it listens. */
 function clusterStatus(): ClusterFacts {
   const [raftHost, raftPort] = cluster.address.split(':');
-  const facts = clusterFacts(status);
+  const facts = clusterFacts(status, status.featureLevel);
   const address = isAlone ? { raftHost: '', raftPort: 0 } : { raftHost: raftHost!, raftPort: Number(raftPort) };
   return { ...facts, members: facts.members.map((member) => ({ ...member, ...address })) };
 }

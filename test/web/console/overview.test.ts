@@ -83,6 +83,20 @@ suite('the overview', () => {
     ]);
   });
 
+  test('reports an upgrade that is not finalized, but not a cluster that is still forming', () => {
+    const commands = (release: string) => {
+      const members = [member(1), member(2, { release })];
+      return problemsOf({ ...healthy, members, upgrade: { fromLevel: 6, toLevel: 7 } }, [], []).map(
+        ({ command }) => command,
+      );
+    };
+    assert.deepEqual(['0.2.0', '0.1.0', ''].map(commands), [
+      ['chronik cluster finalize'],
+      ['chronik cluster status'],
+      [],
+    ]);
+  });
+
   test('takes a new replica that is still being copied for no problem', () => {
     const moving = { ...partition, addingReplicas: [3], removingReplicas: [2], lag: [] };
     const problems = (isr: number[]) =>
