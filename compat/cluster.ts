@@ -16,6 +16,7 @@ import type { Scenario } from './cluster/scenario.ts';
 import { schemas } from './cluster/schemas.ts';
 import { tools } from './cluster/tools.ts';
 import { transactions } from './cluster/transactions.ts';
+import { unattended } from './cluster/unattended.ts';
 import { upgrades } from './cluster/upgrade.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -28,6 +29,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   ...membership,
   ...damage,
   ...disks,
+  ...unattended,
   ...limits,
   ...metrics,
   ...refusals,

@@ -37,7 +37,7 @@ export interface SimLayer<P extends AnyPlan> {
   minimize(plan: P, failedAtMs: number, stillFails: (plan: P) => Promise<boolean>): Promise<P>;
 }
 
-export const LAYER_NAMES = ['core', 'log', 'cluster', 'tiered', 'restore', 'links'] as const;
+export const LAYER_NAMES = ['core', 'log', 'cluster', 'balanced', 'tiered', 'restore', 'links'] as const;
 export type LayerName = (typeof LAYER_NAMES)[number];
 
 /** Returns a layer by name. The cluster layer is loaded only if it is needed, because it includes a whole server. */
@@ -88,14 +88,14 @@ async function linksLayer() {
   return layer;
 }
 
-async function clusterLayer(name: 'cluster' | 'tiered') {
-  const { clusterSimplifications, makeClusterPlan, makeTieredPlan, runCluster, SOUND_CLUSTER } = await import(
-    '../sim/cluster/index.ts'
-  );
+async function clusterLayer(name: 'cluster' | 'balanced' | 'tiered') {
+  const { clusterSimplifications, makeBalancedPlan, makeClusterPlan, makeTieredPlan, runCluster, SOUND_CLUSTER } =
+    await import('../sim/cluster/index.ts');
+  const generators = { cluster: makeClusterPlan, balanced: makeBalancedPlan, tiered: makeTieredPlan };
   type ClusterPlan = ReturnType<typeof makeClusterPlan>;
   type ClusterResult = Awaited<ReturnType<typeof runCluster>>;
   const layer: SimLayer<ClusterPlan> = {
-    makePlan: (seed) => (name === 'tiered' ? makeTieredPlan(seed) : makeClusterPlan(seed)),
+    makePlan: (seed) => generators[name](seed),
     run: (plan, trace) => runCluster(plan, SOUND_CLUSTER, trace),
     achievements: (outcome) => {
       const { acknowledgedCount, readCount, sharedCount, storeReadCount } = outcome as ClusterResult;

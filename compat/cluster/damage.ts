@@ -6,7 +6,7 @@ import { chronikCluster } from '../../test/support/system/tools.ts';
 import { allInSync, metricsOf, ms, type Scenario } from './scenario.ts';
 
 /** Flips one bit in the middle of the oldest segment of a partition. Returns the segment's name. */
-function rot(node: ClusterNode, partition: string): string {
+export function rot(node: ClusterNode, partition: string): string {
   const folder = join(node.logFile.replace(/\.log$/, ''), 'data', partition);
   const [oldest] = readdirSync(folder)
     .filter((name) => name.endsWith('.log'))

@@ -12,9 +12,10 @@ const WAIT_MS = 60_000;
 const SMALL_FILES = { 'wal.bytes': '16777216', 'wal.file.bytes': '2097152', 'log.segment.bytes': '1048576' };
 /** Half of it must hold what is in flight when a follower stops storing: a file of the WAL and a few batches. */
 const RESERVE_BYTES = 12 << 20;
+export const SMALL_DISK_SETTINGS = { ...SMALL_FILES, 'disk.reserve.bytes': `${RESERVE_BYTES}` };
 const MEGABYTE = `${'x'.repeat(99_999)}\n`.repeat(10);
 
-function folderOf(node: ClusterNode): string {
+export function folderOf(node: ClusterNode): string {
   return node.logFile.replace(/\.log$/, '');
 }
 
@@ -32,12 +33,29 @@ function produce({ bootstrap }: Cluster, input: string): Promise<Run> {
   return runProgram('kcat', ['-b', bootstrap, '-P', '-t', 'big', '-X', 'retries=5', '-X', 'acks=all'], { input });
 }
 
-async function isAtReserve(node: ClusterNode): Promise<boolean> {
+export async function isAtReserve(node: ClusterNode): Promise<boolean> {
   return /^chronik_disk_reserve_reached\S* 1$/m.test(await metricsOf(node));
 }
 
 async function isReady({ address }: ClusterNode): Promise<boolean> {
   return (await fetch(`http://${address.host}:${address.kafkaPort + 1000}/health/ready`)).ok;
+}
+
+/** Runs `act`, which can mount a disk in memory on a node's folder. Afterwards kills the nodes and unmounts. */
+export async function withSmallDisks(
+  cluster: Cluster,
+  act: (mount: (folder: string, megabytes: number) => void) => Promise<void>,
+): Promise<void> {
+  const mounted: string[] = [];
+  try {
+    await act((folder, megabytes) => {
+      execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${megabytes}m`, 'none', folder]);
+      mounted.push(folder);
+    });
+  } finally {
+    await cluster.killAll();
+    for (const folder of mounted) execFileSync('umount', ['--lazy', folder]);
+  }
 }
 
 /** Node 1 has the smallest disk. */
@@ -87,20 +105,13 @@ export const disks: Readonly<Record<string, Scenario>> = {
     shows: 'producers stop at the reserve of small disks; restarts, offsets and commands work, and writes resume',
     chronikOnly: true,
     run: async (stage) => {
-      const cluster = await stage.plan({ settings: { ...SMALL_FILES, 'disk.reserve.bytes': `${RESERVE_BYTES}` } });
-      const mounted: string[] = [];
-      try {
-        for (const node of cluster.nodes) {
-          execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${node.id === 1 ? 50 : 70}m`, 'none', folderOf(node)]);
-          mounted.push(folderOf(node));
-        }
+      const cluster = await stage.plan({ settings: SMALL_DISK_SETTINGS });
+      await withSmallDisks(cluster, async (mount) => {
+        for (const node of cluster.nodes) mount(folderOf(node), node.id === 1 ? 50 : 70);
         await cluster.launch();
         await fillAndFree(cluster);
         await fillFromOutside(cluster);
-      } finally {
-        await cluster.killAll();
-        for (const folder of mounted) execFileSync('umount', ['--lazy', folder]);
-      }
+      });
     },
   },
 

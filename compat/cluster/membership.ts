@@ -25,7 +25,7 @@ export const membership: Readonly<Record<string, Scenario>> = {
       'a fourth node joins under load and gets replicas; a node is drained and removed; nothing is lost, no error seen',
     chronikOnly: true,
     run: async (stage) => {
-      const cluster = await stage.cluster({ joiners: 1 });
+      const cluster = await stage.cluster({ joiners: 1, settings: { 'balancer.enable': 'false' } });
       const load = await stage.franz(cluster, { topic: 'shared', partitions: 8, rate: 100, racks: ['rack-2'] });
       const fourth = cluster.join();
       const began = performance.now();
@@ -45,6 +45,32 @@ export const membership: Readonly<Record<string, Scenario>> = {
       await allInSync(cluster, 60_000);
       expect(load.stat.error === '', `a client saw: ${load.stat.error}`);
       stage.tell(`longest gap ${load.stat.longestGapMs} ms`);
+      await stage.settle(cluster, load);
+    },
+  },
+
+  'balance-and-repair': {
+    shows: 'with two event loops on each node, a new node gets its share and a lost one is replaced without a command',
+    chronikOnly: true,
+    run: async (stage) => {
+      const settings = { 'balancer.delay.ms': '1000', 'balancer.node.away.ms': '2000', cores: '2' };
+      const cluster = await stage.cluster({ joiners: 1, settings });
+      const load = await stage.franz(cluster, { topic: 'tended', partitions: 8, rate: 50, racks: ['rack-2'] });
+      const held = async (id: number): Promise<number> => {
+        const counts = await replicaCounts(cluster, 'tended');
+        return (counts.get(id) ?? 0) + (counts.get(1_000_000 + id) ?? 0);
+      };
+      cluster.join();
+      const sharedMs = await until(60_000, 'the new node has its share', async () => (await held(4)) >= 4);
+      stage.tell(`shared after ${ms(sharedMs)}`);
+      await allInSync(cluster, 60_000);
+
+      const lost = cluster.node(1);
+      await lost.kill();
+      cluster.leave(lost);
+      const isRepaired = async (): Promise<boolean> => (await held(4)) === 8 && (await held(1)) === 0;
+      stage.tell(`repaired after ${ms(await until(60_000, 'the lost replicas are rebuilt', isRepaired))}`);
+      await allInSync(cluster, 60_000);
       await stage.settle(cluster, load);
     },
   },

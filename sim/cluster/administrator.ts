@@ -23,6 +23,8 @@ const PARTITIONS_MAX = 6;
 /** An operator's client: follows who leads, and requests changes. A change may fail, but must do no harm. */
 export class Administrator implements Spectator {
   client: KafkaClient | undefined;
+  /** Called when the cluster has accepted a reassignment. */
+  onPlaced: ((topic: string, partition: number) => void) | undefined;
   private readonly history: ClusterHistory;
   readonly topics: TopicKeeper;
   private readonly plan: ClusterPlan;
@@ -154,7 +156,9 @@ export class Administrator implements Spectator {
       const partitions = [{ partitionIndex: fault.partition, replicas }];
       const request = { timeoutMs: TIMEOUT_MS, topics: [{ name: fault.topic ?? topic, partitions }] };
       const answer = await client.call(nodeId, alterPartitionReassignmentsApi, VERSIONS.reassign, request, options);
-      return answer.errorCode === 0 && answer.responses[0]?.partitions[0]?.errorCode === 0;
+      const isAccepted = answer.errorCode === 0 && answer.responses[0]?.partitions[0]?.errorCode === 0;
+      if (isAccepted) this.onPlaced?.(fault.topic ?? topic, fault.partition);
+      return isAccepted;
     }
     if (fault.kind === 'add-partition') {
       const count = Math.min(PARTITIONS_MAX, (client.topic(topic)?.partitions.length ?? 0) + 1);

@@ -45,6 +45,8 @@ export class BrokerNode {
   further: readonly BrokerNode[] = [];
   /** The highest term in which it was elected leader of any partition. */
   termMax = 0;
+  /** Receives the fields of each log line about a move of the balancer. */
+  onMove: ((fields: LogFields) => void) | undefined;
   private downSinceUs = 0;
   private readonly world: SimWorld;
   private readonly plan: ClusterPlan;
@@ -268,6 +270,7 @@ export class BrokerNode {
     const { nodes, tiering } = this.plan;
     const settings: Record<string, string | number | boolean> = {
       'auto.create.topics.enable': false,
+      'balancer.enable': nodes.balancer === undefined ? false : 'auto',
       'default.replication.factor': nodes.replicationFactor,
       'min.insync.replicas': nodes.minInsyncReplicas,
       'offsets.topic.num.partitions': nodes.offsetsPartitions,
@@ -306,6 +309,10 @@ export class BrokerNode {
       settings['recovery.copy.interval.ms'] = COPY_MS;
       settings['log.retention.check.interval.ms'] = tiering.taskMs;
     }
+    if (nodes.balancer !== undefined) {
+      settings['balancer.delay.ms'] = nodes.balancer.delayMs;
+      settings['balancer.node.away.ms'] = nodes.balancer.awayMs;
+    }
     if (nodes.racks > 0) settings['broker.rack'] = rackOf(this.owner ?? this.id, nodes.racks);
     if (nodes.nodes > 1) {
       settings['raft.heartbeat.interval.ms'] = nodes.heartbeatMs;
@@ -323,6 +330,7 @@ export class BrokerNode {
       if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy')) {
         this.onFailure(new InvariantViolation('no assertion fails', `n${this.id} has lost writes: ${message}`));
       }
+      if (message === 'the balancer moves a partition') this.onMove?.(fields);
       // A broken invariant or an unexpected error, even if the server caught it.
       if (err instanceof AssertionError || message.includes('failed inside the broker')) {
         const details = err instanceof Error ? err.stack : String(err);

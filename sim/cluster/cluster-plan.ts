@@ -143,6 +143,8 @@ export interface NodesPlan {
   readonly cleanerBackoffMs: number;
   /** Minimum number of events before a snapshot replaces the metadata log. */
   readonly metadataSnapshotEvents: number;
+  /** Missing: the balancer is off. */
+  readonly balancer?: { readonly delayMs: number; readonly awayMs: number };
 }
 
 /** The id of the node with this number. */
@@ -226,7 +228,7 @@ export interface TieringPlan {
 export interface ClusterPlan {
   readonly seed: number;
   /** `tiered`: as `cluster`, with an object store. */
-  readonly layer: 'cluster' | 'tiered';
+  readonly layer: 'cluster' | 'balanced' | 'tiered';
   /** Missing: there is no object store. */
   readonly tiering?: TieringPlan;
   readonly nodes: NodesPlan;

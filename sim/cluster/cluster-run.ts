@@ -19,6 +19,7 @@ import { Trace, WORLD } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
 import type { Actor, MakeActor } from './actor.ts';
 import { Administrator } from './administrator.ts';
+import { BalanceCheck } from './balance-check.ts';
 import { BrokerNode, rackOf, type StartServer } from './broker-node.ts';
 import { ClusterChaos } from './cluster-chaos.ts';
 import { type ClusterPlan, idOfNode } from './cluster-plan.ts';
@@ -139,6 +140,7 @@ class ClusterRun {
   private readonly administrator: Administrator;
   readonly store: SimulatedStore | undefined;
   private readonly storeCheck: StoreCheck | undefined;
+  private readonly balanceCheck: BalanceCheck | undefined;
   private readonly companion: Companion | undefined;
   private areTopicsReady = false;
   private isVerified = false;
@@ -194,6 +196,12 @@ class ClusterRun {
     this.administrator = new Administrator(this.history, plan, this.world, this.nodes);
     const clientIds = this.clientIds.slice(1);
     this.chaos = new ClusterChaos(this.world, this.nodes, clientIds, this.administrator, trace, this.store);
+    if (nodes.balancer !== undefined) {
+      const balanceCheck = new BalanceCheck(this.nodes, nodes.balancer.awayMs, onFailure);
+      this.balanceCheck = balanceCheck;
+      for (const node of this.nodes) node.onMove = (fields) => balanceCheck.moved(node, fields);
+      this.administrator.onPlaced = (topic, partition) => balanceCheck.placedByHand(topic, partition);
+    }
     if (this.store !== undefined) {
       this.storeCheck = new StoreCheck(this.store, this.nodes, this.administrator.topics.doomed, onFailure);
     }
@@ -229,6 +237,7 @@ class ClusterRun {
     const startUs = world.scheduler.nowUs;
     this.chaos.schedule(plan.faults);
     await this.until(() => world.scheduler.nowUs >= startUs + plan.chaosMs * 1000, plan.chaosMs + 1_000, 'chaos ends');
+    await this.settle('lost replicas are rebuilt', () => this.balanceCheck?.findUnrepaired());
     this.note('heal');
     this.chaos.heal();
     this.companion?.heal();
@@ -238,6 +247,7 @@ class ClusterRun {
       'all nodes serve',
     );
     await this.until(() => !this.nodes.some(({ isMoving }) => isMoving), plan.settleMs, 'nodes have left or come back');
+    await this.settle('every node gets its share', () => this.balanceCheck?.findUneven());
     this.administrator.topics.finish();
     await this.until(() => this.administrator.topics.isFinished, plan.settleMs, 'all topics are there');
     this.terms.isStopping = true;
@@ -249,6 +259,18 @@ class ClusterRun {
     if (this.storeCheck !== undefined) await this.settleStore(this.storeCheck);
     if (plan.tiering?.losesCluster === true && this.failure === undefined) await this.loseCluster(this.storeCheck!);
     if (this.failure === undefined) this.checkTerms();
+  }
+
+  /** Advances time until `findFault` returns nothing. */
+  private async settle(invariant: Invariant, findFault: () => string | undefined): Promise<void> {
+    const { world, plan } = this;
+    const limitUs = world.scheduler.nowUs + plan.settleMs * 1000;
+    const isSettled = (): boolean => {
+      const fault = findFault();
+      check(fault === undefined || world.scheduler.nowUs < limitUs, invariant, () => fault ?? '');
+      return fault === undefined;
+    };
+    await this.until(isSettled, 2 * plan.settleMs, invariant);
   }
 
   /** Waits until the store has what it should, and nothing else. */
@@ -302,6 +324,7 @@ class ClusterRun {
     while (!isTrue()) {
       await world.runFor(SLICE_US);
       this.storeCheck?.look();
+      this.balanceCheck?.look(world.scheduler.nowUs / 1000);
       if (this.failure !== undefined) return;
       check(world.scheduler.nowUs <= limitUs, 'service after healing', () => {
         return `after ${limitMs} ms not yet: ${typeof what === 'string' ? what : what()}`;

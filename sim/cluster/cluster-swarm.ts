@@ -27,6 +27,7 @@ export const ClusterStream = {
   loops: 30,
   pipelining: 31,
   disks: 40,
+  balance: 46,
   load: 100_000,
 } as const;
 

@@ -1,3 +1,4 @@
+export { makeBalancedPlan } from './balanced-swarm.ts';
 export type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 export { type ClusterParts, type ClusterResult, runCluster, SOUND_CLUSTER } from './cluster-run.ts';
 export { clusterSimplifications } from './cluster-simplifications.ts';

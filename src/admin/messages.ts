@@ -81,6 +81,8 @@ const Reassignment = {
   lag: messages(7, ReplicaLag),
 } satisfies MessageType;
 
+const Balancer = { state: text(1), text: text(2), advice: text(3) } satisfies MessageType;
+
 export const StatusReply = {
   clusterId: text(1),
   controllerId: int(2),
@@ -92,6 +94,7 @@ export const StatusReply = {
   underReplicated: messages(8, ImpairedPartition),
   leaderless: messages(9, ImpairedPartition),
   reassignments: messages(10, Reassignment),
+  balancers: messages(15, Balancer),
 } satisfies MessageType;
 export type StatusReply = Decoded<typeof StatusReply>;
 

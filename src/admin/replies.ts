@@ -1,3 +1,4 @@
+import type { BalancerStatus } from '../base/index.ts';
 import type { ClusterStatus, MemberStatus, RebalancePlan, RestoreStep } from '../cluster/index.ts';
 import type { PlanReply, StatusReply, RestoreStep as StepReply } from './messages.ts';
 
@@ -6,9 +7,10 @@ const UNKNOWN = -1;
 
 type Share = { readonly replicas: number; readonly leaders: number };
 
-export function statusToReply(status: ClusterStatus): StatusReply {
+export function statusToReply({ balancer, ...status }: ClusterStatus): StatusReply {
   return {
     ...status,
+    balancers: balancer === undefined ? [] : [balancer],
     members: status.members.map(({ disk, ...member }) => ({
       ...member,
       disks: disk === null ? [] : [{ ...disk, timeLeftMs: disk.timeLeftMs ?? UNKNOWN }],
@@ -23,9 +25,10 @@ export function statusToReply(status: ClusterStatus): StatusReply {
   };
 }
 
-export function statusFromReply(reply: StatusReply): ClusterStatus {
+export function statusFromReply({ balancers: [balancer], ...reply }: StatusReply): ClusterStatus {
   return {
     ...reply,
+    ...(balancer === undefined ? {} : { balancer: balancer as BalancerStatus }),
     members: reply.members.map(({ disks: [disk], ...member }) => ({
       ...member,
       disk:

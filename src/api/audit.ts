@@ -1,5 +1,16 @@
 /** Each kind has its own space in the audit, so that many changes of one kind cannot displace those of another. */
-export const AUDIT_KINDS = ['topic', 'group', 'broker', 'acl', 'user', 'quota', 'schema', 'link', 'node'] as const;
+export const AUDIT_KINDS = [
+  'topic',
+  'group',
+  'broker',
+  'acl',
+  'user',
+  'quota',
+  'schema',
+  'link',
+  'node',
+  'move',
+] as const;
 export type AuditKind = (typeof AUDIT_KINDS)[number];
 
 /** Tag in the request header with which the console names the user and address that it acts for. */

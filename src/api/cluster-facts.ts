@@ -1,4 +1,4 @@
-import type { DiskStatus } from '../base/index.ts';
+import type { BalancerStatus, DiskStatus } from '../base/index.ts';
 
 interface Partition {
   readonly topic: string;
@@ -78,6 +78,8 @@ export interface ClusterFacts {
   readonly underReplicated: readonly ImpairedPartitionFacts[];
   readonly leaderless: readonly ImpairedPartitionFacts[];
   readonly reassignments: readonly ReassignmentFacts[];
+  /** Absent if no controller with a balancer responds. */
+  readonly balancer?: BalancerStatus;
 }
 
 /** The share of time in which a node's event loop was busy, one value for ten seconds; or why it is not known. */

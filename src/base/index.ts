@@ -3,6 +3,7 @@ import './node-version.ts';
 export { formatAddress, plainAddress } from './address.ts';
 export { AssertionError, assert } from './assert.ts';
 export { backoffMs } from './backoff.ts';
+export { type BalancerStatus, isReplaced } from './balancer-status.ts';
 export { BufferPool } from './buffer-pool.ts';
 export { Channel, type ChannelMessage } from './channel.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';

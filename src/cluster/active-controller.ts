@@ -4,6 +4,8 @@ import { type Metadata, TopicController, type TopicImage } from '../metadata/ind
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
+import { Balancer } from './balance/balancer.ts';
+import type { Surveyor } from './balance/survey.ts';
 import { ClusterCreation, type ClusterCreationOptions } from './cluster-creation.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 import type { ControllerElection } from './controller-election.ts';
@@ -32,6 +34,7 @@ export interface ActiveControllerOptions {
   readonly election: ControllerElection;
   readonly channel: ControllerChannel;
   readonly replicas: ReplicaOpener;
+  readonly surveyor: Surveyor;
   /** Resolves when the topic's partitions on this node are open, or have failed to open. */
   readonly partitionsReady: (topic: TopicImage) => Promise<void>;
   /** Undefined on a standalone node, which has no members to watch. */
@@ -50,6 +53,7 @@ export interface ActiveControllerOptions {
 export class ActiveController {
   readonly topics: TopicController;
   readonly members: MemberController;
+  readonly balancer: Balancer;
   readonly #leaderReports: LeaderReportHandler;
 
   constructor(options: ActiveControllerOptions) {
@@ -59,6 +63,18 @@ export class ActiveController {
     this.topics = new TopicController({ metadata, config, random, queue, partitionsReady });
     this.members = new MemberController({ nodeId, metadata, partition, transport, clock, logger });
     this.#leaderReports = new LeaderReportHandler({ metadata, queue, clock, logger });
+    const isAtReserve = (member: NodeId): boolean => options.replicas.isAtReserve(member);
+    const { surveyor } = options;
+    this.balancer = new Balancer({
+      metadata,
+      topics: this.topics,
+      members: this.members,
+      surveyor,
+      isAtReserve,
+      config,
+      clock,
+      logger,
+    });
     this.#serveTopics(options.channel);
     this.#serveMembers(options.channel, metadata);
     if (transport === undefined) return;
@@ -67,7 +83,8 @@ export class ActiveController {
       this.#leaderReports,
       new MetadataGroup(metadata, options.replicas, nodeId),
       new Fencing({ nodeId, transport, metadata, members, config, clock }),
-      new NodeRemoval({ metadata, partition, topics, members, clock, logger }),
+      new NodeRemoval({ metadata, partition, topics, members, isAtReserve, clock, logger }),
+      this.balancer,
       new ClusterCreation({ metadata, newCluster: options.newCluster, clock, random, logger }),
     ]) {
       election.whileActive(task);

@@ -1,4 +1,4 @@
-import type { DiskStatus } from '../base/index.ts';
+import type { BalancerStatus, DiskStatus } from '../base/index.ts';
 import type { DamageReport } from '../log/index.ts';
 import type { Reassignment, TopicPartition } from '../metadata/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
@@ -60,6 +60,8 @@ export interface ClusterStatus {
   readonly underReplicated: readonly ImpairedPartition[];
   readonly leaderless: readonly ImpairedPartition[];
   readonly reassignments: readonly ReassignmentProgress[];
+  /** Absent if no controller with a balancer responds. */
+  readonly balancer?: BalancerStatus;
 }
 
 /** Progress of a long operation. The last report has `done === total`. */
@@ -117,8 +119,9 @@ export interface ClusterAdmin {
   /** Returns what {@link ClusterAdmin.rebalance} would do now. */
   planRebalance(options: RebalanceOptions): Promise<RebalancePlan>;
   /**
-   * Balances replicas and leaders over the nodes with few moves. With `replicationFactor`, it also adds replicas, for
-   * example to the partitions of a former standalone node.
+   * Replaces the replicas of nodes that are down, and balances replicas and leaders with few moves, including those
+   * that were placed by hand. With `replicationFactor`, it also adds replicas, for example to the partitions of a
+   * former standalone node. Rejects after its moves if replicas are still missing.
    */
   rebalance(options: RebalanceOptions, signal: AbortSignal): AsyncIterable<Progress>;
 }

@@ -1,11 +1,13 @@
-import { type Clock, formatAddress } from '../base/index.ts';
+import { type Clock, counted, formatAddress, listed } from '../base/index.ts';
 import type { LogManager } from '../log/index.ts';
 import {
   ApiError,
   type Controller,
   countNodes,
+  isMajority,
   type Metadata,
   nextEvent,
+  PLACED_RESOURCE,
   type TopicPartition,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -19,12 +21,13 @@ import type {
   RebalanceOptions,
   RebalancePlan,
 } from './admin-types.ts';
+import { planLayout } from './balance/planner.ts';
+import { inSteps, type Surveyor } from './balance/survey.ts';
 import { StatusReporter } from './cluster-status.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 import type { MembershipWatch } from './membership-watch.ts';
 import { isIn } from './metadata-voters.ts';
 import type { NodeCalls } from './node-calls.ts';
-import { planRebalancing } from './rebalance-plan.ts';
 import type { ReplicaReconciler } from './replica-reconciler.ts';
 
 const CONTROLLER_TIMEOUT_MS = 10_000;
@@ -44,6 +47,7 @@ export interface AdministrationOptions {
   readonly logs: LogManager;
   /** See OutdatedMetadata. */
   readonly isOutdated: () => boolean;
+  readonly surveyor: Surveyor;
   readonly clock: Clock;
 }
 
@@ -121,39 +125,40 @@ export class Administration implements ClusterAdmin {
     return controller.transferLeader(partition, member ?? nodeId, timeoutMs);
   }
 
-  async planRebalance({ replicationFactor }: RebalanceOptions): Promise<RebalancePlan> {
-    const { state } = this.#options.metadata;
+  async planRebalance(options: RebalanceOptions): Promise<RebalancePlan> {
+    return (await this.#plan(options)).plan;
+  }
+
+  /** `shortfall`: the error for the replicas that the plan cannot place. Thrown if the plan has no moves at all. */
+  async #plan({ replicationFactor }: RebalanceOptions): Promise<{ plan: RebalancePlan; shortfall?: ApiError }> {
+    const { metadata, surveyor, clock } = this.#options;
     if (replicationFactor !== undefined && !(Number.isInteger(replicationFactor) && replicationFactor >= 1)) {
       throw new ApiError(
         ErrorCode.INVALID_REPLICATION_FACTOR,
         'The replication factor must be a whole number of at least 1.',
       );
     }
-    const nodes = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
-    const nodeCount = countNodes(nodes);
+    const survey = await surveyor.survey((_topic, _partition, { replicas }) => {
+      const up = replicas.filter((member) => metadata.state.brokers.has(member));
+      return { freedom: isMajority(up, replicas) ? 'any' : 'none' };
+    });
+    const { members, partitions } = survey;
+    const nodeCount = countNodes(members);
     if (nodeCount < (replicationFactor ?? 1)) {
       throw new ApiError(
         ErrorCode.INVALID_REPLICATION_FACTOR,
         `A replication factor of ${replicationFactor} needs as many nodes; only ${nodeCount} are up.`,
       );
     }
-    const partitions = state.topics().flatMap(({ name, id, partitions: images }) =>
-      images.map(({ partition }) => {
-        const { replicas, target } = state.assignment(id, partition)!;
-        return { topic: name, partition, replicas: target ?? replicas };
-      }),
-    );
-    const planned = planRebalancing({
-      nodes,
-      partitions,
-      replicationFactor,
-      ownerOf: (member) => state.ownerOf(member),
-    });
-    const moves = partitions.flatMap(({ topic, partition, replicas }, at): readonly PlannedMove[] =>
+    const ids = members.map(({ nodeId }) => nodeId);
+    const gone = new Set([...metadata.state.members.keys()].filter((member) => !ids.includes(member)));
+    const { replicas: planned, incomplete } = await inSteps(clock, planLayout({ ...survey, gone, replicationFactor }));
+    const changes = partitions.flatMap(({ topic, partition, replicas }, at): readonly PlannedMove[] =>
       planned[at] === replicas ? [] : [{ topic, partition, from: replicas, to: planned[at]! }],
     );
-    const ids = nodes.map(({ nodeId }) => nodeId);
-    return {
+    const isRepair = ({ from }: PlannedMove): boolean => from.some((member) => gone.has(member));
+    const moves = [...changes.filter(isRepair), ...changes.filter((move) => !isRepair(move))];
+    const plan: RebalancePlan = {
       moves,
       replicasMoved: moves.reduce((sum, { from, to }) => sum + to.filter((node) => !from.includes(node)).length, 0),
       leadersMoved: moves.filter(({ from, to }) => from[0] !== to[0]).length,
@@ -163,10 +168,19 @@ export class Administration implements ClusterAdmin {
       ),
       after: tally(ids, planned),
     };
+    if (incomplete.length === 0) return { plan };
+    const shortfall = shortfallError(
+      incomplete.map((at) => `${partitions[at]!.topic}-${partitions[at]!.partition}`),
+      incomplete.flatMap((at) => planned[at]!.filter((member) => gone.has(member)).map(survey.ownerOf))[0],
+    );
+    if (moves.length === 0) throw shortfall;
+    return { plan, shortfall };
   }
 
   async *rebalance(options: RebalanceOptions, signal: AbortSignal): AsyncIterable<Progress> {
-    const { moves } = await this.planRebalance(options);
+    const { plan, shortfall } = await this.#plan(options);
+    const { moves } = plan;
+    await this.#releasePlacements();
     const total = moves.length;
     if (total === 0) {
       yield { message: 'replicas and leaders are balanced already', done: 0, total };
@@ -189,12 +203,23 @@ export class Administration implements ClusterAdmin {
       yield* inPart;
       moving = moving.filter((move) => this.#isMoving(move));
     }
+    if (shortfall !== undefined && !signal.aborted) throw shortfall;
+  }
+
+  /** Returns the partitions that were placed by hand to the balancer. */
+  async #releasePlacements(): Promise<void> {
+    const { metadata, controller } = this.#options;
+    for (const topicId of metadata.configuredResources(PLACED_RESOURCE)) {
+      const partitions = [...metadata.dynamicConfigs(PLACED_RESOURCE, topicId).keys()];
+      const changes = new Map<string, null>(partitions.map((partition) => [partition, null]));
+      await controller.alterConfigs(PLACED_RESOURCE, topicId, changes, { validateOnly: false });
+    }
   }
 
   async #move(moves: readonly PlannedMove[]): Promise<void> {
     if (moves.length === 0) return;
     const asked = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }));
-    const outcomes = await this.#options.controller.reassign(asked);
+    const outcomes = await this.#options.controller.reassign(asked, { isPlanned: true });
     const failed = outcomes.find(
       ({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     );
@@ -269,6 +294,16 @@ export class Administration implements ClusterAdmin {
       },
     );
   }
+}
+
+/** `absent`: a node that is down or being removed, and keeps replicas of these partitions. */
+function shortfallError(partitions: readonly string[], absent: NodeId | undefined): ApiError {
+  const lacking = `Replicas of ${counted(partitions.length, 'partition')} (${listed(partitions)}) cannot be placed`;
+  const advice =
+    absent === undefined
+      ? 'no other node has room for them. Free disk space or add a node'
+      : `node ${absent} is down or being removed, and replacing it needs a majority of each partition and another node with room. Start it, add a node, or run chronik cluster remove-node ${absent}`;
+  return new ApiError(ErrorCode.BROKER_NOT_AVAILABLE, `${lacking}: ${advice}.`);
 }
 
 function tally(nodes: readonly NodeId[], assignments: readonly (readonly NodeId[])[]) {

@@ -47,7 +47,7 @@ export class ClusterCreation implements ControllerTask {
     const voters = initialVoters(ids);
     const learners = ids.filter((id) => !voters.includes(id));
     const events: MetadataEvent[] = [
-      { kind: 'cluster-created', clusterId: newUuid(random), founders: members, featureLevel },
+      { kind: 'cluster-created', clusterId: newUuid(random), founders: members, featureLevel, balances: true },
       { kind: 'metadata-members', voters, learners },
     ];
     metadata.propose(events).then(

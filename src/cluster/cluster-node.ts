@@ -5,6 +5,8 @@ import type { Partition } from '../replication/index.ts';
 import { ActiveController } from './active-controller.ts';
 import type { ClusterAdmin } from './admin-types.ts';
 import { Administration } from './administration.ts';
+import type { Balancer } from './balance/balancer.ts';
+import { Surveyor } from './balance/survey.ts';
 import type { NewCluster } from './cluster-creation.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { ControllerChannel } from './controller-channel.ts';
@@ -29,6 +31,7 @@ export interface ClusterNode {
   readonly metadata: Metadata;
   readonly controller: Controller;
   readonly admin: ClusterAdmin;
+  readonly balancer: Pick<Balancer, 'families' | 'onMove'>;
   readonly reconciler: ReplicaReconciler;
   /** `__meta`-0. */
   readonly partition: Partition;
@@ -80,13 +83,16 @@ export function createComponents(
         }),
   });
   const partitionsReady = reconciler.ready.bind(reconciler);
-  new ActiveController({
+  const replicaOf = reconciler.get.bind(reconciler);
+  const surveyor = new Surveyor({ metadata, calls, replicaOf, space: logs.space, clock });
+  const { balancer } = new ActiveController({
     nodeId,
     metadata,
     partition,
     election,
     channel,
     replicas,
+    surveyor,
     partitionsReady,
     transport,
     newCluster: () => newCluster(options),
@@ -95,7 +101,7 @@ export function createComponents(
     random,
     logger,
   });
-  const replicaOf = reconciler.get.bind(reconciler);
+  calls.serve('cluster.balancer', () => balancer.status);
   const elections = new LeaderElections({ metadata, calls, replicaOf, clock });
   const controller = new ControllerClient({ channel, elections, metadata, partitionsReady, config, clock, random });
   forwardJoins(calls, channel);
@@ -138,11 +144,24 @@ export function createComponents(
     reconciler,
     partition,
     watch,
+    surveyor,
     logs,
     isOutdated,
     clock,
   });
-  return { metadata, controller, admin, reconciler, partition, election, calls, channel, registrar, outdated };
+  return {
+    metadata,
+    controller,
+    admin,
+    balancer,
+    reconciler,
+    partition,
+    election,
+    calls,
+    channel,
+    registrar,
+    outdated,
+  };
 }
 
 /** Any member forwards these requests to the controller, since a joining node may know only some of the members. */

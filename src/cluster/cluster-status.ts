@@ -1,4 +1,4 @@
-import type { Uuid } from '../base/index.ts';
+import type { BalancerStatus, Uuid } from '../base/index.ts';
 import type { LogManager } from '../log/index.ts';
 import { ApiError, type Controller, type Member, type Metadata, type PartitionImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
@@ -94,9 +94,12 @@ export class StatusReporter {
     const { metadata, partition } = this.#options;
     const { members, featureLevel } = metadata.state;
     const nodes = [...members.keys()];
-    const [lags, storage] = await Promise.all([
+    const [lags, storage, balancer] = await Promise.all([
       this.#askAll<readonly Lag[]>(nodes, 'cluster.lags'),
       this.#askAll<StorageStatus>(nodes, 'cluster.storage'),
+      metadata.controllerId === -1
+        ? undefined
+        : this.#ask<BalancerStatus | null>(metadata.controllerId, 'cluster.balancer'),
     ]);
     const lost = await this.#nodesWithoutMetadata(nodes.filter((nodeId) => lags.get(nodeId) === undefined));
     const partitions = this.#partitions();
@@ -124,6 +127,7 @@ export class StatusReporter {
         .map(impaired),
       leaderless: partitions.filter(({ leaderId }) => leaderId === -1).map(impaired),
       reassignments: this.#reassignments(lags),
+      ...(balancer ? { balancer } : {}),
     };
   }
 

@@ -10,6 +10,7 @@ import {
   type PartitionMove,
   type PartitionOutcome,
   type Reassignment,
+  type ReassignOptions,
   removingReplicas,
   type TopicImage,
   type TopicPartition,
@@ -113,10 +114,7 @@ export class ControllerClient implements Controller {
     return this.#call('controller.producer-ids', { count });
   }
 
-  reassign(
-    moves: readonly PartitionMove[],
-    options: { readonly allowReplicationFactorChange?: boolean } = {},
-  ): Promise<readonly PartitionOutcome[]> {
+  reassign(moves: readonly PartitionMove[], options: ReassignOptions = {}): Promise<readonly PartitionOutcome[]> {
     const request: ReassignRequest = { moves, options };
     return this.#call('controller.reassign', request);
   }

@@ -1,5 +1,5 @@
 import type { Uuid } from '../base/index.ts';
-import type { NewTopic, PartitionMove, TopicImage } from '../metadata/index.ts';
+import type { NewTopic, PartitionMove, ReassignOptions, TopicImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 
 // Requests for topics and settings that nodes send to the controller, as JSON: maps are lists of pairs.
@@ -25,7 +25,7 @@ export interface PartitionsRequest {
 
 export interface ReassignRequest {
   readonly moves: readonly PartitionMove[];
-  readonly options: { readonly allowReplicationFactorChange?: boolean };
+  readonly options: ReassignOptions;
 }
 
 export interface ConfigsRequest {

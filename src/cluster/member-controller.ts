@@ -197,6 +197,28 @@ export class MemberController {
     });
   }
 
+  /**
+   * Makes a voter of `__meta` that stays away a learner, so that it no longer counts towards the majority. It votes again
+   * when it has registered. Three voters remain at least: two would be worse than two and one that may return.
+   */
+  demote(nodeId: NodeId): Promise<void> {
+    return this.#queue.run('members', async () => {
+      const { metadata, logger } = this.#options;
+      const { members, brokers, metadataMembers } = metadata.state;
+      const { voters, learners, lost } = metadataMembers;
+      if (!voters.includes(nodeId) || brokers.has(nodeId) || lost.length > 0) return;
+      const promoted = learners
+        .filter((node) => brokers.has(node) && mayVote(members.get(node)) && !members.get(node)!.draining)
+        .slice(0, 1);
+      const remaining = [...without(voters, [nodeId]), ...promoted];
+      if (remaining.length < 3) return;
+      logger.info({ nodeId }, `node ${nodeId} stays away, and does not vote on the metadata until it returns`);
+      await metadata.propose([
+        { kind: 'metadata-members', voters: remaining, learners: [...without(learners, promoted), nodeId] },
+      ]);
+    });
+  }
+
   async #replace(member: Member, { nodeId, directoryId, raftHost, raftPort }: JoinRequest): Promise<void> {
     const { metadata, transport, logger } = this.#options;
     const peer = transport?.peer(nodeId);
@@ -249,15 +271,16 @@ export class MemberController {
     const known = metadata.state.metadataMembers;
     // If a single node created the cluster, only the group itself knows its members.
     const { voters, learners } = known.voters.length > 0 ? known : partition.status.membership;
-    if (voters.includes(nodeId) || learners.includes(nodeId)) return;
+    if (voters.includes(nodeId)) return;
     // A draining node has left the group, or will, and must not be added again.
     if (metadata.state.members.get(nodeId)?.draining === true) return;
     const votes = mayVote(metadata.state.members.get(nodeId)) && voters.length < METADATA_VOTERS_MAX;
+    if (learners.includes(nodeId) && !(votes && metadata.state.brokers.has(nodeId))) return;
     await metadata.propose([
       {
         kind: 'metadata-members',
         voters: votes ? [...voters, nodeId] : voters,
-        learners: votes ? learners : [...learners, nodeId],
+        learners: votes ? without(learners, [nodeId]) : [...learners, nodeId],
       },
     ]);
   }

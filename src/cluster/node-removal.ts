@@ -3,10 +3,10 @@ import type { Assignment, Metadata, PlacementNode, TopicController } from '../me
 import { ApiError, countNodes, type PartitionMove, without } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
+import { nodeForReplica } from './balance/layout.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
 import { isIn } from './metadata-voters.ts';
-import { nodeForReplica } from './rebalance-plan.ts';
 
 /** Partitions that are moved at the same time; the next ones follow as these complete. */
 const MOVES_AT_ONCE = 50;
@@ -20,6 +20,7 @@ export interface NodeRemovalOptions {
   readonly partition: Partition;
   readonly topics: TopicController;
   readonly members: MemberController;
+  readonly isAtReserve: (member: NodeId) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -88,7 +89,8 @@ export class NodeRemoval implements ControllerTask {
     const { metadata, partition, topics, members, logger } = this.#options;
     const moves = this.#movesAwayFrom(nodeId);
     if (moves.length > 0) {
-      for (const { topic, partition: number, errorCode, errorMessage } of await topics.reassign(moves)) {
+      const outcomes = await topics.reassign(moves, { isPlanned: true });
+      for (const { topic, partition: number, errorCode, errorMessage } of outcomes) {
         if (errorCode !== 0)
           logger.warn({ topic, partition: number }, `cannot move ${topic}-${number} away: ${errorMessage}`);
       }
@@ -102,12 +104,13 @@ export class NodeRemoval implements ControllerTask {
   }
 
   #movesAwayFrom(nodeId: NodeId): readonly PartitionMove[] {
-    const { state } = this.#options.metadata;
+    const { metadata, isAtReserve } = this.#options;
+    const { state } = metadata;
     const ownerOf = (node: NodeId): NodeId => state.ownerOf(node);
     const staying = [...state.members.values()].filter(({ draining }) => !draining);
-    const nodes: readonly PlacementNode[] = staying.filter(({ fenced }) => !fenced);
+    const nodes: readonly PlacementNode[] = staying.filter((member) => !member.fenced && !isAtReserve(member.nodeId));
     const nodeCount = countNodes(staying);
-    // If only a fenced member could take the replica, wait until that member is back or is being removed too.
+    // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
     const canMove = (replicas: readonly NodeId[]): boolean =>
       nodeCount < replicas.length ||
       nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined;

@@ -5,7 +5,7 @@ import {
   type NodeLoad,
   visibleStorage,
 } from '../api/index.ts';
-import { counted, describeDisk, isRefusingRecords, listed } from '../base/index.ts';
+import { type BalancerStatus, counted, describeDisk, isRefusingRecords, isReplaced, listed } from '../base/index.ts';
 import type { DescribedLink } from '../client/index.ts';
 
 export type IsVisible = (partition: { readonly topic: string }) => boolean;
@@ -56,7 +56,8 @@ export function problemsOf(
   return mostUrgentFirst([
     ...(cluster === undefined ? [] : controllerProblems(cluster)),
     ...leaderless(cluster?.leaderless ?? [], isVisible),
-    ...memberProblems(members),
+    ...memberProblems(members.filter((member) => !isReplaced(member, cluster?.balancer))),
+    ...balancerProblems(cluster?.balancer),
     ...members.flatMap((member) => storageProblems(member, isVisible)),
     ...disks.filter((disk) => !hasWarned(disk)).flatMap(diskProblems),
     ...underReplicated(cluster === undefined ? [] : lackingReplicas(cluster), isVisible),
@@ -200,6 +201,12 @@ function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisibl
       ...placeOf(impaired.filter(isVisible)),
     },
   ];
+}
+
+function balancerProblems(balancer: BalancerStatus | undefined): Problem[] {
+  if (balancer?.state !== 'blocked') return [];
+  const { text, advice } = balancer;
+  return [{ tone: 'warn', text: `The balancer is blocked: ${text}`, advice, command: STATUS, path: ['nodes'] }];
 }
 
 function memberProblems(members: readonly MemberFacts[]): Problem[] {

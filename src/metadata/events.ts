@@ -15,6 +15,8 @@ export type MetadataEvent =
       /** The initial members, which are fenced until they register. Absent if a single node created the cluster. */
       readonly founders?: readonly NewMember[];
       readonly featureLevel?: number;
+      /** True if `balancer.enable=auto` means on. Older releases, which have no balancer, ignore it. */
+      readonly balances?: boolean;
     }
   | {
       readonly kind: 'broker-registered';

@@ -42,6 +42,7 @@ export { LINK_RESOURCE, LINK_SOURCE, withoutLink } from './link-names.ts';
 export type { Member } from './members.ts';
 export { Metadata, type MetadataOptions } from './metadata.ts';
 export { nextEvent } from './next-event.ts';
+export { isPlacedByHand, PLACED_RESOURCE } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
 export { MetadataState } from './state.ts';
 export { TopicController } from './topic-controller.ts';
@@ -67,6 +68,7 @@ export {
   type PartitionMove,
   type PartitionOutcome,
   type Reassignment,
+  type ReassignOptions,
   type TopicImage,
   type TopicPartition,
 } from './types.ts';

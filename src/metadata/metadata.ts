@@ -69,7 +69,8 @@ export class Metadata implements MetadataView {
     const { isLeader, replicas } = options.partition.status;
     if (metadata.#state.clusterId === '' && isLeader && replicas.length === 1) {
       const featureLevel = options.featureLevels.min;
-      await metadata.propose([{ kind: 'cluster-created', clusterId: newUuid(options.random), featureLevel }]);
+      const clusterId = newUuid(options.random);
+      await metadata.propose([{ kind: 'cluster-created', clusterId, featureLevel, balances: true }]);
     }
     return metadata;
   }

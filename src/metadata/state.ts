@@ -6,6 +6,7 @@ import { type Assignment, completed, isOvertaken, reassigned, withDamaged, witho
 import type { MetadataEvent } from './events.ts';
 import { OVERTAKEN_MOVES_LEVEL } from './feature-level.ts';
 import { type Member, Members, type MetadataMembers } from './members.ts';
+import { PLACED_RESOURCE } from './placed-by-hand.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
 import { Topics } from './topics.ts';
 import type { BrokerImage, MetadataChange, TopicImage } from './types.ts';
@@ -23,6 +24,7 @@ const BROKERS_CHANGED: readonly MetadataChange[] = [{ kind: 'brokers-changed' }]
 export class MetadataState {
   #clusterId = '';
   #featureLevel = 1;
+  #balancesByDefault = false;
   #nextProducerId = 1;
   readonly #members = new Members();
   readonly #topics = new Topics();
@@ -52,6 +54,10 @@ export class MetadataState {
   }
   get featureLevel(): number {
     return this.#featureLevel;
+  }
+  /** Whether the release that created the cluster had a balancer. */
+  get balancesByDefault(): boolean {
+    return this.#balancesByDefault;
   }
   /** The smallest producer id that was never allocated. */
   get nextProducerId(): number {
@@ -130,6 +136,7 @@ export class MetadataState {
         if (this.#clusterId !== '') return [];
         this.#clusterId = event.clusterId;
         this.#featureLevel = event.featureLevel ?? 1;
+        this.#balancesByDefault = event.balances === true;
         this.#members.initialize(event.founders ?? []);
         return BROKERS_CHANGED;
       case 'broker-registered':
@@ -188,6 +195,7 @@ export class MetadataState {
       case 'topic-created':
         return [this.#topics.create(event)];
       case 'topic-deleted':
+        this.#configs.delete(configKey(PLACED_RESOURCE, event.id));
         return [this.#topics.delete(event.id)];
       case 'topic-objects-left':
         this.#topicsWithObjects.set(event.id, event.name);
@@ -207,7 +215,11 @@ export class MetadataState {
 
   /** The events that build this state from an empty one, in order; topics are sorted by name. */
   *snapshot(): Iterable<MetadataEvent> {
-    yield { kind: 'cluster-created', clusterId: this.#clusterId };
+    yield {
+      kind: 'cluster-created',
+      clusterId: this.#clusterId,
+      ...(this.#balancesByDefault ? { balances: true } : {}),
+    };
     if (this.#featureLevel > 1) yield { kind: 'feature-level', level: this.#featureLevel };
     yield* this.#members.snapshot(this.#featureLevel);
     yield { kind: 'producer-ids-allocated', next: this.#nextProducerId };

@@ -2,8 +2,10 @@ import { assert, type KeyedQueue, newUuid, type Random, type Uuid } from '../bas
 import { type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
+import type { MetadataEvent } from './events.ts';
 import { checkSettingsSupported, OBJECT_STORE_LEVEL } from './feature-level.ts';
 import type { Metadata } from './metadata.ts';
+import { placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
 import { planPartitions, planTopic } from './topic-plan.ts';
@@ -14,11 +16,17 @@ import {
   type NewTopic,
   type PartitionMove,
   type PartitionOutcome,
+  type ReassignOptions,
   type TopicImage,
 } from './types.ts';
 
 /** Producer ids that are reserved in the log at a time. Those not allocated before a restart are lost, as in Kafka. */
 const PRODUCER_ID_BLOCK = 1_000;
+
+interface GuardedReassignOptions extends ReassignOptions {
+  /** Called when no other change of the partition is in progress. False refuses the move. */
+  readonly onlyIf?: () => boolean;
+}
 
 export interface TopicControllerOptions {
   readonly metadata: Metadata;
@@ -91,7 +99,10 @@ export class TopicController implements TopicChanges {
       }
       this.#partitionsProposed += plan.replicas.length;
       try {
-        await this.#metadata.propose([{ kind: 'topic-created', id, name, ...plan, ...(firstHeads && { firstHeads }) }]);
+        await this.#metadata.propose([
+          ...placedByHand(state, id, 0, topic.assignments.size),
+          { kind: 'topic-created', id, name, ...plan, ...(firstHeads && { firstHeads }) },
+        ]);
       } finally {
         this.#partitionsProposed -= plan.replicas.length;
       }
@@ -125,7 +136,10 @@ export class TopicController implements TopicChanges {
       const topic = this.#topicNamed(name);
       const replicas = planPartitions(topic, count, assignments, this.#metadata.state);
       if (options.validateOnly) return;
-      await this.#metadata.propose([{ kind: 'partitions-added', id: topic.id, replicas }]);
+      await this.#metadata.propose([
+        ...placedByHand(this.#metadata.state, topic.id, topic.partitions.length, assignments?.length ?? 0),
+        { kind: 'partitions-added', id: topic.id, replicas },
+      ]);
       await this.#ready(name);
     });
   }
@@ -169,7 +183,7 @@ export class TopicController implements TopicChanges {
 
   async reassign(
     moves: readonly PartitionMove[],
-    options: { readonly allowReplicationFactorChange?: boolean } = {},
+    options: GuardedReassignOptions = {},
   ): Promise<readonly PartitionOutcome[]> {
     const outcomes = moves.map((move) =>
       this.#queue.run(topicKey(move.topic), () =>
@@ -183,12 +197,16 @@ export class TopicController implements TopicChanges {
 
   async #reassignOne(
     move: PartitionMove,
-    { allowReplicationFactorChange = true }: { readonly allowReplicationFactorChange?: boolean },
+    { allowReplicationFactorChange = true, isPlanned = false, onlyIf }: GuardedReassignOptions,
   ): Promise<PartitionOutcome> {
     const { topic, partition } = move;
     try {
-      const event = planReassignment(move, this.#metadata.state, allowReplicationFactorChange);
-      if (event !== undefined) await this.#metadata.propose([event]);
+      if (onlyIf?.() === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
+      const { state } = this.#metadata;
+      const event = planReassignment(move, state, allowReplicationFactorChange);
+      const events: MetadataEvent[] = isPlanned ? [] : placedByHand(state, state.topic(topic)!.id, partition, 1);
+      if (event !== undefined) events.push(event);
+      if (events.length > 0) await this.#metadata.propose(events);
       return { topic, partition, errorCode: ErrorCode.NONE, errorMessage: null };
     } catch (error) {
       if (!(error instanceof ApiError) || error.code === ErrorCode.NOT_CONTROLLER) throw error;

@@ -153,10 +153,7 @@ export interface Controller {
    * copied. `null` cancels. Returns one outcome for each move, in order; the whole call rejects only without a
    * controller.
    */
-  reassign(
-    moves: readonly PartitionMove[],
-    options?: { readonly allowReplicationFactorChange?: boolean },
-  ): Promise<readonly PartitionOutcome[]>;
+  reassign(moves: readonly PartitionMove[], options?: ReassignOptions): Promise<readonly PartitionOutcome[]>;
   /** ListPartitionReassignments, from this node's metadata. */
   listReassignments(): readonly Reassignment[];
   /**
@@ -181,6 +178,12 @@ export interface TopicPartition {
 export interface PartitionMove extends TopicPartition {
   /** The preferred leader first; null cancels the reassignment in progress. */
   readonly replicas: readonly NodeId[] | null;
+}
+
+export interface ReassignOptions {
+  readonly allowReplicationFactorChange?: boolean;
+  /** The cluster has chosen the replicas. Those that a user chooses are left alone by the balancer. */
+  readonly isPlanned?: boolean;
 }
 
 /** The result for one partition of a request: a Kafka error code, 0 for success. */

@@ -41,6 +41,12 @@ export function replicationFamilies(nodeId: NodeId, metrics: ReplicationMetrics)
       type: 'counter',
       collect: () => [{ labels: { node_id: nodeId }, value: metrics.rebuilds }],
     },
+    {
+      name: `${PREFIX}replica_move_bytes_total`,
+      help: 'Bytes that this node has copied for new replicas, within replica.move.max.bytes.per.second.',
+      type: 'counter',
+      collect: () => [{ labels: { node_id: nodeId }, value: metrics.moveBytes }],
+    },
   ];
 }
 

@@ -9,6 +9,7 @@ import { NodeScheduler } from './group/node-scheduler.ts';
 import { groupNodeFactory } from './group/open-node.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
 import { ReplicationMetrics } from './metrics.ts';
+import { MoveThrottle } from './move-throttle.ts';
 import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
@@ -33,6 +34,8 @@ export interface ReplicaManagerOptions {
   readonly buffers?: BufferPool;
   /** Whether a topic may use the reserve of the disk. Default: none may. */
   readonly isInternal?: (topic: string) => boolean;
+  /** The topic with the cluster's metadata. Its new replicas do not wait for the rate limit of moves. */
+  readonly metadataTopic?: string;
   /** Called whenever settings are needed. Missing ones have their defaults. */
   readonly settings?: () => Partial<ReplicationSettings>;
   /**
@@ -83,6 +86,14 @@ export class ReplicaManager implements PartitionDirectory {
     const { isInternal = () => false } = options;
     const peers = (): Iterable<NodeId> => new Set([...this.all()].flatMap(({ replicas }) => replicas));
     const disks = new DiskPressure({ nodeId, space: logs.space, clock, transport, peers, isGone, isInternal });
+    const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
+    const moves = new MoveThrottle({
+      clock,
+      after,
+      metrics,
+      exemptTopic: options.metadataTopic,
+      bytesPerSecondMax: () => this.#replication().moveBytesPerSecondMax,
+    });
     this.#context = {
       nodeId,
       clock,
@@ -95,15 +106,24 @@ export class ReplicaManager implements PartitionDirectory {
       settings,
       newNode,
       scheduler,
+      moves,
       pool,
       metrics,
     };
     this.#held = new HeldMessages(clock);
-    const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
     if (transport !== undefined) {
       const bytesPerSecondMax = (): number => this.#replication().snapshotBytesPerSecondMax;
       this.#deletions = new RecordDeletions(transport, (id) => this.#directory.find(id));
-      this.#snapshots = new SnapshotExchange({ transport, disks, clock, logger, metrics, bytesPerSecondMax, after });
+      this.#snapshots = new SnapshotExchange({
+        transport,
+        disks,
+        clock,
+        logger,
+        metrics,
+        bytesPerSecondMax,
+        moves,
+        after,
+      });
     }
     const intervalMs = (): number => this.#replication().scrubIntervalMs;
     const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, after });
@@ -234,6 +254,11 @@ export class ReplicaManager implements PartitionDirectory {
     this.retire(id);
     await this.#opener.replaceLog(id, settings);
     this.metrics.rebuilds++;
+  }
+
+  /** Whether this node, or one that shares a partition with it, has only the reserve of its disk left. */
+  isAtReserve(node: NodeId): boolean {
+    return this.#context.disks.isAtReserve(node);
   }
 
   /** Applies a topic's new settings to its open partitions. */

@@ -21,6 +21,8 @@ export interface ReplicationSettings {
   readonly preferredLeaderDelayMs: number;
   /** Limit for the snapshots that this node fetches, in bytes per second. */
   readonly snapshotBytesPerSecondMax: number;
+  /** This event loop's share of `replica.move.max.bytes.per.second`. */
+  readonly moveBytesPerSecondMax: number;
   /**
    * `wal.sync.enable`, assumed to be the same on all nodes. If off, a node that lost power may lack entries that it
    * acknowledged.
@@ -37,6 +39,7 @@ export const DEFAULT_REPLICATION_SETTINGS: ReplicationSettings = {
   autoLeaderRebalance: true,
   preferredLeaderDelayMs: 5_000,
   snapshotBytesPerSecondMax: 200 << 20,
+  moveBytesPerSecondMax: 50 << 20,
   syncsLog: true,
   scrubIntervalMs: 86_400_000,
 };

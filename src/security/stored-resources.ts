@@ -7,6 +7,6 @@ export const SecurityResource = {
   User: 1002,
   ClientQuota: 1003,
   DelegationToken: 1004,
-  // 1005 is the resource type of links.
+  // 1005 is the resource type of links, 1021 that of partitions placed by hand.
   ConsoleSession: 1006,
 } as const;

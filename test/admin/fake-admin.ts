@@ -42,6 +42,7 @@ export const status: ClusterStatus = {
   })),
   topics: 1,
   partitions: 4,
+  balancer: { state: 'waiting', text: 'partitions are moving', advice: '' },
   underReplicated: [{ topic: 'orders', partition: 0, leaderId: 1, replicas: [1, 2, 3], isr: [1, 2] }],
   leaderless: [{ topic: 'orders', partition: 3, leaderId: -1, replicas: [3], isr: [] }],
   reassignments: [

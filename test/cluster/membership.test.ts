@@ -117,6 +117,19 @@ describe('the members of a cluster', () => {
     assert.match(nodes.nodes.get(2)!.fatal[0]!.message, /was removed/);
   });
 
+  it('a rebalance reports no success while a dead node has replicas', async () => {
+    const started = await nodes.found(THREE);
+    const controller = nodes.controller();
+    await controller.controller.createTopic(topic('t', { replicationFactor: 3 }), now);
+    const dead = started.find((node) => node !== controller)!;
+    await dead.kill();
+    await nodes.until(() => controller.metadata.fencedBrokers.has(dead.nodeId), 'it is fenced');
+    const { admin } = controller.running;
+    const advice = new RegExp(`remove-node ${dead.nodeId}`);
+    await assert.rejects(admin.planRebalance({}), advice);
+    await assert.rejects(all(admin.rebalance({}, endless)), advice);
+  });
+
   it('a member is also tried at its last registered address, together with its directory id', async () => {
     const [first] = await nodes.found(THREE);
     const { directoryId } = nodes.nodes.get(3)!.state.record;

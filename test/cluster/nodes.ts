@@ -224,10 +224,12 @@ export class TestNodes {
       defer,
       ...(transport === undefined ? {} : { transport }),
       isInternal: (topic) => topic === METADATA_TOPIC,
+      metadataTopic: METADATA_TOPIC,
       settings: () => ({
         heartbeatIntervalMs: config.number('raft.heartbeat.interval.ms'),
         electionTimeoutMs: config.number('raft.election.timeout.ms'),
         preferredLeaderDelayMs: 300,
+        moveBytesPerSecondMax: config.number('replica.move.max.bytes.per.second'),
       }),
     });
     const { raftPort = nodeId } = options;

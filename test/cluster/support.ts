@@ -65,6 +65,10 @@ export class FakeOpener implements ReplicaOpener {
     this.targets.set(`${topic}-${partition}`, replicas);
   }
 
+  isAtReserve(): boolean {
+    return false;
+  }
+
   updateSettings(topic: string, settings: TopicSettings): void {
     this.settings.set(topic, settings);
   }

@@ -99,6 +99,13 @@ export const STAGES: readonly Stage[] = [
     commands: [tests("'test/sim/cluster-*.long.ts'"), seeds('cluster', 180, 20)],
   },
   {
+    name: 'sim-balance',
+    when: [...src('cluster', 'metadata'), 'src/replication/move-throttle.ts', 'sim/cluster/balance'],
+    seconds: 120,
+    lane: 'background',
+    commands: [tests('test/sim/balance-mutants.long.ts'), seeds('balanced', 10)],
+  },
+  {
     name: 'sim-store',
     when: [...STORE, ...src('backup', 'log'), 'sim/restore/', 'sim/object-store/'],
     seconds: 200,
@@ -286,6 +293,7 @@ export const STAGES: readonly Stage[] = [
       'node bench/loops.ts --rounds 1 --seconds 1',
       'node bench/link.ts --quick',
       'node bench/quotas.ts',
+      'node bench/moves.ts --seconds 2',
     ],
   },
   {

@@ -13,5 +13,6 @@ export const failover: Check = {
       victim.launch();
       await page.getByText('The cluster is healthy').waitFor({ timeout: RECOVERY_MS });
     });
+    await visit(stage, '/nodes', ({ page }) => page.getByRole('heading', { name: 'Balancer' }).waitFor());
   },
 };

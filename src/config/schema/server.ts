@@ -236,6 +236,26 @@ export const clusterSettings: readonly Setting[] = [
     true,
     'Raise the feature level and the data format as soon as all nodes run a new release. If false on any node, they stay until chronik cluster finalize, and every node can return to the previous release until then.',
   ),
+  string(
+    'balancer.enable',
+    'auto',
+    'Move partitions without a command: to new nodes, away from full disks, and away from nodes that stay down. auto: on, unless the cluster was created by release 0.3 or earlier.',
+    { choices: ['auto', 'true', 'false'], update: 'cluster-wide', importance: 'high' },
+  ),
+  long('balancer.delay.ms', 60_000, 'How long a cluster must be uneven, with the same nodes, before it is balanced.', {
+    min: 0,
+    update: 'cluster-wide',
+  }),
+  long('balancer.node.away.ms', 900_000, 'The replicas of a node that is down for this long are rebuilt on others.', {
+    min: 1_000,
+    update: 'cluster-wide',
+  }),
+  long(
+    'replica.move.max.bytes.per.second',
+    52_428_800,
+    'Rate at which each node copies existing records for replicas that are moved or rebuilt. New records do not count.',
+    { min: 1_048_576, update: 'cluster-wide' },
+  ),
   boolean('controlled.shutdown.enable', true, 'Transfer leadership to other replicas before this node stops.'),
   int('controlled.shutdown.timeout.ms', 5_000, 'Time limit for transferring leadership when the node stops.', {
     min: 0,

@@ -1,6 +1,12 @@
 import { AUDIT_RESOURCE } from '../../audit/index.ts';
 import { ResourceType } from '../../config/index.ts';
-import { type Controller, LINK_RESOURCE, type Metadata, type MetadataState } from '../../metadata/index.ts';
+import {
+  type Controller,
+  LINK_RESOURCE,
+  type Metadata,
+  type MetadataState,
+  PLACED_RESOURCE,
+} from '../../metadata/index.ts';
 import { SecurityResource } from '../../security/index.ts';
 
 /** Safety margin, since producer ids are allocated in blocks and the snapshot may predate the last ones. */
@@ -31,6 +37,8 @@ export async function restoreSettings(
     const { resourceType, resourceName } = event;
     // A link could not resume restored mirrors: their logs end with markers that the source does not have.
     if (resourceType === LINK_RESOURCE) continue;
+    // Restored partitions are placed anew.
+    if (resourceType === PLACED_RESOURCE) continue;
     // The user may have signed out after the snapshot.
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';

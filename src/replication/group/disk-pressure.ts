@@ -36,10 +36,13 @@ export class DiskPressure {
     });
   }
 
+  isAtReserve(node: NodeId): boolean {
+    return node === this.#options.nodeId ? this.#options.space.isAtReserve : this.#isPeerFull(node);
+  }
+
   /** Whether the node has no room for records of the topic. */
   isFull(node: NodeId, topic: string): boolean {
-    const { nodeId, space, isInternal } = this.#options;
-    return (node === nodeId ? space.isAtReserve : this.#isPeerFull(node)) && !isInternal(topic);
+    return this.isAtReserve(node) && !this.#options.isInternal(topic);
   }
 
   /** The nodes whose disks keep this leader from accepting records that `needed` voters must store; mostly none. */

@@ -3,6 +3,7 @@ import type { LogError, PartitionLog } from '../../log/index.ts';
 import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
+import type { MoveThrottle } from '../move-throttle.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { SnapshotSource } from '../snapshots/snapshot-types.ts';
 import type { DiskPressure } from './disk-pressure.ts';
@@ -23,6 +24,7 @@ export interface GroupContext {
   readonly settings: ReplicationSettings;
   readonly newNode: RaftNodeFactory;
   readonly scheduler: NodeScheduler;
+  readonly moves: MoveThrottle;
   readonly pool: BufferPool;
   readonly metrics: ReplicationMetrics;
 }

@@ -40,6 +40,8 @@ import { peerNextIndex } from './peer-next-index.ts';
 const READY_ROUNDS_MAX = 10_000;
 /** How often a log that rejects writes is tried again, in milliseconds. */
 const RESUME_INTERVAL_MS = 1_000;
+/** Limit for `#moveCredit`, which would otherwise grow while a new replica is away. */
+const MOVE_CREDIT_BYTES_MAX = 16 << 20;
 const NO_MEMBERS: readonly PeerView[] = [];
 
 /**
@@ -82,6 +84,11 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   #term: Term;
   /** Copies proposals: messages to peers use them for longer than the request lasts. */
   #copies = false;
+  /**
+   * Bytes that new replicas get beyond the rate limit of moves, because producers have added as many. Otherwise a
+   * partition that grows faster than the limit could never move.
+   */
+  #moveCredit = 0;
 
   /**
    * The log is open and durable. The caller adds the group to the scheduler, and lets it campaign if this node is the
@@ -188,6 +195,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     assert(this.log.lastIndex + 1 === index && result.index === index, 'the log is settled before a batch is proposed');
     this.#writes.propose({ index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch }, kept);
     this.#times.proposed(index);
+    const learners = node.membership.learners.length;
+    this.#moveCredit = learners === 0 ? 0 : Math.min(MOVE_CREDIT_BYTES_MAX, this.#moveCredit + learners * batch.length);
     this.#schedule();
     return index;
   }
@@ -402,20 +411,37 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   #load(load: EntryLoad): void {
     const node = this.#node;
-    const { scheduler } = this.#context;
-    void scheduler.loads.run(async () => {
-      let read: EntriesRead | undefined;
-      try {
-        read = await this.log.entries(load.from, load.to, load.bytesMax);
-      } catch {
-        // The Raft node asks again. Entries that the log no longer has are replaced by a snapshot.
-      }
-      if (this.#closed || node !== this.#node) read?.release();
-      else {
-        node.onLoaded(load, read === undefined || read.entries.length === 0 ? undefined : read.entries);
-        this.#memory.whileSendingLoaded(read, () => this.pump());
-      }
+    const { scheduler, moves } = this.#context;
+    const send = (): Promise<number> => scheduler.loads.run(() => this.#sendLoaded(node, load));
+    if (!node.membership.learners.includes(load.peer) || !moves.appliesTo(this.log.id.topic)) {
+      void send();
+      return;
+    }
+    void moves.send(async () => {
+      const sizeBytes = await send();
+      const credited = Math.min(sizeBytes, this.#moveCredit);
+      this.#moveCredit -= credited;
+      return sizeBytes - credited;
     });
+  }
+
+  /** Reads entries for the Raft node that asked for them. Returns their size. */
+  async #sendLoaded(node: RaftNode, load: EntryLoad): Promise<number> {
+    if (this.#closed) return 0;
+    let read: EntriesRead | undefined;
+    try {
+      read = await this.log.entries(load.from, load.to, load.bytesMax);
+    } catch {
+      // The Raft node asks again. Entries that the log no longer has are replaced by a snapshot.
+    }
+    if (this.#closed || node !== this.#node) {
+      read?.release();
+      return 0;
+    }
+    const sizeBytes = read?.entries.reduce((sum, { data }) => sum + data.length, 0) ?? 0;
+    node.onLoaded(load, read === undefined || read.entries.length === 0 ? undefined : read.entries);
+    this.#memory.whileSendingLoaded(read, () => this.pump());
+    return sizeBytes;
   }
 
   #applyChange(entry: Entry): void {

@@ -4,6 +4,8 @@ import type { NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import type { DiskPressure } from '../group/disk-pressure.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
+import type { MoveThrottle } from '../move-throttle.ts';
+import { Pace } from '../pace.ts';
 import {
   DONE_METHOD,
   type DoneRequest,
@@ -25,6 +27,8 @@ const MANIFEST_BYTES_MAX = 64 << 20;
 interface Fetch {
   readonly leader: NodeId;
   readonly id: number;
+  /** Whether the limit for moves applies. */
+  readonly isMove: boolean;
   isCancelled: boolean;
 }
 
@@ -36,6 +40,7 @@ export interface SnapshotFetchesOptions {
   readonly metrics: ReplicationMetrics;
   /** Rate limit for all snapshot fetches together. */
   readonly bytesPerSecondMax: () => number;
+  readonly moves: MoveThrottle;
   readonly after: (delayMs: number, callback: () => void) => void;
 }
 
@@ -48,11 +53,11 @@ export class SnapshotFetches {
   readonly #options: SnapshotFetchesOptions;
   readonly #fetches = new Map<SnapshotGroup, Fetch>();
   readonly #running = new Limiter(FETCHES_AT_ONCE);
-  /** When the rate limit allows everything that was requested so far. */
-  #paidUntilMs = 0;
+  readonly #pace: Pace;
 
   constructor(options: SnapshotFetchesOptions) {
     this.#options = options;
+    this.#pace = new Pace(options);
   }
 
   /** See SnapshotSource.fetch. */
@@ -61,7 +66,9 @@ export class SnapshotFetches {
     const present = this.#fetches.get(group);
     if (present !== undefined && present.id === id && present.leader === message.from) return;
     if (present !== undefined) present.isCancelled = true;
-    const fetch: Fetch = { leader: message.from, id, isCancelled: false };
+    const isVoter = message.snapshot.membership.voters.includes(message.to);
+    const isMove = !isVoter && this.#options.moves.appliesTo(group.log.id.topic);
+    const fetch: Fetch = { leader: message.from, id, isMove, isCancelled: false };
     this.#fetches.set(group, fetch);
     void this.#running.run(() => this.#run(group, message, fetch, manifestBytes));
   }
@@ -150,8 +157,8 @@ export class SnapshotFetches {
   }
 
   async #read(fetch: Fetch, request: ReadRequest): Promise<Buffer> {
-    const { transport, metrics } = this.#options;
-    await this.#pace(request.length);
+    const { transport, metrics, moves } = this.#options;
+    await (fetch.isMove ? moves.fetch(request.length) : this.#pace.take(request.length));
     for (let attempt = 1; ; attempt++) {
       if (fetch.isCancelled) throw new Error('given up');
       try {
@@ -165,15 +172,6 @@ export class SnapshotFetches {
         if (!isPassing || attempt === PIECE_ATTEMPTS) throw error;
       }
     }
-  }
-
-  /** Waits until the rate limit allows another request, of `sizeBytes`. */
-  async #pace(sizeBytes: number): Promise<void> {
-    const { clock, bytesPerSecondMax, after } = this.#options;
-    const nowMs = clock.monotonicMs();
-    const waitMs = this.#paidUntilMs - nowMs;
-    this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + (sizeBytes * 1_000) / bytesPerSecondMax();
-    if (waitMs >= 1) await new Promise<void>((resolve) => after(waitMs, resolve));
   }
 
   async #tell(fetch: Fetch, succeeded: boolean): Promise<void> {

@@ -1,4 +1,4 @@
-import { AuditLog, auditCommands, auditedController, auditMembers } from '../../audit/index.ts';
+import { AuditLog, auditBalancerMove, auditCommands, auditedController, auditMembers } from '../../audit/index.ts';
 import type { ClusterNode } from '../../cluster/index.ts';
 import { Cluster } from '../../cluster/index.ts';
 import { type Controller, coordinatorTopics, METADATA_TOPIC } from '../../metadata/index.ts';
@@ -38,6 +38,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     logger: loggerOf('replication'),
     buffers,
     isInternal: (topic) => topic === METADATA_TOPIC || coordinatorTopics.has(topic),
+    metadataTopic: METADATA_TOPIC,
     settings: () => replicationSettings(config),
     ...(transport === undefined ? {} : { transport }),
     ...(defer === undefined ? {} : { defer }),
@@ -76,6 +77,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
   const audit = new AuditLog({ nodeId, metadata, controller, clock, logger: loggerOf('audit') });
   disposers.defer(() => audit.close());
   disposers.defer(auditMembers(audit, metadata, nodeId));
+  node.balancer.onMove((move) => auditBalancerMove(audit, move));
   link.auditWith(auditCommands(audit, metadata));
   const audited = auditedController(controller, metadata, audit);
   return { link, replicas, cluster, node, audit, controller: audited, endpoint, httpPort };

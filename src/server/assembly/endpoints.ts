@@ -19,7 +19,7 @@ export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, Kafka
 /** Serves /metrics, and lets the health checks report the node as ready. */
 export function serveMetrics(
   { options, dependencies, nodeId, config, clock }: NodeContext,
-  { logs, tiering, link, replicas, node: { metadata }, endpoint, coordinators, links, broker }: NodeParts,
+  { logs, tiering, link, replicas, node: { metadata, balancer }, endpoint, coordinators, links, broker }: NodeParts,
 ): ReturnType<typeof metricsText> {
   const { transport } = link;
   const { local, scrape } = metricsText({
@@ -30,6 +30,7 @@ export function serveMetrics(
     partitions: replicas,
     groups: coordinators.groups,
     metadata,
+    balancer,
     transport,
     clock,
     more: [

@@ -1,7 +1,7 @@
 import type { Clock, MetricFamily } from '../../base/index.ts';
 import { familyText } from '../../base/index.ts';
 import type { ClientTelemetry, RequestMetrics } from '../../broker/index.ts';
-import { clusterFamilies, type NodeState } from '../../cluster/index.ts';
+import { type ClusterNode, clusterFamilies, type NodeState } from '../../cluster/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { type LogManager, logFamilies } from '../../log/index.ts';
@@ -27,6 +27,7 @@ export interface MetricSources {
   readonly partitions: ReplicaManager;
   readonly groups: GroupCoordinator;
   readonly metadata: Metadata;
+  readonly balancer: ClusterNode['balancer'];
   /** Undefined for a standalone node. */
   readonly transport: Transport | undefined;
   readonly clock: Clock;
@@ -67,6 +68,7 @@ export function metricsText(sources: MetricSources): {
       ? []
       : [
           ...clusterFamilies(node, metadata),
+          ...sources.balancer.families(),
           ...replicationFamilies(nodeId, partitions.metrics),
           ...transportFamilies(nodeId, transport.metrics, clock),
         ]),

@@ -140,6 +140,7 @@ function nodeNetwork(config: ServerConfig, logger: Logger): Network {
 
 /** The current settings for Raft groups. */
 export function replicationSettings(config: ServerConfig): ReplicationSettings {
+  const moveShare = config.number('replica.move.max.bytes.per.second') / config.number('cores');
   return {
     ...DEFAULT_REPLICATION_SETTINGS,
     heartbeatIntervalMs: config.number('raft.heartbeat.interval.ms'),
@@ -147,6 +148,8 @@ export function replicationSettings(config: ServerConfig): ReplicationSettings {
     replicaLagMsMax: config.number('replica.lag.time.max.ms'),
     autoLeaderRebalance: config.boolean('auto.leader.rebalance.enable'),
     scrubIntervalMs: config.number('log.scrub.interval.ms'),
+    // At a lower rate, leaders would give up on followers that wait between the pieces of a snapshot.
+    moveBytesPerSecondMax: Math.max(1 << 20, moveShare),
     syncsLog: config.boolean('wal.sync.enable'),
   };
 }

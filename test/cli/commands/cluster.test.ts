@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ApiError, type FakeCluster, listening, startFakeCluster } from '../../admin/fake-admin.ts';
+import { ApiError, type FakeCluster, listening, startFakeCluster, status } from '../../admin/fake-admin.ts';
 import { type Outcome, runInProcess } from '../../support/run-command.ts';
 
 let cluster: FakeCluster;
@@ -32,6 +32,7 @@ describe('cluster status', () => {
     );
     assert.match(stdout, /^ +2 +orders +1 +repaired .* a wrong CRC$/m);
     assert.match(stdout, /^ +3 +fenced .* - +-$/m);
+    assert.match(stdout, /^Balancer waiting: partitions are moving\.$/m);
     assert.match(stdout, /Without leader:\nTOPIC.*\norders +3 +- +3 +-\n/);
     assert.match(stdout, /Moving:\n.*\norders +1 +1,2,3 +3 +- +1: \?, 3: 12\n/);
     assert.ok(!stdout.includes('\u001b'), 'no colours where it is no terminal');
@@ -43,6 +44,16 @@ describe('cluster status', () => {
     const { healthy, members, reassignments } = JSON.parse(stdout);
     assert.deepEqual([healthy, members[2].lagMsMax, reassignments[0].lagEntries], [false, null, { 1: null, 3: 12 }]);
     assert.match(stderr, /^chronik: the cluster is not healthy: node 3 away/);
+  });
+
+  it('a node that the balancer has replaced is no problem', async (t) => {
+    const away = { ...status.members[2]!, partitions: 0, metadataRole: 'learner', hasLostMetadata: false } as const;
+    const rest = { ...status, members: [away], leaderless: [], underReplicated: [] };
+    const other = await startFakeCluster({ status: async () => rest });
+    t.after(() => other.stop());
+    const { code, stdout } = await chronik('status --check', other.address);
+    assert.equal(code, 0);
+    assert.match(stdout, /^Node 3 is replaced\. .* remove-node 3$/m);
   });
 
   it('cluster commands try the addresses in turn', async () => {

@@ -1,5 +1,6 @@
 // Prints a table of the deliberate bugs: `node test/sim/mutants/table.ts [NAME]`. Includes the rare mutants, so it runs
 // for minutes.
+import { balanceMutants } from './balance-mutants.ts';
 import { clusterMutants, firstClusterCatch } from './cluster-mutants.ts';
 import { mutants } from './index.ts';
 import { firstCatch } from './mutant.ts';
@@ -9,7 +10,9 @@ console.log('| deliberate bug | what a user would suffer | first seed | broken i
 console.log('| --- | --- | ---: | --- |');
 let missed = 0;
 for (const mutant of mutants) if (mutant.name.includes(wanted)) print(mutant, await firstCatch(mutant));
-for (const mutant of clusterMutants) if (mutant.name.includes(wanted)) print(mutant, await firstClusterCatch(mutant));
+for (const mutant of [...clusterMutants, ...balanceMutants]) {
+  if (mutant.name.includes(wanted)) print(mutant, await firstClusterCatch(mutant));
+}
 process.exitCode = missed === 0 ? 0 : 1;
 
 function print(

@@ -242,7 +242,8 @@ export class Cluster {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       const answers = await Promise.all(this.nodes.map((node) => node.describe(500)));
-      const isReady = (answer: Description | undefined) => answer?.brokers.length === size && answer.controller > 0;
+      const isReady = (answer: Description | undefined) =>
+        answer?.brokers.filter(({ id }) => id < 1_000_000).length === size && answer.controller > 0;
       if (answers.every(isReady)) return;
       const ended = this.nodes.find((node) => !node.running);
       if (ended !== undefined) throw new Error(`node ${ended.id} ended`);

@@ -123,6 +123,15 @@ suite('the overview', () => {
     );
   });
 
+  test('reports a blocked balancer, but not a node that it has replaced', () => {
+    const members = [member(1), member(2, { state: 'fenced', partitions: 0, metadataRole: 'learner' })];
+    const texts = (state: 'off' | 'idle' | 'blocked'): string[] =>
+      problemsOf({ ...healthy, members, balancer: { state, text: 'why', advice: '' } }, [], []).map(({ text }) => text);
+    assert.deepEqual(texts('idle'), []);
+    assert.deepEqual(texts('blocked'), ['The balancer is blocked: why']);
+    assert.deepEqual(texts('off'), ['Node 2 does not respond']);
+  });
+
   test('has no problems to report if there are none', () => {
     assert.deepEqual(problemsOf(healthy, [], [{ nodeId: 2, missing: 'no answer' }]), []);
   });

@@ -20,7 +20,7 @@ export function addNode(nodeId: number, options: TimeoutOptions): Promise<void> 
   return follow(
     options,
     { nodeId, added: true },
-    `node ${nodeId} takes part in the cluster; move partitions to it with: chronik cluster rebalance`,
+    `node ${nodeId} takes part in the cluster; the balancer moves partitions to it, or at once: chronik cluster rebalance`,
     (client, signal) => client.addNode(nodeId, options.timeout * 1_000, signal),
   );
 }

@@ -1,4 +1,4 @@
-import { bytesText, describeDisk, formatAddress, isRefusingRecords } from '../../../base/index.ts';
+import { bytesText, describeDisk, formatAddress, isRefusingRecords, isReplaced } from '../../../base/index.ts';
 import type { ClusterStatus, ImpairedPartition, MemberStatus } from '../../../cluster/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError } from '../../failure.ts';
@@ -27,7 +27,9 @@ export async function showStatus(options: StatusOptions): Promise<void> {
 
 /** Short descriptions of the cluster's problems. */
 function problemsOf(status: ClusterStatus): readonly string[] {
-  const away = status.members.filter(({ state }) => state === 'fenced').map(({ nodeId }) => nodeId);
+  const away = status.members
+    .filter((member) => member.state === 'fenced' && !isReplaced(member, status.balancer))
+    .map(({ nodeId }) => nodeId);
   const lost = status.members.filter(({ hasLostMetadata }) => hasLostMetadata).map(({ nodeId }) => nodeId);
   const full = status.members
     .filter(({ disk }) => disk !== null && isRefusingRecords(disk.state))
@@ -74,6 +76,14 @@ function printStatus(status: ClusterStatus, problems: readonly string[]): void {
   printLine();
   printMembers(status.members);
   printStorage(status.members);
+  if (status.balancer !== undefined) {
+    printLine();
+    const { state, text, advice } = status.balancer;
+    printLine(`Balancer ${state}: ${text}. ${advice}`.trimEnd());
+    for (const { nodeId } of status.members.filter((member) => isReplaced(member, status.balancer))) {
+      printLine(`Node ${nodeId} is replaced. If it will not return: chronik cluster remove-node ${nodeId}`);
+    }
+  }
   printImpaired('Without leader', status.leaderless);
   printImpaired('Under-replicated', status.underReplicated);
   if (status.reassignments.length === 0) return;

@@ -54,7 +54,7 @@ export function addClusterCommands(program: Command): void {
     .action((id: number, _: unknown, command: Command) => removeNode(id, command.optsWithGlobals()));
 
   onNodes(cluster.command('rebalance'))
-    .description('spread replicas and leaders evenly with few moves')
+    .description('replace the replicas of nodes that are down, and spread data and leaders evenly')
     .option('--dry-run', 'only show what would move')
     .option('-r, --replication-factor <count>', 'raise partitions with fewer replicas to this many', wholeNumber(1))
     .action((_: unknown, command: Command) => rebalance(command.optsWithGlobals()));

@@ -30,6 +30,7 @@ export async function clusterOverview(services: WebServices) {
     leaderless: cut(status.leaderless, isVisible),
     underReplicated: cut(lackingReplicas(status), isVisible),
     reassignments: cut(status.reassignments, isVisible),
+    balancer: status.balancer ?? null,
     metadata: quorum,
   };
 }

@@ -35,6 +35,7 @@ function Overview() {
           <Section title={data.isAlone ? 'This server' : 'Members'}>
             <MemberTable members={data.members} />
           </Section>
+          {hasCluster && <Balancer cluster={data} />}
           {hasCluster && <Operations round={round} />}
           <Problems cluster={data} onChange={changed} />
           {hasCluster && <Metadata cluster={data} />}
@@ -72,6 +73,18 @@ function WithInternal({ count }: { count: number }) {
     <>
       {formatCount(count)} <small>including internal</small>
     </>
+  );
+}
+
+function Balancer({ cluster: { balancer } }: { cluster: Cluster }) {
+  if (balancer === null) return null;
+  const { state, text, advice } = balancer;
+  return (
+    <Section title="Balancer">
+      <p>
+        <Badge tone={state === 'blocked' ? 'warn' : 'plain'}>{state}</Badge> {text}. {advice}
+      </p>
+    </Section>
   );
 }
 

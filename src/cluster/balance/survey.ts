@@ -1,0 +1,141 @@
+import { type Clock, Steps, type Uuid } from '../../base/index.ts';
+import type { DiskSpace } from '../../log/index.ts';
+import {
+  ApiError,
+  type Assignment,
+  addingReplicas,
+  type Metadata,
+  type TopicImage,
+  type TopicPartition,
+} from '../../metadata/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Partition } from '../../replication/index.ts';
+import { RpcError } from '../../transport/index.ts';
+import type { NodeCalls } from '../node-calls.ts';
+import { increase, type PlanDisk, type PlanPartition } from './layout.ts';
+import type { PlanInput, Work } from './planner.ts';
+
+const USAGE_TIMEOUT_MS = 5_000;
+
+/** What a member reports about its storage. */
+interface Usage {
+  /** Bytes on its disk, by topic and partition; 0 where it has no replica. */
+  readonly sizes: readonly (readonly [topicId: Uuid, bytes: readonly number[]])[];
+  readonly disk?: PlanDisk | undefined;
+}
+
+export interface SurveyedPartition extends PlanPartition, TopicPartition {
+  readonly topicId: Uuid;
+}
+
+/** The cluster as the planner needs it. A partition that is moving counts as if it had arrived. */
+export interface Survey extends Pick<PlanInput, 'members' | 'ownerOf' | 'disks'> {
+  readonly partitions: readonly SurveyedPartition[];
+  /** Members that serve clients, but did not report their usage. */
+  readonly silent: readonly NodeId[];
+}
+
+/** Decides what a plan may do with a partition. */
+export type Restrict = (
+  topic: TopicImage,
+  partition: number,
+  assignment: Assignment,
+) => Pick<PlanPartition, 'freedom' | 'avoid'>;
+
+export interface SurveyorOptions {
+  readonly metadata: Metadata;
+  readonly calls: NodeCalls;
+  /** Returns the replica of this node. */
+  readonly replicaOf: (topicId: Uuid, partition: number) => Partition | undefined;
+  readonly space: Pick<DiskSpace, 'status'>;
+  readonly clock: Clock;
+}
+
+/** Collects the input of the planner from the metadata and from all members, and reports the usage of this one. */
+export class Surveyor {
+  readonly #options: SurveyorOptions;
+
+  constructor(options: SurveyorOptions) {
+    this.#options = options;
+    options.calls.serve('cluster.usage', async (): Promise<Usage> => {
+      return { sizes: await inSteps(options.clock, this.#ownSizes()), disk: options.space.status() };
+    });
+  }
+
+  async survey(restrict: Restrict): Promise<Survey> {
+    const { metadata, clock } = this.#options;
+    const serving = [...metadata.state.brokers.keys()];
+    const usages = new Map(await Promise.all(serving.map(async (id) => [id, await this.#usageOf(id)] as const)));
+    return inSteps(clock, this.#combine(usages, restrict));
+  }
+
+  *#combine(usages: ReadonlyMap<NodeId, Usage | undefined>, restrict: Restrict): Work<Survey> {
+    const { state } = this.#options.metadata;
+    const ownerOf = (member: NodeId): NodeId => state.ownerOf(member);
+    const sizes = new Map<NodeId, ReadonlyMap<Uuid, readonly number[]>>();
+    for (const [member, usage] of usages) {
+      sizes.set(member, new Map(usage?.sizes ?? []));
+      yield;
+    }
+    const partitions: SurveyedPartition[] = [];
+    const uncopied = new Map<NodeId, number>();
+    for (const topic of state.topics()) {
+      for (const { partition } of topic.partitions) {
+        // The topic may have been deleted since the last step.
+        const assignment = state.assignment(topic.id, partition);
+        if (assignment === undefined) continue;
+        const sizeOn = (member: NodeId): number => sizes.get(member)?.get(topic.id)?.[partition] ?? 0;
+        const sizeBytes = Math.max(...assignment.holders.map(sizeOn));
+        for (const member of addingReplicas(assignment)) {
+          increase(uncopied, ownerOf(member), sizeBytes - sizeOn(member));
+        }
+        const replicas = assignment.target ?? assignment.replicas;
+        const limits = restrict(topic, partition, assignment);
+        partitions.push({ topic: topic.name, topicId: topic.id, partition, replicas, sizeBytes, ...limits });
+        yield;
+      }
+    }
+    const disks = new Map<NodeId, PlanDisk>();
+    for (const [member, usage] of usages) {
+      const disk = usage?.disk;
+      const owner = ownerOf(member);
+      if (disk !== undefined) disks.set(owner, { ...disk, freeBytes: disk.freeBytes - (uncopied.get(owner) ?? 0) });
+    }
+    const members = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
+    const silent = members.map(({ nodeId }) => nodeId).filter((member) => usages.get(member) === undefined);
+    return { members, ownerOf, disks, partitions, silent };
+  }
+
+  async #usageOf(member: NodeId): Promise<Usage | undefined> {
+    try {
+      return await this.#options.calls.call<null, Usage>(member, 'cluster.usage', null, USAGE_TIMEOUT_MS);
+    } catch (error) {
+      if (error instanceof RpcError || error instanceof ApiError) return undefined;
+      throw error;
+    }
+  }
+
+  *#ownSizes(): Work<Usage['sizes']> {
+    const { metadata, replicaOf } = this.#options;
+    const sizes: (readonly [Uuid, readonly number[]])[] = [];
+    for (const { id, partitions } of metadata.state.topics()) {
+      const bytes: number[] = [];
+      for (const { partition } of partitions) {
+        bytes.push(replicaOf(id, partition)?.status.sizeBytes ?? 0);
+        yield;
+      }
+      if (bytes.some((size) => size > 0)) sizes.push([id, bytes]);
+    }
+    return sizes;
+  }
+}
+
+/** Runs `work` to its end, and lets the event loop run in between. */
+export async function inSteps<Result>(clock: Clock, work: Work<Result>): Promise<Result> {
+  const steps = new Steps(clock);
+  for (;;) {
+    const piece = work.next();
+    if (piece.done === true) return piece.value;
+    if (steps.isOver) await steps.next();
+  }
+}
