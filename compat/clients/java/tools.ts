@@ -1,6 +1,7 @@
 /** Runs Apache Kafka's command line tools as separate processes, like a user, and checks their output. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ApiKey } from '../../../src/protocol/index.ts';
 import { bootstrap, equal, expect, runCheck, unique, until } from '../javascript/common.ts';
 import { contains, createTopic, fill, launch, numbered, succeeds, tool, work } from './tool.ts';
 import { transactionTools } from './transaction-tools.ts';
@@ -198,7 +199,12 @@ runCheck({
     const output = await succeeds('BrokerApiVersionsCommand', []);
     contains(output, [/Produce\(0\): \d+ to \d+ \[usable: \d+\]/, /Fetch\(1\): /, /ApiVersions\(18\): /]);
     // StreamsGroupTopologyDescriptionUpdate (93) is newer than the tool, and only Chronik has the APIs from 250 on.
-    expect(!/UNKNOWN\((?!93\)|25[0-5]\))/.test(output), `an API that the tool does not know:\n${output}`);
+    const newer = Object.values<number>(ApiKey).filter((key) => key === 93 || key >= 250);
+    const unknown = Array.from(output.matchAll(/UNKNOWN\((\d+)\)/g), ([, key]) => Number(key));
+    expect(
+      unknown.every((key) => newer.includes(key)),
+      `an API that the tool does not know:\n${output}`,
+    );
     contains(await succeeds('ClusterTool', ['cluster-id', '--bootstrap-server', bootstrap], { bare: true }), [
       /Cluster ID: \S+/,
     ]);
