@@ -189,4 +189,9 @@ export class NodeState {
     this.#saving = this.#saving.then(() => this.#options.store.save(record));
     await this.#saving;
   }
+
+  /** Resolves when no change is being written. Failures are reported by `update`. */
+  settled(): Promise<void> {
+    return this.#saving.catch(() => {});
+  }
 }

@@ -14,6 +14,7 @@ import {
   sendRecords,
 } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
+import { freePort } from '../support/free-port.ts';
 import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { end, LINK, link, read, type Side, startSide, until, untilCopied, untilPartition, write } from './support.ts';
@@ -34,7 +35,7 @@ function deleteBefore({ client }: Side, topic: string, offset: number): Promise<
 test('a copy stops for good at the offset where its source has lost records, also after a restart', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'chronik-link-'));
   t.after(() => rm(folder, { recursive: true }));
-  let port = 0;
+  const port = await freePort();
   const start = async (name: string) => {
     const server = await Chronik.start({
       host: '127.0.0.1',
@@ -42,7 +43,6 @@ test('a copy stops for good at the offset where its source has lost records, als
       storage: { folder: join(folder, name) },
       topics: ['orders'],
     });
-    ({ port } = server);
     const client = new KafkaClient([{ host: '127.0.0.1', port }]);
     const stop = (): Promise<void> => {
       client.close();

@@ -29,6 +29,8 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
   const link = await orStartError(
     NodeLink.open(options, disk, { ...dependencies, logger: loggerOf('transport'), config, random, clock, buffers }),
   );
+  // The data folder must not be unlocked while `node.json` is being replaced.
+  disposers.defer(() => link.node.settled());
   const { transport } = link;
   const replicas = new ReplicaManager({
     logs,
