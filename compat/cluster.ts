@@ -7,6 +7,7 @@ import { disks } from './cluster/disks.ts';
 import { failovers } from './cluster/failover.ts';
 import { lifecycle } from './cluster/lifecycle.ts';
 import { limits } from './cluster/limits.ts';
+import { losses } from './cluster/losses.ts';
 import { membership } from './cluster/membership.ts';
 import { metrics } from './cluster/metrics.ts';
 import { reads } from './cluster/reads.ts';
@@ -30,6 +31,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   ...damage,
   ...disks,
   ...unattended,
+  ...losses,
   ...limits,
   ...metrics,
   ...refusals,

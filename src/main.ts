@@ -17,7 +17,10 @@ async function main(): Promise<void> {
   if (command.kind === 'print') process.stdout.write(`${command.text}\n`);
   else if (command.kind === 'version') process.stdout.write(`chronik-server ${version()}\n`);
   else if (command.kind === 'run') await runServer(await securedOptions(command.options, resolve));
-  else {
+  else if (command.kind === 'recover') {
+    const { runRecover } = await import('./server/recover/recover-command.ts');
+    await runRecover(command.options, command.request, (text) => process.stdout.write(`${text}\n`));
+  } else {
     if (hasSeed(command.options))
       await (await import('./server/seeding/start-seed.ts')).configuredSeed(command.options);
     const report = (options: ServerOptions): string => checkReport(options, command.format, Date.now());

@@ -37,7 +37,7 @@ export interface SimLayer<P extends AnyPlan> {
   minimize(plan: P, failedAtMs: number, stillFails: (plan: P) => Promise<boolean>): Promise<P>;
 }
 
-export const LAYER_NAMES = ['core', 'log', 'cluster', 'balanced', 'tiered', 'restore', 'links'] as const;
+export const LAYER_NAMES = ['core', 'log', 'cluster', 'balanced', 'tiered', 'restore', 'links', 'recovery'] as const;
 export type LayerName = (typeof LAYER_NAMES)[number];
 
 /** Returns a layer by name. The cluster layer is loaded only if it is needed, because it includes a whole server. */
@@ -45,6 +45,7 @@ export async function layerOf(name: LayerName): Promise<SimLayer<AnyPlan>> {
   let layer: unknown;
   if (name === 'core' || name === 'log') layer = groupLayer(name);
   else if (name === 'links') layer = await linksLayer();
+  else if (name === 'recovery') layer = await recoveryLayer();
   else layer = name === 'restore' ? await restoreLayer() : await clusterLayer(name);
   // Each layer only receives plans that it created, or that were saved as its own.
   return layer as SimLayer<AnyPlan>;
@@ -70,6 +71,17 @@ async function restoreLayer() {
     run: runRestores,
     achievements: ({ plan }) => `${plan.faults.filter(({ kind }) => kind === 'backup').length} backups`,
     minimize: (plan, failedAtMs, stillFails) => minimize(plan, failedAtMs, restoreSimplifications, stillFails),
+  };
+  return layer;
+}
+
+async function recoveryLayer() {
+  const { makeRecoveryPlan, runRecovery } = await import('../sim/recovery/index.ts');
+  const layer: SimLayer<ReturnType<typeof makeRecoveryPlan>> = {
+    makePlan: makeRecoveryPlan,
+    run: runRecovery,
+    achievements: ({ plan }) => `${plan.recordsBefore} records kept, ${plan.recordsMissed} lost`,
+    minimize: (plan, failedAtMs, stillFails) => minimize(plan, failedAtMs, [], stillFails),
   };
   return layer;
 }

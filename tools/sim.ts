@@ -132,7 +132,7 @@ const command = new Command('sim')
   )
   .option(
     '--layer <layer>',
-    'core: the bare core; log: the core over the real log on a simulated disk; cluster: brokers and their clients; tiered: the same with an object store; restore: histories, their copies and restores; links: a cluster that a second one copies',
+    'core: the bare core; log: the core over the real log on a simulated disk; cluster: brokers and their clients; tiered: the same with an object store; restore: histories, their copies and restores; links: a cluster that a second one copies; recovery: a cluster that loses its majority',
     parseLayer,
     'core',
   )

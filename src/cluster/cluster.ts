@@ -17,6 +17,7 @@ import { type ClusterComponents, type ClusterNode, createComponents } from './cl
 import type { ClusterOptions } from './cluster-options.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 import { FolderCheck } from './folder-check.ts';
+import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
 import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
@@ -120,6 +121,7 @@ export class Cluster {
   async #start(): Promise<ClusterNode> {
     const { node, transport, peers, config, logs, onFatal, owner } = this.#options;
     const disposers = this.#disposers;
+    if (transport !== undefined) disposers.defer(stopWhenRevoked(transport, node, onFatal));
     transport?.setPeers(peers);
     const folderCheck = this.#folderCheck;
     const isOldCopy = folderCheck !== undefined && (await folderCheck.isOldCopy());
@@ -141,6 +143,7 @@ export class Cluster {
     const components = createComponents(this.#options, this.#calls, opened, disposers);
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
+    disposers.defer(saveRevokedFolders(metadata, node, onFatal));
     const { reconciler, channel } = components;
     if (isOldCopy) {
       await this.#catchUp(channel);

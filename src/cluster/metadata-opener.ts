@@ -16,7 +16,7 @@ import { initialVoters } from './metadata-voters.ts';
 import type { NodeState } from './node-state.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
-const METADATA_ID: LogId = { topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partition: 0 };
+export const METADATA_ID: LogId = { topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partition: 0 };
 
 export interface MetadataOpenerOptions {
   readonly node: NodeState;
@@ -92,7 +92,7 @@ async function readMetadata(partition: Partition, options: MetadataOpenerOptions
   const others = partition.status.membership.voters.filter((voter) => voter !== nodeId);
   if (bootstrap === undefined && others.length > 0) {
     throw new ClusterError(
-      `The data folder belongs to a member of a cluster with the nodes ${others.join(', ')}: start it as a member (raft-cluster), with its peers.`,
+      `The data folder belongs to a member of a cluster with the nodes ${others.join(', ')}: start it as a member (raft-cluster), with its peers. If those nodes are lost for good, see --recover.`,
     );
   }
   const { featureLevel: featureLevels } = node.identity;

@@ -30,6 +30,10 @@ export interface NodeRecord {
   readonly rollbacks?: number;
   /** Set from then until its replicas are marked as damaged. */
   readonly isOldCopy?: boolean;
+  /** Data folders of the nodes that were given up by a recovery. A folder that is listed here itself never starts. */
+  readonly revokedFolders?: readonly Uuid[];
+  /** True while a recovery rewrites the logs of this folder. */
+  readonly isRecovering?: boolean;
 }
 
 /** Stores the record of a node. `save` is atomic and resolves when the record is durable. */
@@ -77,7 +81,7 @@ function parseRecord(text: string, path: string): NodeRecord {
     );
   }
   // Files of release 0.1 do not have `restarts`.
-  const { clusterId, nodeId, directoryId, founders, restarts = 0 } = parsed;
+  const { clusterId, nodeId, directoryId, founders, restarts = 0, revokedFolders, isRecovering } = parsed;
   if (
     typeof clusterId !== 'string' ||
     typeof nodeId !== 'number' ||
@@ -94,7 +98,22 @@ function parseRecord(text: string, path: string): NodeRecord {
     founders,
     restarts,
     ...(rollbacks === undefined ? {} : { rollbacks, isOldCopy }),
+    ...(revokedFolders === undefined ? {} : { revokedFolders }),
+    ...(isRecovering === true ? { isRecovering } : {}),
   };
+}
+
+/** The reason with which a node is refused after a recovery. That node recognizes it, so the text must not change. */
+export function revocationOf({ nodeId, directoryId }: InitialMember): string {
+  return `the cluster was recovered without node ${nodeId} and its data folder ${directoryId}`;
+}
+
+/** Returns the error for a data folder that its cluster has given up; undefined for any other. */
+export function revokedError(record: NodeRecord): ClusterError | undefined {
+  if (record.revokedFolders?.includes(record.directoryId) !== true) return undefined;
+  return new ClusterError(
+    `This node cannot return: ${revocationOf(record)}. Start it with an empty data folder to let it join again.`,
+  );
 }
 
 export interface NodeStateOptions {
@@ -137,6 +156,11 @@ export class NodeState {
         `The data folder belongs to node ${known.nodeId}, not to node ${nodeId}: correct the node id or the data folder.`,
       );
     }
+    if (known?.isRecovering === true) {
+      throw new ClusterError(`The recovery of node ${nodeId} was interrupted: run the command with --recover again.`);
+    }
+    const revoked = known && revokedError(known);
+    if (revoked !== undefined) throw revoked;
     const state = new NodeState(
       options,
       known === undefined
@@ -172,6 +196,7 @@ export class NodeState {
   admit(peer: NodeIdentity, known: PeerStatus): string | undefined {
     const { nodeId } = this.#options;
     const featureLevel = this.#featureLevel;
+    if (this.#record.revokedFolders?.includes(peer.directoryId) === true) return revocationOf(peer);
     if (peer.nodeId === nodeId) return `two nodes have the id ${nodeId}`;
     if (known.state === 'up' && known.identity !== undefined && known.identity.directoryId !== peer.directoryId) {
       return `two nodes have the id ${peer.nodeId}`;
@@ -183,7 +208,7 @@ export class NodeState {
   }
 
   /** Resolves when the change is durable. */
-  async update(change: Partial<Pick<NodeRecord, 'clusterId' | 'founders' | 'rollbacks' | 'isOldCopy'>>): Promise<void> {
+  async update(change: Partial<Omit<NodeRecord, 'nodeId' | 'directoryId'>>): Promise<void> {
     const record = { ...this.#record, ...change };
     this.#record = record;
     this.#saving = this.#saving.then(() => this.#options.store.save(record));

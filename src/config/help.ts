@@ -46,6 +46,10 @@ ${table([
 
 Flags of a cluster
 ${flagTable(CLUSTER_FLAGS)}
+${table([
+  ['--recover', 'If a majority is lost for good: show what continuing with this stopped node loses, and how to do it'],
+  ['--survivor FOLDER', 'With --recover: the data folder of another stopped node that continues; may be repeated'],
+])}
 
 Every setting has a flag, a variable and a name in the file: ${flagName('num.partitions')} 3 is ${variableName('num.partitions')}=3
 is num.partitions = 3. Flags win over variables, those over the file. The ports of metrics and console are

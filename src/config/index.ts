@@ -22,7 +22,7 @@ export { schemaRulesOf } from './schema-rules.ts';
 export { readSecret } from './secret-file.ts';
 export { type SettingFacts, settableSettings, settingFacts } from './setting-facts.ts';
 export { isSettingOfCluster } from './settings-of-cluster.ts';
-export { assign } from './sources.ts';
+export { assign, type RecoverRequest } from './sources.ts';
 export { TrackedConfig } from './tracked.ts';
 export {
   ConfigSource,

@@ -21,7 +21,7 @@ import { advertisedHost, boundHost, type Members, namedPeers, onOneHost, ownId, 
 import { ConfigError } from './names.ts';
 import { brokerSchema } from './schema/index.ts';
 import { fileKey } from './secret-file.ts';
-import { assign, type Command, readArguments } from './sources.ts';
+import { assign, type Command, type RecoverRequest, readArguments } from './sources.ts';
 
 /** The resolved options with which a server starts. */
 export interface ServerOptions {
@@ -58,6 +58,7 @@ export interface ServerOptions {
 export type ParsedCommand =
   | { readonly kind: 'run'; readonly options: ServerOptions }
   | { readonly kind: 'check'; readonly options: ServerOptions; readonly format: 'text' | 'json' }
+  | { readonly kind: 'recover'; readonly options: ServerOptions; readonly request: RecoverRequest }
   | { readonly kind: 'print'; readonly text: string }
   | { readonly kind: 'version' };
 
@@ -114,6 +115,7 @@ export function parseServerOptions(
     ...given.unused,
   ];
   const options = { ...resolveOptions(given, line.command, { isKafka, warnings }, hostName), labels };
+  if (line.recover !== undefined) return { kind: 'recover', options, request: line.recover };
   return line.check === undefined ? { kind: 'run', options } : { kind: 'check', options, format: line.check };
 }
 

@@ -17,6 +17,14 @@ const BOOLEAN_WORD = /^(true|false|yes|no|on|off|[01])$/i;
 const COMMANDS = ['standalone', 'start', 'raft-cluster', 'help', 'version'] as const;
 export type Command = (typeof COMMANDS)[number];
 
+/** What --recover and --survivor ask for. */
+export interface RecoverRequest {
+  /** False: only show what would be lost. */
+  readonly isAccepted: boolean;
+  /** Data folders of further surviving nodes. */
+  readonly survivors: readonly string[];
+}
+
 export interface CommandLine {
   readonly command: Command;
   /** The argument of the command `help`. */
@@ -24,6 +32,7 @@ export interface CommandLine {
   readonly assignments: readonly Assignment[];
   /** With --check: the format of the report. */
   readonly check?: 'text' | 'json' | undefined;
+  readonly recover?: RecoverRequest;
 }
 
 /**
@@ -67,6 +76,8 @@ export function readArguments(args: readonly string[]): CommandLine {
   const words: string[] = [];
   let asked: Command | undefined;
   let check: CommandLine['check'];
+  let isAccepted: boolean | undefined;
+  const survivors: string[] = [];
   for (let position = 0; position < args.length; position++) {
     const argument = args[position]!;
     if (!argument.startsWith('-')) {
@@ -95,6 +106,16 @@ export function readArguments(args: readonly string[]): CommandLine {
         throw new ConfigError(`${flag} needs a value, as in ${flag}=VALUE.`);
       return next;
     };
+    if (flag === '--recover') {
+      if (inline !== undefined && inline !== 'accept-data-loss')
+        throw new ConfigError(`Invalid value "${inline}" for --recover: it must be accept-data-loss, or none.`);
+      isAccepted = inline !== undefined;
+      continue;
+    }
+    if (flag === '--survivor') {
+      survivors.push(value());
+      continue;
+    }
     if (flag === '--set' || flag === '--override') {
       assignments.push(readPair(flag, value()));
       continue;
@@ -116,7 +137,12 @@ export function readArguments(args: readonly string[]): CommandLine {
   if (command === undefined) throw new ConfigError(unknownCommand(word));
   const excess = command === 'help' ? rest[0] : topic;
   if (excess !== undefined) throw new ConfigError(unexpected(excess, command));
-  return { command, topic, assignments, check };
+  if (isAccepted === undefined) {
+    if (survivors.length > 0) throw new ConfigError('--survivor needs --recover.');
+    return { command, topic, assignments, check };
+  }
+  if (check !== undefined) throw new ConfigError('Conflict: --check and --recover. Give only one of them.');
+  return { command, topic, assignments, recover: { isAccepted, survivors } };
 }
 
 function unexpected(argument: string, command: Command): string {
@@ -130,7 +156,8 @@ function unexpected(argument: string, command: Command): string {
 
 function isFlag(word: string): boolean {
   const name = /^--([\w.-]+)/.exec(word)?.[1];
-  return name !== undefined && (['set', 'override', 'check'].includes(name) || findSetting(name) !== undefined);
+  const own = ['set', 'override', 'check', 'recover', 'survivor'];
+  return name !== undefined && (own.includes(name) || findSetting(name) !== undefined);
 }
 
 function unknownCommand(word: string): string {

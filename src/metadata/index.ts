@@ -16,6 +16,7 @@ export { brokerFor, brokersFor } from './broker-endpoints.ts';
 export { assignmentKey } from './change-keys.ts';
 export { ClusterError } from './cluster-error.ts';
 export { followDynamicConfigs } from './dynamic-configs.ts';
+export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 export { countNodes, loopId, ownerOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {

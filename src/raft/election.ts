@@ -3,7 +3,7 @@ import type { Core } from './core.ts';
 import { MessageType, type VoteMessage, type VoteResponseMessage } from './message-types.ts';
 import { appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
-import { EntryKind, NO_NODE, type NodeId, type Term } from './types.ts';
+import { EntryKind, FORCED_TERM_STEP, NO_NODE, type NodeId, type Term } from './types.ts';
 
 // Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
 // every election timer, so without it a node that cannot win could keep the one that can from ever campaigning.
@@ -12,6 +12,9 @@ import { EntryKind, NO_NODE, type NodeId, type Term } from './types.ts';
 export function campaign(core: Core, transfer: boolean): void {
   if (core.role === 'leader' || core.storageFailed) return;
   if (!core.rules.mayCampaign(core.self, core.log.hasSnapshot, hasUnappliedConfChange(core))) return;
+  // This log ends before a forced membership change. Its members are outdated: new nodes with the ids of the lost
+  // majority could elect one of themselves while they catch up.
+  if (core.term - core.log.lastTerm >= FORCED_TERM_STEP) return;
   // A sole voter has nobody to ask.
   if (!transfer && !core.tracker.isOnlyVoter(core.id)) {
     becomePreCandidate(core);

@@ -1,6 +1,7 @@
 export { initialLog } from './bootstrap.ts';
 export { decodeConfChange, encodeConfChange } from './conf-change-codec.ts';
 export type { RaftConfig } from './config.ts';
+export { changesToSoleVoter } from './forced-membership.ts';
 export { Inflights } from './inflights.ts';
 export {
   type ConfChange,
@@ -42,4 +43,13 @@ export type { AppendWork, EntryLoad, ReadState, Ready, Role } from './ready.ts';
 export { type ProtocolRules, protocolRules } from './rules.ts';
 export type { Storage } from './storage.ts';
 export { storedVote, votedFor } from './stored-vote.ts';
-export { type Entry, EntryKind, type HardState, type Index, NO_NODE, type NodeId, type Term } from './types.ts';
+export {
+  type Entry,
+  EntryKind,
+  FORCED_TERM_STEP,
+  type HardState,
+  type Index,
+  NO_NODE,
+  type NodeId,
+  type Term,
+} from './types.ts';

@@ -9,6 +9,11 @@ export const NO_NODE = -1;
 export type StoredVote = number;
 /** A Raft term: 0 before the first election, then grows by 1. Exact to 2^53. Also Kafka's leader epoch. */
 export type Term = number;
+/**
+ * How far the term jumps when an operator forces a group to continue without its majority. Far more than the elections
+ * that the lost members can have held, so that clients accept the new leader epoch.
+ */
+export const FORCED_TERM_STEP = 100_000;
 /** A position in a Raft log: 1 is the first entry, 0 is the position before it. Counts entries, not records. */
 export type Index = number;
 

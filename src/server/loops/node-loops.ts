@@ -92,7 +92,7 @@ export class FurtherLoops {
 }
 
 /** Returns the numbers of the additional event loops that have a data folder. */
-async function foundLoops(dataDir: string): Promise<readonly number[]> {
+export async function foundLoops(dataDir: string): Promise<readonly number[]> {
   const names = await readdir(join(dataDir, LOOPS_FOLDER)).catch(() => []);
   return names.map(Number).filter((loop) => Number.isInteger(loop) && loop > 1);
 }

@@ -1,0 +1,63 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
+import { contains, equal, until } from '../../test/support/system/expect.ts';
+import { repositoryRoot } from '../../test/support/system/paths.ts';
+import { chronikCluster, runProgram } from '../../test/support/system/tools.ts';
+import { allInSync, type Scenario } from './scenario.ts';
+
+function dataOf(node: ClusterNode): string {
+  return join(node.logFile.replace(/\.log$/, ''), 'data');
+}
+
+/** Runs a program of this release, and returns its output. Throws if it fails. */
+async function run(program: string, parameters: readonly string[], input = ''): Promise<string> {
+  const { code, output } = await runProgram(join(repositoryRoot, 'bin', program), parameters, { input });
+  equal(code, 0, `exit code of ${program} ${parameters.join(' ')} (${output})`);
+  return output;
+}
+
+function chronik(cluster: Cluster, parameters: readonly string[], input = ''): Promise<string> {
+  return run('chronik', [...parameters, '-b', cluster.bootstrap], input);
+}
+
+/** Creates the topic `kept` with one record, and waits until all replicas have it. */
+async function writeFirst(cluster: Cluster): Promise<void> {
+  await chronik(cluster, ['topic', 'create', 'kept', '--partitions', '1', '--config', 'min.insync.replicas=3']);
+  await allInSync(cluster);
+  await chronik(cluster, ['produce', 'kept'], 'first-record\n');
+}
+
+export const losses: Readonly<Record<string, Scenario>> = {
+  'majority-lost': {
+    shows: 'two of three nodes are lost: the third recovers, they cannot return, and empty ones take their place',
+    chronikOnly: true,
+    run: async (stage) => {
+      const cluster = await stage.cluster();
+      const [survivor, lost] = [cluster.node(1), [cluster.node(2), cluster.node(3)]];
+      await writeFirst(cluster);
+      await Promise.all(lost.map((node) => node.kill()));
+      await survivor.stop();
+
+      const recover = (flag: string): Promise<string> => run('chronik-server', ['--data-dir', dataOf(survivor), flag]);
+      contains(await recover('--recover'), ['their data: 2, 3', 'kept-0 ends at 1', 'Nothing was changed']);
+      contains(await recover('--recover=accept-data-loss'), ['Recovered.']);
+      survivor.launch();
+      await until(30_000, 'the survivor serves', async () => (await survivor.describe())?.brokers.length === 1);
+      await chronik(cluster, ['produce', 'kept'], 'second-record\n');
+
+      for (const node of lost) node.launch();
+      const exits = await Promise.all(lost.map((node) => node.exited(20_000)));
+      for (const [at, node] of lost.entries()) {
+        equal(exits[at]?.code, 1, `exit code of node ${node.id}`);
+        contains(node.log(), [`recovered without node ${node.id}`]);
+        rmSync(dataOf(node), { recursive: true });
+      }
+      await cluster.launch();
+      await chronikCluster([survivor], ['rebalance', '--replication-factor', '3']);
+      await allInSync(cluster);
+      await survivor.stop();
+      contains(await chronik(cluster, ['consume', 'kept']), ['first-record\nsecond-record']);
+    },
+  },
+};

@@ -1,0 +1,1 @@
+export { makeRecoveryPlan, runRecovery } from './recovery-run.ts';

@@ -1,0 +1,117 @@
+import { AssertionError, BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
+import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
+import type { Partition } from '../../src/replication/index.ts';
+import { type Server, StartError, startServer } from '../../src/server/index.ts';
+import { recoverFolders } from '../../src/server/recover/recover-folders.ts';
+import { KAFKA_PORT } from '../client/broker-connection.ts';
+import { simulatedListener } from '../cluster/client-listener.ts';
+import { hostOf, simulatedNetwork } from '../cluster/sim-network.ts';
+import type { HostEnvironment, SimWorld } from '../host.ts';
+import type { Trace } from '../trace.ts';
+
+export const NODES: readonly number[] = [1, 2, 3];
+const RAFT_PORT = 9192;
+const SETTINGS = new Map([
+  ['default.replication.factor', '3'],
+  ['log.retention.ms', '-1'],
+  ['wal.file.bytes', String(1 << 20)],
+  ['wal.bytes', String(4 << 20)],
+  ['raft.heartbeat.interval.ms', '200'],
+  ['raft.election.timeout.ms', '1000'],
+]);
+
+/** Three machines without a supervisor, each of which runs a server or a recovery. */
+export class RecoveryCluster {
+  readonly servers = new Map<number, Server>();
+  /** Why a node has ended by itself since its last start. */
+  readonly exits = new Map<number, string>();
+  private readonly world: SimWorld;
+  private readonly trace: Trace;
+  private readonly onFailure: (error: unknown) => void;
+
+  constructor(world: SimWorld, trace: Trace, onFailure: (error: unknown) => void) {
+    this.world = world;
+    this.trace = trace;
+    this.onFailure = onFailure;
+  }
+
+  start(id: number): void {
+    this.exits.delete(id);
+    this.world.start(id, async (environment) => {
+      const exit = ({ message }: Error): void => {
+        this.world.scheduler.after(0, () => {
+          this.exits.set(id, message);
+          this.kill(id);
+        });
+      };
+      try {
+        const server = await startServer(optionsOf(id), {
+          ...this.effects(environment),
+          disk: environment.disk,
+          makeListener: simulatedListener(environment),
+          network: simulatedNetwork(environment),
+          onFatal: exit,
+        });
+        this.servers.set(id, server);
+      } catch (error) {
+        if (!(error instanceof StartError)) throw error;
+        exit(error);
+      }
+    });
+  }
+
+  /** Starts a recovery on a stopped machine. `onApproved` is called before it changes anything. */
+  recover(id: number, onApproved: () => void, onDone: () => void): void {
+    this.world.start(id, async (environment) => {
+      await recoverFolders({
+        ...this.effects(environment),
+        folders: [{ disk: environment.disk, isLoop: false }],
+        settings: SETTINGS,
+        onFatal: this.onFailure,
+        approve: () => {
+          onApproved();
+          return true;
+        },
+      });
+      onDone();
+    });
+  }
+
+  kill(id: number): void {
+    this.servers.delete(id);
+    if (this.world.machine(id).isUp) this.world.kill(id);
+  }
+
+  crash(id: number): void {
+    this.servers.delete(id);
+    if (this.world.machine(id).isUp) this.world.crash(id);
+  }
+
+  replica(id: number, topic: string): Partition | undefined {
+    return this.servers.get(id)?.partitions.get(topic, 0);
+  }
+
+  leaderOf(topic: string): number | undefined {
+    return NODES.find((id) => this.replica(id, topic)?.status.isLeader === true);
+  }
+
+  private effects({ nodeId, clock, random }: HostEnvironment) {
+    const log = ({ err }: LogFields, message: string): void => {
+      this.trace.event(this.world.scheduler.nowUs, 'log', nodeId, 0, 0, 0, () => `${message} ${err ?? ''}`);
+      if (err instanceof AssertionError) this.onFailure(err);
+    };
+    const logger: Logger = { debug: () => {}, info: log, warn: log, error: log, fatal: log };
+    const defer = (callback: () => void): void => void clock.setTimer(0, callback);
+    return { clock, random, logger, defer, buffers: new BufferPool() };
+  }
+}
+
+function optionsOf(id: number): ServerOptions {
+  const peers = NODES.map((each) => `${each}@${hostOf(each)}:${KAFKA_PORT}:${RAFT_PORT}`);
+  const args = ['--bind-addr', hostOf(id), '--advertised-addr', hostOf(id), '--kafka-port', String(KAFKA_PORT)];
+  args.push('--metrics-port', '-1', '--data-dir', '/simulated', '--node-id', String(id));
+  args.push('--set', `cluster.peers=${peers.join(',')}`, 'raft-cluster');
+  const command = parseServerOptions(args, {}, () => '');
+  if (command.kind !== 'run') throw new TypeError('these options start a server');
+  return { ...command.options, settings: new Map([...command.options.settings, ...SETTINGS]) };
+}

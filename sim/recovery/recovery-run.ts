@@ -1,0 +1,255 @@
+import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
+import { buildBatch, ErrorCode, iterateBatches, loadApi, readRecords } from '../../src/protocol/index.ts';
+import type { Server } from '../../src/server/index.ts';
+import { SimWorld } from '../host.ts';
+import { SeededRandom } from '../random.ts';
+import { SimClient } from '../restore/sim-client.ts';
+import { Trace } from '../trace.ts';
+import { check, type Invariant, InvariantViolation } from '../violation.ts';
+import { NODES, RecoveryCluster } from './recovery-cluster.ts';
+
+const TOPIC = 'orders';
+const CLIENT_ID = 7;
+/** All API keys of Kafka are below this. */
+const API_KEYS_MAX = 100;
+const SLICE_US = 20_000;
+/** Short enough to interrupt a recovery between any two of its writes. */
+const CRASH_SLICE_US = 100;
+const WAIT_US_MAX = 60_000_000;
+const APPEND = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
+
+export interface RecoveryRunPlan {
+  readonly seed: number;
+  readonly layer: 'recovery';
+  readonly survivor: number;
+  readonly recordsBefore: number;
+  /** Records that the majority writes after the survivor has lost power. */
+  readonly recordsMissed: number;
+  /** Losses of power, each this long after an attempt to recover began to write. */
+  readonly faults: readonly { readonly atMs: number; readonly kind: 'power' }[];
+}
+
+export interface RecoveryResult {
+  readonly plan: RecoveryRunPlan;
+  readonly traceHash: string;
+  readonly failure: { readonly invariant: Invariant; readonly message: string; readonly atMs: number } | undefined;
+  readonly lines: readonly string[];
+  readonly virtualMs: number;
+  readonly eventCount: number;
+}
+
+export function makeRecoveryPlan(seed: number): RecoveryRunPlan {
+  const random = new SeededRandom(seed);
+  return {
+    seed,
+    layer: 'recovery',
+    survivor: random.pick(NODES),
+    recordsBefore: random.between(1, 20),
+    recordsMissed: random.below(4),
+    faults: Array.from({ length: random.below(4) }, () => ({ atMs: random.below(120) / 10, kind: 'power' as const })),
+  };
+}
+
+/** Loses two of three nodes, recovers the third, lets the lost ones return, and replaces them. */
+export async function runRecovery(plan: RecoveryRunPlan, trace = new Trace()): Promise<RecoveryResult> {
+  // Loaded before virtual time starts, because no promise within a run may wait for a file.
+  for (let key = 0; key < API_KEYS_MAX; key++) await loadApi(key);
+  const world = new SimWorld(plan.seed, [...NODES, CLIENT_ID], { usualUs: 100, usMax: 2_000 });
+  const { scheduler } = world;
+  let failure: RecoveryResult['failure'];
+  const fail = (error: unknown): void => {
+    const isKnown = error instanceof InvariantViolation;
+    const message = isKnown ? error.message : `unexpected ${error instanceof Error ? error.stack : error}`;
+    failure ??= { invariant: isKnown ? error.invariant : 'no assertion fails', message, atMs: scheduler.nowUs / 1000 };
+  };
+  process.on('unhandledRejection', fail);
+  try {
+    await new RecoveryRun(plan, world, new RecoveryCluster(world, trace, fail)).run();
+  } catch (error) {
+    fail(error);
+  } finally {
+    process.off('unhandledRejection', fail);
+  }
+  const lines = trace.tail(Number.POSITIVE_INFINITY);
+  const virtualMs = scheduler.nowUs / 1000;
+  return { plan, traceHash: trace.hash(), failure, lines, virtualMs, eventCount: scheduler.eventCount };
+}
+
+class RecoveryRun {
+  private readonly plan: RecoveryRunPlan;
+  private readonly world: SimWorld;
+  private readonly cluster: RecoveryCluster;
+  private readonly lost: readonly number[];
+  private writtenCount = 0;
+
+  constructor(plan: RecoveryRunPlan, world: SimWorld, cluster: RecoveryCluster) {
+    this.plan = plan;
+    this.world = world;
+    this.cluster = cluster;
+    this.lost = NODES.filter((id) => id !== plan.survivor);
+  }
+
+  async run(): Promise<void> {
+    const { plan, cluster, lost } = this;
+    const { survivor } = plan;
+    await this.start(NODES);
+    await this.on(survivor, (server) => server.createTopics([{ name: TOPIC, partitions: 1 }]));
+    const kept = await this.write(plan.recordsBefore);
+    await this.untilReplicated([survivor], kept);
+    cluster.crash(survivor);
+
+    await this.write(plan.recordsMissed);
+    const seenEpoch = cluster.replica(await this.leader(), TOPIC)!.status.leaderEpoch;
+    const seenProducerId = await this.producerId(lost[0]!);
+    for (const id of lost) cluster.crash(id);
+
+    await this.recover();
+    await this.start([survivor]);
+    await this.leader();
+    const epoch = cluster.replica(survivor, TOPIC)!.status.leaderEpoch;
+    // Without the step, the survivor's own election can reach the epoch of one that it missed, but not many.
+    check(epoch > seenEpoch + 100, 'leader epochs rise after a recovery', () => `${epoch} after ${seenEpoch}`);
+    const producerId = await this.producerId(survivor);
+    check(producerId > seenProducerId, 'producer ids are not used again', () => `${producerId}`);
+    kept.push(...(await this.write(2)));
+    await this.untilReplicated([survivor], kept);
+
+    await this.checkLostStayAway();
+    for (const id of lost) this.world.replaceDisk(id);
+    await this.start(lost);
+    await this.on(survivor, async ({ admin }) => {
+      for await (const _ of admin.rebalance({ replicationFactor: 3 }, new AbortController().signal));
+    });
+    kept.push(...(await this.write(2)));
+    await this.untilReplicated(NODES, kept);
+  }
+
+  private async recover(): Promise<void> {
+    const { plan, cluster, world } = this;
+    const { survivor } = plan;
+    for (const fault of [...plan.faults, undefined]) {
+      const progress = { isApproved: false, isDone: false };
+      cluster.recover(
+        survivor,
+        () => Object.assign(progress, { isApproved: true }),
+        () => Object.assign(progress, { isDone: true }),
+      );
+      await this.until(() => progress.isApproved, 'the recovery is planned', CRASH_SLICE_US);
+      if (fault === undefined) await this.until(() => progress.isDone, 'the recovery ends');
+      else await world.runFor(Math.round(fault.atMs * 1000));
+      cluster.crash(survivor);
+    }
+  }
+
+  /** The lost nodes return together, first beside the survivor, then without it. */
+  private async checkLostStayAway(): Promise<void> {
+    const { cluster, world, lost, plan } = this;
+    for (const isSurvivorUp of [true, false]) {
+      if (!isSurvivorUp) cluster.kill(plan.survivor);
+      for (const id of lost) cluster.start(id);
+      await world.runFor(5_000_000);
+      for (const id of lost) {
+        const exit = cluster.exits.get(id) ?? 'it is running';
+        check(exit.includes('was recovered without'), 'lost nodes stay away', () => `n${id}: ${exit}`);
+      }
+    }
+    await this.start([plan.survivor]);
+  }
+
+  private async start(ids: readonly number[]): Promise<void> {
+    for (const id of ids) this.cluster.start(id);
+    await this.until(() => ids.every((id) => this.cluster.servers.has(id)), `nodes ${ids.join(', ')} serve`);
+  }
+
+  private async leader(): Promise<number> {
+    await this.until(() => this.cluster.leaderOf(TOPIC) !== undefined, 'the partition has a leader');
+    return this.cluster.leaderOf(TOPIC)!;
+  }
+
+  /** Returns the acknowledged values. */
+  private async write(count: number): Promise<string[]> {
+    const values: string[] = [];
+    const untilUs = this.world.scheduler.nowUs + WAIT_US_MAX;
+    while (values.length < count) {
+      check(this.world.scheduler.nowUs < untilUs, 'service after healing', () => 'no record is acknowledged');
+      const value = `record ${this.writtenCount++}`;
+      const batch = buildBatch([{ key: null, value: Buffer.from(value) }]);
+      const { errorCode } = await this.on(await this.leader(), ({ partitions }) =>
+        partitions.get(TOPIC, 0)!.append(batch, APPEND),
+      );
+      if (errorCode === ErrorCode.NONE) values.push(value);
+    }
+    return values;
+  }
+
+  /** Waits until the nodes have all that the leader has, and checks that it includes `values`, in order. */
+  private async untilReplicated(ids: readonly number[], values: readonly string[]): Promise<void> {
+    const { cluster } = this;
+    const end = cluster.replica(await this.leader(), TOPIC)!.status.logEndOffset;
+    for (const id of ids) {
+      await this.until(() => (cluster.replica(id, TOPIC)?.status.highWatermark ?? -1) >= end, `n${id} has all records`);
+      const found = await this.on(id, (server) => readAll(server, end));
+      const isKept = found.filter((value) => values.includes(value)).join() === values.join();
+      check(isKept, 'a recovery keeps what the survivor had', () => `n${id} has ${found.join()}`);
+    }
+    // Followers learn of a commit before their own write is durable.
+    await this.world.runFor(200_000);
+  }
+
+  private async producerId(nodeId: number): Promise<number> {
+    const found: number[] = [];
+    this.world.start(CLIENT_ID, async (environment) => {
+      const client = new SimClient(environment, [nodeId]);
+      while (found.length === 0) {
+        const request = { transactionalId: null, transactionTimeoutMs: 0 };
+        const { errorCode, producerId } = await client.ask(initProducerIdApi, request);
+        if (errorCode === ErrorCode.NONE) found.push(Number(producerId));
+        else await client.sleep(100);
+      }
+    });
+    await this.until(() => found.length > 0, 'a producer gets an id');
+    this.world.kill(CLIENT_ID);
+    return found[0]!;
+  }
+
+  /** Runs `work` on a node's machine. */
+  private async on<Result>(id: number, work: (server: Server) => Promise<Result>): Promise<Result> {
+    const outcomes: (() => Result)[] = [];
+    this.world.machine(id).run(() => {
+      work(this.cluster.servers.get(id)!).then(
+        (result) => outcomes.push(() => result),
+        (error: unknown) =>
+          outcomes.push(() => {
+            throw error;
+          }),
+      );
+    });
+    await this.until(() => outcomes.length > 0, `n${id} responds`);
+    return outcomes[0]!();
+  }
+
+  private async until(isTrue: () => boolean, what: string, sliceUs = SLICE_US): Promise<void> {
+    const { world, cluster } = this;
+    const untilUs = world.scheduler.nowUs + WAIT_US_MAX;
+    while (!isTrue()) {
+      const explain = (): string => `waited until ${what}; ended: ${JSON.stringify([...cluster.exits])}`;
+      check(world.scheduler.nowUs < untilUs, 'service after healing', explain);
+      await world.runFor(sliceUs);
+    }
+  }
+}
+
+async function readAll({ partitions }: Server, end: number): Promise<readonly string[]> {
+  const values: string[] = [];
+  for (let offset = 0; offset < end; ) {
+    const read = await partitions.get(TOPIC, 0)!.read(offset, 1 << 20, true, false);
+    for (const buffer of read.buffers) {
+      for (const at of iterateBatches(buffer)) {
+        for (const { value } of readRecords(buffer, at, { uncompressedBytesMax: 1 << 20 })) values.push(`${value}`);
+      }
+    }
+    offset = read.nextOffset;
+    read.release();
+  }
+  return values;
+}

@@ -1,0 +1,50 @@
+import type { PartitionLog } from '../../log/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
+import {
+  changesToSoleVoter,
+  decodeConfChange,
+  type Entry,
+  EntryKind,
+  encodeConfChange,
+  type NodeId,
+  type Term,
+} from '../../raft/index.ts';
+
+/**
+ * Makes `survivor` the only member of a log's group, appends the batches, and commits the whole log in `term`. Entries
+ * that were not known to be committed are kept, because the lost leader may have acknowledged them. No Raft node may
+ * use the log meanwhile. May be repeated with a higher term after a crash. Rejects with LogError.
+ */
+export async function forceSoleVoter(
+  log: PartitionLog,
+  survivor: NodeId,
+  term: Term,
+  batches: readonly Buffer[] = [],
+): Promise<void> {
+  const entries: Entry[] = [];
+  const add = (kind: EntryKind, data: Buffer): void => {
+    entries.push({ index: log.lastIndex + entries.length + 1, term, kind, data });
+  };
+  const pending = log.confChangesAfter(log.membershipIndex).map(({ data }) => decodeConfChange(data));
+  for (const change of changesToSoleVoter(log.membership, pending, survivor)) {
+    add(EntryKind.ConfChange, encodeConfChange(change));
+  }
+  // The term needs an entry even if the members stay the same.
+  add(EntryKind.NoOp, Buffer.alloc(0));
+  let offset = log.logEndOffset;
+  for (const batch of batches) {
+    batchHeader.setBaseOffset(batch, 0, offset);
+    batchHeader.setPartitionLeaderEpoch(batch, 0, term);
+    offset = batchHeader.lastOffset(batch, 0) + 1;
+    add(EntryKind.Data, batch);
+  }
+  const commit = log.lastIndex + entries.length;
+  await new Promise<void>((resolve, reject) => {
+    const onDurable = (): void => {
+      if (log.durableIndex >= commit) resolve();
+    };
+    log.setProgressListener({ onWritten: () => {}, onDurable, onFailed: reject });
+    log.append(entries, { term, vote: 0, commit });
+  });
+  log.commitTo(commit);
+}

@@ -1,0 +1,157 @@
+import {
+  type LogId,
+  type LogManager,
+  type LogSettings,
+  logKey,
+  type Offset,
+  type PartitionLog,
+  type TimestampMs,
+} from '../../log/index.ts';
+import {
+  ClusterError,
+  METADATA_TOPIC,
+  type Member,
+  type MetadataState,
+  type PartitionImage,
+} from '../../metadata/index.ts';
+import type { NodeId, Term } from '../../raft/index.ts';
+import { METADATA_ID } from '../metadata-opener.ts';
+import { type NodeRecord, type NodeStateStore, revokedError } from '../node-state.ts';
+import { readStoredMetadata } from './stored-metadata.ts';
+
+/** The data folder of a stopped node, or of one of its further event loops. */
+export interface SurvivingFolder {
+  /** For messages. */
+  readonly path: string;
+  /** Further event loops never vote in `__meta`. */
+  readonly isLoop: boolean;
+  readonly store: NodeStateStore;
+  readonly logs: LogManager;
+}
+
+export interface Survivor extends SurvivingFolder {
+  readonly record: NodeRecord;
+  /** By logKey. */
+  readonly found: ReadonlyMap<string, PartitionLog>;
+}
+
+/**
+ * - `complete`: all replicas have survived.
+ * - `in-sync`: the replica was in sync when the metadata last changed. Later records may be missing.
+ * - `behind`: the replica was not in sync.
+ * - `damaged`: the only surviving replica cannot be read, and stays offline.
+ * - `lost`: no replica has survived. The partition restarts empty.
+ */
+export type ReplicaCondition = 'complete' | 'in-sync' | 'behind' | 'damaged' | 'lost';
+
+export interface PlannedPartition extends LogId {
+  /** The survivor that gets the only replica. */
+  readonly nodeId: NodeId;
+  readonly condition: ReplicaCondition;
+  readonly endOffset: Offset;
+  /** The last one in the metadata. */
+  readonly leaderEpoch: Term;
+  readonly hasOpenTransaction: boolean;
+}
+
+/** What a recovery keeps and gives up. */
+export interface RecoveryPlan {
+  readonly survivors: readonly Survivor[];
+  /** The survivor with the newest metadata. */
+  readonly controller: Survivor;
+  readonly state: MetadataState;
+  readonly metadataChangedMs: TimestampMs;
+  readonly lostMembers: readonly Member[];
+  readonly partitions: readonly PlannedPartition[];
+  /** Logs of topics that the metadata does not have. They are deleted. */
+  readonly unknownLogs: readonly LogId[];
+}
+
+/**
+ * Plans how a cluster continues with these folders alone. Changes no log. `settings` must not delete or compact records.
+ * Rejects with ClusterError, LogError or DiskError.
+ */
+export async function planRecovery(folders: readonly SurvivingFolder[], settings: LogSettings): Promise<RecoveryPlan> {
+  const survivors: Survivor[] = [];
+  for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
+  const nodes = survivors.filter(({ isLoop }) => !isLoop);
+  const newest = newestReplica(nodes, METADATA_ID);
+  if (newest === undefined) {
+    throw new ClusterError('No surviving node has intact metadata: restore a data folder, or the cluster from a backup.');
+  }
+  const { state, changedMs } = await readStoredMetadata(newest.log);
+  const ids = survivors.map(({ record }) => record.nodeId);
+  for (const [at, { path, record }] of survivors.entries()) {
+    const isMember = state.members.get(record.nodeId)?.directoryId === record.directoryId;
+    if (isMember && ids.indexOf(record.nodeId) === at) continue;
+    throw new ClusterError(
+      `${path} is not the current data folder of a member of the cluster ${state.clusterId}: recover without it.`,
+    );
+  }
+  const partitions = state.topics().flatMap(({ name: topic, id: topicId, partitions: images }) =>
+    images.map((image) => {
+      const id = { topic, topicId, partition: image.partition };
+      return planPartition(id, image, survivors, newest.survivor);
+    }),
+  );
+  const isUnknown = ({ topic, topicId, partition }: LogId): boolean =>
+    topic !== METADATA_TOPIC && state.assignment(topicId, partition) === undefined;
+  return {
+    survivors,
+    controller: newest.survivor,
+    state,
+    metadataChangedMs: changedMs,
+    lostMembers: [...state.members.values()].filter(({ nodeId }) => !ids.includes(nodeId)),
+    partitions,
+    unknownLogs: survivors.flatMap(({ logs }) => logs.found.filter(isUnknown)),
+  };
+}
+
+async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Promise<Survivor> {
+  const record = await folder.store.load();
+  if (record === undefined) throw new ClusterError(`${folder.path} is not the data folder of a node.`);
+  const revoked = revokedError(record);
+  if (revoked !== undefined) throw revoked;
+  const found = new Map<string, PartitionLog>();
+  for (const id of folder.logs.found) found.set(logKey(id), await folder.logs.open(id, settings));
+  return { ...folder, record, found };
+}
+
+function planPartition(
+  id: LogId,
+  { replicas, isr, leaderEpoch }: PartitionImage,
+  survivors: readonly Survivor[],
+  controller: Survivor,
+): PlannedPartition {
+  const newest = newestReplica(survivors, id);
+  const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
+  if (newest === undefined) {
+    const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
+    const { nodeId } = (damaged ?? controller).record;
+    const condition = damaged === undefined ? 'lost' : 'damaged';
+    return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, hasOpenTransaction: false };
+  }
+  const { survivor, log } = newest;
+  const { nodeId } = survivor.record;
+  const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
+  let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
+  if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
+  const hasOpenTransaction = log.producers.list().some(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, hasOpenTransaction };
+}
+
+/** The replica that would win an election among the survivors. */
+function newestReplica(
+  survivors: readonly Survivor[],
+  id: LogId,
+): { readonly survivor: Survivor; readonly log: PartitionLog } | undefined {
+  const replicas = survivors.flatMap((survivor) => {
+    const log = survivor.found.get(logKey(id));
+    return log !== undefined && isUsable(log) ? [{ survivor, log }] : [];
+  });
+  return replicas.sort((a, b) => b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex)[0];
+}
+
+function isUsable(log: PartitionLog | undefined): boolean {
+  return log !== undefined && log.failure === undefined && log.lastIndex > 0;
+}

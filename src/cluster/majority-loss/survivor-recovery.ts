@@ -1,0 +1,112 @@
+import type { Clock, Uuid } from '../../base/index.ts';
+import { type LogSettings, logKey, type PartitionLog } from '../../log/index.ts';
+import { encodeEventBatch, METADATA_TOPIC, type MetadataEvent } from '../../metadata/index.ts';
+import { FORCED_TERM_STEP, type Term } from '../../raft/index.ts';
+import { METADATA_ID } from '../metadata-opener.ts';
+import { forceSoleVoter } from './forced-log.ts';
+import type { RecoveryPlan, Survivor } from './recovery-plan.ts';
+import { REVOKED_FOLDERS, revokedFoldersOf } from './revoked-folders.ts';
+
+/** Skipped producer ids; far more than the lost nodes can have handed out without the survivors. */
+const PRODUCER_IDS_SKIPPED = 1_000_000_000;
+/** Number of logs that are written together, and of assignments in a batch of the metadata. */
+const PARTITIONS_AT_ONCE = 500;
+
+/**
+ * Rewrites the folders of stopped nodes so that they form the whole cluster, with one replica of each partition. The
+ * folders are marked meanwhile, so that no node starts with some groups rewritten. After a crash, a new plan continues.
+ */
+export class SurvivorRecovery {
+  readonly #plan: RecoveryPlan;
+  readonly #settings: LogSettings;
+  readonly #clock: Clock;
+
+  /** `settings`: see `planRecovery`. */
+  constructor(plan: RecoveryPlan, settings: LogSettings, clock: Clock) {
+    this.#plan = plan;
+    this.#settings = settings;
+    this.#clock = clock;
+  }
+
+  /** Rejects with LogError or DiskError. */
+  async run(): Promise<void> {
+    const { survivors, controller } = this.#plan;
+    await this.mark(true);
+    for (const survivor of survivors) await this.#rewritePartitions(survivor);
+    await this.#rewriteMetadata();
+    // Last, so that a crash never leaves only an older copy. These members get the metadata again when they start.
+    for (const { logs } of survivors.filter((each) => each !== controller)) await logs.delete(METADATA_ID);
+    await this.mark(false);
+  }
+
+  async mark(isRecovering: boolean): Promise<void> {
+    const { survivors, state } = this.#plan;
+    const revokedFolders = [...revokedFoldersOf(state), ...this.#lostFolders().keys()];
+    for (const { store, record } of survivors) await store.save({ ...record, revokedFolders, isRecovering });
+  }
+
+  /** A term above all leader epochs that clients can have seen. */
+  termFor(log: PartitionLog, leaderEpoch: Term): Term {
+    return Math.max(log.hardState.term, log.lastTerm, leaderEpoch) + FORCED_TERM_STEP;
+  }
+
+  /** An id above those of all producers that are still running. Sharing one would drop batches as duplicates. */
+  nextProducerId(): number {
+    return this.#plan.state.nextProducerId + PRODUCER_IDS_SKIPPED;
+  }
+
+  #lostFolders(): ReadonlyMap<Uuid, string> {
+    const known = this.#plan.lostMembers.filter(({ directoryId }) => directoryId !== '');
+    return new Map(known.map(({ directoryId, nodeId }) => [directoryId, String(nodeId)]));
+  }
+
+  async #rewritePartitions({ record: { nodeId }, logs }: Survivor): Promise<void> {
+    const own = this.#plan.partitions.filter((partition) => partition.nodeId === nodeId);
+    const kept = new Set(own.map((partition) => logKey(partition)));
+    // Older replicas must not return to their groups with the members that they remember.
+    const obsolete = logs.found.filter((id) => id.topic !== METADATA_TOPIC && !kept.has(logKey(id)));
+    await Promise.all(obsolete.map((id) => logs.delete(id)));
+    const readable = own.filter(({ condition }) => condition !== 'damaged');
+    for (const some of slices(readable)) {
+      await Promise.all(
+        some.map(async ({ topic, topicId, partition, leaderEpoch }) => {
+          const log = await logs.open({ topic, topicId, partition }, this.#settings);
+          await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch));
+        }),
+      );
+    }
+  }
+
+  async #rewriteMetadata(): Promise<void> {
+    const { controller, state, partitions, lostMembers } = this.#plan;
+    const { nodeId } = controller.record;
+    const assignments = partitions.map(({ topicId: id, partition, nodeId: holder }): MetadataEvent => {
+      const replicas = [holder];
+      return { kind: 'partition-assignment', id, partition, replicas, target: null, holders: replicas, lost: [] };
+    });
+    // One batch, so that no member is forgotten before its folder is revoked.
+    const last: MetadataEvent[] = [];
+    for (const member of state.members.values()) {
+      last.push({ kind: 'broker-fenced', nodeId: member.nodeId });
+      if (lostMembers.includes(member)) last.push({ kind: 'broker-removed', nodeId: member.nodeId });
+      else if (member.draining) last.push({ kind: 'broker-draining', nodeId: member.nodeId, draining: false });
+    }
+    last.push(
+      // The empty list first, which also forgets the members whose metadata was lost.
+      { kind: 'metadata-members', voters: [], learners: [] },
+      { kind: 'metadata-members', voters: [nodeId], learners: [] },
+      { kind: 'producer-ids-allocated', next: this.nextProducerId() },
+      { kind: 'configs-changed', ...REVOKED_FOLDERS, changes: Object.fromEntries(this.#lostFolders()) },
+    );
+    const nowMs = this.#clock.wallMs();
+    const batches = [...slices(assignments), last].map((events) => encodeEventBatch(events, false, nowMs));
+    const log = await controller.logs.open(METADATA_ID, this.#settings);
+    await forceSoleVoter(log, nodeId, this.termFor(log, 0), batches);
+  }
+}
+
+function* slices<Item>(items: readonly Item[]): Iterable<readonly Item[]> {
+  for (let from = 0; from < items.length; from += PARTITIONS_AT_ONCE) {
+    yield items.slice(from, from + PARTITIONS_AT_ONCE);
+  }
+}

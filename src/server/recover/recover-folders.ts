@@ -1,0 +1,47 @@
+import {
+  diskNodeStateStore,
+  planRecovery,
+  type RecoveryPlan,
+  type SurvivingFolder,
+  SurvivorRecovery,
+} from '../../cluster/index.ts';
+import { ServerConfig } from '../../config/index.ts';
+import type { Disk } from '../../log/index.ts';
+import { type LogDependencies, openLogs } from '../node/storage.ts';
+import { orStartError } from '../start-error.ts';
+
+/** The settings of topics are not applied here, so nothing may expire or be compacted. */
+const KEEP_EVERYTHING = new Map([
+  ['log.retention.ms', '-1'],
+  ['log.retention.bytes', '-1'],
+  ['log.cleaner.enable', 'false'],
+  ['log.retention.check.interval.ms', '86400000'],
+]);
+
+export interface RecoverOptions
+  extends Pick<LogDependencies, 'clock' | 'random' | 'logger' | 'buffers' | 'onFatal' | 'defer'> {
+  readonly folders: readonly { readonly disk: Disk; readonly isLoop: boolean }[];
+  /** The node's static settings. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** Returns whether to carry out the plan. */
+  readonly approve: (plan: RecoveryPlan) => Promise<boolean> | boolean;
+}
+
+/** Opens the folders of stopped nodes, plans their recovery and, if approved, carries it out. Throws StartError. */
+export async function recoverFolders({ folders, settings, approve, ...effects }: RecoverOptions): Promise<void> {
+  const config = new ServerConfig(new Map([...settings, ...KEEP_EVERYTHING]));
+  const logSettings = config.topicSettings(new Map());
+  const opened: SurvivingFolder[] = [];
+  try {
+    for (const { disk, isLoop } of folders) {
+      // The folder keeps its format, since an upgrade may not be finalized.
+      const oldFormats = { directSegmentWrites: () => false, raiseFormat: () => false };
+      const logs = await openLogs(disk, config, { ...effects, ...oldFormats, openRemote: undefined });
+      opened.push({ path: disk.description, isLoop, store: diskNodeStateStore(disk), logs });
+    }
+    const plan = await orStartError(planRecovery(opened, logSettings));
+    if (await approve(plan)) await orStartError(new SurvivorRecovery(plan, logSettings, effects.clock).run());
+  } finally {
+    for (const { logs } of opened) await logs.close();
+  }
+}
