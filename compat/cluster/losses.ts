@@ -29,6 +29,26 @@ async function writeFirst(cluster: Cluster): Promise<void> {
 }
 
 export const losses: Readonly<Record<string, Scenario>> = {
+  'only-replica-lost': {
+    shows: 'a partition whose only replica is lost is reported, and restarts empty in its topic',
+    chronikOnly: true,
+    run: async (stage) => {
+      const cluster = await stage.cluster();
+      await chronik(cluster, ['topic', 'create', 'single', '--partitions', '1', '--replication-factor', '1']);
+      await chronik(cluster, ['produce', 'single'], 'lost-record\n');
+      const node = await cluster.leader('single', 0);
+      await node.kill();
+      rmSync(dataOf(node), { recursive: true });
+      await cluster.launch();
+      contains(await chronikCluster(cluster.nodes, ['status']), ['have lost their data']);
+      await chronikCluster(cluster.nodes, ['restart-partition', 'single', '0', '--accept-data-loss']);
+      await allInSync(cluster);
+      await chronik(cluster, ['produce', 'single'], 'new-record\n');
+      const read = await chronik(cluster, ['consume', 'single']);
+      equal([read.includes('lost-record'), read.includes('new-record')], [false, true], `records in ${read}`);
+    },
+  },
+
   'majority-lost': {
     shows: 'two of three nodes are lost: the third recovers, they cannot return, and empty ones take their place',
     chronikOnly: true,

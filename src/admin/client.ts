@@ -97,6 +97,10 @@ export class AdminClient {
     await this.#call(methods.TransferLeader, request, timeoutMs + CONNECT_TIMEOUT_MS);
   }
 
+  async restartPartition({ topic, partition }: TopicPartition, offset: number): Promise<void> {
+    await this.#call(methods.RestartPartition, { topic, partition, offset }, CALL_TIMEOUT_MS);
+  }
+
   async planRebalance({ replicationFactor = 0 }: RebalanceOptions): Promise<RebalancePlan> {
     return planFromReply(await this.#call(methods.PlanRebalance, { replicationFactor }, CALL_TIMEOUT_MS));
   }

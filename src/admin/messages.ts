@@ -16,6 +16,8 @@ export const TransferLeaderRequest = {
   timeoutMs: int(4),
 } satisfies MessageType;
 
+export const RestartPartitionRequest = { topic: text(1), partition: int(2), offset: int(3) } satisfies MessageType;
+
 /** `replicationFactor` 0: unchanged. */
 export const RebalanceRequest = { replicationFactor: int(1) } satisfies MessageType;
 

@@ -123,6 +123,10 @@ function handlersOf({ cluster, audit }: AdminServerDependencies): ReadonlyMap<st
     await admin.transferLeader({ topic, partition }, nodeId, timeoutMs || TRANSFER_TIMEOUT_MS);
     return {};
   });
+  unary(methods.RestartPartition, async ({ topic, partition, offset }, { admin }) => {
+    await admin.restartPartition({ topic, partition }, offset);
+    return {};
+  });
   unary(methods.PlanRebalance, async (request, { admin }) =>
     planToReply(await admin.planRebalance(rebalanceOptions(request))),
   );

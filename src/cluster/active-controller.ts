@@ -1,6 +1,6 @@
 import { type Clock, KeyedQueue, type Logger, type Random } from '../base/index.ts';
 import type { LiveConfig } from '../config/index.ts';
-import { type Metadata, TopicController, type TopicImage } from '../metadata/index.ts';
+import { assignmentKey, type Metadata, TopicController, type TopicImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -24,6 +24,7 @@ import { MemberController } from './member-controller.ts';
 import type { JoinRequest, RegistrationRequest } from './member-requests.ts';
 import { MetadataGroup } from './metadata-group.ts';
 import { NodeRemoval } from './node-removal.ts';
+import { planRestart, type RestartRequest } from './partition-restart.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
 export interface ActiveControllerOptions {
@@ -77,6 +78,13 @@ export class ActiveController {
     });
     this.#serveTopics(options.channel);
     this.#serveMembers(options.channel, metadata);
+    options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
+      queue.run(assignmentKey(request), async () => {
+        await metadata.propose([planRestart(request, metadata.state)]);
+        const { topic, partition: number, offset } = request;
+        logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);
+      }),
+    );
     if (transport === undefined) return;
     const { topics, members } = this;
     for (const task of [

@@ -116,6 +116,8 @@ export interface ClusterAdmin {
   /** Cancels the removal of a node. Replicas that have moved away stay where they are. */
   cancelRemoval(nodeId: NodeId): Promise<void>;
   transferLeader(partition: TopicPartition, nodeId: NodeId, timeoutMs: number): Promise<void>;
+  /** Gives up the records of a partition whose replicas are all lost or down. It continues empty, at `offset`. */
+  restartPartition(partition: TopicPartition, offset: number): Promise<void>;
   /** Returns what {@link ClusterAdmin.rebalance} would do now. */
   planRebalance(options: RebalanceOptions): Promise<RebalancePlan>;
   /**

@@ -125,6 +125,11 @@ export class Administration implements ClusterAdmin {
     return controller.transferLeader(partition, member ?? nodeId, timeoutMs);
   }
 
+  async restartPartition({ topic, partition }: TopicPartition, offset: number): Promise<void> {
+    const options = { timeoutMs: CONTROLLER_TIMEOUT_MS, idempotent: false };
+    await this.#options.channel.call('controller.restart-partition', { topic, partition, offset }, options);
+  }
+
   async planRebalance(options: RebalanceOptions): Promise<RebalancePlan> {
     return (await this.#plan(options)).plan;
   }

@@ -137,7 +137,10 @@ export class StatusReporter {
       topic.partitions.map((image) => {
         // Without a controller the metadata receives no new leaders, so use what the replicas of this node know.
         const own = metadata.controllerId === -1 ? reconciler.get(topic.id, image.partition) : undefined;
-        return { topic: topic.name, ...image, leaderId: own?.status.leaderId ?? image.leaderId };
+        // Without a leader, nobody reports that a replica which lost its data has left the ISR.
+        const lost = image.leaderId === -1 ? metadata.state.assignment(topic.id, image.partition)?.lost : undefined;
+        const isr = lost === undefined ? image.isr : image.isr.filter((node) => !lost.includes(node));
+        return { topic: topic.name, ...image, isr, leaderId: own?.status.leaderId ?? image.leaderId };
       }),
     );
   }

@@ -15,6 +15,7 @@ import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { JoinRequest, Registration, RegistrationRequest } from './member-requests.ts';
 import { isIn, METADATA_VOTERS_MAX, mayVote } from './metadata-voters.ts';
+import { lostPartitions } from './partition-restart.ts';
 
 /** How long a node that came back without its data waits until its old replica has left the group of `__meta`. */
 const LEAVE_TIMEOUT_MS = 10_000;
@@ -237,6 +238,12 @@ export class MemberController {
       { kind: 'broker-registered', nodeId, host, port, rack, raftHost, raftPort, fenced: true },
       { kind: 'broker-replaced', nodeId, directoryId },
     ]);
+    const lost = lostPartitions(metadata.state);
+    if (lost.length === 0) return;
+    logger.error(
+      { nodeId },
+      `all replicas of ${lost.length} partition(s) are lost, among them ${lost.slice(0, 5).join(', ')}. They stay offline until you run: chronik cluster restart-partition`,
+    );
   }
 
   /** Waits until the nodes that lost their data have left the group of `__meta`. Rejects after `LEAVE_TIMEOUT_MS`. */
@@ -329,7 +336,7 @@ export class MemberController {
     if (only.length === 0) return;
     const some = only.slice(0, 5).join(', ');
     throw refuse(
-      `Node ${nodeId} is down and has the only replica of ${only.length} partition(s), among them ${some}: bring it back, or delete these topics.`,
+      `Node ${nodeId} is down and has the only replica of ${only.length} partition(s), among them ${some}: bring it back, or give them up with chronik cluster restart-partition.`,
     );
   }
 

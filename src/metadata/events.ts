@@ -76,7 +76,15 @@ export type MetadataEvent =
       readonly partition: number;
       readonly nodes: readonly NodeId[];
     }
-  /** Only in snapshots: the assignment of a partition that has changed since the partition was created. */
+  /** Gives up all replicas of a partition. It continues with a new log on this node, which begins with `head`. */
+  | {
+      readonly kind: 'partition-restarted';
+      readonly id: Uuid;
+      readonly partition: number;
+      readonly nodeId: NodeId;
+      readonly head: RemoteHead;
+    }
+  /** In snapshots and recoveries: the assignment of a partition that has changed since the partition was created. */
   | ({ readonly kind: 'partition-assignment'; readonly id: Uuid; readonly partition: number } & Omit<
       Assignment,
       'target' | 'hasInitialVoters'
@@ -148,6 +156,7 @@ const KINDS: ReadonlySet<string> = new Set<EventKind>([
   'partition-reassigned',
   'reassignment-completed',
   'lost-replicas-left',
+  'partition-restarted',
   'partition-assignment',
   'feature-level',
   'confirmed',

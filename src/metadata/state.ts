@@ -182,6 +182,8 @@ export class MetadataState {
         });
       case 'lost-replicas-left':
         return this.#topics.assign(event.id, [event.partition], (assignment) => withoutLost(assignment, event.nodes));
+      case 'partition-restarted':
+        return this.#topics.restart(event);
       case 'partition-assignment': {
         const { replicas, target, holders, lost, founding = false } = event;
         const assignment = { replicas, target: target ?? undefined, holders, lost, hasInitialVoters: founding };

@@ -27,7 +27,7 @@ export class Topics {
   readonly #namesByCollision = new Map<string, string>();
   /** Assignments that have changed since the partition was created, by topic id and partition. */
   readonly #assignments = new Map<Uuid, Map<number, Assignment>>();
-  /** By topic id; only for topics that began with records in an object store. */
+  /** By topic id; only for topics that began with records in an object store, or have a restarted partition. */
   readonly #firstHeads = new Map<Uuid, readonly (RemoteHead | null)[]>();
   #partitionCount = 0;
   #sorted: readonly TopicImage[] | undefined;
@@ -162,6 +162,16 @@ export class Topics {
       const numbers = partitions.map(({ partition }) => partition);
       return this.assign(id, numbers, (assignment) => withLost(assignment, nodeId));
     });
+  }
+
+  /** Gives a partition a new group of one replica. Ignores a partition that does not exist any more. */
+  restart(event: Extract<MetadataEvent, { kind: 'partition-restarted' }>): readonly MetadataChange[] {
+    const { id, partition, nodeId, head } = event;
+    const partitions = this.byId(id)?.partitions;
+    if (partitions?.[partition] === undefined) return [];
+    const heads = partitions.map((_, at) => (at === partition ? head : (this.firstHead(id, at) ?? null)));
+    this.#firstHeads.set(id, heads);
+    return this.assign(id, [partition], () => newAssignment([nodeId]));
   }
 
   /** Changes the assignments of some partitions of a topic. Ignores partitions that do not exist any more. */

@@ -107,6 +107,7 @@ export function fakeAdmin(answers: Partial<ClusterAdmin> = {}): {
     removeNode: (nodeId) => begun(3, 'remove', nodeId),
     cancelRemoval: (nodeId) => done('cancel', nodeId),
     transferLeader: (partition, nodeId) => done('transfer', partition, nodeId),
+    restartPartition: (partition, offset) => done('restart', partition, offset),
     planRebalance: async () => plan,
     rebalance: (options) => begun(2, 'rebalance', options),
     ...answers,

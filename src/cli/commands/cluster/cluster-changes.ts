@@ -53,6 +53,18 @@ export async function transferLeader(
   report(options.output, { topic, partition, leader: to }, `node ${to} leads ${topic}-${partition}`);
 }
 
+/** `chronik cluster restart-partition TOPIC PARTITION --accept-data-loss [--offset N]` */
+export async function restartPartition(
+  topic: string,
+  partition: number,
+  options: ClusterOptions & { readonly offset: number },
+): Promise<void> {
+  const { offset } = options;
+  await withCluster(options, (client) => client.restartPartition({ topic, partition }, offset));
+  const text = `${topic}-${partition} continues empty at offset ${offset}, with one replica; check the offsets of its groups`;
+  report(options.output, { topic, partition, offset }, text);
+}
+
 export interface RebalanceCommandOptions extends ClusterOptions {
   readonly dryRun?: boolean;
   readonly replicationFactor?: number;

@@ -6,7 +6,7 @@ import { withKafka } from '../../connection/with-kafka.ts';
 import { printJson, printLine, printTable } from '../../output/output.ts';
 import { watchable } from '../../output/watch.ts';
 import { restoreCluster } from '../backup/cluster-restore.ts';
-import { addNode, reassign, rebalance, removeNode, transferLeader } from './cluster-changes.ts';
+import { addNode, reassign, rebalance, removeNode, restartPartition, transferLeader } from './cluster-changes.ts';
 import { finalize } from './cluster-finalize.ts';
 import { showStatus } from './cluster-status.ts';
 
@@ -74,6 +74,16 @@ export function addClusterCommands(program: Command): void {
     .option('--cancel', 'stop moves that are under way; then without =nodes')
     .option('--no-wait', 'do not wait until the replicas are in their places')
     .action((words: string[], _: unknown, command: Command) => reassign(words, command.optsWithGlobals()));
+
+  onNodes(cluster.command('restart-partition'))
+    .argument('<topic>', 'name of the topic')
+    .argument('<partition>', 'number of the partition', wholeNumber(0))
+    .description('give up the records of a partition whose replicas are all lost or down, and continue it empty')
+    .requiredOption('--accept-data-loss', 'confirm that the records are deleted, even if their node returns')
+    .option('--offset <offset>', 'offset of the next record', wholeNumber(0), 0)
+    .action((topic: string, partition: number, _: unknown, command: Command) =>
+      restartPartition(topic, partition, command.optsWithGlobals()),
+    );
 
   cluster
     .command('finalize')

@@ -1,0 +1,51 @@
+import type { Offset } from '../log/index.ts';
+import {
+  ApiError,
+  type MetadataEvent,
+  type MetadataState,
+  OPERATIONS_LEVEL,
+  type TopicPartition,
+  wantedMembers,
+} from '../metadata/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
+import { FORCED_TERM_STEP } from '../raft/index.ts';
+
+export interface RestartRequest extends TopicPartition {
+  /** The offset of the next record. */
+  readonly offset: Offset;
+}
+
+/** Returns the event that restarts a partition empty, if no running node has its records. Throws ApiError. */
+export function planRestart({ topic, partition, offset }: RestartRequest, state: MetadataState): MetadataEvent {
+  const name = `${topic}-${partition}`;
+  const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REQUEST, message);
+  const found = state.topic(topic);
+  const image = found?.partitions[partition];
+  if (found === undefined || image === undefined) {
+    throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The partition ${name} does not exist.`);
+  }
+  if (!Number.isSafeInteger(offset) || offset < 0) throw refuse('The offset must be a whole number of at least 0.');
+  if (state.featureLevel < OPERATIONS_LEVEL) {
+    throw refuse(`Restarting a partition needs feature level ${OPERATIONS_LEVEL}: upgrade all nodes, and finalize.`);
+  }
+  const { holders, lost } = state.assignment(found.id, partition)!;
+  const running = holders.find((node) => !lost.includes(node) && state.brokers.has(node));
+  if (running !== undefined) {
+    throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
+  }
+  const candidates = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
+  // A sole replica that is lost has no log. Among several, one that is listed as lost may still have a damaged one.
+  const preferred = candidates.find(({ nodeId }) => holders.includes(nodeId) === (holders.length === 1));
+  const target = preferred ?? candidates[0];
+  if (target === undefined) throw refuse(`No node is running that could take ${name}.`);
+  const epochs = [[image.leaderEpoch + FORCED_TERM_STEP, offset] as const];
+  const head = { startOffset: offset, endOffset: offset, sizeBytes: 0, manifest: '', epochs, beginAt: offset };
+  return { kind: 'partition-restarted', id: found.id, partition, nodeId: target.nodeId, head };
+}
+
+/** Names of the partitions whose replicas have all lost their data. */
+export function lostPartitions(state: MetadataState): readonly string[] {
+  return [...state.unsettled()]
+    .filter(({ assignment }) => wantedMembers(assignment) === undefined)
+    .map(({ topic, partition }) => `${topic.name}-${partition}`);
+}

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { MetadataState, OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
+import { buildBatch } from '../../src/protocol/index.ts';
+import { FORCED_TERM_STEP } from '../../src/raft/index.ts';
+import { type TestNode, TestNodes } from './nodes.ts';
+
+const THREE = [1, 2, 3];
+const OPTIONS = { members: THREE, featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
+const T0 = { topic: 't', partition: 0 };
+
+describe('a partition whose only replica is on node 3', () => {
+  let nodes: TestNodes;
+  let one: TestNode;
+  beforeEach(async () => {
+    nodes = new TestNodes();
+    one = (await nodes.found(THREE, OPTIONS))[0]!;
+    await nodes.until(() => one.metadata.featureLevel === OPERATIONS_LEVEL, 'the level is raised');
+    const assignments = new Map([[0, [3]]]);
+    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: new Map() };
+    await one.controller.createTopic(topic, { validateOnly: false });
+    await append(3);
+  });
+  afterEach(() => nodes.close());
+
+  /** Returns the offset of the record. */
+  async function append(nodeId: number): Promise<number> {
+    const replica = () => nodes.nodes.get(nodeId)!.partition('t', 0);
+    await nodes.until(() => replica()?.status.isLeader === true, `node ${nodeId} leads`);
+    const options = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
+    const result = await replica()!.append(buildBatch([{ key: null, value: Buffer.from('v') }]), options);
+    assert.equal(result.errorCode, 0);
+    return result.baseOffset;
+  }
+
+  it('is not restarted while that node runs', async () => {
+    await assert.rejects(one.running.admin.restartPartition(T0, 0), /Node 3 is running and has a replica of t-0/);
+  });
+
+  it('is reported as lost with the folder, and restarts at the given offset with a higher epoch', async () => {
+    await nodes.wipe(3);
+    await (await nodes.open(3, OPTIONS)).start();
+    await nodes.until(() => one.metadata.brokers.has(3), 'node 3 serves');
+    const lines = [...nodes.nodes.values()].flatMap((node) => node.lines);
+    assert.ok(lines.some((line) => /are lost, among them t-0/.test(line)));
+    assert.deepEqual((await one.running.admin.status()).leaderless[0]?.isr, []);
+
+    await one.running.admin.restartPartition(T0, 50);
+    assert.equal(await append(3), 50);
+    assert.ok(nodes.nodes.get(3)!.partition('t', 0)!.status.leaderEpoch > FORCED_TERM_STEP);
+    await nodes.restart(3, OPTIONS);
+    assert.equal(await append(3), 51);
+
+    const copy = new MetadataState();
+    for (const event of one.metadata.state.snapshot()) copy.apply(event);
+    assert.equal(copy.firstHead(one.metadata.topic('t')!.id, 0)?.beginAt, 50);
+  });
+
+  it('restarts elsewhere while that node is down, which drops its log when it returns', async () => {
+    await nodes.nodes.get(3)!.kill();
+    await nodes.until(() => one.metadata.fencedBrokers.has(3), 'node 3 is fenced');
+    await one.running.admin.restartPartition(T0, 0);
+    assert.equal(await append(one.metadata.topic('t')!.partitions[0]!.replicas[0]!), 0);
+    const returned = await nodes.restart(3, OPTIONS);
+    await nodes.until(() => returned.lines.some((line) => /deleting the log of t-0/.test(line)), 'the log is deleted');
+  });
+});
