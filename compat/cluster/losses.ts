@@ -57,6 +57,9 @@ export const losses: Readonly<Record<string, Scenario>> = {
       const [survivor, lost] = [cluster.node(1), [cluster.node(2), cluster.node(3)]];
       await writeFirst(cluster);
       await Promise.all(lost.map((node) => node.kill()));
+      await until(30_000, 'the survivor reports the loss', async () =>
+        (await chronik(cluster, ['cluster', 'status'])).includes('no controller'),
+      );
       await survivor.stop();
 
       const recover = (flag: string): Promise<string> => run('chronik-server', ['--data-dir', dataOf(survivor), flag]);

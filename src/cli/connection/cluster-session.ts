@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { AdminClient, AdminError } from '../../admin/index.ts';
 import { formatAddress } from '../../base/index.ts';
-import { KafkaError, tlsFailure } from '../../client/index.ts';
+import { BrokerUnavailableError, KafkaError, tlsFailure } from '../../client/index.ts';
 import { parseHostPort, parseRaftPeers, splitList } from '../../config/index.ts';
 import { describeConfigsApi } from '../../protocol/generated/describe-configs.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
@@ -48,9 +48,19 @@ function raftAddresses(options: GlobalOptions): Promise<string[]> {
   return withKafka(options, async (client) => {
     const { brokers } = await client.metadata([]);
     const found = new Set<string>();
+    let unreachable: BrokerUnavailableError | undefined;
     for (const broker of brokers) {
       const resources = [{ resourceType: BROKER, resourceName: `${broker.nodeId}`, configurationKeys: RAFT_SETTINGS }];
-      const { results } = await (await client.broker(broker)).ask(describeConfigsApi, { resources });
+      let connection: Awaited<ReturnType<typeof client.broker>>;
+      try {
+        connection = await client.broker(broker);
+      } catch (error) {
+        if (!(error instanceof BrokerUnavailableError)) throw error;
+        // Without a controller, dead nodes stay in the list of brokers.
+        unreachable ??= error;
+        continue;
+      }
+      const { results } = await connection.ask(describeConfigsApi, { resources });
       const refused = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
       if (refused !== undefined)
         throw new KafkaError(
@@ -68,6 +78,7 @@ function raftAddresses(options: GlobalOptions): Promise<string[]> {
       for (const peer of parseRaftPeers(list('raft.peers'), 'raft.peers'))
         found.add(formatAddress(peer.host, peer.raftPort));
     }
+    if (found.size === 0 && unreachable !== undefined) throw unreachable;
     return [...found];
   });
 }
