@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
 import { contains, equal, until } from '../../test/support/system/expect.ts';
@@ -29,6 +29,25 @@ async function writeFirst(cluster: Cluster): Promise<void> {
 }
 
 export const losses: Readonly<Record<string, Scenario>> = {
+  'all-addresses-changed': {
+    shows: 'all nodes stop, and start with their data at other addresses',
+    chronikOnly: true,
+    run: async (stage) => {
+      const before = await stage.cluster();
+      // Planned while the first cluster runs, so that it gets other ports.
+      const after = await stage.plan();
+      await writeFirst(before);
+      await before.stopAll();
+      for (const node of before.nodes) renameSync(dataOf(node), dataOf(after.node(node.id)));
+      await after.launch();
+      await allInSync(after);
+      await chronik(after, ['produce', 'kept'], 'second-record\n');
+      contains(await chronik(after, ['consume', 'kept']), ['first-record\nsecond-record']);
+      const addresses = after.nodes.map(({ address }) => `${address.host}:${address.raftPort}`);
+      contains(await chronikCluster(after.nodes, ['status']), addresses);
+    },
+  },
+
   'only-replica-lost': {
     shows: 'a partition whose only replica is lost is reported, and restarts empty in its topic',
     chronikOnly: true,
