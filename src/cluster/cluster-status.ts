@@ -75,10 +75,9 @@ export class StatusReporter {
   }
 
   async #statusOfInformed(): Promise<ClusterStatus | undefined> {
-    const answers = await this.#askAll<boolean>(
-      [...this.#options.metadata.state.members.keys()],
-      'cluster.is-informed',
-    );
+    // Learners hold no elections, so they still name a controller that has lost its majority.
+    const { voters } = this.#options.partition.status.membership;
+    const answers = await this.#askAll<boolean>([...voters], 'cluster.is-informed');
     const [informed] = [...answers].find(([, isInformed]) => isInformed === true) ?? [];
     if (informed === undefined) return undefined;
     const status = await this.#ask<SentStatus>(informed, 'cluster.status', 3 * LAGS_TIMEOUT_MS);
