@@ -53,7 +53,7 @@ export class DamageReporter {
         if (++attempts === ATTEMPTS_BEFORE_LOGGED) {
           logger.error(
             { topic, partition },
-            `${topic}-${partition} stays offline on this node: ${status.failure?.message}. It cannot be rebuilt: ${error.message} Bring the other replicas back, or restore that file and start again, or delete the topic`,
+            `${topic}-${partition} stays offline on this node: ${status.failure?.message}. It cannot be rebuilt: ${error.message} ${this.#remedy(topic, request)}`,
           );
         }
         await this.#pause();
@@ -64,6 +64,19 @@ export class DamageReporter {
   close(): void {
     this.#closed = true;
     for (const timer of this.#timers) timer.cancel();
+  }
+
+  #remedy(topic: string, { topicId, partition }: DamagedReplica): string {
+    const { state } = this.#options.metadata;
+    const restore = 'restore that file from a copy and start again';
+    if (state.assignment(topicId, partition)?.holders.length !== 1) {
+      return `Bring the other replicas back, or ${restore}. If they are lost, see chronik-server --recover`;
+    }
+    const hasOtherNode = new Set([...state.members.values()].map(({ nodeId, owner }) => owner ?? nodeId)).size > 1;
+    const giveUp = hasOtherNode
+      ? `stop this node and give up the partition's records with: chronik cluster restart-partition ${topic} ${partition}`
+      : 'delete the topic';
+    return `Either ${restore}, or ${giveUp}`;
   }
 
   #pause(): Promise<void> {

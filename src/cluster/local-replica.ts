@@ -1,3 +1,4 @@
+import { epochBefore, type RemoteHead } from '../log/index.ts';
 import {
   type Assignment,
   type LeaderState,
@@ -33,12 +34,16 @@ export interface ReplicaTarget {
   readonly replicationFactor: number;
   /** Whether the replica has initial voters, so that it may start its group. */
   readonly mayStartGroup: boolean;
+  /** See NewTopic.firstHeads. */
+  readonly firstHead: RemoteHead | undefined;
 }
 
 /** An open replica of this node. Reports changes of its leader, and damage of its log. */
 export class LocalReplica {
   readonly partition: Partition;
   readonly mayStartGroup: boolean;
+  /** Changes when the partition is restarted empty. */
+  readonly formerEpoch: number;
   readonly #events: LocalReplicaEvents;
   readonly #stopWatching: () => void;
   #members: readonly NodeId[];
@@ -49,6 +54,7 @@ export class LocalReplica {
   constructor(partition: Partition, target: ReplicaTarget, events: LocalReplicaEvents) {
     this.partition = partition;
     this.mayStartGroup = target.mayStartGroup;
+    this.formerEpoch = epochBefore(target.firstHead);
     this.#members = target.members;
     this.#replicationFactor = target.replicationFactor;
     this.#events = events;

@@ -1,4 +1,4 @@
-import type { Offset } from '../log/index.ts';
+import { epochBefore, type Offset } from '../log/index.ts';
 import {
   ApiError,
   type MetadataEvent,
@@ -38,7 +38,8 @@ export function planRestart({ topic, partition, offset }: RestartRequest, state:
   const preferred = candidates.find(({ nodeId }) => holders.includes(nodeId) === (holders.length === 1));
   const target = preferred ?? candidates[0];
   if (target === undefined) throw refuse(`No node is running that could take ${name}.`);
-  const epochs = [[image.leaderEpoch + FORCED_TERM_STEP, offset] as const];
+  const lastEpoch = Math.max(image.leaderEpoch, epochBefore(state.firstHead(found.id, partition)));
+  const epochs = [[lastEpoch + FORCED_TERM_STEP, offset] as const];
   const head = { startOffset: offset, endOffset: offset, sizeBytes: 0, manifest: '', epochs, beginAt: offset };
   return { kind: 'partition-restarted', id: found.id, partition, nodeId: target.nodeId, head };
 }

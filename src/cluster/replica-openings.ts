@@ -1,6 +1,6 @@
 import type { Clock, Logger, Timer, Uuid } from '../base/index.ts';
 import type { TopicSettings } from '../config/index.ts';
-import { type LogId, logKey, type RemoteHead } from '../log/index.ts';
+import { type LogId, logKey } from '../log/index.ts';
 import type { TopicImage } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
@@ -14,8 +14,6 @@ export interface ReplicaToOpen extends ReplicaTarget {
   readonly partition: number;
   /** The first voters of the group, if this replica may start it. */
   readonly initialVoters: readonly NodeId[];
-  /** See NewTopic.firstHeads. */
-  readonly firstHead: RemoteHead | undefined;
 }
 
 export interface ReplicaOpeningsOptions {

@@ -1,6 +1,6 @@
 import { type Clock, KeyedQueue, type Logger, type Uuid } from '../base/index.ts';
 import { type LiveConfig, ResourceType } from '../config/index.ts';
-import { type LogId, logKey } from '../log/index.ts';
+import { epochBefore, type LogId, logKey } from '../log/index.ts';
 import {
   type Assignment,
   holds,
@@ -271,14 +271,18 @@ export class ReplicaReconciler {
   /**
    * Closes a replica that has to be opened again, and returns whether it did. This concerns a replica that was opened
    * with an empty log before it was known whether it may start its group, and a damaged one that its group has removed,
-   * which gets an empty log.
+   * which gets an empty log, and one from before its partition was restarted empty.
    */
   async #closedToReopen(replica: LocalReplica, assignment: Assignment, topic: TopicImage): Promise<boolean> {
-    if (replica.mustBeRebuilt && holds(assignment, this.#options.nodeId)) return this.#rebuild(replica, topic);
-    if (replica.mayStartGroup || this.#initialVotersOf(assignment).length === 0) return false;
-    const { isEmpty, membership } = replica.partition.status;
-    if (!isEmpty || membership.voters.length > 0) return false;
+    const { metadata, nodeId } = this.#options;
     const id = idOf(replica.partition);
+    const isHeld = holds(assignment, nodeId);
+    if (!isHeld || replica.formerEpoch === epochBefore(metadata.state.firstHead(id.topicId, id.partition))) {
+      if (replica.mustBeRebuilt && isHeld) return this.#rebuild(replica, topic);
+      if (replica.mayStartGroup || this.#initialVotersOf(assignment).length === 0) return false;
+      const { isEmpty, membership } = replica.partition.status;
+      if (!isEmpty || membership.voters.length > 0) return false;
+    }
     this.#forget(id);
     this.#options.opener.retire(id);
     return true;

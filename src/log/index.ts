@@ -19,7 +19,7 @@ export { DEFAULT_LOG_SETTINGS, type LogManagerOptions } from './options.ts';
 export type * from './partition-log.ts';
 export type * from './raft-log-storage.ts';
 export type * from './record-log.ts';
-export { encodeRemoteHead, type RemoteHead } from './remote-head.ts';
+export { encodeRemoteHead, epochBefore, type RemoteHead } from './remote-head.ts';
 export type { RemoteSegments } from './remote-segments.ts';
 export type * from './segment-copies.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';

@@ -29,3 +29,8 @@ export function encodeRemoteHead(head: RemoteHead): Buffer {
 export function decodeRemoteHead(data: Buffer): RemoteHead {
   return JSON.parse(data.toString()) as RemoteHead;
 }
+
+/** The last leader epoch before a log that begins with this head. All entries of that log have higher terms. */
+export function epochBefore(firstHead: RemoteHead | undefined): number {
+  return firstHead?.epochs.at(-1)?.[0] ?? 0;
+}

@@ -1,5 +1,6 @@
+import { epochBefore } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { FORCED_TERM_STEP, type NodeId } from '../raft/index.ts';
 import { sameOrder } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
 import type { MetadataState } from './state.ts';
@@ -33,6 +34,15 @@ export function planReassignment(
     return sameOrder(target, current) ? undefined : event(current);
   }
   checkReplicas(replicas, assignment.holders, state);
+  // A node that is down may have the log from before the restart, and uses it until its metadata is current.
+  const isRestarted = epochBefore(state.firstHead(topic.id, partition)) >= FORCED_TERM_STEP;
+  const down = replicas.find((node) => state.members.get(node)!.fenced && !assignment.holders.includes(node));
+  if (isRestarted && down !== undefined) {
+    throw new ApiError(
+      ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+      `${name}-${partition} was restarted empty, and broker ${down} may have its old log: start that broker first.`,
+    );
+  }
   if (!allowReplicationFactorChange && replicas.length !== current.length) {
     throw new ApiError(
       ErrorCode.INVALID_REPLICATION_FACTOR,

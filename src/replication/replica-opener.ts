@@ -1,5 +1,6 @@
 import {
   encodeRemoteHead,
+  epochBefore,
   LogError,
   type LogId,
   type LogManager,
@@ -55,7 +56,12 @@ export class ReplicaOpener {
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
-    const log = await logs.open(id, settings);
+    let log = await logs.open(id, settings);
+    if (log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead)) {
+      // The partition was restarted empty since this log was written.
+      await logs.delete(id);
+      log = await logs.open(id, settings);
+    }
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
     // durable.
     if (log.failure === undefined && !isDurable(log)) await log.resume();
@@ -122,7 +128,7 @@ async function writeInitialVoters(log: PartitionLog, voters: readonly NodeId[], 
 /** The first entries of a log. With `head`, it continues another log, whose epochs are lower than its own. */
 function firstEntries(voters: readonly NodeId[], head: RemoteHead | undefined): ReturnType<typeof initialLog> {
   if (head === undefined) return initialLog(voters);
-  const { entries, hardState } = initialLog(voters, [], (head.epochs.at(-1)?.[0] ?? 0) + 1);
+  const { entries, hardState } = initialLog(voters, [], epochBefore(head) + 1);
   const index = entries.length + 1;
   const entry = { index, term: hardState.term, kind: EntryKind.Remote, data: encodeRemoteHead(head) };
   return { entries: [...entries, entry], hardState: { ...hardState, commit: index } };

@@ -159,7 +159,7 @@ describe('a replica whose log is damaged', () => {
     for (const copy of ['checkpoint', 'checkpoint.copy']) nodes.rot(2, copy, recordOf('alone'));
     const node = await nodes.restart(2, MEMBERS);
     const why =
-      /alone-0 stays offline on this node: .*its record in the checkpoint is damaged.* Bring the other replicas back/;
+      /alone-0 stays offline on this node: .*its record in the checkpoint is damaged.* chronik cluster restart-partition alone 0/;
     await nodes.until(() => said(node, why), 'the log says what to do');
     assert.equal(node.replicas.metrics.rebuilds, 0);
     assert.equal(node.partition('alone', 0)!.status.leaderId, -1);

@@ -64,4 +64,31 @@ describe('a partition whose only replica is on node 3', () => {
     const returned = await nodes.restart(3, OPTIONS);
     await nodes.until(() => returned.lines.some((line) => /deleting the log of t-0/.test(line)), 'the log is deleted');
   });
+
+  it('does not get its old log back when it is moved to that node again', async () => {
+    await append(3);
+    await nodes.nodes.get(3)!.kill();
+    await nodes.until(() => one.metadata.fencedBrokers.has(3), 'node 3 is fenced');
+    await one.running.admin.restartPartition(T0, 0);
+    const [refused] = await one.controller.reassign([{ ...T0, replicas: [3] }]);
+    assert.match(refused?.errorMessage ?? '', /broker 3 may have its old log/);
+
+    // Two restarts assign the partition to node 3 again before that node has heard of the first.
+    const { id } = one.metadata.topic('t')!;
+    const head = one.metadata.state.firstHead(id, 0)!;
+    const controller = nodes.nodes.get(one.metadata.controllerId)!;
+    await controller.metadata.propose([{ kind: 'partition-restarted', id, partition: 0, nodeId: 3, head }]);
+    await nodes.restart(3, OPTIONS);
+    assert.equal(await append(3), 0);
+  });
+
+  it('moves back to that node after its return, with only the new records', async () => {
+    await nodes.nodes.get(3)!.kill();
+    await nodes.until(() => one.metadata.fencedBrokers.has(3), 'node 3 is fenced');
+    await one.running.admin.restartPartition(T0, 50);
+    await nodes.restart(3, OPTIONS);
+    await nodes.until(() => one.metadata.brokers.has(3), 'node 3 serves');
+    await one.controller.reassign([{ ...T0, replicas: [3] }]);
+    assert.equal(await append(3), 50);
+  });
 });

@@ -53,7 +53,7 @@ export async function transferLeader(
   report(options.output, { topic, partition, leader: to }, `node ${to} leads ${topic}-${partition}`);
 }
 
-/** `chronik cluster restart-partition TOPIC PARTITION --accept-data-loss [--offset N]` */
+/** `chronik cluster restart-partition TOPIC PARTITION --accept-data-loss --offset N` */
 export async function restartPartition(
   topic: string,
   partition: number,
@@ -61,7 +61,7 @@ export async function restartPartition(
 ): Promise<void> {
   const { offset } = options;
   await withCluster(options, (client) => client.restartPartition({ topic, partition }, offset));
-  const text = `${topic}-${partition} continues empty at offset ${offset}, with one replica; check the offsets of its groups`;
+  const text = `${topic}-${partition} continues empty at offset ${offset}, with one replica`;
   report(options.output, { topic, partition, offset }, text);
 }
 

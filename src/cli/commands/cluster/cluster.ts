@@ -80,7 +80,11 @@ export function addClusterCommands(program: Command): void {
     .argument('<partition>', 'number of the partition', wholeNumber(0))
     .description('give up the records of a partition whose replicas are all lost or down, and continue it empty')
     .requiredOption('--accept-data-loss', 'confirm that the records are deleted, even if their node returns')
-    .option('--offset <offset>', 'offset of the next record', wholeNumber(0), 0)
+    .requiredOption(
+      '--offset <offset>',
+      'offset of the next record; groups whose offset is higher would skip records',
+      wholeNumber(0),
+    )
     .action((topic: string, partition: number, _: unknown, command: Command) =>
       restartPartition(topic, partition, command.optsWithGlobals()),
     );
