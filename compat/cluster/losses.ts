@@ -1,9 +1,10 @@
-import { renameSync, rmSync } from 'node:fs';
+import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
 import { contains, equal, until } from '../../test/support/system/expect.ts';
 import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { chronikCluster, runProgram } from '../../test/support/system/tools.ts';
+import { python } from '../checks.ts';
 import { allInSync, type Scenario } from './scenario.ts';
 
 function dataOf(node: ClusterNode): string {
@@ -26,6 +27,47 @@ async function writeFirst(cluster: Cluster): Promise<void> {
   await chronik(cluster, ['topic', 'create', 'kept', '--partitions', '1', '--config', 'min.insync.replicas=3']);
   await allInSync(cluster);
   await chronik(cluster, ['produce', 'kept'], 'first-record\n');
+}
+
+function untilBrokers(node: ClusterNode, count: number): Promise<number> {
+  return until(30_000, `${count} event loops serve`, async () => (await node.describe())?.brokers.length === count);
+}
+
+/** Runs a step of losses.py, and returns its output. */
+async function client(cluster: Cluster, ...parameters: readonly string[]): Promise<string> {
+  const script = join(import.meta.dirname, 'losses.py');
+  const { code, output } = await runProgram(python, [script, cluster.bootstrap, ...parameters]);
+  equal(code, 0, `exit code of losses.py ${parameters.join(' ')} (${output})`);
+  return output;
+}
+
+/** Leaves a tiered topic, a compacted one, transactions, and a group that is ahead of `kept`. */
+async function writeEverything(cluster: Cluster): Promise<void> {
+  await client(cluster, 'write');
+  await until(30_000, 'node 1 has dropped a segment that is in the object store', () => {
+    const files = readdirSync(dataOf(cluster.node(1)), { recursive: true, encoding: 'utf8' });
+    return !files.some((file) => /tiered-0\/0+\.log$/.test(file));
+  });
+  await until(
+    30_000,
+    'the topic is compacted',
+    async () => !(await chronik(cluster, ['consume', 'compacted'])).includes('replaced'),
+  );
+  // The coordinator of the transactional id "b" is lost with node 2; that of "a" survives.
+  await chronikCluster(cluster.nodes, ['reassign', '__transaction_state:0=2']);
+  await client(cluster, 'open');
+  await allInSync(cluster);
+}
+
+async function expectEverything(cluster: Cluster, group: string): Promise<void> {
+  const read = JSON.parse((await client(cluster, 'read', group)).trim().split('\n').at(-1)!);
+  const expected = {
+    kept: [...(group === 'ahead' ? [] : ['first-record']), 'second-record'],
+    tiered: Array.from({ length: 30 }, (_, at) => String(at)),
+    compacted: ['current', 'other'],
+    transactions: ['committed', 'after-recovery'],
+  };
+  equal(read, expected, `what the group ${group} reads`);
 }
 
 export const losses: Readonly<Record<string, Scenario>> = {
@@ -60,7 +102,7 @@ export const losses: Readonly<Record<string, Scenario>> = {
       rmSync(dataOf(node), { recursive: true });
       await cluster.launch();
       contains(await chronikCluster(cluster.nodes, ['status']), ['have lost their data']);
-      await chronikCluster(cluster.nodes, ['restart-partition', 'single', '0', '--accept-data-loss']);
+      await chronikCluster(cluster.nodes, ['restart-partition', 'single', '0', '--accept-data-loss', '--offset', '0']);
       await allInSync(cluster);
       await chronik(cluster, ['produce', 'single'], 'new-record\n');
       const read = await chronik(cluster, ['consume', 'single']);
@@ -72,9 +114,22 @@ export const losses: Readonly<Record<string, Scenario>> = {
     shows: 'two of three nodes are lost: the third recovers, they cannot return, and empty ones take their place',
     chronikOnly: true,
     run: async (stage) => {
-      const cluster = await stage.cluster();
+      const settings = {
+        cores: '2',
+        'remote.log.storage.system.enable': 'true',
+        'object.store.url': `file://${join(stage.directory, 'store')}`,
+        'remote.log.manager.task.interval.ms': '200',
+        'log.retention.check.interval.ms': '200',
+        'log.cleaner.backoff.ms': '200',
+        'offsets.topic.num.partitions': '2',
+        'transaction.state.log.num.partitions': '2',
+        'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
+      };
+      const cluster = await stage.cluster({ settings });
       const [survivor, lost] = [cluster.node(1), [cluster.node(2), cluster.node(3)]];
+      await untilBrokers(survivor, 6);
       await writeFirst(cluster);
+      await writeEverything(cluster);
       await Promise.all(lost.map((node) => node.kill()));
       await until(30_000, 'the survivor reports the loss', async () =>
         (await chronik(cluster, ['cluster', 'status'])).includes('no controller'),
@@ -82,11 +137,15 @@ export const losses: Readonly<Record<string, Scenario>> = {
       await survivor.stop();
 
       const recover = (flag: string): Promise<string> => run('chronik-server', ['--data-dir', dataOf(survivor), flag]);
-      contains(await recover('--recover'), ['their data: 2, 3', 'kept-0 ends at 1', 'Nothing was changed']);
+      const report = await recover('--recover');
+      contains(report, ['their data: 2, 3.', 'kept-0 ends at 1', 'kept-0 continues at 5', 'Nothing was changed']);
+      equal(report.match(/transactions-0 from/g)?.length, 1, `aborted transactions in ${report}`);
       contains(await recover('--recover=accept-data-loss'), ['Recovered.']);
       survivor.launch();
-      await until(30_000, 'the survivor serves', async () => (await survivor.describe())?.brokers.length === 1);
+      await untilBrokers(survivor, 2);
       await chronik(cluster, ['produce', 'kept'], 'second-record\n');
+      await chronik(cluster, ['produce', 'transactions'], 'after-recovery\n');
+      await expectEverything(cluster, 'ahead');
 
       for (const node of lost) node.launch();
       const exits = await Promise.all(lost.map((node) => node.exited(20_000)));
@@ -96,10 +155,11 @@ export const losses: Readonly<Record<string, Scenario>> = {
         rmSync(dataOf(node), { recursive: true });
       }
       await cluster.launch();
+      await untilBrokers(survivor, 6);
       await chronikCluster([survivor], ['rebalance', '--replication-factor', '3']);
       await allInSync(cluster);
       await survivor.stop();
-      contains(await chronik(cluster, ['consume', 'kept']), ['first-record\nsecond-record']);
+      await expectEverything(cluster, 'new');
     },
   },
 };

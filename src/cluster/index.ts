@@ -15,11 +15,13 @@ export type { ClusterNode } from './cluster-node.ts';
 export type { ClusterOptions } from './cluster-options.ts';
 export type { ControllerElection } from './controller-election.ts';
 export {
+  type PlannedPartition,
   planRecovery,
   type RecoveryPlan,
   type ReplicaCondition,
   type SurvivingFolder,
 } from './majority-loss/recovery-plan.ts';
+export { storedBatches } from './majority-loss/stored-logs.ts';
 export { SurvivorRecovery } from './majority-loss/survivor-recovery.ts';
 export { clusterFamilies } from './metric-families.ts';
 export type { NodeCalls } from './node-calls.ts';

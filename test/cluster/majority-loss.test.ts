@@ -7,7 +7,12 @@ import { TestNodes } from './nodes.ts';
 
 const FIVE = [1, 2, 3, 4, 5];
 const OPTIONS = { members: FIVE, featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
-const REPLICAS = [[1, 3, 4], [2, 3, 4], [3, 4, 5], [2]];
+const REPLICAS = [
+  [1, 3],
+  [2, 3],
+  [3, 4],
+  [1, 2],
+];
 
 test('two survivors of five continue with the replicas of both, and restart the other partitions', async () => {
   const nodes = new TestNodes();

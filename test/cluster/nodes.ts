@@ -1,7 +1,13 @@
 import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
 import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/base/index.ts';
-import { Cluster, type ClusterNode, diskNodeStateStore, NodeState, type RecoveryPlan } from '../../src/cluster/index.ts';
+import {
+  Cluster,
+  type ClusterNode,
+  diskNodeStateStore,
+  NodeState,
+  type RecoveryPlan,
+} from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';

@@ -39,6 +39,7 @@ function seeds(layer: string, count: number, skip = 0): string {
 }
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
+const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
 const WAY_BACK = 'held-upgrade,held-upgrade-standalone';
 
 export const STAGES: readonly Stage[] = [
@@ -113,6 +114,13 @@ export const STAGES: readonly Stage[] = [
     commands: [tests('test/sim/restore-mutants.long.ts'), seeds('tiered', 45, 5), seeds('restore', 90, 10)],
   },
   {
+    name: 'sim-recovery',
+    when: [...STORAGE, ...CLUSTER, 'sim/recovery/'],
+    seconds: 30,
+    lane: 'background',
+    commands: [tests('test/sim/recovery-mutants.long.ts'), seeds('recovery', 40)],
+  },
+  {
     name: 'sim-links',
     when: [...LINKS, 'sim/links/'],
     seconds: 170,
@@ -168,7 +176,7 @@ export const STAGES: readonly Stage[] = [
     when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster', 'test/support/system/'],
     seconds: 300,
     needs: CLIENTS,
-    commands: [`node compat/cluster.ts --seed $SEED --except rolling-upgrade,${WAY_BACK} --part ${part}/3`],
+    commands: [`node compat/cluster.ts --seed $SEED --except rolling-upgrade,${WAY_BACK},${LOSSES} --part ${part}/3`],
   })),
   {
     name: 'way-back',
@@ -176,6 +184,13 @@ export const STAGES: readonly Stage[] = [
     seconds: 60,
     needs: CLIENTS,
     commands: [scenarios(WAY_BACK)],
+  },
+  {
+    name: 'losses',
+    when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-progress.ts', 'compat/cluster/losses'],
+    seconds: 60,
+    needs: CLIENTS,
+    commands: [scenarios(LOSSES)],
   },
   {
     name: 'million',

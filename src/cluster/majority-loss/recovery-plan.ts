@@ -1,4 +1,5 @@
 import {
+  epochBefore,
   type LogId,
   type LogManager,
   type LogSettings,
@@ -17,7 +18,7 @@ import {
 import type { NodeId, Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../node-state.ts';
-import { readStoredMetadata } from './stored-metadata.ts';
+import { readStoredMetadata } from './stored-logs.ts';
 
 /** The data folder of a stopped node, or of one of its further event loops. */
 export interface SurvivingFolder {
@@ -51,7 +52,8 @@ export interface PlannedPartition extends LogId {
   readonly endOffset: Offset;
   /** The last one in the metadata. */
   readonly leaderEpoch: Term;
-  readonly hasOpenTransaction: boolean;
+  /** The replica that is kept; undefined if it is lost or damaged. */
+  readonly log: PartitionLog | undefined;
 }
 
 /** What a recovery keeps and gives up. */
@@ -77,7 +79,9 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
   const newest = newestReplica(nodes, METADATA_ID);
   if (newest === undefined) {
-    throw new ClusterError('No surviving node has intact metadata: restore a data folder, or the cluster from a backup.');
+    throw new ClusterError(
+      'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
+    );
   }
   const { state, changedMs } = await readStoredMetadata(newest.log);
   const ids = survivors.map(({ record }) => record.nodeId);
@@ -91,7 +95,13 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const partitions = state.topics().flatMap(({ name: topic, id: topicId, partitions: images }) =>
     images.map((image) => {
       const id = { topic, topicId, partition: image.partition };
-      return planPartition(id, image, survivors, newest.survivor);
+      return planPartition(
+        id,
+        image,
+        epochBefore(state.firstHead(topicId, image.partition)),
+        survivors,
+        newest.survivor,
+      );
     }),
   );
   const isUnknown = ({ topic, topicId, partition }: LogId): boolean =>
@@ -119,25 +129,27 @@ async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Pro
 
 function planPartition(
   id: LogId,
-  { replicas, isr, leaderEpoch }: PartitionImage,
+  { replicas, isr, leaderEpoch: knownEpoch }: PartitionImage,
+  formerEpoch: Term,
   survivors: readonly Survivor[],
   controller: Survivor,
 ): PlannedPartition {
+  const leaderEpoch = Math.max(knownEpoch, formerEpoch);
   const newest = newestReplica(survivors, id);
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
-  if (newest === undefined) {
+  // A log from before the partition was restarted empty stays given up.
+  if (newest === undefined || newest.log.lastTerm <= formerEpoch) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
     const { nodeId } = (damaged ?? controller).record;
     const condition = damaged === undefined ? 'lost' : 'damaged';
-    return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, hasOpenTransaction: false };
+    return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, log: undefined };
   }
   const { survivor, log } = newest;
   const { nodeId } = survivor.record;
   const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
-  const hasOpenTransaction = log.producers.list().some(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, hasOpenTransaction };
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log };
 }
 
 /** The replica that would win an election among the survivors. */

@@ -4,13 +4,15 @@ import { encodeEventBatch, METADATA_TOPIC, type MetadataEvent } from '../../meta
 import { FORCED_TERM_STEP, type Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { forceSoleVoter } from './forced-log.ts';
-import type { RecoveryPlan, Survivor } from './recovery-plan.ts';
+import type { PlannedPartition, RecoveryPlan, Survivor } from './recovery-plan.ts';
 import { REVOKED_FOLDERS, revokedFoldersOf } from './revoked-folders.ts';
 
 /** Skipped producer ids; far more than the lost nodes can have handed out without the survivors. */
 const PRODUCER_IDS_SKIPPED = 1_000_000_000;
 /** Number of logs that are written together, and of assignments in a batch of the metadata. */
 const PARTITIONS_AT_ONCE = 500;
+
+type Endings = ReadonlyMap<PlannedPartition, { readonly batches: readonly Buffer[] }>;
 
 /**
  * Rewrites the folders of stopped nodes so that they form the whole cluster, with one replica of each partition. The
@@ -28,21 +30,23 @@ export class SurvivorRecovery {
     this.#clock = clock;
   }
 
-  /** Rejects with LogError or DiskError. */
-  async run(): Promise<void> {
+  /** `endings`: batches to append to some of the logs. Rejects with LogError or DiskError. */
+  async run(endings: Endings): Promise<void> {
     const { survivors, controller } = this.#plan;
-    await this.mark(true);
-    for (const survivor of survivors) await this.#rewritePartitions(survivor);
+    await this.#mark(true);
+    for (const survivor of survivors) await this.#rewritePartitions(survivor, endings);
     await this.#rewriteMetadata();
     // Last, so that a crash never leaves only an older copy. These members get the metadata again when they start.
     for (const { logs } of survivors.filter((each) => each !== controller)) await logs.delete(METADATA_ID);
-    await this.mark(false);
+    await this.#mark(false);
   }
 
-  async mark(isRecovering: boolean): Promise<void> {
+  async #mark(isRecovering: boolean): Promise<void> {
     const { survivors, state } = this.#plan;
     const revokedFolders = [...revokedFoldersOf(state), ...this.#lostFolders().keys()];
-    for (const { store, record } of survivors) await store.save({ ...record, revokedFolders, isRecovering });
+    // An old copy is all that is left now, so it must not wait to be rebuilt.
+    const change = { revokedFolders, isRecovering, isOldCopy: false };
+    for (const { store, record } of survivors) await store.save({ ...record, ...change });
   }
 
   /** A term above all leader epochs that clients can have seen. */
@@ -60,18 +64,19 @@ export class SurvivorRecovery {
     return new Map(known.map(({ directoryId, nodeId }) => [directoryId, String(nodeId)]));
   }
 
-  async #rewritePartitions({ record: { nodeId }, logs }: Survivor): Promise<void> {
+  async #rewritePartitions({ record: { nodeId }, logs }: Survivor, endings: Endings): Promise<void> {
     const own = this.#plan.partitions.filter((partition) => partition.nodeId === nodeId);
-    const kept = new Set(own.map((partition) => logKey(partition)));
+    const kept = new Set(own.filter(({ condition }) => condition !== 'lost').map((partition) => logKey(partition)));
     // Older replicas must not return to their groups with the members that they remember.
     const obsolete = logs.found.filter((id) => id.topic !== METADATA_TOPIC && !kept.has(logKey(id)));
     await Promise.all(obsolete.map((id) => logs.delete(id)));
     const readable = own.filter(({ condition }) => condition !== 'damaged');
     for (const some of slices(readable)) {
       await Promise.all(
-        some.map(async ({ topic, topicId, partition, leaderEpoch }) => {
+        some.map(async (planned) => {
+          const { topic, topicId, partition, leaderEpoch } = planned;
           const log = await logs.open({ topic, topicId, partition }, this.#settings);
-          await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch));
+          await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch), endings.get(planned)?.batches);
         }),
       );
     }

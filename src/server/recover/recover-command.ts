@@ -42,8 +42,8 @@ export async function runRecover(
       onFatal: (error) => {
         throw error;
       },
-      approve: async (plan) => {
-        print(recoveryReport(plan));
+      approve: async (plan, endings) => {
+        print(recoveryReport(plan, endings));
         await refuseRunningNodes(plan);
         return isAccepted;
       },

@@ -9,6 +9,7 @@ import { ServerConfig } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
 import { type LogDependencies, openLogs } from '../node/storage.ts';
 import { orStartError } from '../start-error.ts';
+import { type LogEndings, planEndings } from './log-endings.ts';
 
 /** The settings of topics are not applied here, so nothing may expire or be compacted. */
 const KEEP_EVERYTHING = new Map([
@@ -24,7 +25,7 @@ export interface RecoverOptions
   /** The node's static settings. */
   readonly settings: ReadonlyMap<string, string>;
   /** Returns whether to carry out the plan. */
-  readonly approve: (plan: RecoveryPlan) => Promise<boolean> | boolean;
+  readonly approve: (plan: RecoveryPlan, endings: LogEndings) => Promise<boolean> | boolean;
 }
 
 /** Opens the folders of stopped nodes, plans their recovery and, if approved, carries it out. Throws StartError. */
@@ -40,7 +41,9 @@ export async function recoverFolders({ folders, settings, approve, ...effects }:
       opened.push({ path: disk.description, isLoop, store: diskNodeStateStore(disk), logs });
     }
     const plan = await orStartError(planRecovery(opened, logSettings));
-    if (await approve(plan)) await orStartError(new SurvivorRecovery(plan, logSettings, effects.clock).run());
+    const endings = await orStartError(planEndings(plan, effects.clock.wallMs()));
+    if (!(await approve(plan, endings))) return;
+    await orStartError(new SurvivorRecovery(plan, logSettings, effects.clock).run(endings));
   } finally {
     for (const { logs } of opened) await logs.close();
   }

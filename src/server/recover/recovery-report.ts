@@ -1,9 +1,10 @@
 import type { RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
 import type { LogId } from '../../log/index.ts';
+import type { LogEndings } from './log-endings.ts';
 
 /** The worst first. */
 const CONDITIONS: readonly (readonly [ReplicaCondition, string])[] = [
-  ['lost', 'No replica has survived. These partitions restart empty, at offset 0:'],
+  ['lost', 'No replica has survived. These partitions restart empty:'],
   ['damaged', 'The only surviving replica is damaged. These partitions stay offline:'],
   ['behind', 'The surviving replica was not in sync. Records from these offsets on are lost:'],
   ['in-sync', 'The surviving replica was in sync at that time. Records from these offsets on, if any, are lost:'],
@@ -11,10 +12,10 @@ const CONDITIONS: readonly (readonly [ReplicaCondition, string])[] = [
 ];
 
 /** Describes what a recovery keeps and what it may lose. */
-export function recoveryReport(plan: RecoveryPlan): string {
+export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string {
   const { state, survivors, lostMembers, partitions, unknownLogs, metadataChangedMs } = plan;
   const kept = survivors.filter(({ isLoop }) => !isLoop).map(({ record }) => record.nodeId);
-  const lost = lostMembers.map(({ nodeId }) => nodeId);
+  const lost = lostMembers.filter(({ owner }) => owner === undefined).map(({ nodeId }) => nodeId);
   const lines = [
     `The cluster ${state.clusterId} continues with node ${kept.join(', ')}, and one replica of each partition.`,
     `Nodes that are given up and can never return with their data: ${lost.join(', ') || 'none'}.`,
@@ -32,8 +33,20 @@ export function recoveryReport(plan: RecoveryPlan): string {
     );
   }
   section(
-    'These partitions have open transactions. Afterwards, look for hanging ones with chronik transaction:',
-    partitions.filter(({ hasOpenTransaction }) => hasOpenTransaction).map(nameOf),
+    'No coordinator would end these transactions. They are aborted, even if their producer has committed them:',
+    [...endings].flatMap(([partition, { aborted }]) =>
+      aborted.map((each) => `${nameOf(partition)} from ${each.currentTxnStartOffset}, producer ${each.producerId}`),
+    ),
+  );
+  section(
+    'Groups have read lost records of these partitions. So that they skip no new ones, the offsets continue later:',
+    [...endings]
+      .filter(([{ endOffset }, { aborted, nextOffset }]) => nextOffset > endOffset + aborted.length)
+      .map(([partition, { nextOffset }]) => `${nameOf(partition)} continues at ${nextOffset}`),
+  );
+  section(
+    'These topics are tiered. Uploads beyond the end of a partition are deleted, so copy them first if you need them:',
+    state.topics().flatMap(({ name, configs }) => (configs.get('remote.storage.enable') === 'true' ? [name] : [])),
   );
   section('The metadata does not know these logs. They are deleted:', unknownLogs.map(nameOf));
   return lines.join('\n');

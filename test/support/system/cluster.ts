@@ -13,6 +13,9 @@ import { type Description, describe } from './describe.ts';
 import { freePort } from './ports.ts';
 import { type ServerCommand, ServerProcess } from './server-process.ts';
 
+/** The broker ids of further event loops begin here. */
+const LOOP_IDS = 1_000_000;
+
 /** Where a node runs, if not directly on this host. */
 export interface NodePlace {
   /** The address for clients and other nodes. */
@@ -213,7 +216,7 @@ export class Cluster {
 
   /** The node with this id, or the one that has this event loop. */
   node(id: number): ClusterNode {
-    const node = this.nodes.find((candidate) => candidate.id === id % 1_000_000);
+    const node = this.nodes.find((candidate) => candidate.id === id % LOOP_IDS);
     if (node === undefined) throw new Error(`no node ${id}`);
     return node;
   }
@@ -243,7 +246,7 @@ export class Cluster {
     for (;;) {
       const answers = await Promise.all(this.nodes.map((node) => node.describe(500)));
       const isReady = (answer: Description | undefined) =>
-        answer?.brokers.filter(({ id }) => id < 1_000_000).length === size && answer.controller > 0;
+        answer?.brokers.filter(({ id }) => id < LOOP_IDS).length === size && answer.controller > 0;
       if (answers.every(isReady)) return;
       const ended = this.nodes.find((node) => !node.running);
       if (ended !== undefined) throw new Error(`node ${ended.id} ended`);

@@ -5,10 +5,6 @@ import { NodeState, SurvivorRecovery } from '../../src/cluster/index.ts';
 import type { PartitionLog } from '../../src/log/index.ts';
 import { patch } from './mutants/cluster-mutant.ts';
 
-test('a survivor continues after the loss of its majority, also if its recovery is interrupted', async () => {
-  for (const seed of [1, 2, 3]) assert.equal((await runRecovery(makeRecoveryPlan(seed))).failure, undefined);
-});
-
 const MUTANTS = [
   {
     name: 'continue with the next term',

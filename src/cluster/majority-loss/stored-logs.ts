@@ -1,0 +1,45 @@
+import type { Offset, PartitionLog, TimestampMs } from '../../log/index.ts';
+import { decodeEventBatches, MetadataState } from '../../metadata/index.ts';
+import { batchHeader, iterateBatches } from '../../protocol/index.ts';
+
+const READ_BYTES = 1_048_576;
+
+export interface StoredMetadata {
+  readonly state: MetadataState;
+  /** Time of the newest event. */
+  readonly changedMs: TimestampMs;
+}
+
+/** Reads a whole log, committed or not. The buffers are valid until the next step. Rejects with LogError. */
+export async function* storedBatches(
+  log: PartitionLog,
+): AsyncIterable<{ readonly offset: Offset; readonly buffers: readonly Buffer[] }> {
+  const endOffset = log.logEndOffset;
+  for (let offset = log.logStartOffset; offset < endOffset; ) {
+    const read = await log.read({ offset, endOffset, bytesMax: READ_BYTES, atLeastOneBatch: true });
+    try {
+      yield { offset, buffers: read.buffers };
+      offset = read.nextOffset;
+    } finally {
+      read.release();
+    }
+  }
+}
+
+/** Applies a whole log of `__meta` without changing it. Rejects with LogError or ClusterError. */
+export async function readStoredMetadata(log: PartitionLog): Promise<StoredMetadata> {
+  const state = new MetadataState();
+  let changedMs = -1;
+  let isAtStart = true;
+  for await (const { offset, buffers } of storedBatches(log)) {
+    for (const { event, snapshot } of decodeEventBatches(buffers, offset)) {
+      // Snapshots count only at the start of a log.
+      if (!snapshot) isAtStart = false;
+      if (!snapshot || isAtStart) state.apply(event);
+    }
+    for (const buffer of buffers) {
+      for (const at of iterateBatches(buffer)) changedMs = batchHeader.maxTimestamp(buffer, at);
+    }
+  }
+  return { state, changedMs };
+}
