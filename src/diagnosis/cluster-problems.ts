@@ -148,7 +148,7 @@ function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] 
     {
       tone: 'bad',
       text: 'The cluster has no controller',
-      advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other. Start those that are down.`,
+      advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other. Start those that are down. If they are lost for good, see chronik-server --recover.`,
       command: STATUS,
       path: ['nodes'],
     },
@@ -180,7 +180,7 @@ function leaderless(partitions: readonly ImpairedPartitionFacts[], isVisible: Is
     {
       tone: 'bad',
       text: `${names} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
-      advice: 'Nobody can write or read there until more than half of the replicas are running. Start their nodes.',
+      advice: 'Nobody can write or read there until more than half of the replicas are running. Start their nodes. If all are lost, see chronik cluster restart-partition.',
       command: STATUS,
       ...placeOf(partitions.filter(isVisible)),
     },
@@ -266,7 +266,7 @@ function storageProblems({ nodeId, storage }: MemberFacts, isVisible: IsVisible)
       tone: 'bad',
       text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
       advice:
-        'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names.',
+        'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names, or see chronik cluster restart-partition.',
       command: STATUS,
       path: ['nodes'],
     });
