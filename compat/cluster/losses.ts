@@ -104,6 +104,7 @@ export const losses: Readonly<Record<string, Scenario>> = {
       contains(await chronikCluster(cluster.nodes, ['status']), ['have lost their data']);
       await chronikCluster(cluster.nodes, ['restart-partition', 'single', '0', '--accept-data-loss', '--offset', '0']);
       await allInSync(cluster);
+      contains(await chronik(cluster, ['audit', 'single']), ['restart-partition', 'offset: none -> 0']);
       await chronik(cluster, ['produce', 'single'], 'new-record\n');
       const read = await chronik(cluster, ['consume', 'single']);
       equal([read.includes('lost-record'), read.includes('new-record')], [false, true], `records in ${read}`);
@@ -130,6 +131,9 @@ export const losses: Readonly<Record<string, Scenario>> = {
       await untilBrokers(survivor, 6);
       await writeFirst(cluster);
       await writeEverything(cluster);
+      const replicated = [...(await cluster.describe())!.topics.values()]
+        .flat()
+        .filter(({ replicas }) => replicas.length === 3).length;
       await Promise.all(lost.map((node) => node.kill()));
       await until(30_000, 'the survivor reports the loss', async () =>
         (await chronik(cluster, ['cluster', 'status'])).includes('no controller'),
@@ -154,10 +158,15 @@ export const losses: Readonly<Record<string, Scenario>> = {
         contains(node.log(), [`recovered without node ${node.id}`]);
         rmSync(dataOf(node), { recursive: true });
       }
+      await chronik(cluster, ['config', 'set', 'broker:', 'balancer.delay.ms=8000']);
       await cluster.launch();
       await untilBrokers(survivor, 6);
-      await chronikCluster([survivor], ['rebalance', '--replication-factor', '3']);
+      await until(60_000, 'the balancer has added the replicas', async () => {
+        const partitions = [...((await cluster.describe())?.topics.values() ?? [])].flat();
+        return partitions.filter(({ inSync }) => inSync.length === 3).length >= replicated;
+      });
       await allInSync(cluster);
+      contains(await chronik(cluster, ['audit', '--kind', 'node']), ['recover', 'nodes: 1,2,3 -> 1']);
       await survivor.stop();
       await expectEverything(cluster, 'new');
     },

@@ -13,6 +13,7 @@ export const NODES: readonly number[] = [1, 2, 3];
 const RAFT_PORT = 9192;
 const SETTINGS = new Map([
   ['default.replication.factor', '3'],
+  ['balancer.delay.ms', '2000'],
   ['log.retention.ms', '-1'],
   ['wal.file.bytes', String(1 << 20)],
   ['wal.bytes', String(4 << 20)],

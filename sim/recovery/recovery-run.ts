@@ -117,9 +117,7 @@ class RecoveryRun {
     await this.checkLostStayAway();
     for (const id of lost) this.world.replaceDisk(id);
     await this.start(lost);
-    await this.on(survivor, async ({ admin }) => {
-      for await (const _ of admin.rebalance({ replicationFactor: 3 }, new AbortController().signal));
-    });
+    // The balancer adds the replicas.
     kept.push(...(await this.write(2)));
     await this.untilReplicated(NODES, kept);
   }

@@ -11,7 +11,7 @@ import {
   auditValuesText,
 } from '../api/index.ts';
 import type { Clock, Logger } from '../base/index.ts';
-import { type Controller, type MetadataView, nextEvent } from '../metadata/index.ts';
+import { type Controller, type MetadataEvent, type MetadataView, nextEvent } from '../metadata/index.ts';
 
 /**
  * Entries are stored like the settings of resources of this type, one resource for each kind. It is above 127, so no
@@ -95,7 +95,7 @@ export class AuditLog {
   }
 
   get ownActor(): AuditActor {
-    return { principal: `Node:${this.#services.nodeId}`, host: '', via: 'node', clientId: null, forwardedFor: null };
+    return nodeActor(this.#services.nodeId);
   }
 
   /** The values must not contain secrets. */
@@ -116,7 +116,7 @@ export class AuditLog {
       ...(change.isUncertain === true ? { isUncertain: true } : {}),
     };
     for (const values of inParts(change.values)) {
-      const id = `${String(timeMs).padStart(14, '0')}-${nodeId}-${String(this.#sequence++).padStart(9, '0')}`;
+      const id = entryId(timeMs, nodeId, this.#sequence++);
       const entry: AuditEntry = { id, ...facts, values };
       logger.info({ auditId: id, principal: entry.principal, host: entry.host, via: entry.via }, lineOf(entry));
       this.#enqueue(entry);
@@ -226,6 +226,21 @@ export class AuditLog {
       work.then(settle(true), settle(false));
     });
   }
+}
+
+/** The event that stores the entry for a change to the data folder of a stopped node. */
+export function offlineAuditEvent(change: AuditChange, nodeId: number, timeMs: number): MetadataEvent {
+  const entry: AuditEntry = { id: entryId(timeMs, nodeId, 0), timeMs, nodeId, ...nodeActor(nodeId), ...change };
+  const changes = { [entry.id]: JSON.stringify(entry) };
+  return { kind: 'configs-changed', resourceType: AUDIT_RESOURCE, resourceName: change.kind, changes };
+}
+
+function nodeActor(nodeId: number): AuditActor {
+  return { principal: `Node:${nodeId}`, host: '', via: 'node', clientId: null, forwardedFor: null };
+}
+
+function entryId(timeMs: number, nodeId: number, sequence: number): string {
+  return `${String(timeMs).padStart(14, '0')}-${nodeId}-${String(sequence).padStart(9, '0')}`;
 }
 
 function lineOf({ principal, host, forwardedFor, action, kind, name, values, isUncertain }: AuditEntry): string {

@@ -80,7 +80,7 @@ export class ActiveController {
     this.#serveMembers(options.channel, metadata);
     options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
       queue.run(assignmentKey(request), async () => {
-        await metadata.propose([planRestart(request, metadata.state)]);
+        await metadata.propose(planRestart(request, metadata.state));
         const { topic, partition: number, offset } = request;
         logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);
       }),

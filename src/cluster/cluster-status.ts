@@ -1,6 +1,13 @@
 import type { BalancerStatus, Uuid } from '../base/index.ts';
 import type { LogManager } from '../log/index.ts';
-import { ApiError, type Controller, type Member, type Metadata, type PartitionImage } from '../metadata/index.ts';
+import {
+  ApiError,
+  type Controller,
+  factorToRegain,
+  type Member,
+  type Metadata,
+  type PartitionImage,
+} from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { RpcError } from '../transport/index.ts';
@@ -44,7 +51,7 @@ interface SentStatus extends Omit<ClusterStatus, 'reassignments'> {
   })[];
 }
 
-type NamedPartition = PartitionImage & { readonly topic: string };
+type NamedPartition = PartitionImage & { readonly topic: string; readonly replicasMin: number };
 
 /** Describes the cluster: from the metadata of this node, and from the lags of followers that their leaders report. */
 export class StatusReporter {
@@ -122,7 +129,10 @@ export class StatusReporter {
       topics: metadata.topics().length,
       partitions: partitions.length,
       underReplicated: partitions
-        .filter(({ leaderId, isr, replicas }) => leaderId !== -1 && isr.length < replicas.length)
+        .filter(
+          ({ leaderId, isr, replicas, replicasMin }) =>
+            leaderId !== -1 && isr.length < Math.max(replicas.length, replicasMin),
+        )
         .map(impaired),
       leaderless: partitions.filter(({ leaderId }) => leaderId === -1).map(impaired),
       reassignments: this.#reassignments(lags),
@@ -139,7 +149,8 @@ export class StatusReporter {
         // Without a leader, nobody reports that a replica which lost its data has left the ISR.
         const lost = image.leaderId === -1 ? metadata.state.assignment(topic.id, image.partition)?.lost : undefined;
         const isr = lost === undefined ? image.isr : image.isr.filter((node) => !lost.includes(node));
-        return { topic: topic.name, ...image, isr, leaderId: own?.status.leaderId ?? image.leaderId };
+        const replicasMin = factorToRegain(metadata.state, topic.id, image.partition);
+        return { topic: topic.name, ...image, isr, replicasMin, leaderId: own?.status.leaderId ?? image.leaderId };
       }),
     );
   }

@@ -4,6 +4,7 @@ import {
   type MetadataEvent,
   type MetadataState,
   OPERATIONS_LEVEL,
+  rememberFactors,
   type TopicPartition,
   wantedMembers,
 } from '../metadata/index.ts';
@@ -15,8 +16,8 @@ export interface RestartRequest extends TopicPartition {
   readonly offset: Offset;
 }
 
-/** Returns the event that restarts a partition empty, if no running node has its records. Throws ApiError. */
-export function planRestart({ topic, partition, offset }: RestartRequest, state: MetadataState): MetadataEvent {
+/** Returns the events that restart a partition empty, if no running node has its records. Throws ApiError. */
+export function planRestart({ topic, partition, offset }: RestartRequest, state: MetadataState): MetadataEvent[] {
   const name = `${topic}-${partition}`;
   const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REQUEST, message);
   const found = state.topic(topic);
@@ -41,7 +42,10 @@ export function planRestart({ topic, partition, offset }: RestartRequest, state:
   const lastEpoch = Math.max(image.leaderEpoch, epochBefore(state.firstHead(found.id, partition)));
   const epochs = [[lastEpoch + FORCED_TERM_STEP, offset] as const];
   const head = { startOffset: offset, endOffset: offset, sizeBytes: 0, manifest: '', epochs, beginAt: offset };
-  return { kind: 'partition-restarted', id: found.id, partition, nodeId: target.nodeId, head };
+  return [
+    ...rememberFactors(state, found.id, [partition]),
+    { kind: 'partition-restarted', id: found.id, partition, nodeId: target.nodeId, head },
+  ];
 }
 
 /** Names of the partitions whose replicas have all lost their data. */

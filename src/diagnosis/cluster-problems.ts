@@ -61,6 +61,7 @@ export function problemsOf(
     ...members.flatMap((member) => storageProblems(member, isVisible)),
     ...disks.filter((disk) => !hasWarned(disk)).flatMap(diskProblems),
     ...underReplicated(cluster === undefined ? [] : lackingReplicas(cluster), isVisible),
+    ...(cluster === undefined ? [] : reducedFactors(cluster, isVisible)),
     ...loads.flatMap(busyNodes),
     ...(cluster === undefined ? [] : upgradeProblems(cluster)),
     ...alerts.map(securityProblem),
@@ -180,7 +181,8 @@ function leaderless(partitions: readonly ImpairedPartitionFacts[], isVisible: Is
     {
       tone: 'bad',
       text: `${names} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
-      advice: 'Nobody can write or read there until more than half of the replicas are running. Start their nodes. If all are lost, see chronik cluster restart-partition.',
+      advice:
+        'Nobody can write or read there until more than half of the replicas are running. Start their nodes. If all are lost, see chronik cluster restart-partition.',
       command: STATUS,
       ...placeOf(partitions.filter(isVisible)),
     },
@@ -207,6 +209,21 @@ function balancerProblems(balancer: BalancerStatus | undefined): Problem[] {
   if (balancer?.state !== 'blocked') return [];
   const { text, advice } = balancer;
   return [{ tone: 'warn', text: `The balancer is blocked: ${text}`, advice, command: STATUS, path: ['nodes'] }];
+}
+
+/** Partitions that are under-replicated with all their replicas in sync have lost the others in a recovery. */
+function reducedFactors({ underReplicated }: ClusterFacts, isVisible: IsVisible): Problem[] {
+  const reduced = underReplicated.filter(({ replicas, isr }) => replicas.every((id) => isr.includes(id)));
+  if (reduced.length === 0) return [];
+  return [
+    {
+      tone: 'warn',
+      text: `${counted(reduced.length, 'partition')} ${reduced.length === 1 ? 'has' : 'have'} fewer replicas than before a recovery`,
+      advice: 'The balancer adds them if it is on and the disks have room. Otherwise rebalance the cluster.',
+      command: 'chronik cluster rebalance',
+      ...placeOf(reduced.filter(isVisible)),
+    },
+  ];
 }
 
 function memberProblems(members: readonly MemberFacts[]): Problem[] {

@@ -32,6 +32,7 @@ export {
   TRANSACTIONS_LEVEL,
   unsupportedLevel,
 } from './feature-level.ts';
+export { FORMER_FACTOR_RESOURCE, factorToRegain, rememberFactors } from './former-factors.ts';
 export {
   consumerOffsetsTopic,
   coordinatorTopics,

@@ -5,6 +5,7 @@ import type { NodeId } from '../raft/index.ts';
 import { type Assignment, completed, isOvertaken, reassigned, withDamaged, withoutLost } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
 import { OVERTAKEN_MOVES_LEVEL } from './feature-level.ts';
+import { FORMER_FACTOR_RESOURCE } from './former-factors.ts';
 import { type Member, Members, type MetadataMembers } from './members.ts';
 import { PLACED_RESOURCE } from './placed-by-hand.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
@@ -198,6 +199,7 @@ export class MetadataState {
         return [this.#topics.create(event)];
       case 'topic-deleted':
         this.#configs.delete(configKey(PLACED_RESOURCE, event.id));
+        this.#configs.delete(configKey(FORMER_FACTOR_RESOURCE, event.id));
         return [this.#topics.delete(event.id)];
       case 'topic-objects-left':
         this.#topicsWithObjects.set(event.id, event.name);

@@ -4,6 +4,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
 import type { MetadataEvent } from './events.ts';
 import { checkSettingsSupported, OBJECT_STORE_LEVEL } from './feature-level.ts';
+import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
@@ -204,7 +205,9 @@ export class TopicController implements TopicChanges {
       if (onlyIf?.() === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
       const { state } = this.#metadata;
       const event = planReassignment(move, state, allowReplicationFactorChange);
-      const events: MetadataEvent[] = isPlanned ? [] : placedByHand(state, state.topic(topic)!.id, partition, 1);
+      const { id } = state.topic(topic)!;
+      const events: MetadataEvent[] = isPlanned ? [] : placedByHand(state, id, partition, 1);
+      if (!isPlanned && move.replicas !== null) events.push(...forgetFactor(state, id, partition));
       if (event !== undefined) events.push(event);
       if (events.length > 0) await this.#metadata.propose(events);
       return { topic, partition, errorCode: ErrorCode.NONE, errorMessage: null };

@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { AUDIT_RESOURCE } from '../../src/audit/index.ts';
 import { OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
 import { TestNodes } from './nodes.ts';
 
 const FIVE = [1, 2, 3, 4, 5];
-const OPTIONS = { members: FIVE, featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
+const OPTIONS = {
+  members: FIVE,
+  featureLevel: { min: 1, max: OPERATIONS_LEVEL },
+  settings: { 'balancer.delay.ms': '500' },
+};
 const REPLICAS = [
   [1, 3],
   [2, 3],
@@ -53,6 +58,16 @@ test('two survivors of five continue with the replicas of both, and restart the 
       assert.deepEqual([...metadata.state.members.keys()].sort(), [1, 2]);
       assert.equal(state.record.revokedFolders?.length, 3);
     }
+    const { metadata } = survivors[0]!;
+    const entries = [...metadata.dynamicConfigs(AUDIT_RESOURCE, 'node').values()].map((text) => JSON.parse(text));
+    assert.deepEqual(
+      entries.map(({ action, values }) => [action, values]),
+      [['recover', [{ name: 'nodes', before: '1,2,3,4,5', after: '1,2' }]]],
+    );
+    await nodes.until(
+      () => metadata.topic('t')!.partitions.every(({ isr }) => isr.length === 2),
+      'the balancer has added the second replicas',
+    );
   } finally {
     await nodes.close();
   }

@@ -92,3 +92,36 @@ describe('a partition whose only replica is on node 3', () => {
     assert.equal(await append(3), 50);
   });
 });
+
+describe('a restarted partition that had two replicas, without the balancer', () => {
+  const options = { ...OPTIONS, members: [...THREE, 4, 5], settings: { 'balancer.enable': 'false' } };
+  let nodes: TestNodes;
+  let one: TestNode;
+  const image = () => one.metadata.topic('t')!.partitions[0]!;
+  const underReplicated = async (): Promise<number> => (await one.running.admin.status()).underReplicated.length;
+  beforeEach(async () => {
+    nodes = new TestNodes();
+    one = (await nodes.found(options.members, options))[0]!;
+    await nodes.until(() => one.metadata.featureLevel === OPERATIONS_LEVEL, 'the level is raised');
+    const assignments = new Map([[0, [4, 5]]]);
+    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: new Map() };
+    await one.controller.createTopic(topic, { validateOnly: false });
+    for (const id of [4, 5]) await nodes.nodes.get(id)!.kill();
+    await nodes.until(() => one.metadata.fencedBrokers.size === 2, 'both nodes are fenced');
+    await one.running.admin.restartPartition(T0, 50);
+    await nodes.until(() => THREE.includes(image().leaderId), 'the partition has a leader');
+  });
+  afterEach(() => nodes.close());
+
+  it('is under-replicated until a rebalance adds the second one', async () => {
+    assert.equal(await underReplicated(), 1);
+    for await (const _ of one.running.admin.rebalance({}, new AbortController().signal));
+    await nodes.until(() => image().isr.length === 2, 'two replicas are in sync');
+    assert.equal(await underReplicated(), 0);
+  });
+
+  it('keeps one replica if a user assigns only one', async () => {
+    await one.controller.reassign([{ ...T0, replicas: image().replicas }]);
+    assert.equal(await underReplicated(), 0);
+  });
+});

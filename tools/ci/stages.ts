@@ -116,7 +116,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-recovery',
     when: [...STORAGE, ...CLUSTER, 'sim/recovery/'],
-    seconds: 30,
+    seconds: 25,
     lane: 'background',
     commands: [tests('test/sim/recovery-mutants.long.ts'), seeds('recovery', 40)],
   },
@@ -188,7 +188,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'losses',
     when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-progress.ts', 'compat/cluster/losses'],
-    seconds: 60,
+    seconds: 45,
     needs: CLIENTS,
     commands: [scenarios(LOSSES)],
   },

@@ -53,7 +53,7 @@ interface Move {
   readonly source: SurveyedPartition;
   readonly to: readonly NodeId[];
   readonly bytes: number;
-  /** The members whose replicas it replaces because they are gone; empty for a move that balances. */
+  /** The members whose replicas it replaces because they are gone. */
   readonly replaced: readonly NodeId[];
 }
 
@@ -272,7 +272,9 @@ export class Balancer implements ControllerTask {
       return;
     }
     if (partitions.some(({ freedom }) => freedom === 'none')) unrest ??= 'partitions lack a majority';
-    if (partitions.some(({ replicas }) => replicas.some((member) => gone.has(member)))) unrest ??= 'replicas are lost';
+    const lacksReplicas = ({ replicas, replicasMin = 0 }: SurveyedPartition): boolean =>
+      replicas.length < replicasMin || replicas.some((member) => gone.has(member));
+    if (partitions.some(lacksReplicas)) unrest ??= 'replicas are lost';
     const { moves, unrepaired } = await inSteps(clock, planMoves(survey, gone, unrest !== undefined));
     if (epoch !== this.#epoch) return;
     this.#unrepaired = unrepaired;
@@ -361,8 +363,8 @@ function* planMoves(
   return { moves, unrepaired: plan.incomplete.length };
 }
 
-function isRepair({ replaced }: Move): boolean {
-  return replaced.length > 0;
+function isRepair({ source, to, replaced }: Move): boolean {
+  return replaced.length > 0 || to.length > source.replicas.length;
 }
 
 function waiting(text: string): BalancerStatus {

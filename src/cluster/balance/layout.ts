@@ -28,6 +28,8 @@ export interface PlanPartition {
   /** Size of a replica on a node's disk, without what only the object store has. */
   readonly sizeBytes: number;
   readonly freedom: Freedom;
+  /** A repair adds replicas up to this number. */
+  readonly replicasMin?: number;
   /** Members to which balancing must not move a replica. */
   readonly avoid?: readonly NodeId[];
 }

@@ -62,7 +62,7 @@ function repair(layout: Layout, draft: Draft, { gone, replicationFactor = 0 }: P
     const to = placeFor(without(replicas, [from]));
     if (to !== undefined) layout.move(draft, from, to);
   }
-  while (replicas.length < replicationFactor) {
+  while (replicas.length < Math.max(replicationFactor, source.replicasMin ?? 0)) {
     const to = placeFor(replicas);
     if (to === undefined) return false;
     layout.add(draft, to);

@@ -4,6 +4,7 @@ import {
   ApiError,
   type Assignment,
   addingReplicas,
+  factorToRegain,
   type Metadata,
   type TopicImage,
   type TopicPartition,
@@ -91,7 +92,16 @@ export class Surveyor {
         }
         const replicas = assignment.target ?? assignment.replicas;
         const limits = restrict(topic, partition, assignment);
-        partitions.push({ topic: topic.name, topicId: topic.id, partition, replicas, sizeBytes, ...limits });
+        const replicasMin = factorToRegain(state, topic.id, partition);
+        partitions.push({
+          topic: topic.name,
+          topicId: topic.id,
+          partition,
+          replicas,
+          sizeBytes,
+          replicasMin,
+          ...limits,
+        });
         yield;
       }
     }

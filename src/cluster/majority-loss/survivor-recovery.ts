@@ -1,6 +1,6 @@
 import type { Clock, Uuid } from '../../base/index.ts';
 import { type LogSettings, logKey, type PartitionLog } from '../../log/index.ts';
-import { encodeEventBatch, METADATA_TOPIC, type MetadataEvent } from '../../metadata/index.ts';
+import { encodeEventBatch, METADATA_TOPIC, type MetadataEvent, rememberFactors } from '../../metadata/index.ts';
 import { FORCED_TERM_STEP, type Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { forceSoleVoter } from './forced-log.ts';
@@ -30,12 +30,12 @@ export class SurvivorRecovery {
     this.#clock = clock;
   }
 
-  /** `endings`: batches to append to some of the logs. Rejects with LogError or DiskError. */
-  async run(endings: Endings): Promise<void> {
+  /** `endings`: batches to append to some logs; `audit`: an event for the metadata. Rejects with LogError or DiskError. */
+  async run(endings: Endings, audit: MetadataEvent): Promise<void> {
     const { survivors, controller } = this.#plan;
     await this.#mark(true);
     for (const survivor of survivors) await this.#rewritePartitions(survivor, endings);
-    await this.#rewriteMetadata();
+    await this.#rewriteMetadata(audit);
     // Last, so that a crash never leaves only an older copy. These members get the metadata again when they start.
     for (const { logs } of survivors.filter((each) => each !== controller)) await logs.delete(METADATA_ID);
     await this.#mark(false);
@@ -82,15 +82,16 @@ export class SurvivorRecovery {
     }
   }
 
-  async #rewriteMetadata(): Promise<void> {
+  async #rewriteMetadata(audit: MetadataEvent): Promise<void> {
     const { controller, state, partitions, lostMembers } = this.#plan;
     const { nodeId } = controller.record;
+    const factors = state.topics().flatMap((topic) => rememberFactors(state, topic.id, [...topic.partitions.keys()]));
     const assignments = partitions.map(({ topicId: id, partition, nodeId: holder }): MetadataEvent => {
       const replicas = [holder];
       return { kind: 'partition-assignment', id, partition, replicas, target: null, holders: replicas, lost: [] };
     });
     // One batch, so that no member is forgotten before its folder is revoked.
-    const last: MetadataEvent[] = [];
+    const last: MetadataEvent[] = [audit];
     for (const member of state.members.values()) {
       last.push({ kind: 'broker-fenced', nodeId: member.nodeId });
       if (lostMembers.includes(member)) last.push({ kind: 'broker-removed', nodeId: member.nodeId });
@@ -104,7 +105,9 @@ export class SurvivorRecovery {
       { kind: 'configs-changed', ...REVOKED_FOLDERS, changes: Object.fromEntries(this.#lostFolders()) },
     );
     const nowMs = this.#clock.wallMs();
-    const batches = [...slices(assignments), last].map((events) => encodeEventBatch(events, false, nowMs));
+    const batches = [...slices(factors), ...slices(assignments), last].map((events) =>
+      encodeEventBatch(events, false, nowMs),
+    );
     const log = await controller.logs.open(METADATA_ID, this.#settings);
     await forceSoleVoter(log, nodeId, this.termFor(log, 0), batches);
   }

@@ -2,6 +2,7 @@ import { AUDIT_RESOURCE } from '../../audit/index.ts';
 import { ResourceType } from '../../config/index.ts';
 import {
   type Controller,
+  FORMER_FACTOR_RESOURCE,
   LINK_RESOURCE,
   type Metadata,
   type MetadataState,
@@ -38,7 +39,7 @@ export async function restoreSettings(
     // A link could not resume restored mirrors: their logs end with markers that the source does not have.
     if (resourceType === LINK_RESOURCE) continue;
     // Restored partitions are placed anew.
-    if (resourceType === PLACED_RESOURCE) continue;
+    if (resourceType === PLACED_RESOURCE || resourceType === FORMER_FACTOR_RESOURCE) continue;
     // The user may have signed out after the snapshot.
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';

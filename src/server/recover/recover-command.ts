@@ -53,7 +53,7 @@ export async function runRecover(
   }
   print(
     isAccepted
-      ? '\nRecovered. Start the surviving nodes as usual, add nodes with empty data folders, and run: chronik cluster rebalance --replication-factor 3'
+      ? '\nRecovered. Start the surviving nodes as usual, and add nodes with empty data folders. Until then, each partition has one replica.'
       : '\nNothing was changed. To recover, repeat the command with --recover=accept-data-loss.',
   );
 }

@@ -1,3 +1,4 @@
+import { offlineAuditEvent } from '../../audit/index.ts';
 import {
   diskNodeStateStore,
   planRecovery,
@@ -7,6 +8,7 @@ import {
 } from '../../cluster/index.ts';
 import { ServerConfig } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
+import type { MetadataEvent } from '../../metadata/index.ts';
 import { type LogDependencies, openLogs } from '../node/storage.ts';
 import { orStartError } from '../start-error.ts';
 import { type LogEndings, planEndings } from './log-endings.ts';
@@ -43,8 +45,19 @@ export async function recoverFolders({ folders, settings, approve, ...effects }:
     const plan = await orStartError(planRecovery(opened, logSettings));
     const endings = await orStartError(planEndings(plan, effects.clock.wallMs()));
     if (!(await approve(plan, endings))) return;
-    await orStartError(new SurvivorRecovery(plan, logSettings, effects.clock).run(endings));
+    const audit = auditEventOf(plan, effects.clock.wallMs());
+    await orStartError(new SurvivorRecovery(plan, logSettings, effects.clock).run(endings, audit));
   } finally {
     for (const { logs } of opened) await logs.close();
   }
+}
+
+function auditEventOf({ state, controller, lostMembers }: RecoveryPlan, nowMs: number): MetadataEvent {
+  const before = [...state.members.values()]
+    .filter(({ owner }) => owner === undefined)
+    .sort((a, b) => a.nodeId - b.nodeId);
+  const after = before.filter((member) => !lostMembers.includes(member));
+  const ids = (members: typeof before): string => members.map(({ nodeId }) => nodeId).join(',');
+  const values = [{ name: 'nodes', before: ids(before), after: ids(after) }];
+  return offlineAuditEvent({ kind: 'node', name: '(all)', action: 'recover', values }, controller.record.nodeId, nowMs);
 }

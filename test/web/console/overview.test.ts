@@ -104,6 +104,14 @@ suite('the overview', () => {
     assert.deepEqual([problems([1, 2]).length, problems([1]).length], [0, 1]);
   });
 
+  test('names the command for partitions that have lost replicas in a recovery', () => {
+    const problems = problemsOf({ ...healthy, underReplicated: [{ ...partition, replicas: [1], isr: [1] }] }, [], []);
+    assert.deepEqual(
+      problems.map(({ text, command }) => [text, command]),
+      [['1 partition has fewer replicas than before a recovery', 'chronik cluster rebalance']],
+    );
+  });
+
   test('counts the partitions of topics that the user may not see, without naming them', () => {
     const cluster = { ...healthy, underReplicated: [partition], leaderless: [{ ...partition, leaderId: -1 }] };
     assert.deepEqual(
