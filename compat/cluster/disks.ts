@@ -9,10 +9,7 @@ import { refuses } from './refusals.ts';
 import { allInSync, metricsOf, type Scenario } from './scenario.ts';
 
 const WAIT_MS = 60_000;
-const SMALL_FILES = { 'wal.bytes': '16777216', 'wal.file.bytes': '2097152', 'log.segment.bytes': '1048576' };
-/** Half of it must hold what is in flight when a follower stops storing: a file of the WAL and a few batches. */
-const RESERVE_BYTES = 12 << 20;
-export const SMALL_DISK_SETTINGS = { ...SMALL_FILES, 'disk.reserve.bytes': `${RESERVE_BYTES}` };
+export const SMALL_FILES = { 'wal.bytes': '16777216', 'wal.file.bytes': '2097152', 'log.segment.bytes': '1048576' };
 const MEGABYTE = `${'x'.repeat(99_999)}\n`.repeat(10);
 
 export function folderOf(node: ClusterNode): string {
@@ -105,7 +102,7 @@ export const disks: Readonly<Record<string, Scenario>> = {
     shows: 'producers stop at the reserve of small disks; restarts, offsets and commands work, and writes resume',
     chronikOnly: true,
     run: async (stage) => {
-      const cluster = await stage.plan({ settings: SMALL_DISK_SETTINGS });
+      const cluster = await stage.plan({ settings: SMALL_FILES });
       await withSmallDisks(cluster, async (mount) => {
         for (const node of cluster.nodes) mount(folderOf(node), node.id === 1 ? 50 : 70);
         await cluster.launch();

@@ -5,7 +5,7 @@ import { contains, expect, until } from '../../test/support/system/expect.ts';
 import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { chronikCluster, runProgram } from '../../test/support/system/tools.ts';
 import { rot } from './damage.ts';
-import { folderOf, isAtReserve, SMALL_DISK_SETTINGS, withSmallDisks } from './disks.ts';
+import { folderOf, isAtReserve, SMALL_FILES, withSmallDisks } from './disks.ts';
 import { ms, type Scenario, type Stage } from './scenario.ts';
 
 const WAIT_MS = 90_000;
@@ -14,7 +14,8 @@ const TOPIC = 'stored';
 /** About 1.5 MB in each partition. */
 const STORED = { partitions: 24, records: 700, size: 4_000 };
 const SETTINGS = {
-  ...SMALL_DISK_SETTINGS,
+  ...SMALL_FILES,
+  'disk.reserve.bytes': `${12 << 20}`,
   'balancer.delay.ms': '1000',
   'balancer.node.away.ms': '3000',
   'log.scrub.interval.ms': '2000',

@@ -34,8 +34,10 @@ export interface DiskSpaceOptions {
   readonly metrics: Pick<LogMetrics, 'segmentBytesWritten' | 'unflushedBytes'>;
   /** `disk.reserve.bytes`; -1 for the default. */
   readonly reserveBytes: () => number;
-  /** The write-ahead log grows only up to its limit, so rates leave it out. */
+  /** Size of the write-ahead log on this disk. It grows only up to its limit, so rates leave it out. */
   readonly walBytes: () => number;
+  /** The size that it may reach with the files that are being created and the writes that are queued. */
+  readonly walBytesSoon: () => number;
   readonly logs: () => Iterable<{ readonly id: { readonly topic: string }; readonly sizeBytes: number }>;
 }
 
@@ -54,7 +56,7 @@ export class DiskSpace {
   readonly #listeners: (() => void)[] = [];
   #size: DiskSize | undefined;
   #reserveBytes = 0;
-  /** Free bytes plus `segmentBytesWritten` at the last measurement, minus claims since then. */
+  /** Free bytes plus `segmentBytesWritten` and `walBytes` at the last measurement, minus claims since then. */
   #budgetBytes = Number.POSITIVE_INFINITY;
   #isAtReserve = false;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
@@ -78,16 +80,11 @@ export class DiskSpace {
     return this.#isAtReserve;
   }
 
-  /** Whether half of the reserve is used. The rest is for metadata, offsets and checkpoints only. */
-  get isExhausted(): boolean {
-    return !this.hasRoomFor(0);
-  }
-
   get isFull(): boolean {
     return this.#options.clock.monotonicMs() < this.#fullUntilMs;
   }
 
-  /** Whether this much can be written without exhausting the reserve. */
+  /** Whether half of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */
   hasRoomFor(bytes: number): boolean {
     return this.#leftBytes - bytes >= EXHAUSTED * this.#reserveBytes;
   }
@@ -126,9 +123,10 @@ export class DiskSpace {
   }
 
   async measure(): Promise<void> {
-    const { disk, metrics, reserveBytes } = this.#options;
-    const writtenBytes = metrics.segmentBytesWritten;
+    const { disk, metrics, reserveBytes, walBytes } = this.#options;
+    const [segmentBytes, walBytesBefore] = [metrics.segmentBytesWritten, walBytes()];
     const size = await disk.space?.();
+    const writtenBytes = segmentBytes + Math.min(walBytesBefore, walBytes());
     const wanted = reserveBytes();
     const usual = Math.min(RESERVE_BYTES_DEFAULT, Math.floor((size?.totalBytes ?? 0) * RESERVE_SHARE_MAX));
     this.#size = size;
@@ -156,7 +154,7 @@ export class DiskSpace {
   /** Unflushed entries count as used: they will be written to segments whatever happens. */
   get #leftBytes(): number {
     const { segmentBytesWritten, unflushedBytes } = this.#options.metrics;
-    return this.#budgetBytes - segmentBytesWritten - unflushedBytes;
+    return this.#budgetBytes - segmentBytesWritten - unflushedBytes - this.#options.walBytesSoon();
   }
 
   #outlook(size: DiskSize): Pick<DiskStatus, 'state' | 'bytesPerSecond' | 'timeLeftMs'> {

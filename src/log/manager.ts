@@ -93,6 +93,7 @@ class NodeLogManager implements LogManager {
       metrics,
       reserveBytes: options.reserveBytes ?? (() => 0),
       walBytes: () => this.#slots.sizeBytes,
+      walBytesSoon: () => this.#slots.plannedBytes + (this.#queue?.queuedBytes ?? 0),
       logs: () => this.#logs.all(),
     });
     const tailBytesMax = options.tailBytesMax ?? LOG_DEFAULTS.tailBytesMax;
@@ -142,7 +143,7 @@ class NodeLogManager implements LogManager {
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,
       totalBytesMax: options.walBytesMax ?? LOG_DEFAULTS.walBytesMax,
       sync: options.sync ?? true,
-      claimRoom: (bytes) => !this.space.isShort && this.space.claim(bytes),
+      hasRoomFor: (bytes) => !this.space.isShort && this.space.hasRoomFor(bytes),
     });
     this.#removals = new DelayedRemovals(clock, logger);
     this.#folders = new LogFolders({ disk, removals: this.#removals, files, writer, slots: this.#slots });

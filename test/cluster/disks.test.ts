@@ -57,6 +57,17 @@ describe('the disks of a cluster', () => {
     await untilEqual('t', THREE);
   });
 
+  it('a follower does not store a batch that would take the second half of its reserve', async () => {
+    const id = THREE.find((each) => each !== leader()!.status.leaderId)!;
+    const { logEndOffset } = leader()!.status;
+    await leaveFree(id, 0.9 * RESERVE);
+    await write('t', 0.3 * RESERVE);
+    await nodes.sleep(500);
+    assert.equal(node(id).partition('t', 0)!.status.logEndOffset, logEndOffset);
+    await leaveFree(id, Number.POSITIVE_INFINITY);
+    await untilEqual('t', THREE);
+  });
+
   it('producers are refused while a majority is at its reserve, but the metadata can change', async () => {
     await leaveFree(2, 0.3 * RESERVE);
     await leaveFree(3, 0.3 * RESERVE);

@@ -20,6 +20,7 @@ async function watched(totalBytes: number, freeBytes: number, reserveBytes = -1)
     metrics,
     reserveBytes: () => reserveBytes,
     walBytes: () => 0,
+    walBytesSoon: () => 0,
     logs: () => logs,
   });
   await space.start();
@@ -43,7 +44,7 @@ test('appends count between measurements, and the refusal ends only well above t
   metrics.segmentBytesWritten += 150 * MB;
   assert.deepEqual([space.isShort, space.isAtReserve], [true, false]);
   metrics.unflushedBytes = 60 * MB;
-  assert.deepEqual([space.isAtReserve, space.isExhausted], [true, false]);
+  assert.deepEqual([space.isAtReserve, space.hasRoomFor(0)], [true, true]);
   assert.deepEqual([space.claim(30 * MB), space.claim(30 * MB)], [true, false]);
   metrics.unflushedBytes = 0;
   size.freeBytes = 110 * MB;

@@ -96,3 +96,17 @@ test('a membership is never written before its entries, even if a full disk reje
   assert.equal(found.commitIndex, 0, 'entries that were replaced are not taken for committed');
   await again.close();
 });
+
+test('the reserve counts a write that needs a file of its own in the write-ahead log, before the next measurement', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const manager = await openOn(disk.mount(), { walSlotBytes: 1 << 16, reserveBytes: () => 1 << 20 });
+  const writer = await Writer.open(manager);
+  await writer.append({ values: ['first'] });
+  disk.capacityBytes = disk.usedBytes + (2 << 20);
+  await manager.space.measure();
+  const appending = writer.append({ values: ['x'.repeat(600_000)] });
+  assert.equal(manager.space.isAtReserve, true, 'while it is queued');
+  await appending;
+  assert.equal(manager.space.isAtReserve, true, 'once it is written');
+  await manager.close();
+});

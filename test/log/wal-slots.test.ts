@@ -15,7 +15,7 @@ async function rotated(slotBytes: number, totalBytesMax: number, commitBytes: nu
   const disk = new SimulatedDisk({ random: new SeededRandom(1) });
   const mounted = disk.mount();
   await mounted.makeFolder('wal');
-  const slots = new WalSlots({ disk: mounted, slotBytes, totalBytesMax, sync: true, claimRoom: () => true });
+  const slots = new WalSlots({ disk: mounted, slotBytes, totalBytesMax, sync: true, hasRoomFor: () => true });
   slots.prepareFirst();
   await idle(disk);
   const taken: string[] = [];

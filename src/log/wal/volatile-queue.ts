@@ -7,6 +7,7 @@ import { type FrameQueue, notifyDurable, type WalItem } from './wal.ts';
 export class VolatileQueue implements FrameQueue {
   readonly generation = 0;
   readonly nextSequence = 0;
+  readonly queuedBytes = 0;
   readonly #defer: (callback: () => void) => void;
   #pending: WalItem[] = [];
 

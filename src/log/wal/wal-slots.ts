@@ -34,7 +34,7 @@ export interface WalSlotsOptions {
   /** False: writes resolve when the operating system has the data. */
   readonly sync: boolean;
   /** Whether the disk can spare this much for a slot that is not strictly needed. */
-  readonly claimRoom: (bytes: number) => boolean;
+  readonly hasRoomFor: (bytes: number) => boolean;
 }
 
 /**
@@ -46,6 +46,7 @@ export class WalSlots {
   readonly #options: WalSlotsOptions;
   readonly #slots: WalSlot[] = [];
   #nextName = 1;
+  #creatingBytes = 0;
   #preparing: Promise<void> | undefined;
   /** Position up to which the next slot may be filled by now. */
   #fillLimit = 0;
@@ -66,6 +67,11 @@ export class WalSlots {
   /** Bytes of all slots on disk. */
   get sizeBytes(): number {
     return this.#slots.reduce((sum, slot) => sum + slot.sizeBytes, 0);
+  }
+
+  /** As `sizeBytes`, once the slots that are being created are complete. */
+  get plannedBytes(): number {
+    return this.sizeBytes + this.#creatingBytes;
   }
 
   /** Bytes of the slots in use. */
@@ -176,8 +182,8 @@ export class WalSlots {
 
   /** Two slots can take turns; more only save checkpoints. */
   #mayGrow(): boolean {
-    const { slotBytes, claimRoom } = this.#options;
-    return this.#slots.filter(({ sizeBytes }) => sizeBytes >= slotBytes).length < 2 || claimRoom(slotBytes);
+    const { slotBytes, hasRoomFor } = this.#options;
+    return this.#slots.filter(({ sizeBytes }) => sizeBytes >= slotBytes).length < 2 || hasRoomFor(slotBytes);
   }
 
   #allowFillTo(upTo: number): void {
@@ -222,6 +228,15 @@ export class WalSlots {
   }
 
   async #create(sizeBytes: number): Promise<WalSlot> {
+    this.#creatingBytes += sizeBytes;
+    try {
+      return await this.#createFile(sizeBytes);
+    } finally {
+      this.#creatingBytes -= sizeBytes;
+    }
+  }
+
+  async #createFile(sizeBytes: number): Promise<WalSlot> {
     const { disk } = this.#options;
     const name = `${String(this.#nextName++).padStart(4, '0')}.wal`;
     const rounded = Math.ceil(sizeBytes / SLOT_ROUNDING_BYTES) * SLOT_ROUNDING_BYTES;

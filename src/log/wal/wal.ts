@@ -92,6 +92,8 @@ export interface FrameQueue {
   readonly generation: number;
   /** Sequence number of the next commit. */
   readonly nextSequence: number;
+  /** Bytes that are queued or being written. */
+  readonly queuedBytes: number;
   /** Queues a frame; its owner is notified later, never from within this call. */
   push(item: WalItem): void;
   /** Resolves when everything pushed so far is durable or has failed. */
@@ -130,6 +132,7 @@ export class WriteAheadLog implements FrameQueue {
   readonly #head = Buffer.alloc(COMMIT_HEADER_BYTES + COMMIT_FRAMES_MAX * FRAME_BYTES);
   #pending: WalItem[] = [];
   #pendingBytes = 0;
+  #writingBytes = 0;
   #running = false;
   /** Set while a commit is delayed, see `CommitPace` and `shouldGather`. */
   #delay: Timer | undefined;
@@ -156,6 +159,10 @@ export class WriteAheadLog implements FrameQueue {
 
   get nextSequence(): number {
     return this.#sequence;
+  }
+
+  get queuedBytes(): number {
+    return this.#pendingBytes + this.#writingBytes;
   }
 
   // The queue is bounded by `TailBudget`, which makes producers wait.
@@ -187,6 +194,7 @@ export class WriteAheadLog implements FrameQueue {
     while (next !== undefined) {
       const { items, written } = next;
       const error = await written;
+      this.#writingBytes = 0;
       const awaitedBytes = error === undefined ? this.#bytesToGather(items) : 0;
       // Start the next write before notifying the owners, so that the disk is never idle while there is work.
       next = error === undefined && awaitedBytes === 0 ? this.#beginCommit() : undefined;
@@ -207,7 +215,9 @@ export class WriteAheadLog implements FrameQueue {
   /** Undefined if nothing is pending. */
   #beginCommit(): { readonly items: WalItem[]; readonly written: Promise<LogError | undefined> } | undefined {
     if (this.#pending.length === 0) return undefined;
+    const { queuedBytes } = this;
     const items = this.#take();
+    this.#writingBytes = queuedBytes - this.#pendingBytes;
     return { items, written: this.#write(items) };
   }
 

@@ -5,12 +5,17 @@ import type { GroupContext } from './group-types.ts';
 
 const FROM_LEADER: ReadonlySet<number> = new Set([MessageType.Append, MessageType.Heartbeat]);
 
+interface Records {
+  readonly areCommitted: boolean;
+  readonly bytes: number;
+}
+
 /** Keeps messages of a leader from the Raft node that this node's disk has no room for, or that its log contradicts. */
 export class FollowerChecks {
   readonly #log: PartitionLog;
   readonly #context: GroupContext;
-  /** The kind of records that were last refused for lack of space. */
-  #refused: 'committed' | 'new' | undefined;
+  /** The records that were last refused for lack of space. */
+  #refused: Records | undefined;
   #ignoredTerm: Term = -1;
 
   constructor(log: PartitionLog, context: GroupContext) {
@@ -26,24 +31,24 @@ export class FollowerChecks {
       return undefined;
     }
     if (message.type !== MessageType.Append || message.entries.length === 0) return message;
-    const areCommitted = message.prevIndex < message.commit;
-    const isRefused = this.#refuses(node, areCommitted) && message.entries.some(hasRecords);
-    if (isRefused) this.#refused = areCommitted ? 'committed' : 'new';
-    else this.#refused = undefined;
+    const bytes = message.entries.reduce((sum, { data }) => sum + data.length, 0);
+    const records = { areCommitted: message.prevIndex < message.commit, bytes };
+    const isRefused = this.#refuses(node, records) && message.entries.some(hasRecords);
+    this.#refused = isRefused ? records : undefined;
     return isRefused ? { ...message, entries: [] } : message;
   }
 
   /** Whether the message must not be sent: the leader would answer each response with the refused records. */
   withholds({ type }: Message, node: RaftNode): boolean {
     if (this.#refused === undefined) return false;
-    if (!this.#refuses(node, this.#refused === 'committed')) this.#refused = undefined;
+    if (!this.#refuses(node, this.#refused)) this.#refused = undefined;
     return (
       this.#refused !== undefined && (type === MessageType.AppendResponse || type === MessageType.HeartbeatResponse)
     );
   }
 
-  #refuses({ membership }: RaftNode, areCommitted: boolean): boolean {
-    return this.#context.disks.refusesAsFollower(this.#log.id.topic, membership.voters, areCommitted);
+  #refuses({ membership }: RaftNode, { areCommitted, bytes }: Records): boolean {
+    return this.#context.disks.refusesAsFollower(this.#log.id.topic, membership.voters, areCommitted, bytes);
   }
 
   /** The commit index of a heartbeat is never beyond what this node has acknowledged, so the log has lost entries. */
