@@ -10,9 +10,15 @@ export function dataFolder(given: Given, members: Members | undefined): string {
       `Invalid value "${folders.join(',')}" for ${given.label('log.dirs')}: it must be one folder; a node has one log for all partitions.`,
     );
   }
+  checkedPath(given, 'wal.dir');
   const name = folderSetting(given);
   if (name === undefined) return members?.sharesHost === true ? `./data-${members.nodeId}` : './data';
-  const folder = given.text(name)!;
+  return checkedPath(given, name);
+}
+
+/** Returns the value of a setting that names a folder. Throws ConfigError. */
+function checkedPath(given: Given, name: string): string {
+  const folder = given.text(name) ?? '';
   // TOML reads "C:\temp" in double quotes as C:, a tab and "emp".
   if (/\p{Cc}/u.test(folder)) {
     throw new ConfigError(
@@ -26,12 +32,15 @@ function folderSetting(given: Given): string | undefined {
   return ['data.dir', 'log.dirs', 'log.dir'].find((name) => given.has(name));
 }
 
-/** Warns when the folder contains ~, variables or quotes, which only a shell would have replaced. */
+/** Warns when a folder contains ~, variables or quotes, which only a shell would have replaced. */
 export function doubtfulFolder(given: Given): readonly string[] {
-  const name = folderSetting(given);
-  const folder = name === undefined ? '' : given.text(name)!;
+  return [folderSetting(given) ?? 'data.dir', 'wal.dir'].flatMap((name) => doubtsAbout(given, name));
+}
+
+function doubtsAbout(given: Given, name: string): readonly string[] {
+  const folder = given.text(name) ?? '';
   if (!/^~(\/|$)|\$[{(]?\w|%\w+%|^(["']).*\2$/.test(folder)) return [];
   return [
-    `${given.label(name!)} is "${folder}" as it stands: nothing replaces ~, variables or quotes here. Write the whole path if that was meant.`,
+    `${given.label(name)} is "${folder}" as it stands: nothing replaces ~, variables or quotes here. Write the whole path if that was meant.`,
   ];
 }

@@ -60,6 +60,8 @@ export class DiskSpace {
   #budgetBytes = Number.POSITIVE_INFINITY;
   #isAtReserve = false;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
+  /** The folder of the write-ahead log, if the last write that found no room was on a disk of its own. */
+  #fullWalFolder: string | undefined;
   #samples: readonly Sample[] = [];
   #logged: { readonly state: DiskState; readonly atMs: number } = { state: 'ok', atMs: 0 };
   #timer: Timer | undefined;
@@ -97,7 +99,8 @@ export class DiskSpace {
   }
 
   /** Called when a write has found no room. */
-  noteFull(): void {
+  noteFull(walFolder?: string): void {
+    this.#fullWalFolder = walFolder;
     this.#fullUntilMs = this.#options.clock.monotonicMs() + FULL_MS;
   }
 
@@ -212,7 +215,10 @@ export class DiskSpace {
     this.#logged = { state, atMs };
     const status = this.status()!;
     const advice = 'Shorten the retention of these topics, move partitions, or add space';
-    const message = `the disk of ${disk.description} ${describeDisk(status)}. ${advice}`;
+    const message =
+      state === 'full' && this.#fullWalFolder !== undefined
+        ? `the disk of the write-ahead log in ${this.#fullWalFolder} is full. Free some space there, or change wal.dir`
+        : `the disk of ${disk.description} ${describeDisk(status)}. ${advice}`;
     logger[isRefusingRecords(state) ? 'error' : 'warn']({ freeBytes: status.freeBytes }, message);
   }
 }

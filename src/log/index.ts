@@ -24,3 +24,5 @@ export type { RemoteSegments } from './remote-segments.ts';
 export type * from './segment-copies.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';
 export * from './types.ts';
+export { recordedWalDisk } from './wal-folder/pair-checks.ts';
+export { IN_WAL_FOLDER } from './wal-folder/pair-file.ts';

@@ -4,7 +4,7 @@ import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { Compactor } from './compaction/compactor.ts';
 import type { LogContext } from './context.ts';
 import { DamageReports } from './damage-reports.ts';
-import type { DiskLock } from './disk/disk.ts';
+import { type DiskLock, type DiskSize, LOCK_FILE } from './disk/disk.ts';
 import { FileCache } from './disk/file-cache.ts';
 import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
 import { DiskSpace } from './disk-space.ts';
@@ -38,8 +38,8 @@ import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
 import { SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
+import { WalFolder } from './wal-folder/wal-folder.ts';
 
-const LOCK_FILE = 'lock';
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
 /** A log with this much to flush, or a 16th of the memory for tails if that is less, is flushed. */
@@ -63,6 +63,7 @@ class NodeLogManager implements LogManager {
   readonly #options: LogManagerOptions;
   readonly #context: LogContext;
   readonly #slots: WalSlots;
+  readonly #walFolder: WalFolder;
   readonly #checkpoints: CheckpointWriter;
   readonly #folders: LogFolders;
   readonly #removals: DelayedRemovals;
@@ -82,7 +83,7 @@ class NodeLogManager implements LogManager {
 
   constructor(options: LogManagerOptions) {
     this.#options = options;
-    const { disk, clock, random, logger } = options;
+    const { disk, walDisk, clock, random, logger } = options;
     const { metrics } = this;
     this.#logs = new LogRegistry(disk);
     this.damage = new DamageReports(clock);
@@ -92,8 +93,8 @@ class NodeLogManager implements LogManager {
       logger,
       metrics,
       reserveBytes: options.reserveBytes ?? (() => 0),
-      walBytes: () => this.#slots.sizeBytes,
-      walBytesSoon: () => this.#slots.plannedBytes + (this.#queue?.queuedBytes ?? 0),
+      walBytes: () => (walDisk ? 0 : this.#slots.sizeBytes),
+      walBytesSoon: () => (walDisk ? 0 : this.#slots.plannedBytes + (this.#queue?.queuedBytes ?? 0)),
       logs: () => this.#logs.all(),
     });
     const tailBytesMax = options.tailBytesMax ?? LOG_DEFAULTS.tailBytesMax;
@@ -139,12 +140,13 @@ class NodeLogManager implements LogManager {
     const { raiseFormat } = options;
     this.#checkpoints = new CheckpointWriter({ disk, logger, defer: this.#context.defer, raiseFormat });
     this.#slots = new WalSlots({
-      disk,
+      disk: walDisk ?? disk,
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,
       totalBytesMax: options.walBytesMax ?? LOG_DEFAULTS.walBytesMax,
       sync: options.sync ?? true,
-      hasRoomFor: (bytes) => !this.space.isShort && this.space.hasRoomFor(bytes),
+      hasRoomFor: (bytes) => !this.space.isShort && (this.#walFolder.space ?? this.space).hasRoomFor(bytes),
     });
+    this.#walFolder = new WalFolder(options, this.#slots);
     this.#removals = new DelayedRemovals(clock, logger);
     this.#folders = new LogFolders({ disk, removals: this.#removals, files, writer, slots: this.#slots });
   }
@@ -162,6 +164,10 @@ class NodeLogManager implements LogManager {
     return disk.persistent && sync ? this.#queue.nextSequence : undefined;
   }
 
+  get walDiskSize(): DiskSize | undefined {
+    return this.#walFolder.space?.size;
+  }
+
   checkpoint(): Promise<void> {
     return this.#flusher.queue.run(() => this.#flusher.writeCheckpoint('open'));
   }
@@ -175,6 +181,8 @@ class NodeLogManager implements LogManager {
       this.#periodicTasks = this.#startPeriodicTasks();
       if (this.#flusher.diskFull !== undefined) void this.#periodicTasks.retainAll();
       await this.space.start();
+      const progress = (): number => this.#queue.nextSequence + this.metrics.checkpointCount;
+      this.#walFolder.watch(progress, (error) => this.#onFatal(error));
     } catch (error) {
       await this.#release();
       throw error;
@@ -266,6 +274,7 @@ class NodeLogManager implements LogManager {
     if (this.#options.disk.persistent && this.#fatal === undefined) {
       try {
         await this.#flusher.finish();
+        await this.#walFolder.finish();
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);
         this.#options.logger.error(
@@ -283,13 +292,16 @@ class NodeLogManager implements LogManager {
     const { disk, clock, random, logger, defaultSettings } = this.#options;
     const startedMs = clock.monotonicMs();
     await this.#checkpoints.checkFormat();
+    await this.#walFolder.open(this.#checkpoints);
+    const walDisk = this.#slots.disk;
     // The last process may have renamed or created files without syncing the folders. Do that before relying on them.
-    await disk.makeFolder(WAL_FOLDER);
+    await walDisk.makeFolder(WAL_FOLDER);
     await disk.syncFolder('');
-    await disk.syncFolder(WAL_FOLDER);
+    await walDisk.syncFolder(WAL_FOLDER);
     const seenAfterMs = clock.wallMs() - this.#maintenanceSettings().producerExpirationMs;
     const checkpoint = await openCheckpoint(
       disk,
+      walDisk,
       this.#checkpoints,
       (facts) => !isExpired(facts, seenAfterMs),
       () => random.bytes(SALT_BYTES),
@@ -332,7 +344,7 @@ class NodeLogManager implements LogManager {
     const smallBatches = this.#newSmallBatchPolicy();
     const directWriter = this.#newDirectWriter(smallBatches);
     return new WriteAheadLog({
-      disk: this.#options.disk,
+      disk: this.#slots.disk,
       slots: this.#slots,
       clock: this.#options.clock,
       metrics: this.metrics,
@@ -343,7 +355,7 @@ class NodeLogManager implements LogManager {
       refusal: () => this.#flusher.refusal(),
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
-      onDiskFull: () => this.space.noteFull(),
+      onDiskFull: () => this.space.noteFull(this.#flusher.diskFull ? undefined : this.#options.walDisk?.description),
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),
     });
@@ -456,7 +468,7 @@ class NodeLogManager implements LogManager {
     await this.#context.readAhead.close();
     await this.#context.files.close();
     await this.#slots.close();
-    await this.#lock?.release();
+    await this.#walFolder.release().finally(() => this.#lock?.release());
     this.#lock = undefined;
   }
 }

@@ -7,6 +7,10 @@ import type { LogError, LogId, LogSettings } from './types.ts';
 /** Options of a node's logs. Sizes in bytes, times in milliseconds. */
 export interface LogManagerOptions {
   readonly disk: Disk;
+  /** The folder for the write-ahead log, which is moved there if it is elsewhere. Default: `disk`. */
+  readonly walDisk?: Disk | undefined;
+  /** Opens the folder in which the write-ahead log was before; undefined if it is missing. Default: none is found. */
+  readonly findFolder?: (path: string) => Promise<Disk | undefined>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

@@ -1,4 +1,5 @@
 import type { DamageReports } from './damage-reports.ts';
+import type { DiskSize } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import type { LinkNote } from './link-note.ts';
 import type { LogMetrics } from './metrics.ts';
@@ -82,6 +83,8 @@ export interface LogManager {
   waitForRoom(): Promise<void> | undefined;
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;
+  /** Undefined unless the write-ahead log has a folder of its own. */
+  readonly walDiskSize: DiskSize | undefined;
   readonly damage: DamageReports;
   /** Grows with each durable write, also across restarts. Undefined if writes are not synced. */
   readonly walSequence: number | undefined;

@@ -53,7 +53,7 @@ export class Recovery implements ReplayTarget {
   async replay(checkpoint: CheckpointContent, slots: WalSlots): Promise<ReplayEnd> {
     const { head } = checkpoint;
     await this.#load(checkpoint);
-    return await replayWal(this.#context.disk, slots, { ...head, salt: Buffer.from(head.salt, 'hex') }, this);
+    return await replayWal(slots.disk, slots, { ...head, salt: Buffer.from(head.salt, 'hex') }, this);
   }
 
   /** Finishes what a crash interrupted, and commits what is known to be committed. Errors: DiskError. */

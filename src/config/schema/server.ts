@@ -115,6 +115,12 @@ export const serverSettings: readonly Setting[] = [
     'How often each segment is checked for damage in the background, at up to 16 MiB/s for each event loop.',
     { min: 1_000, update: 'cluster-wide' },
   ),
+  string(
+    'wal.dir',
+    null,
+    'Folder for the write-ahead log, on a disk of its own. It holds the newest records, so it is as important as the data folder. After a change, the next start moves the log. If not set: the data folder.',
+    { placeholder: 'FOLDER' },
+  ),
   long(
     'wal.bytes',
     268_435_456,

@@ -6,7 +6,7 @@ import { CHECKPOINT_FILE, copyCheckpoint, nextOf, putInPlace, writeFile } from '
 import { encodeLine, RECORD_HEAD_BYTES, RecordType, recordName, sealRecord } from './checkpoint-records.ts';
 import type { CheckpointEnd, CheckpointedLog } from './checkpoint-types.ts';
 import { VERSION_1_BYTES_MAX, writeVersion1 } from './checkpoint-v1-writer.ts';
-import { checkFormat, type FormatVersion, raiseFormat } from './format-file.ts';
+import { checkFormat, type Format, replaceFormat } from './format-file.ts';
 import { NumberWriter } from './packed-numbers.ts';
 
 export const CHECKPOINT_VERSION = 2;
@@ -51,7 +51,7 @@ export class CheckpointWriter {
   readonly #options: CheckpointWriterOptions;
   readonly #turn: () => Promise<void>;
   readonly #mayRaiseFormat: () => boolean;
-  #formatVersion: FormatVersion = 1;
+  #format: Format = { version: 1, isWalOutside: false };
   #written: Written | undefined;
 
   /** Number of the newest file. It distinguishes two copies of one file from two different files. */
@@ -68,7 +68,22 @@ export class CheckpointWriter {
    * if it is unknown. Errors: DiskError.
    */
   async checkFormat(): Promise<void> {
-    this.#formatVersion = await checkFormat(this.#options.disk, this.#mayRaiseFormat() ? 2 : 1);
+    this.#format = await checkFormat(this.#options.disk, this.#mayRaiseFormat() ? 2 : 1);
+  }
+
+  get isWalOutside(): boolean {
+    return this.#format.isWalOutside;
+  }
+
+  /** Records in the format whether the write-ahead log is outside of the data folder. Errors: DiskError. */
+  noteWalOutside(isWalOutside: boolean): Promise<void> {
+    return this.#changeFormat({ isWalOutside });
+  }
+
+  async #changeFormat(change: Partial<Format>): Promise<void> {
+    const format = { ...this.#format, ...change };
+    await replaceFormat(this.#options.disk, format);
+    this.#format = format;
   }
 
   /**
@@ -80,7 +95,7 @@ export class CheckpointWriter {
     visit: (log: Log) => void,
     end: (logCount: number) => CheckpointEnd,
   ): Promise<void> {
-    if (this.#formatVersion === 1 && !this.#mayRaiseFormat() && (await this.#writeVersion1(logs, visit, end))) return;
+    if (this.#format.version === 1 && !this.#mayRaiseFormat() && (await this.#writeVersion1(logs, visit, end))) return;
     const { disk } = this.#options;
     const before = this.#written;
     // Unset until the write has succeeded: after any failure, the next checkpoint contains everything.
@@ -104,8 +119,7 @@ export class CheckpointWriter {
     });
     if (isNew) {
       // Before the first file that release 0.1 cannot read.
-      if (this.#formatVersion === 1) await raiseFormat(disk);
-      this.#formatVersion = 2;
+      if (this.#format.version === 1) await this.#changeFormat({ version: 2 });
       await putInPlace(disk, CHECKPOINT_FILE);
     }
     await copyCheckpoint(disk, isNew ? 0 : before.sizeBytes, lastPosition, sizeBytes);

@@ -3,41 +3,47 @@ import { readText } from '../disk/text-file.ts';
 import { otherVersion } from '../errors.ts';
 
 /** Version of the data folder: 2 has binary checkpoints, 1 has those of release 0.1. */
-export type FormatVersion = 1 | 2;
+type FormatVersion = 1 | 2;
 
-const FORMAT_FILE = 'format';
-const FORMAT_TEXTS: Readonly<Record<FormatVersion, string>> = { 1: 'chronik-log 1\n', 2: 'chronik-log 2\n' };
-
-/**
- * Returns the format version of the disk; a new one gets `versionOfNew`. Throws LogError('damaged') if it is unknown.
- * Errors: DiskError.
- */
-export async function checkFormat(disk: Disk, versionOfNew: FormatVersion): Promise<FormatVersion> {
-  const found = await readFormat(disk);
-  if (found === FORMAT_TEXTS[1]) return 1;
-  if (found === FORMAT_TEXTS[2]) return 2;
-  if (found !== undefined && found !== '') {
-    const text = found.trim().slice(0, 40);
-    const known = `"${FORMAT_TEXTS[1].trim()}" and "${FORMAT_TEXTS[2].trim()}"`;
-    throw otherVersion(`${disk.description}/${FORMAT_FILE} says "${text}"`, known);
-  }
-  await writeFormat(disk, FORMAT_FILE, versionOfNew);
-  return versionOfNew;
+export interface Format {
+  readonly version: FormatVersion;
+  /** Releases without `wal.dir` do not know the text for this, so they refuse the folder instead of losing records. */
+  readonly isWalOutside: boolean;
 }
 
-/**
- * Raises the format version to 2, so that release 0.1 refuses the folder. Call this before writing anything that it
- * cannot read. Errors: DiskError.
- */
-export async function raiseFormat(disk: Disk): Promise<void> {
-  const next = `${FORMAT_FILE}.next`;
-  await writeFormat(disk, next, 2);
+export const FORMAT_FILE = 'format';
+const FORMAT_TEXT = /^chronik-log ([12])( with wal\.dir)?\n$/;
+
+/** Undefined on a new disk. Throws LogError('damaged') if the format is unknown. Errors: DiskError. */
+export async function readFormat(disk: Disk): Promise<Format | undefined> {
+  const found = await readText(disk, FORMAT_FILE, 4096);
+  if (found === undefined || found === '') return undefined;
+  const [, version, outside] = FORMAT_TEXT.exec(found) ?? [];
+  if (version !== undefined) return { version: Number(version) as FormatVersion, isWalOutside: outside !== undefined };
+  const text = found.trim().slice(0, 40);
+  throw otherVersion(`${disk.description}/${FORMAT_FILE} says "${text}"`, '"chronik-log 1" and "chronik-log 2"');
+}
+
+/** As `readFormat`, but a new disk gets `versionOfNew`. */
+export async function checkFormat(disk: Disk, versionOfNew: FormatVersion): Promise<Format> {
+  const found = await readFormat(disk);
+  if (found !== undefined) return found;
+  const format = { version: versionOfNew, isWalOutside: false };
+  await writeFormat(disk, FORMAT_FILE, format);
+  return format;
+}
+
+/** Changes the format atomically. Call this before writing anything that older releases cannot read. Errors: DiskError. */
+export async function replaceFormat(disk: Disk, format: Format): Promise<void> {
+  // One name for each length of the text, since a crash may have left the file.
+  const next = `${FORMAT_FILE}${format.isWalOutside ? '.wal' : ''}.next`;
+  await writeFormat(disk, next, format);
   await disk.rename(next, FORMAT_FILE);
   await disk.syncFolder('');
 }
 
-async function writeFormat(disk: Disk, path: string, version: FormatVersion): Promise<void> {
-  const text = Buffer.from(FORMAT_TEXTS[version]);
+async function writeFormat(disk: Disk, path: string, { version, isWalOutside }: Format): Promise<void> {
+  const text = Buffer.from(`chronik-log ${version}${isWalOutside ? ' with wal.dir' : ''}\n`);
   const file = await disk.open(path, { create: true });
   try {
     await file.write(text, 0, text.length, 0);
@@ -46,8 +52,4 @@ async function writeFormat(disk: Disk, path: string, version: FormatVersion): Pr
     await file.close();
   }
   await disk.syncFolder('');
-}
-
-function readFormat(disk: Disk): Promise<string | undefined> {
-  return readText(disk, FORMAT_FILE, 4096);
 }

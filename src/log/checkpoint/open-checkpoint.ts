@@ -11,17 +11,23 @@ import type { CheckpointWriter } from './checkpoint-writer.ts';
  */
 export async function openCheckpoint(
   disk: Disk,
+  walDisk: Disk,
   writer: CheckpointWriter,
   keeps: ProducerFilter,
   newSalt: () => Buffer,
 ): Promise<CheckpointContent> {
   const found = await readCheckpoint(disk, keeps);
   writer.fileNumber = found?.fileNumber ?? 0;
-  return found ?? (await createCheckpoint(disk, writer, newSalt()));
+  return found ?? (await createCheckpoint(disk, walDisk, writer, newSalt()));
 }
 
-async function createCheckpoint(disk: Disk, writer: CheckpointWriter, salt: Buffer): Promise<CheckpointContent> {
-  if ((await disk.list(WAL_FOLDER)).length > 0) {
+async function createCheckpoint(
+  disk: Disk,
+  walDisk: Disk,
+  writer: CheckpointWriter,
+  salt: Buffer,
+): Promise<CheckpointContent> {
+  if ((await walDisk.list(WAL_FOLDER)).length > 0) {
     throw new LogError('damaged', `${disk.description} holds a write-ahead log but no checkpoint; restore the folder`);
   }
   const head = {

@@ -24,6 +24,8 @@ export class LostDiskError extends DiskError {
   }
 }
 
+export const LOCK_FILE = 'lock';
+
 export interface OpenOptions {
   /** Creates the file if it does not exist; without it a missing file is ENOENT. */
   readonly create?: boolean;

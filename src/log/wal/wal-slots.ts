@@ -59,6 +59,10 @@ export class WalSlots {
     this.#options = { ...options, slotBytes };
   }
 
+  get disk(): Disk {
+    return this.#options.disk;
+  }
+
   /** Whether a write is on disk when it resolves. */
   get syncsWrites(): boolean {
     return this.#options.sync;

@@ -3,6 +3,7 @@ import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL } from '.
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
 import { openTiering } from '../node/tiering.ts';
+import { openWalDisk } from '../node/wal-dir.ts';
 import type { NodeContext } from './context.ts';
 
 export interface StoragePart {
@@ -23,6 +24,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
   const disk =
     dependencies.disk ?? (await openDisk(options.dataDir, dependencies.inMemory === true, dependencies.logger));
   const dataDir = dependencies.disk === undefined && disk.persistent ? options.dataDir : undefined;
+  const walDisk = await openWalDisk(config.string('wal.dir'), dataDir, dependencies.logger);
   const tiering = await openTiering({
     ...dependencies,
     config,
@@ -39,6 +41,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     random,
     buffers,
     onFatal,
+    walDisk: walDisk ?? disk,
     openRemote: tiering?.openRemote,
     directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
     // A standalone node has no peers to wait for, but its operator may want a way back to the previous release.

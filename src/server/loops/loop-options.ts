@@ -58,6 +58,7 @@ export function furtherLoopOptions(first: ServerOptions, loop: number, raftPort:
   const known = mode === 'standalone' ? raftPort : portOf(own.raftPort, loop);
   const kafkaPort = portOf(kafka.port, loop);
   const folder = join(dataDir, LOOPS_FOLDER, String(loop));
+  const walFolder = loopWalFolder(first, loop);
   const cacheFolder = settings.get('remote.cache.dir');
   return {
     ...first,
@@ -79,10 +80,17 @@ export function furtherLoopOptions(first: ServerOptions, loop: number, raftPort:
       ['broker.id', String(nodeId)],
       ['data.dir', folder],
       ['link.credentials.dir', settings.get('link.credentials.dir') || join(dataDir, 'link-credentials')],
+      ...(walFolder ? [['wal.dir', walFolder] as const] : []),
       ...(cacheFolder ? [['remote.cache.dir', join(cacheFolder, String(loop))] as const] : []),
     ]),
     warnings: [],
   };
+}
+
+/** Returns the folder for the write-ahead log of an additional event loop; undefined without `wal.dir`. */
+export function loopWalFolder({ settings }: ServerOptions, loop: number): string | undefined {
+  const walDir = settings.get('wal.dir');
+  return walDir ? join(walDir, LOOPS_FOLDER, String(loop)) : undefined;
 }
 
 function shifted(

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/index.ts';
 import type { ServerOptions } from '../../config/index.ts';
 import { ApiError, loopId } from '../../metadata/index.ts';
 import type { Server } from '../server.ts';
-import { LOOPS_FOLDER } from './loop-options.ts';
+import { LOOPS_FOLDER, loopWalFolder } from './loop-options.ts';
 import type { LoopProcess } from './loop-process.ts';
 
 /** The additional event loops of a node. */
@@ -73,7 +73,10 @@ export class LoopRemovals {
     if (signal.aborted) return;
     await this.#loops.end(loop);
     const folder = join(this.#options.dataDir, LOOPS_FOLDER, String(loop.loop));
-    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+    // The data folder goes first: without its write-ahead log, it would keep the node from starting.
+    for (const each of [folder, loopWalFolder(this.#options, loop.loop)]) {
+      if (each !== undefined) await rm(each, { recursive: true, force: true, maxRetries: 3 });
+    }
     this.#logger.info({ nodeId }, `event loop ${loop.loop} has no partitions any more and has ended`);
   }
 }

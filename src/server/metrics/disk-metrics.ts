@@ -1,8 +1,9 @@
 import { type DiskStatus, isRefusingRecords, type MetricFamily } from '../../base/index.ts';
 import type { LogManager } from '../../log/index.ts';
 
-/** Metrics of the disk with the data folder. They are missing where its size is unknown, as in memory. */
-export function diskFamilies({ space }: LogManager): readonly MetricFamily[] {
+/** Metrics of the disks with the data folder and `wal.dir`. They are missing where a size is unknown, as in memory. */
+export function diskFamilies(logs: LogManager): readonly MetricFamily[] {
+  const { space } = logs;
   const gauge = (name: string, help: string, valueIn: (status: DiskStatus) => number | null): MetricFamily => ({
     name: `chronik_disk_${name}`,
     help,
@@ -25,6 +26,12 @@ export function diskFamilies({ space }: LogManager): readonly MetricFamily[] {
       'Time until the reserve is reached at the current rate; missing if the free space is not shrinking.',
       ({ timeLeftMs }) => (timeLeftMs === null ? null : timeLeftMs / 1000),
     ),
+    {
+      name: 'chronik_disk_wal_free_bytes',
+      help: 'Room on the disk with wal.dir; missing without that setting.',
+      type: 'gauge',
+      collect: () => (logs.walDiskSize === undefined ? [] : [{ labels: {}, value: logs.walDiskSize.freeBytes }]),
+    },
     {
       name: 'chronik_disk_topic_growth_bytes_per_second',
       help: 'Growth of the five topics that grow fastest on this disk.',

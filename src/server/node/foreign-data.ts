@@ -1,4 +1,5 @@
 import { readdir } from 'node:fs/promises';
+import { IN_WAL_FOLDER } from '../../log/index.ts';
 import { StartError } from '../start-error.ts';
 
 /** The first file that this server writes to a data folder. */
@@ -15,6 +16,11 @@ const PARTITION_FOLDER = /^.+-\d+$/;
 export async function refuseForeignData(folder: string): Promise<void> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   if (entries.some(({ name }) => name === OWN_FILE)) return;
+  if (entries.some((entry) => entry.isFile() && entry.name === IN_WAL_FOLDER)) {
+    throw new StartError(
+      `${folder} holds only a write-ahead log. Name it in wal.dir, and the data folder in data.dir.`,
+    );
+  }
   const foreign =
     entries.find(({ name }) => name === KAFKA_FILE) ??
     entries.find((entry) => entry.isDirectory() && PARTITION_FOLDER.test(entry.name));

@@ -7,9 +7,11 @@ import {
   memoryDisk,
   nodeDisk,
   openLogManager,
+  recordedWalDisk,
 } from '../../log/index.ts';
 import { orStartError } from '../start-error.ts';
 import { refuseForeignData } from './foreign-data.ts';
+import { findFolder } from './wal-dir.ts';
 
 /** Opens the data folder. Throws StartError. */
 export async function openDisk(dataDir: string, inMemory: boolean, logger: Logger): Promise<Disk> {
@@ -26,17 +28,22 @@ export interface LogDependencies {
   readonly onFatal: (error: Error) => void;
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;
+  /** The write-ahead log is moved here, which may be the data folder. Default: it stays where it is. */
+  readonly walDisk?: Disk;
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly directSegmentWrites: () => boolean;
   readonly raiseFormat: () => boolean;
 }
 
 /** Opens the logs with the settings of the server. Throws StartError. */
-export function openLogs(disk: Disk, config: ServerConfig, dependencies: LogDependencies): Promise<LogManager> {
+export async function openLogs(disk: Disk, config: ServerConfig, dependencies: LogDependencies): Promise<LogManager> {
+  const walDisk = dependencies.walDisk ?? (await orStartError(recordedWalDisk(disk, findFolder)));
   return orStartError(
     openLogManager({
       ...dependencies,
       disk,
+      walDisk: walDisk === disk ? undefined : walDisk,
+      findFolder,
       defaultSettings: config.topicSettings(new Map()),
       sync: config.boolean('wal.sync.enable'),
       walSlotBytes: config.number('wal.file.bytes'),
