@@ -143,14 +143,10 @@ def test_the_others_go_on_without_an_isolated_leader_and_no_record_is_lost(chron
     producer = Producer(config(chronik, enable_idempotence=True))
     assert send(producer, "a") is None
     chronik.isolate_node(2)
-    producer.produce("orders", "b")
-    # librdkafka may go on asking only the isolated node for metadata, so a second producer starts at another one.
-    chronik.move_leader("orders", node=1)
-    other = Producer({**config(chronik), "bootstrap.servers": chronik.bootstrap_servers.split(",")[0]})
-    assert send(other, "c") is None
+    assert send(producer, "b") is None
     chronik.reconnect_node(2)
-    assert producer.flush(PATIENCE_S) == 0
-    assert values(chronik)[0] == "a" and sorted(values(chronik)) == ["a", "b", "c"]
+    assert send(producer, "c") is None
+    assert values(chronik) == ["a", "b", "c"]
 
 
 def test_clients_follow_a_moved_leader_and_coordinator(chronik):

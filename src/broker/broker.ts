@@ -21,6 +21,7 @@ import { type BrokerConnection, connectionFacts } from './requests/connection-fa
 import { RequestFailures } from './requests/failures.ts';
 import type { TransportRequests } from './requests/node-requests.ts';
 import type { Quotas } from './requests/quotas.ts';
+import { RepeatedLookups } from './requests/repeated-lookups.ts';
 import { buildRoutes } from './requests/routes.ts';
 import { RequestSteps } from './requests/steps.ts';
 import { ClientQuotas } from './security/client-quotas.ts';
@@ -45,6 +46,8 @@ export interface BrokerOptions {
   readonly dataDir?: string;
   /** While this returns a reason, each request closes its connection, so that clients use other nodes. */
   readonly outOfService?: () => string | undefined;
+  /** Whether other nodes may have newer metadata that this one cannot get. See RepeatedLookups. */
+  readonly isCutOff?: () => boolean;
   /** Serve consumers from replicas that do not lead (KIP-392); true if absent. */
   readonly followerReads?: boolean;
   /** Decides what clients may do. Default: ACLs if authorizer.class.name is set, else nobody decides. */
@@ -224,6 +227,7 @@ class KafkaBroker implements Broker {
         buildRoutes(options.replaceHandlers?.(handlers) ?? handlers, this.metrics),
         options.quotas ?? quotas,
         options.outOfService,
+        options.isCutOff && new RepeatedLookups(options.isCutOff),
       ),
       failures: new RequestFailures(this.metrics, logger, clock, options.onFatal ?? rethrow),
       metrics: this.metrics,

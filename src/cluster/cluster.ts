@@ -16,6 +16,7 @@ import { saveClusterId } from './cluster-id.ts';
 import { type ClusterComponents, type ClusterNode, createComponents } from './cluster-node.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { ControllerChannel } from './controller-channel.ts';
+import { isCutOff } from './cut-off.ts';
 import { FolderCheck } from './folder-check.ts';
 import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
 import type { Registration, RegistrationRequest } from './member-requests.ts';
@@ -94,6 +95,13 @@ export class Cluster {
   /** Why a node that has started must not serve clients now, in a sentence; undefined if it may. */
   get outOfService(): string | undefined {
     return this.#components?.outdated.problem;
+  }
+
+  /** Whether the other nodes may be going on without this one. */
+  get isCutOff(): boolean {
+    const { node, transport } = this.#options;
+    const meta = this.#components?.partition;
+    return transport !== undefined && meta !== undefined && isCutOff(node.record.nodeId, meta, transport);
   }
 
   /** The operations behind commands. Throws ApiError until `start` has resolved. */

@@ -363,6 +363,22 @@ describe('limits', () => {
     await isServed(await broker.client());
   });
 
+  test('a node that is cut off closes connections that keep asking for leaders or coordinators', async () => {
+    let [isCutOff, aheadMs] = [true, 0];
+    const clock: Clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
+    await start({ isCutOff: () => isCutOff, clock });
+    const [asking, producing, late] = [await broker.client(), await broker.client(), await broker.client()];
+    const body = { topics: [], allowAutoTopicCreation: false };
+    for (const client of [asking, producing, late]) await client.request(ApiKey.Metadata, 4, body);
+    aheadMs = 1_000;
+    await asking.send(ApiKey.Metadata, 4, body);
+    await asking.waitForClose();
+    await isServed(producing);
+    await (await broker.client()).request(ApiKey.Metadata, 4, body);
+    isCutOff = false;
+    await late.request(ApiKey.Metadata, 4, body);
+  });
+
   test('idle connections are closed, except while a request is handled', async () => {
     const held = gate();
     await start({ replaceHandlers: held.replaceHandlers, settings: { 'connections.max.idle.ms': 60 } });

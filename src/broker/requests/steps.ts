@@ -3,6 +3,7 @@ import { ApiKey, type ApiVersionsRequest, ErrorCode, Reader, Writer } from '../.
 import type { Client } from './client.ts';
 import { InvalidRequest } from './invalid-request.ts';
 import type { Quotas } from './quotas.ts';
+import type { RepeatedLookups } from './repeated-lookups.ts';
 import { Request } from './request.ts';
 import type { Route, Routes } from './routes.ts';
 
@@ -17,9 +18,16 @@ export class RequestSteps {
   readonly #routes: Routes;
   readonly #quotas: Quotas | undefined;
   readonly #outOfService: (() => string | undefined) | undefined;
+  readonly #lookups: RepeatedLookups | undefined;
   readonly #writer = new Writer();
 
-  constructor(routes: Routes, quotas: Quotas | undefined, outOfService?: () => string | undefined) {
+  constructor(
+    routes: Routes,
+    quotas: Quotas | undefined,
+    outOfService?: () => string | undefined,
+    lookups?: RepeatedLookups,
+  ) {
+    this.#lookups = lookups;
     this.#outOfService = outOfService;
     this.#routes = routes;
     this.#quotas = quotas;
@@ -59,6 +67,7 @@ export class RequestSteps {
     request.body = undefined;
     client.login?.admit(route.apiKey, route.api.name);
     if (isOutside(route, apiVersion)) return unknownApiVersions(route);
+    this.#lookups?.check(request);
     const decoded = route.api.readRequest(body, apiVersion);
     if (route.apiKey === ApiKey.ApiVersions) {
       const { clientSoftwareName, clientSoftwareVersion } = decoded as ApiVersionsRequest;

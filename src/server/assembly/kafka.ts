@@ -101,6 +101,7 @@ function brokerOf(
       },
       nodeRequests,
       outOfService: () => cluster.outOfService,
+      isCutOff: () => cluster.isCutOff,
       dataDir: dataDir ?? '',
       followerReads: config.boolean('allow.follower.reads'),
       onFatal,
