@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../test/support/system/broker.ts';
 import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
+import { namesAmong, numberOf } from './comparison/options.ts';
 import { withFigures } from './comparison/page.ts';
 import { KINDS, textReport } from './comparison/report.ts';
 import { type Results, readResults, saveResult } from './comparison/results.ts';
@@ -55,19 +55,6 @@ const { values, positionals } = parseArgs({
 });
 const file = values.results ?? (values['write-docs'] || values.saved ? PUBLISHED_RESULTS : undefined);
 
-function numberOf(option: 'rounds' | 'warm-up-rounds' | 'patience' | 'scale', usual: number, lowest: number): number {
-  const value = Number(values[option] ?? usual);
-  if (!(value >= lowest)) throw new Error(`--${option} must be a number of at least ${lowest}`);
-  return value;
-}
-
-function namesAmong(lists: readonly string[], known: readonly string[]): string[] {
-  const names = lists.flatMap((list) => list.split(','));
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`"${unknown}" is none of ${known.join(', ')}`);
-  return names;
-}
-
 function chosenScenarios(): readonly Scenario[] {
   const known = scenarios.map(({ name }) => name);
   const names = namesAmong([...values.only, ...positionals], known);
@@ -78,11 +65,11 @@ function chosenScenarios(): readonly Scenario[] {
 async function measure(): Promise<Results> {
   const chosen = chosenScenarios();
   const run = new Run({
-    kinds: namesAmong(values.brokers, KINDS) as BrokerKind[],
-    rounds: numberOf('rounds', values.quick ? 1 : 5, 1),
-    warmUpRoundsMax: numberOf('warm-up-rounds', values.quick ? 0 : WARM_UP_ROUNDS_MAX, 0),
-    scale: numberOf('scale', values.quick ? 0.1 : 1, 0.01),
-    patience: numberOf('patience', 1, 0),
+    kinds: namesAmong(values.brokers, KINDS),
+    rounds: numberOf('rounds', values.rounds, values.quick ? 1 : 5, 1),
+    warmUpRoundsMax: numberOf('warm-up-rounds', values['warm-up-rounds'], values.quick ? 0 : WARM_UP_ROUNDS_MAX, 0),
+    scale: numberOf('scale', values.scale, values.quick ? 0.1 : 1, 0.01),
+    patience: numberOf('patience', values.patience, 1, 0),
   });
   let isInterrupted = false;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {

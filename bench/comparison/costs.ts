@@ -12,6 +12,8 @@ const QUIET_STEPS_MAX = 10;
 /** One clock tick in a step, for each node. */
 const QUIET_CPU_SECONDS = 0.011;
 const SECTOR_BYTES = 512;
+/** Columns of a block device's statistics. */
+const SECTORS = { read: 2, written: 6 } as const;
 
 function cpuOf(subject: Subject): number {
   return subject.pids().reduce((sum, pid) => sum + cpuSeconds(pid), 0);
@@ -21,11 +23,19 @@ export function memoryOf(subject: Subject, which: 'now' | 'peak'): number {
   return subject.pids().reduce((sum, pid) => sum + residentMegabytes(pid)[which], 0);
 }
 
-/** Bytes written to the block device under the folder, by any process and by writeback. NaN without such a device. */
-function bytesWritten(directory: string): number {
+/** Traffic of the block device under the subject's folder, by any process and by writeback. NaN without a device. */
+function deviceBytes({ directory }: Subject, direction: keyof typeof SECTORS): number {
   const { dev } = statSync(directory);
   const file = `/sys/dev/block/${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}/stat`;
-  return existsSync(file) ? Number(readFileSync(file, 'utf8').trim().split(/\s+/)[6]) * SECTOR_BYTES : Number.NaN;
+  if (!existsSync(file)) return Number.NaN;
+  return Number(readFileSync(file, 'utf8').trim().split(/\s+/)[SECTORS[direction]]) * SECTOR_BYTES;
+}
+
+/** Makes the next read of the subject's segments come from the disk. They must have been synced. */
+export async function dropFromPageCache({ directory }: Subject): Promise<void> {
+  const segments = ['-type', 'f', '-size', '+1M', '-not', '-name', '*index', '-not', '-path', '*/wal/*'];
+  const drop = ['dd', 'if={}', 'iflag=nocache', 'count=0', 'status=none'];
+  await run('find', [directory, '-ignore_readdir_race', ...segments, '-exec', ...drop, ';']);
 }
 
 /** Writes the dirty pages of the subject's file system. Returns the seconds that it took. */
@@ -51,19 +61,26 @@ export interface Costs {
   /** The same up to the last answer only. */
   readonly cpuUnderLoad: number;
   readonly written: number;
+  readonly read: number;
   /** Seconds to write what the load left in the page cache. */
   readonly syncSeconds: number;
 }
 
 export async function withCosts<Answer>(subject: Subject, load: () => Promise<Answer>): Promise<[Answer, Costs]> {
-  const [cpu, written] = [cpuOf(subject), bytesWritten(subject.directory)];
+  const [cpu, written, read] = [cpuOf(subject), deviceBytes(subject, 'written'), deviceBytes(subject, 'read')];
   const answer = await load();
   const cpuUnderLoad = cpuOf(subject) - cpu;
   const syncSeconds = await sync(subject);
   await comeToRest(subject);
   return [
     answer,
-    { cpu: cpuOf(subject) - cpu, cpuUnderLoad, written: bytesWritten(subject.directory) - written, syncSeconds },
+    {
+      cpu: cpuOf(subject) - cpu,
+      cpuUnderLoad,
+      written: deviceBytes(subject, 'written') - written,
+      read: deviceBytes(subject, 'read') - read,
+      syncSeconds,
+    },
   ];
 }
 

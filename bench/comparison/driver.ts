@@ -13,11 +13,12 @@ export class Driver {
   readonly #classes = temporaryDirectory('bench-driver');
   readonly #process: CommandProcess;
 
-  constructor() {
-    const sources = ['Driver', 'FixedRate'].map((name) => join(repositoryRoot, 'bench', 'load', `${name}.java`));
+  constructor(heap = '1G') {
+    const names = ['Driver', 'FixedRate', 'Producers'];
+    const sources = names.map((name) => join(repositoryRoot, 'bench', 'load', `${name}.java`));
     execFileSync('javac', ['-proc:none', '-d', this.#classes.path, '-cp', `${clientJars}/*`, ...sources]);
     const classPath = `${this.#classes.path}:${join(cacheRoot, 'java', 'classes')}:${clientJars}/*`;
-    this.#process = new CommandProcess(['-Xms1G', '-Xmx1G', '-XX:+UseG1GC', '-cp', classPath, 'Driver']);
+    this.#process = new CommandProcess([`-Xms${heap}`, `-Xmx${heap}`, '-XX:+UseG1GC', '-cp', classPath, 'Driver']);
   }
 
   ask(command: string, bootstrap: string, ...words: readonly (string | number)[]): Promise<Figures> {

@@ -104,11 +104,12 @@ export async function produce(context: Context, options: ToolOptions): Promise<F
   };
 }
 
-/** Writes the topic for {@link consume}. */
-export async function fill(context: Context, { megabytes }: ToolOptions): Promise<void> {
+/** Writes the topic for {@link consume}, and returns its name. */
+export async function fill(context: Context, { megabytes }: ToolOptions): Promise<string> {
   const topic = await createTopic(context, PARTITIONS);
   await write(context, topic, { megabytes });
   filled.set(context.subject, topic);
+  return topic;
 }
 
 /** `ConsumerPerformance`, in a new group. */

@@ -8,7 +8,7 @@ import { scenarios } from './scenarios.ts';
 const BEGIN = '<!-- Written by npm run bench from here. -->';
 const END = '<!-- Written by npm run bench up to here. -->';
 
-function table(head: readonly string[], textColumns: number, rows: readonly (readonly string[])[]): string {
+export function table(head: readonly string[], textColumns: number, rows: readonly (readonly string[])[]): string {
   const rule = head.map((_, column) => (column < textColumns ? '---' : '---:'));
   return [head, rule, ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }

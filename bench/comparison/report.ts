@@ -22,12 +22,12 @@ export function showValues(values: readonly number[], digits: number): string {
 }
 
 /** Empty unless every measured round has the figure: a median of the good rounds alone would flatter. */
-function valuesOf(series: Series | undefined, figure: string): number[] {
+export function valuesOf(series: Series | undefined, figure: string): number[] {
   const values = series?.measured.map((figures) => figures[figure] ?? Number.NaN) ?? [];
   return values.every(Number.isFinite) ? values : [];
 }
 
-function roundsBehind(series: Series | undefined): number {
+export function roundsBehind(series: Series | undefined): number {
   return series?.measured.filter((figures) => 'behind' in figures).length ?? 0;
 }
 

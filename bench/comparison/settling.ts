@@ -6,7 +6,7 @@ const RESOLUTION = 0.03;
 /** A wider spread comes from a step or a stall, and must not excuse an improvement of its size. */
 const SPREAD_MAX = 0.15;
 /** A JVM that compiles with more of its CPU than this is on a plateau at best. */
-const COMPILER_SHARE_MAX = 0.1;
+export const COMPILER_SHARE_MAX = 0.1;
 
 /**
  * Whether a cost (lower is better) has stopped falling: the last three rounds improve on the three before them by no more than their

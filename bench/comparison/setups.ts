@@ -22,6 +22,13 @@ export interface Subject {
   readonly cluster?: Cluster;
 }
 
+/** How a broker differs from the usual one. */
+export interface Changes {
+  /** Used instead of the chronik-server of this checkout. */
+  readonly program?: string | undefined;
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
 /** From the first port to that of the TLS listener; Kafka's controller is between them. */
 const TLS_DISTANCE = 2;
 
@@ -43,27 +50,27 @@ export class Setup {
     this.#log = log;
   }
 
-  start(kind: BrokerKind): Promise<Subject> {
+  start(kind: BrokerKind, changes: Changes = {}): Promise<Subject> {
     if (this.#closing !== undefined) throw new Error('the run was interrupted');
-    this.#starting = this.#start(kind);
+    this.#starting = this.#start(kind, changes);
     return this.#starting;
   }
 
-  async #start(kind: BrokerKind): Promise<Subject> {
+  async #start(kind: BrokerKind, changes: Changes): Promise<Subject> {
     const { path, remove } = temporaryDirectory('bench');
     this.#undo.push(remove);
     switch (this.name) {
       case 'new node':
-        return this.#node(kind, path);
+        return this.#node(kind, path, changes);
       case 'one node':
-        return this.#nodeWithTls(kind, path);
+        return this.#nodeWithTls(kind, path, changes);
       case 'three nodes':
-        return this.#cluster(kind, path);
+        return this.#cluster(kind, path, changes);
       case 'limited disk': {
         const disk = mountLimitedDisk(path, (undo) => this.#undo.push(undo));
         const { direct, buffered } = verifyLimit(disk);
         this.#log(`  disk of ${kind}: dd writes ${direct} MB/s directly, and ${buffered} MB/s through the page cache`);
-        return this.#node(kind, disk);
+        return this.#node(kind, disk, changes);
       }
     }
   }
@@ -83,9 +90,9 @@ export class Setup {
     return this.#closing;
   }
 
-  async #node(kind: BrokerKind, directory: string, settings = {}, port?: number): Promise<Subject> {
+  async #node(kind: BrokerKind, directory: string, { program, settings }: Changes, port?: number): Promise<Subject> {
     const environment = settingsOf(kind, { ...promptDeletion(kind), ...settings });
-    const broker = await Broker.start({ kind, directory, environment, port: port ?? (await freePort()) });
+    const broker = await Broker.start({ kind, directory, program, environment, port: port ?? (await freePort()) });
     this.#undo.push(() => broker.kill());
     return {
       kind,
@@ -97,7 +104,7 @@ export class Setup {
     };
   }
 
-  async #nodeWithTls(kind: BrokerKind, directory: string): Promise<Subject> {
+  async #nodeWithTls(kind: BrokerKind, directory: string, changes: Changes): Promise<Subject> {
     const secure = join(directory, 'secure');
     await secureNode(secure, secure, ['localhost', '127.0.0.1']);
     const port = await freePort([1, TLS_DISTANCE, 1_000, 2_000]);
@@ -109,12 +116,15 @@ export class Setup {
       'listener.security.protocol.map': 'OPEN:PLAINTEXT,SECURE:SSL,CONTROLLER:PLAINTEXT',
       'ssl.keystore.location': join(secure, 'server.pem'),
       ...(kind === 'kafka' ? { 'inter.broker.listener.name': 'OPEN', 'ssl.keystore.type': 'PEM' } : {}),
+      ...changes.settings,
     };
-    return { ...(await this.#node(kind, directory, settings, port)), tls };
+    return { ...(await this.#node(kind, directory, { ...changes, settings }, port)), tls };
   }
 
-  async #cluster(kind: BrokerKind, directory: string): Promise<Subject> {
-    const cluster = await Cluster.plan({ kind, directory, settings: promptDeletion(kind), startTimeoutMs: 180_000 });
+  async #cluster(kind: BrokerKind, directory: string, changes: Changes): Promise<Subject> {
+    const settings = { ...promptDeletion(kind), ...changes.settings };
+    const cluster = await Cluster.plan({ kind, directory, settings, startTimeoutMs: 180_000 });
+    for (const node of cluster.nodes) node.program = changes.program;
     this.#undo.push(() => cluster.killAll());
     await cluster.launch();
     return {

@@ -3,6 +3,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -52,14 +53,23 @@ public final class Driver {
         return produce(Integer.parseInt(words[0]), withServer(bootstrap, Arrays.copyOfRange(words, 1, words.length)));
       case "consume": return consume(withServer(bootstrap, words));
       case "rate": return rates.get(bootstrap).round(Integer.parseInt(words[0]), Double.parseDouble(words[1]));
-      case "create": create(admin(bootstrap), words[0], Integer.parseInt(words[1]), Short.parseShort(words[2])); break;
+      case "write":
+        // A fifth word names a topic that is read meanwhile.
+        try (var producers = new Producers(bootstrap, words[0], Integer.parseInt(words[1]), Boolean.parseBoolean(words[2]))) {
+          double seconds = Double.parseDouble(words[3]);
+          return words.length > 4 ? producers.writeAndRead(seconds, words[4]) : producers.write(seconds);
+        }
+      case "count": return "{\"stored\":" + count(admin(bootstrap), words[0], Integer.parseInt(words[1])) + "}";
+      case "create": create(admin(bootstrap), words); break;
       case "connect":
         // A fourth word names the cluster that the producers write to, if the topic is copied from there.
         rates.put(bootstrap, new FixedRate(words.length > 3 ? words[3] : bootstrap, bootstrap, words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2])));
         break;
       case "clear":
         if (rates.containsKey(bootstrap)) rates.remove(bootstrap).close();
-        admin(bootstrap).deleteTopics(admin(bootstrap).listTopics().names().get()).all().get();
+        // Deletes the named topics, or else all.
+        Collection<String> topics = words.length > 0 ? Arrays.asList(words) : admin(bootstrap).listTopics().names().get();
+        admin(bootstrap).deleteTopics(topics).all().get();
         break;
       case "leave":
         if (admins.containsKey(bootstrap)) admins.remove(bootstrap).close(java.time.Duration.ZERO);
@@ -73,15 +83,22 @@ public final class Driver {
     return admins.computeIfAbsent(bootstrap, servers -> Admin.create(Map.<String, Object>of("bootstrap.servers", servers)));
   }
 
-  /** Returns when the leader of every partition answers. */
-  private static void create(Admin admin, String topic, int partitions, short replicas) throws Exception {
-    admin.createTopics(List.of(new NewTopic(topic, partitions, replicas))).all().get();
+  /** The words are name, partitions, replicas and settings as NAME=VALUE. Returns when the leader of every partition answers. */
+  private static void create(Admin admin, String[] words) throws Exception {
+    Map<String, String> settings = new HashMap<>();
+    for (String word : Arrays.copyOfRange(words, 3, words.length)) settings.put(word.split("=")[0], word.split("=")[1]);
+    int partitions = Integer.parseInt(words[1]);
+    admin.createTopics(List.of(new NewTopic(words[0], partitions, Short.parseShort(words[2])).configs(settings))).all().get();
+    count(admin, words[0], partitions);
+  }
+
+  /** The sum of the end offsets. */
+  private static long count(Admin admin, String topic, int partitions) throws Exception {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     for (int partition = 0; partition < partitions; partition++) ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
     for (int attempt = 1; ; attempt++) {
       try {
-        admin.listOffsets(ends).all().get();
-        return;
+        return admin.listOffsets(ends).all().get().values().stream().mapToLong(end -> end.offset()).sum();
       } catch (ExecutionException error) {
         if (!(error.getCause() instanceof RetriableException) || attempt == 200) throw error;
         Thread.sleep(50);

@@ -289,7 +289,13 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   // The benchmarks run with a small load, to show that they work; their figures are not judged.
-  { name: 'bench', when: ['bench/'], seconds: 150, needs: CLIENTS, commands: ['node bench/main.ts --quick'] },
+  {
+    name: 'bench',
+    when: ['bench/'],
+    seconds: 210,
+    needs: CLIENTS,
+    commands: ['node bench/main.ts --quick', 'node bench/durability.ts --quick'],
+  },
 
   {
     name: 'other-benchmarks',

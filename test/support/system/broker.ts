@@ -26,6 +26,8 @@ export interface BrokerOptions {
   readonly port?: number;
   /** Additional broker settings: environment variables for Chronik, properties for Apache Kafka. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** Used instead of the chronik-server under test. */
+  readonly program?: string | undefined;
   /** For the Java of Apache Kafka. */
   readonly javaOptions?: readonly string[];
   readonly startTimeoutMs?: number;
@@ -101,7 +103,8 @@ export class Broker {
   }
 
   #chronik(): ServerCommand {
-    const program = process.env['COMPAT_SERVER'] ?? join(repositoryRoot, 'bin', 'chronik-server');
+    const program =
+      this.#options.program ?? process.env['COMPAT_SERVER'] ?? join(repositoryRoot, 'bin', 'chronik-server');
     const dataDirectory = join(this.#options.directory, 'data');
     const parameters = ['--kafka-port', `${this.port}`, '--data-dir', dataDirectory];
     parameters.push('--advertised-addr', 'localhost', 'standalone');
