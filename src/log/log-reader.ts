@@ -199,7 +199,9 @@ export class LogReader {
     const known = terms.endOffsetForEpoch(leaderEpoch, this.#entryLog.logEndOffset);
     const { head } = this.#entryLog.state.remote;
     const isOlder = known.leaderEpoch === -1 && leaderEpoch < terms.lastTerm;
-    return isOlder && head !== undefined ? endOfRemoteEpoch(head, leaderEpoch) : known;
+    if (!isOlder || head === undefined) return known;
+    // Records that were deleted before their upload lie between the copies and the first local epoch.
+    return endOfRemoteEpoch(head, leaderEpoch, Math.max(head.endOffset, terms.starts[0]!.startOffset));
   }
 
   /** See RecordLog. */
@@ -409,7 +411,7 @@ export class LogReader {
 }
 
 /** As TermHistory.endOffsetForEpoch, for the epochs of the records that an object store has. */
-function endOfRemoteEpoch({ epochs, endOffset }: RemoteHead, leaderEpoch: LeaderEpoch): EpochEnd {
+function endOfRemoteEpoch({ epochs }: RemoteHead, leaderEpoch: LeaderEpoch, endOffset: Offset): EpochEnd {
   const at = epochs.findLastIndex(([epoch]) => epoch <= leaderEpoch);
   if (at === -1) return { leaderEpoch: -1, endOffset: -1 };
   return { leaderEpoch: epochs[at]![0], endOffset: epochs[at + 1]?.[1] ?? endOffset };

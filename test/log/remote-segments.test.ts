@@ -222,6 +222,17 @@ describe('a log with copies in an object store', () => {
     await manager.close();
   });
 
+  it('does not end an epoch at the end of the copies when later records of it were deleted', async () => {
+    const { manager } = await opened();
+    const writer = await filled(manager);
+    const { log } = writer;
+    await appendHead(writer, { endOffset: 5, epochs: log.epochsIn(0, 5) });
+    await log.deleteRecordsBefore(50);
+    await manager.runPeriodicTasks();
+    assert.deepEqual(log.endOffsetForEpoch(1), { leaderEpoch: 1, endOffset: 20 });
+    await manager.close();
+  });
+
   it('reports aborted transactions of both, each once', async () => {
     const { store, manager } = await opened();
     const writer = await Writer.open(manager, ID, SETTINGS);
