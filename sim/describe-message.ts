@@ -26,7 +26,7 @@ export function describeWork({ hardState, snapshot, entries }: AppendWork): stri
   const parts: string[] = [];
   if (hardState !== undefined) {
     const { term, vote, commit } = hardState;
-    parts.push(`term ${term} vote ${votedFor(vote)} commit ${commit}`);
+    parts.push(`term ${term} vote ${votedFor(vote)} commit ${commit}${hardState.isCaching === true ? ' caching' : ''}`);
   }
   if (snapshot !== undefined) parts.push(`snapshot ${snapshot.index}/${snapshot.term}`);
   if (entries.length > 0) parts.push(`entries ${entries.map(({ index, term }) => `${index}/${term}`).join(' ')}`);

@@ -22,11 +22,14 @@ export class EntryDisk implements ReplicaDisk {
   unsynced: AppendWork[] = [];
   /** How many of `unsynced` have been written. */
   writtenCount = 0;
+  /** How long a work may wait in memory. */
+  readonly flushMs: number;
   protected readonly random: SeededRandom;
   private readonly plan: StoragePlan;
   private isDamaged = false;
 
-  constructor(plan: StoragePlan, random: SeededRandom, start: GroupStart | undefined) {
+  constructor(plan: StoragePlan, random: SeededRandom, start: GroupStart | undefined, flushMs = 0) {
+    this.flushMs = flushMs;
     this.plan = plan;
     this.random = random;
     if (start === undefined) return;
@@ -91,6 +94,8 @@ class EntryStorage implements ReplicaStorage {
   private readonly machine: Machine;
   private readonly listener: AppendListener;
   private isWriting = false;
+  /** The last work that must be written without delay. */
+  private due: AppendWork | undefined;
 
   constructor(disk: EntryDisk, plan: StoragePlan, random: SeededRandom, machine: Machine, listener: AppendListener) {
     this.disk = disk;
@@ -130,6 +135,14 @@ class EntryStorage implements ReplicaStorage {
   append(work: AppendWork): void {
     this.handedOut.store(work);
     this.disk.unsynced.push(work);
+    if (work.mayWait) this.machine.after(this.disk.flushMs * 1000, () => this.flushTo(work));
+    else this.flushTo(work);
+  }
+
+  private flushTo(work: AppendWork): void {
+    const { unsynced } = this.disk;
+    if (unsynced.indexOf(work) <= unsynced.indexOf(this.due!)) return;
+    this.due = work;
     if (!this.isWriting) this.write();
   }
 
@@ -193,7 +206,7 @@ class EntryStorage implements ReplicaStorage {
     assert(works.length === count, 'what was written is there to be synced');
     if (!this.listener.reached('after-sync')) return;
     this.isWriting = false;
-    if (disk.unsynced.length > 0) this.write();
+    if (disk.unsynced.includes(this.due!)) this.write();
     for (const work of works) this.listener.durable(work);
   }
 

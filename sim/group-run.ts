@@ -1,6 +1,7 @@
 import { AssertionError } from '../src/base/index.ts';
 import { type Entry, EntryKind, type Message, type NodeId, type RaftConfig, type RaftNode } from '../src/raft/index.ts';
 import { Administrator } from './administrator.ts';
+import { CachingCheck } from './caching-check.ts';
 import { Chaos } from './chaos.ts';
 import { EntryDisk } from './entry-disk.ts';
 import type { EntryLog } from './entry-log.ts';
@@ -50,6 +51,8 @@ export interface RunResult {
   readonly virtualMs: number;
   readonly eventCount: number;
   readonly committedCount: number;
+  /** How often entries were acknowledged from memory. */
+  readonly cachedCount: number;
   readonly writesAnswered: number;
   readonly readsAnswered: number;
 }
@@ -85,6 +88,7 @@ export async function runGroup(plan: Plan, parts: Parts, trace = new Trace()): P
     virtualMs: run.scheduler.nowUs / 1000,
     eventCount: run.scheduler.eventCount,
     committedCount: run.checker.committedIndex,
+    cachedCount: run.cachingCheck.count,
     writesAnswered: run.load.writesAnswered,
     readsAnswered: run.load.readsAnswered,
   };
@@ -100,6 +104,7 @@ function failureOf(error: unknown): Omit<Failure, 'atMs'> {
 class GroupRun {
   readonly scheduler = new Scheduler();
   readonly checker: SafetyChecker;
+  readonly cachingCheck: CachingCheck;
   readonly load: Load;
   private readonly plan: Plan;
   private readonly parts: Parts;
@@ -128,6 +133,10 @@ class GroupRun {
     };
     const durableOf = (id: NodeId): EntryLog => this.replicaOf(id)!.disk.durable;
     this.checker = new SafetyChecker(start, history, durableOf, onCommitted);
+    this.cachingCheck = new CachingCheck(this.checker, (id) => {
+      const replica = this.replicaOf(id)!;
+      return !replica.isRunning || replica.isOutOfService || replica.node.isUncertain;
+    });
     this.network = new SimNetwork<Message>(scheduler, random(Stream.network), nodeCount, (_, to, message) => {
       this.replicaOf(to)!.receive(message);
     });
@@ -136,6 +145,7 @@ class GroupRun {
       scheduler,
       trace,
       checker: this.checker,
+      cachingCheck: this.cachingCheck,
       payloads: parts.payloads,
       createNode: (config) => parts.createNode(config),
       send: (message) => this.network.send(message.from, message.to, message, sizeOf(message)),
@@ -315,7 +325,7 @@ function sizeOf(message: Message): number {
 export function coreParts(createNode: (config: RaftConfig) => RaftNode): Parts {
   return {
     createNode,
-    createDisk: (plan, random, start) => new EntryDisk(plan.storage, random, start),
+    createDisk: (plan, random, start) => new EntryDisk(plan.storage, random, start, plan.group.caching?.flushMs),
     payloads: plainPayloads,
     settles: false,
   };

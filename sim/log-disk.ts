@@ -95,12 +95,13 @@ export class LogDisk implements ReplicaDisk {
   }
 
   private async recover(machine: Machine, listener: AppendListener): Promise<ReplicaStorage | undefined> {
-    const { limits } = this.plan;
+    const { limits, group } = this.plan;
     const settings = {
       ...DEFAULT_LOG_SETTINGS,
       segmentBytesMax: limits.segmentBytesMax,
       indexIntervalBytes: limits.indexIntervalBytes,
       retentionMs: -1,
+      writeCaching: group.caching && { flushMs: group.caching.flushMs, flushBytes: 20_000, flushRecords: 1_000 },
     };
     let fatal: LogError | undefined;
     const manager = await openLogManager({
@@ -139,7 +140,7 @@ export class LogDisk implements ReplicaDisk {
     const { start } = this;
     if (start === undefined || log.lastIndex >= start.entries.length) return;
     const { entries, hardState } = start;
-    const work = { hardState, mustSync: true, snapshot: undefined, entries, responses: [] };
+    const work = { hardState, mustSync: true, mayWait: false, snapshot: undefined, entries, responses: [] };
     this.unsynced.push(work);
     await new Promise<void>((resolve, reject) => {
       log.setProgressListener({

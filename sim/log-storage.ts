@@ -200,7 +200,8 @@ export class LogStorage implements ReplicaStorage {
     const { work } = pending;
     this.machine.settleSoon();
     if (work.snapshot === undefined) {
-      pending.append = this.log.append(work.entries, work.hardState);
+      if (!work.mayWait) this.log.flushCached();
+      pending.append = this.log.append(work.entries, work.hardState, { mayWait: work.mayWait });
       if (pending.append <= this.log.durableAppend)
         this.machine.after(0, () => this.progressed(this.log.durableAppend));
       return;

@@ -39,6 +39,14 @@ export interface GroupPlan {
   readonly storageStallTicks: number;
   /** A node compacts its log after this many applied entries; 0: only when a fault requests it. */
   readonly compactEveryEntries: number;
+  /** Missing: there is no write caching. */
+  readonly caching?: {
+    readonly flushMs: number;
+    /** Chance per thousand that an entry must not be cached. */
+    readonly syncedPermille: number;
+    /** Whether a leader notices at its next tick that a voter cannot be heard. */
+    readonly seesGone: boolean;
+  };
 }
 
 export interface StoragePlan {

@@ -62,9 +62,9 @@ function isSame(left: EntryLog, right: EntryLog): boolean {
  * node starts.
  */
 function isSameState({ hardState, lastIndex }: EntryLog, found: EntryLog): boolean {
-  const { term, vote, commit } = found.hardState;
+  const { term, vote, commit, isCaching } = found.hardState;
   const isCommitFitting = commit >= Math.min(hardState.commit, lastIndex) && commit <= found.lastIndex;
-  return term === hardState.term && vote === hardState.vote && isCommitFitting;
+  return term === hardState.term && vote === hardState.vote && isCaching === hardState.isCaching && isCommitFitting;
 }
 
 function describe(log: EntryLog): string {

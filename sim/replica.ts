@@ -17,6 +17,7 @@ import {
   type Storage,
 } from '../src/raft/index.ts';
 import { AppliedState } from './applied-state.ts';
+import type { CachingCheck } from './caching-check.ts';
 import { type Answer, ClientCalls } from './client-calls.ts';
 import { describeMessage, describeWork } from './describe-message.ts';
 import type { EntryLog } from './entry-log.ts';
@@ -35,6 +36,7 @@ export interface ReplicaWorld {
   readonly scheduler: Scheduler;
   readonly trace: Trace;
   readonly checker: SafetyChecker;
+  readonly cachingCheck: CachingCheck;
   readonly payloads: PayloadFormat;
   createNode(config: RaftConfig): RaftNode;
   /** False: the message was dropped at once. */
@@ -145,6 +147,7 @@ export class Replica implements Witness {
     this.machine.stop();
     this.disk.crash(unsynced);
     this.forgetLife();
+    this.world.cachingCheck.settle();
     if (downMs >= 0) this.world.scheduler.after(downMs * 1000, () => this.start());
   }
 
@@ -184,7 +187,9 @@ export class Replica implements Witness {
         }
         this.calls.addWrite(writeId, answer);
         const payload = this.world.payloads.make(writeId, sizeBytes, this.storage!.nextOffset, this.node.term);
-        const result = this.node.propose(payload);
+        const { caching } = this.world.plan.group;
+        const isCacheable = caching !== undefined && !this.machine.random.permille(caching.syncedPermille);
+        const result = this.node.propose(payload, EntryKind.Data, isCacheable);
         this.note('propose', writeId, 0, 0, () => `${writeId} ${JSON.stringify(result)}`);
         if (result.outcome === 'refused') this.calls.answerWrite(writeId, 'refused');
         if (result.outcome === 'appended') this.calls.placeWrite(writeId, result.index, result.term);
@@ -260,7 +265,8 @@ export class Replica implements Witness {
     this.install(storage.startSnapshot);
     const random = this.machine.random;
     const config = configOf(group, this.id, storage.forCore, () => random.next());
-    this.core = world.createNode(storage.startsApplied ? { ...config, applied: this.applied } : config);
+    const isGone = (peer: NodeId): boolean => group.caching?.seesGone === true && !world.hears(peer, this.id);
+    this.core = world.createNode({ ...config, isGone, applied: storage.startsApplied ? this.applied : 0 });
     if (storage.startsApplied) this.catchUpMembership(storage);
     world.checker.started(this);
     this.note('recovered', this.applied, storage.handedOut.lastIndex, this.node.term);
@@ -344,6 +350,7 @@ export class Replica implements Witness {
     }
     if (!this.isRunning) return;
     this.world.checker.observe(this);
+    this.world.cachingCheck.observe(this);
     this.storage!.committed(this.node.commitIndex);
   }
 

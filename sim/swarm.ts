@@ -22,6 +22,7 @@ export const Stream = {
   administrator: 6,
   fetches: 7,
   overlappingChanges: 8,
+  caching: 9,
   machine: 100,
 } as const;
 

@@ -14,6 +14,7 @@ export type Invariant =
   | 'committed entries are never truncated'
   | 'durable before dependent messages'
   | 'acknowledged writes survive'
+  | 'cached entries survive a minority'
   | 'linearizable history'
   | 'follower reads up to the commit'
   | 'learners never count'

@@ -8,6 +8,7 @@ import {
   type RunResult,
   runGroup,
   type Trace,
+  withCaching,
 } from '../sim/index.ts';
 import { createRaftNode } from '../src/raft/index.ts';
 
@@ -51,14 +52,17 @@ export async function layerOf(name: LayerName): Promise<SimLayer<AnyPlan>> {
   return layer as SimLayer<AnyPlan>;
 }
 
+/** Every fourth run has write caching. */
+const isCaching = (seed: number): boolean => seed % 4 === 3;
+
 function groupLayer(name: 'core' | 'log'): SimLayer<Plan> {
   const parts = name === 'core' ? coreParts(createRaftNode) : logParts(createRaftNode);
   return {
-    makePlan: (seed) => makePlan(seed, name),
+    makePlan: (seed) => (isCaching(seed) ? withCaching(makePlan(seed, name)) : makePlan(seed, name)),
     run: (plan, trace) => runGroup(plan, parts, trace),
     achievements: (outcome) => {
-      const { committedCount, writesAnswered, readsAnswered } = outcome as RunResult;
-      return `${committedCount} committed, ${writesAnswered} writes and ${readsAnswered} reads answered`;
+      const { committedCount, cachedCount, writesAnswered, readsAnswered } = outcome as RunResult;
+      return `${committedCount} committed, ${cachedCount} times from memory, ${writesAnswered} writes and ${readsAnswered} reads answered`;
     },
     minimize: (plan, failedAtMs, stillFails) => minimize(plan, failedAtMs, groupSimplifications, stillFails),
   };
@@ -101,13 +105,20 @@ async function linksLayer() {
 }
 
 async function clusterLayer(name: 'cluster' | 'balanced' | 'tiered') {
-  const { clusterSimplifications, makeBalancedPlan, makeClusterPlan, makeTieredPlan, runCluster, SOUND_CLUSTER } =
-    await import('../sim/cluster/index.ts');
+  const {
+    clusterSimplifications,
+    makeBalancedPlan,
+    makeClusterPlan,
+    makeTieredPlan,
+    runCluster,
+    SOUND_CLUSTER,
+    withClusterCaching,
+  } = await import('../sim/cluster/index.ts');
   const generators = { cluster: makeClusterPlan, balanced: makeBalancedPlan, tiered: makeTieredPlan };
   type ClusterPlan = ReturnType<typeof makeClusterPlan>;
   type ClusterResult = Awaited<ReturnType<typeof runCluster>>;
   const layer: SimLayer<ClusterPlan> = {
-    makePlan: (seed) => generators[name](seed),
+    makePlan: (seed) => (isCaching(seed) ? withClusterCaching(generators[name](seed)) : generators[name](seed)),
     run: (plan, trace) => runCluster(plan, SOUND_CLUSTER, trace),
     achievements: (outcome) => {
       const { acknowledgedCount, readCount, sharedCount, storeReadCount } = outcome as ClusterResult;

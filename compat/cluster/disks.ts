@@ -16,7 +16,7 @@ export function folderOf(node: ClusterNode): string {
   return node.logFile.replace(/\.log$/, '');
 }
 
-async function chronik(bootstrap: string, command: string): Promise<void> {
+export async function chronik(bootstrap: string, command: string): Promise<void> {
   const { code, output } = await runProgram(join(repositoryRoot, 'bin', 'chronik'), [
     ...command.split(' '),
     '-b',

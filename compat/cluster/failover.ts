@@ -1,6 +1,7 @@
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
 import { equal, pause, until } from '../../test/support/system/expect.ts';
 import { expectWithinPromise } from '../../test/support/system/machine.ts';
+import { chronik } from './disks.ts';
 import { allInSync, ms, type Scenario, type Stage } from './scenario.ts';
 
 /**
@@ -104,6 +105,27 @@ export const failovers: Readonly<Record<string, Scenario>> = {
         leader.launch();
       });
       expectWithinPromise(gapMs, failoverGapMs, `longest gap ${ms(gapMs)}`);
+    },
+  },
+
+  'write-caching': {
+    shows: 'with write.caching, kill -9 of each node in turn and a stop of all nodes lose nothing',
+    chronikOnly: true,
+    run: async (stage) => {
+      const cluster = await stage.cluster();
+      await underLoad(stage, cluster, async (topic) => {
+        await chronik(cluster.bootstrap, `config set topic:${topic} write.caching=true flush.ms=1000`);
+        for (const node of cluster.nodes) {
+          await pause(1500);
+          await node.kill();
+          node.launch();
+          await until(30_000, 'the node reports its lost cache', () => node.log().includes('lost cached records'));
+          await allInSync(cluster, 60_000);
+        }
+        await pause(1500);
+        await Promise.all(cluster.nodes.map((node) => node.stop()));
+        await cluster.launch();
+      });
     },
   },
 

@@ -231,6 +231,8 @@ export interface ClusterPlan {
   readonly layer: 'cluster' | 'balanced' | 'tiered';
   /** Missing: there is no object store. */
   readonly tiering?: TieringPlan;
+  /** Missing: no topic has `write.caching`. */
+  readonly caching?: { readonly flushMs: number; readonly flushBytes: number };
   readonly nodes: NodesPlan;
   readonly load: ClusterLoad;
   readonly linkQuality: LinkQuality;

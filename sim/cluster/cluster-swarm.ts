@@ -28,6 +28,7 @@ export const ClusterStream = {
   pipelining: 31,
   disks: 40,
   balance: 46,
+  caching: 50,
   load: 100_000,
 } as const;
 

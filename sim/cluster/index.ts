@@ -1,4 +1,5 @@
 export { makeBalancedPlan } from './balanced-swarm.ts';
+export { withClusterCaching } from './caching-swarm.ts';
 export type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 export { type ClusterParts, type ClusterResult, runCluster, SOUND_CLUSTER } from './cluster-run.ts';
 export { clusterSimplifications } from './cluster-simplifications.ts';

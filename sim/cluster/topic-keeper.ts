@@ -48,7 +48,10 @@ export class TopicKeeper {
       'segment.ms': COMPACTED_SEGMENT_MS,
       'delete.retention.ms': load.deleteRetentionMs,
     };
-    const tiering = Object.entries(tieringConfigs(plan)).map(([name, value]) => ({ name, value: String(value) }));
+    const common = Object.entries({ ...tieringConfigs(plan), ...cachingConfigs(plan) }).map(([name, value]) => ({
+      name,
+      value: String(value),
+    }));
     this.administrator = administrator;
     this.mayBeFewer = plan.faults.some((fault) => fault.kind === 'remove' && !fault.returns);
     this.replicationFactor = nodes.replicationFactor;
@@ -64,7 +67,7 @@ export class TopicKeeper {
       { name: INVOICES, numPartitions: load.transactions?.partitions ?? 0, configs: [] },
     ]
       .filter(({ numPartitions }) => numPartitions > 0)
-      .map((topic) => ({ ...topic, configs: [...topic.configs, ...tiering] }));
+      .map((topic) => ({ ...topic, configs: [...topic.configs, ...common] }));
   }
 
   get topics(): readonly string[] {
@@ -174,4 +177,9 @@ function tieringConfigs({ tiering }: ClusterPlan): Record<string, string | numbe
     ...(tiering.losesCluster ? { 'remote.copy.interval.ms': 1_000 } : {}),
     'file.delete.delay.ms': tiering.deleteDelayMs,
   };
+}
+
+function cachingConfigs({ caching }: ClusterPlan): Record<string, number | boolean> {
+  if (caching === undefined) return {};
+  return { 'write.caching': true, 'flush.ms': caching.flushMs, 'flush.bytes': caching.flushBytes };
 }

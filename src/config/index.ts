@@ -30,6 +30,7 @@ export {
   type LogSettings,
   ResourceType,
   type TopicSettings,
+  type WriteCaching,
 } from './types.ts';
 export {
   ineffectiveConfigs,

@@ -5,6 +5,7 @@ import { schemaRulesOf } from './schema-rules.ts';
 import { fileKey } from './secret-file.ts';
 import { ConfigSource, type LiveConfig, type Overrides, type SourcedValue, type TopicSettings } from './types.ts';
 import { splitList } from './values.ts';
+import { writeCachingOf } from './write-caching.ts';
 
 const NONE: Overrides = new Map();
 
@@ -194,6 +195,7 @@ export class ServerConfig implements LiveConfig {
       remoteCopyDisabled: flag('remote.log.copy.disable'),
       localRetentionMs: orElse('local.retention.ms', 'retention.ms'),
       localRetentionBytes: orElse('local.retention.bytes', 'retention.bytes'),
+      writeCaching: flag('write.caching') ? writeCachingOf(number) : undefined,
       maxMessageBytes: number('max.message.bytes'),
       timestampType: text('message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
       timestampBeforeMsMax: number('message.timestamp.before.max.ms'),

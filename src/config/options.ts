@@ -307,6 +307,11 @@ function warnings(
     }
     return lines;
   }
+  if (given.has('wal.sync.enable') && given.text('wal.sync.enable') === 'false') {
+    lines.push(
+      `${given.label('wal.sync.enable')} leaves votes and metadata unsynced: the power failure of one node can lose records and make replicas differ. For speed, set write.caching on topics instead.`,
+    );
+  }
   if (members.sharesHost) {
     const chosen = [
       ...(given.has('data.dir') || given.has('log.dirs') || given.has('log.dir')

@@ -49,6 +49,15 @@ export interface LogSettings {
   /** Limits for copied segments on a node, as retentionMs and retentionBytes. */
   readonly localRetentionMs: number;
   readonly localRetentionBytes: number;
+  /** Absent if records are synced before they are acknowledged. */
+  readonly writeCaching?: WriteCaching | undefined;
+}
+
+/** Limits for the records of a partition that wait in memory; they are written when one is reached. */
+export interface WriteCaching {
+  readonly flushMs: number;
+  readonly flushBytes: number;
+  readonly flushRecords: number;
 }
 
 /** The settings of a topic that the log and the write path use. */

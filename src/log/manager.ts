@@ -39,6 +39,7 @@ import { SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
 import { WalFolder } from './wal-folder/wal-folder.ts';
+import { WriteCache } from './wal/write-cache.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
@@ -134,7 +135,11 @@ class NodeLogManager implements LogManager {
       syncWal: () => this.#slots.sync(),
       onFatal: (error) => this.#onFatal(error),
       refusal: () => this.#flusher.diskFull,
-      push: (item) => this.#queue.push(item),
+      writeCache: new WriteCache({
+        clock,
+        bytesMax: tailBytesMax / 4,
+        push: (item) => this.#queue.push(item),
+      }),
       onFlushable: (log: MaintainedLog) => this.#flusher.onFlushable(log),
     };
     const { raiseFormat } = options;
@@ -269,6 +274,7 @@ class NodeLogManager implements LogManager {
     this.space.stop();
     await this.#periodicTasks?.stop();
     this.#removals.stop();
+    this.#context.writeCache.flush();
     this.#flusher.carrySmallRests();
     await this.#queue.drained();
     if (this.#options.disk.persistent && this.#fatal === undefined) {

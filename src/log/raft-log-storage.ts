@@ -35,6 +35,11 @@ export interface AppendOptions {
    * memory can be reused.
    */
   readonly onReleased?: (() => void) | undefined;
+  /**
+   * True: the write waits within the limits of the log's `writeCaching` setting, if it has that. Any other write of the
+   * log, and `flushCached`, end the wait.
+   */
+  readonly mayWait?: boolean;
 }
 
 export interface SnapshotSegment {
@@ -157,6 +162,15 @@ export interface RaftLogStorage {
    * entry that is in the log now, not to one that a waiting append or snapshot will replace it with.
    */
   commitTo(index: Index): void;
+  /**
+   * Raises highWatermark and lastStableOffset to include the entries up to `index`, which a majority has in memory. They
+   * go back only if these entries are truncated.
+   */
+  exposeTo(index: Index): void;
+  /** Starts to write the appends that wait because of `mayWait`. */
+  flushCached(): void;
+  /** Whether the node's memory for entries is full, so that it must not acknowledge more before it has written them. */
+  readonly isMemoryFull: boolean;
   /** Sets the receiver of progress: the replica that owns the log. Replaces the previous one. */
   setProgressListener(listener: LogProgress): void;
   /** The last applied membership, which survives restarts. Empty until it is first set, and in logs of release 0.1. */

@@ -96,6 +96,8 @@ export interface RecordLog {
   /** Records below it were deleted by DeleteRecords, not by retention; 0 if none were. Survives restarts. */
   readonly deletedOffset: Offset;
   readonly highWatermark: Offset;
+  /** Offset after the last committed record. Below `highWatermark` while records are cached (`write.caching`). */
+  readonly committedOffset: Offset;
   readonly lastStableOffset: Offset;
   /** The producer whose transaction holds back `lastStableOffset`; undefined if none does. */
   readonly oldestTransaction: ActiveProducer | undefined;
@@ -120,6 +122,6 @@ export interface RecordLog {
   abortedTransactions(from: Offset, to: Offset): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]>;
   /** State of all producers, including uncommitted batches: the next append is validated against it. */
   readonly producers: ProducerStates;
-  /** DeleteRecords: raises logStartOffset to at most the highWatermark, durably. */
+  /** DeleteRecords: raises logStartOffset to at most `committedOffset`, durably. */
   deleteRecordsBefore(offset: Offset): Promise<void>;
 }

@@ -13,7 +13,7 @@ import type { InstallImage } from './snapshot/snapshot-manifest.ts';
 import { emptyLogImage, type LogImage } from './state/log-image.ts';
 import type { LogId, LogSettings } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
-import { FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
+import { FLAG_CACHING, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
 import { type ReplayEnd, type ReplayTarget, replayWal } from './wal/wal-recovery.ts';
 import type { WalSlots } from './wal/wal-slots.ts';
 
@@ -110,9 +110,11 @@ export class Recovery implements ReplayTarget {
         return undefined;
       case FrameType.DirectEntry:
         return this.#replayDirectEntry(log, frame, generation);
-      case FrameType.HardState:
-        entryLog.restoreHardState({ term: frame.term, vote: frame.extra, commit: frame.index });
+      case FrameType.HardState: {
+        const hardState = { term: frame.term, vote: frame.extra, commit: frame.index };
+        entryLog.restoreHardState((frame.flags & FLAG_CACHING) === 0 ? hardState : { ...hardState, isCaching: true });
         return undefined;
+      }
       case FrameType.Membership:
         entryLog.restoreMembership(frame.index, parse<MembershipConfig>(frame));
         return undefined;

@@ -109,6 +109,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   get memoryFrom(): Index {
     return this.entryLog.tail.first?.index ?? this.lastIndex + 1;
   }
+  get isMemoryFull(): boolean {
+    return this.#context.budget.isFull;
+  }
   get peerNextIndex(): Index {
     return this.entryLog.tail.peerNextIndex;
   }
@@ -123,7 +126,16 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   append(entries: readonly Entry[], hardState?: HardState, options?: AppendOptions): number {
-    return this.entryLog.append(entries, hardState, options);
+    const limits = options?.mayWait === true ? this.segments.settings.writeCaching : undefined;
+    return this.entryLog.append(entries, hardState, options, limits);
+  }
+
+  flushCached(): void {
+    this.entryLog.queue.flush();
+  }
+
+  exposeTo(index: Index): void {
+    this.entryLog.exposeTo(index);
   }
 
   commitTo(index: Index): void {
@@ -189,6 +201,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
   get highWatermark(): Offset {
     return this.entryLog.highWatermark;
+  }
+  get committedOffset(): Offset {
+    return this.entryLog.committedOffset;
   }
   get lastStableOffset(): Offset {
     const { highWatermark, state } = this.entryLog;
@@ -331,8 +346,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   async #raiseStart(offset: Offset, present: Offset, flags: number): Promise<void> {
     const { entryLog, segments } = this;
     entryLog.throwIfFailed();
-    if (offset > this.highWatermark) {
-      const reason = `offset ${offset} is above the high watermark, ${this.highWatermark}`;
+    if (offset > this.committedOffset) {
+      const reason = `offset ${offset} is above the high watermark, ${this.committedOffset}`;
       throw new LogError('offset-out-of-range', `${entryLog.name}: ${reason}`);
     }
     // Not beyond what is written: entries that others committed, but this disk refused, would be missing after a crash.

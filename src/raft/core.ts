@@ -1,3 +1,4 @@
+import { CachingState } from './caching-state.ts';
 import type { RaftSettings } from './config.ts';
 import { RaftLog } from './log.ts';
 import { MessageBuffer } from './message-buffer.ts';
@@ -21,6 +22,7 @@ export class Core {
   readonly storage: Storage;
   readonly log: RaftLog;
   readonly tracker: Tracker;
+  readonly caching = new CachingState();
 
   // Persistent (paper, figure 2); the log is the third part.
   term: Term = 0;
@@ -83,8 +85,10 @@ export class Core {
   }
 
   send(message: Message): void {
-    if (this.rules.waitsForStorage(message.type)) this.messagesAfterAppend.push(message);
-    else this.messages.push(message);
+    if (this.rules.waitsForStorage(message.type)) {
+      this.messagesAfterAppend.push(message);
+      this.caching.write = 'now';
+    } else this.messages.push(message);
   }
 
   /**

@@ -4,9 +4,13 @@ import { MessageType, type VoteMessage, type VoteResponseMessage } from './messa
 import { appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import { EntryKind, FORCED_TERM_STEP, NO_NODE, type NodeId, type Term } from './types.ts';
+import { isUncertain } from './write-caching.ts';
 
 // Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
 // every election timer, so without it a node that cannot win could keep the one that can from ever campaigning.
+
+/** Election timeouts after its start for which a node waits for missing voters, if a majority is uncertain. */
+const UNCERTAIN_WAIT_TIMEOUTS = 10;
 
 /** Starts an election, if this node may. `transfer`: the leader requested it, so there is no pre-vote. */
 export function campaign(core: Core, transfer: boolean): void {
@@ -85,7 +89,8 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
 type ResponseType = VoteResponseMessage['type'];
 
 function grantVote(core: Core, to: NodeId, type: ResponseType, term: Term): void {
-  core.send({ type, from: core.id, to, term, reject: false, commit: 0, commitTerm: 0 });
+  const grant = { type, from: core.id, to, term, reject: false, commit: 0, commitTerm: 0 };
+  core.send(isUncertain(core) ? { ...grant, uncertainTerm: core.caching.uncertainTerm } : grant);
 }
 
 /** Includes the commit index, for a candidate that cannot win before it knows it. */
@@ -115,13 +120,27 @@ export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   const awaited = core.role === 'pre-candidate' ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   if (message.type !== awaited) return;
   const peer = core.tracker.get(message.from);
-  if (peer !== undefined) peer.vote ??= !message.reject;
+  if (peer !== undefined && peer.vote === undefined) {
+    peer.vote = !message.reject;
+    peer.isVoteUncertain = mayLack(core, message.uncertainTerm);
+  }
   const result = core.rules.electionResult(core.tracker);
   if (result === 'lost') becomeFollower(core, core.term, NO_NODE);
-  else if (result === 'won' && core.role === 'pre-candidate') startElection(core, false);
-  else if (result === 'won') {
+  if (result !== 'won' || !hasSufficientVotes(core)) return;
+  if (core.role === 'pre-candidate') startElection(core, false);
+  else {
     becomeLeader(core);
     if (core.rules.appendsNoOpWhenElected) appendNoOp(core);
     broadcastAppend(core);
   }
+}
+
+/** Whether this node may lack entries that were acknowledged up to `term`. */
+function mayLack({ log, caching }: Core, term: Term | undefined): boolean {
+  return term !== undefined && log.lastTerm <= term && caching.ledTerm < term;
+}
+
+function hasSufficientVotes({ rules, tracker, now, settings }: Core): boolean {
+  const hasWaited = now >= UNCERTAIN_WAIT_TIMEOUTS * settings.electionTicks;
+  return [tracker.voters, tracker.votersOutgoing].every((half) => rules.areVotesSufficient(half, hasWaited));
 }

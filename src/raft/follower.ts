@@ -7,6 +7,7 @@ import {
   type SnapshotMessage,
 } from './message-types.ts';
 import { quiesceAsFollower } from './quiescence.ts';
+import { acknowledgeAppend, requestLogEnd } from './write-caching.ts';
 
 // The receiving side of AppendEntries and InstallSnapshot (paper, figure 2 and section 7).
 
@@ -31,7 +32,7 @@ export function onAppend(core: Core, message: AppendMessage): void {
   }
   const lastMatching = prevIndex + entries.length;
   log.commitTo(rules.followerCommit(message.commit, lastMatching));
-  core.sendAppendResponse(message.from, lastMatching);
+  acknowledgeAppend(core, message, lastMatching);
 }
 
 /**
@@ -54,6 +55,7 @@ function refuseAppend(core: Core, message: AppendMessage): void {
 
 export function onHeartbeat(core: Core, message: HeartbeatMessage): void {
   core.log.commitTo(message.commit);
+  requestLogEnd(core);
   if (message.quiesce && quiesceAsFollower(core, message.commit)) return;
   core.send({
     type: MessageType.HeartbeatResponse,

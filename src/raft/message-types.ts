@@ -25,6 +25,10 @@ export const MessageType = {
   ReadIndexResponse: 14,
   /** From the node's own storage: what was handed out is durable. Never sent to another node. */
   StorageAppended: 15,
+  /** Write caching: a follower has entries in memory; an uncertain one asks where the leader's log ends. */
+  Cached: 16,
+  LogEndRequest: 17,
+  LogEndResponse: 18,
 } as const;
 export type MessageType = (typeof MessageType)[keyof typeof MessageType];
 
@@ -43,6 +47,21 @@ export interface AppendMessage extends Envelope {
   readonly commit: Index;
   /** Contiguous from prevIndex + 1. May be empty: a probe, or only a new commit index. */
   readonly entries: readonly Entry[];
+  /** The receiver may acknowledge the entries from memory, and write them later. Missing if false. */
+  readonly isCached?: true;
+}
+
+export interface CachedMessage extends Envelope {
+  readonly type: typeof MessageType.Cached;
+  /** The last index that is known to match. */
+  readonly index: Index;
+}
+
+export interface LogEndMessage extends Envelope {
+  readonly type: typeof MessageType.LogEndRequest | typeof MessageType.LogEndResponse;
+  readonly requestId: number;
+  /** In the response: the leader's last index. */
+  readonly index: Index;
 }
 
 export interface AppendResponseMessage extends Envelope {
@@ -69,6 +88,8 @@ export interface VoteResponseMessage extends Envelope {
   /** Rejected: the sender's commit index and the term of the entry there; else 0. */
   readonly commit: Index;
   readonly commitTerm: Term;
+  /** Granted: the sender may have lost entries that it acknowledged up to this term. Missing if it is certain. */
+  readonly uncertainTerm?: Term;
 }
 
 export interface HeartbeatMessage extends Envelope {
@@ -146,6 +167,8 @@ export interface StorageAppendedMessage extends Envelope {
 export type Message =
   | AppendMessage
   | AppendResponseMessage
+  | CachedMessage
+  | LogEndMessage
   | VoteMessage
   | VoteResponseMessage
   | HeartbeatMessage

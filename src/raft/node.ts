@@ -22,6 +22,7 @@ import { storedVote, votedFor } from './stored-vote.ts';
 import { tick } from './ticks.ts';
 import { requestTransfer } from './transfer.ts';
 import { type Entry, EntryKind, type HardState, type Index, NO_NODE, type NodeId, type Term } from './types.ts';
+import { becomeUncertain, cachedIndex, isLeaderCaching, isUncertain, onWorkDurable } from './write-caching.ts';
 
 /** Creates a node from the state in its storage: a follower without a leader, in the term in which it stopped. */
 export function createRaftNode(config: RaftConfig): RaftNode {
@@ -79,6 +80,18 @@ export class CoreRaftNode implements RaftNode {
     return this.core.log.committed;
   }
 
+  get cachedIndex(): Index {
+    return cachedIndex(this.core);
+  }
+
+  get isCaching(): boolean {
+    return isLeaderCaching(this.core);
+  }
+
+  get isUncertain(): boolean {
+    return isUncertain(this.core);
+  }
+
   get lastIndex(): Index {
     return this.core.log.lastIndex;
   }
@@ -107,9 +120,9 @@ export class CoreRaftNode implements RaftNode {
     tick(this.core);
   }
 
-  propose(data: Buffer, kind: EntryKind = EntryKind.Data): ProposeResult {
+  propose(data: Buffer, kind: EntryKind = EntryKind.Data, isCacheable = false): ProposeResult {
     this.#wakeLeader();
-    return propose(this.core, kind, data);
+    return propose(this.core, kind, data, isCacheable);
   }
 
   proposeBatch(data: readonly Buffer[]): ProposeResult {
@@ -166,6 +179,7 @@ export class CoreRaftNode implements RaftNode {
     const { append, committed } = this.#output.takeOutstanding();
     if (append !== undefined) {
       this.core.worksOutstanding--;
+      onWorkDurable(this.core, append);
       for (const response of append.responses) if (response.to === this.core.id) step(this.core, response);
     }
     const last = committed[committed.length - 1];
@@ -177,6 +191,7 @@ export class CoreRaftNode implements RaftNode {
     if (core.storageFailed) return;
     core.worksOutstanding--;
     core.ticksSinceWorkDone = 0;
+    onWorkDurable(core, work);
     for (const response of work.responses) {
       if (response.to === core.id) step(core, response);
       else core.messages.push(response);
@@ -281,6 +296,7 @@ function loadState(core: Core, hardState: HardState, applied: Index): void {
   log.commitTo(hardState.commit);
   core.term = hardState.term;
   core.vote = votedFor(hardState.vote);
+  if (hardState.isCaching === true) becomeUncertain(core);
   if (applied > 0) {
     log.commitTo(applied);
     log.appliedTo(applied);

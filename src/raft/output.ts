@@ -6,6 +6,7 @@ import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
 import { flushAppends } from './replication.ts';
 import { storedVote } from './stored-vote.ts';
 import { type Entry, type HardState, NO_NODE, type NodeId } from './types.ts';
+import { cacheOwnEntries } from './write-caching.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
@@ -104,7 +105,8 @@ export class Output {
   }
 
   get #mustSyncHardState(): boolean {
-    return this.#core.term !== this.#hardState.term || storedVote(this.#core.vote) !== this.#hardState.vote;
+    const { term, vote, caching } = this.#core;
+    return term !== this.#hardState.term || storedVote(vote) !== this.#hardState.vote || caching.mustWriteMark;
   }
 
   get #mustWriteHardState(): boolean {
@@ -119,8 +121,11 @@ export class Output {
 
   #takeAppendWork(): AppendWork | undefined {
     const core = this.#core;
-    const { log } = core;
+    const { log, caching } = core;
     const entries = log.takeEntriesToWrite();
+    if (entries.length > 0 && core.role === 'leader') cacheOwnEntries(core);
+    const { write, mustWriteMark } = caching;
+    caching.write = 'nothing';
     const snapshot = log.takeSnapshotToWrite();
     const mustSyncHardState = this.#mustSyncHardState;
     let hardState: HardState | undefined;
@@ -128,20 +133,25 @@ export class Output {
     const commitMoved = log.committed !== this.#hardState.commit;
     if (this.#mustWriteHardState || (commitMoved && (entries.length > 0 || snapshot !== undefined))) {
       hardState = { term: core.term, vote: storedVote(core.vote), commit: log.committed };
+      if (caching.isMarked) hardState = { ...hardState, isCaching: true };
       this.#hardState = hardState;
+      caching.mustWriteMark = false;
     }
     const hasWork = entries.length > 0 || snapshot !== undefined || hardState !== undefined;
     if (!hasWork && (core.messagesAfterAppend.count === 0 || this.#sendWithoutWork())) return undefined;
     if (core.worksOutstanding === 0) core.ticksSinceWorkDone = 0;
     core.worksOutstanding++;
     const mustSync = mustSyncHardState || entries.length > 0 || snapshot !== undefined;
-    return {
+    const work = {
       hardState,
       mustSync,
+      mayWait: write === 'later' && !mustSyncHardState,
       snapshot,
       entries,
       responses: core.messagesAfterAppend.take(this.#receipt(snapshot)),
     };
+    if (mustWriteMark && caching.isMarked) caching.markWork = work;
+    return work;
   }
 
   /**

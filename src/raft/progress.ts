@@ -11,6 +11,8 @@ export class Progress {
   readonly inflights: Inflights;
   isLearner: boolean;
   match: Index = 0;
+  /** The peer has the log up to here at least in memory. May be below `match`. */
+  cachedMatch: Index = 0;
   next: Index;
   state: ReplicationState = 'probe';
   pendingSnapshot: Index = 0;
@@ -27,6 +29,8 @@ export class Progress {
   ackedReadId = 0;
   /** The peer's vote in the election that this node has started; undefined: none yet. */
   vote: boolean | undefined;
+  /** The vote is granted, but the peer may have lost acknowledged entries that this node lacks too. */
+  isVoteUncertain = false;
 
   constructor(id: NodeId, isLearner: boolean, next: Index, inflights: Inflights) {
     this.id = id;
@@ -54,6 +58,11 @@ export class Progress {
     this.next = next;
     this.#enter('probe');
     this.#clampSentCommit();
+  }
+
+  /** The index up to which the peer has the log, in memory or on disk. */
+  get received(): Index {
+    return Math.max(this.match, this.cachedMatch);
   }
 
   get paused(): boolean {
@@ -133,6 +142,7 @@ export class Progress {
 
   #enter(state: ReplicationState): void {
     this.state = state;
+    this.cachedMatch = 0;
     this.flowPaused = false;
     this.pendingSnapshot = 0;
     this.inflights.clear();

@@ -30,11 +30,11 @@ function refuse(core: Core, reason: RefusalReason): ProposeResult {
 }
 
 /** Appends one entry, or forwards it to the leader. */
-export function propose(core: Core, kind: EntryKind, data: Buffer): ProposeResult {
+export function propose(core: Core, kind: EntryKind, data: Buffer, isCacheable = false): ProposeResult {
   assert(kind !== EntryKind.ConfChange, 'a membership change is proposed as such');
   const reason = refusalReason(core, data.length);
   if (reason !== undefined) return forwardOrRefuse(core, reason, [{ kind, data }]);
-  const { index, term } = appendEntry(core, kind, data);
+  const { index, term } = appendEntry(core, kind, data, isCacheable);
   broadcastAppend(core);
   return { outcome: 'appended', index, term };
 }

@@ -5,6 +5,7 @@ import { broadcastQuiesce } from './heartbeats.ts';
 import type { Progress } from './progress.ts';
 import { majorityVote } from './quorum.ts';
 import { type Index, NO_NODE } from './types.ts';
+import { isUncertain, unmark } from './write-caching.ts';
 
 // Groups with nothing to do stop ticking, after CockroachDB's example. When every live follower has the whole log and
 // knows that it is committed, the leader sends a last heartbeat that says so. Any request, any other message, or `wake`
@@ -28,6 +29,7 @@ export function maybeQuiesceAsLeader(core: Core): boolean {
 function quiesce(core: Core): void {
   core.quiesced = true;
   reduceBackoff(core);
+  unmark(core);
 }
 
 function isIdle(core: Core): boolean {
@@ -64,7 +66,7 @@ function hasQuorumWhileIdle(core: Core): boolean {
  */
 export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
   const { log } = core;
-  if (core.settings.quiesceAfterTicks === 0) return false;
+  if (core.settings.quiesceAfterTicks === 0 || isUncertain(core)) return false;
   if (log.lastIndex !== leaderCommit || log.applied !== leaderCommit || log.hasUnstableEntries) return false;
   quiesce(core);
   return true;

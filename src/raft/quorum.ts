@@ -63,6 +63,6 @@ export function jointVote<Member>(
   return first === 'lost' || second === 'lost' ? 'lost' : 'pending';
 }
 
-function majority(members: number): number {
+export function majority(members: number): number {
   return Math.floor(members / 2) + 1;
 }

@@ -64,6 +64,8 @@ export interface PeerStatus {
 /** The current state of a member as the leader knows it. It changes, so do not keep it. */
 export type PeerView = Pick<PeerStatus, 'id' | 'match' | 'next' | 'state' | 'recentlyActive'> & {
   readonly isLearner: boolean;
+  /** As `match`, but including entries that the member has only in memory. */
+  readonly received: Index;
 };
 
 /** A copy of a node's state, for operators, metrics and checks. Too slow for hot paths. */
@@ -101,6 +103,15 @@ export interface RaftNode {
   readonly leader: NodeId;
   readonly term: Term;
   readonly commitIndex: Index;
+  /**
+   * On a leader, the index up to which a quorum has the log at least in memory; else the commit index. These entries
+   * are committed later, unless a majority crashes first. Can go back.
+   */
+  readonly cachedIndex: Index;
+  /** Whether this node leads, and the write of its newest entry may wait. */
+  readonly isCaching: boolean;
+  /** Whether it started with `HardState.isCaching`, and may still lack entries that it acknowledged. */
+  readonly isUncertain: boolean;
   readonly lastIndex: Index;
   /** Last index known to be durable on this node: up to it, entries are only kept in the storage. */
   readonly durableIndex: Index;
@@ -120,9 +131,9 @@ export interface RaftNode {
 
   /**
    * Appends one entry, if this node leads. `data` is not copied. Synchronous: entries are appended in the order of the
-   * calls.
+   * calls. `isCacheable`: the entry may count for `cachedIndex` before it is written.
    */
-  propose(data: Buffer, kind?: EntryKind): ProposeResult;
+  propose(data: Buffer, kind?: EntryKind, isCacheable?: boolean): ProposeResult;
   /** Like `propose`, for one or more entries: appends all or none. */
   proposeBatch(data: readonly Buffer[]): ProposeResult;
   /** Proposes a membership change; there can be only one at a time (dissertation, 4.1). */

@@ -14,6 +14,11 @@ export interface AppendWork {
   readonly hardState: HardState | undefined;
   /** False: only the commit index of the hard state has changed, so the write can wait for the next sync. */
   readonly mustSync: boolean;
+  /**
+   * True: the write may be delayed for a short time (write caching). False: it ends the delay of earlier works too, even
+   * if it has nothing to write.
+   */
+  readonly mayWait: boolean;
   /** Replaces the whole log, before `entries` are written. The caller also installs its state. Undefined: none. */
   readonly snapshot: Snapshot | undefined;
   /**

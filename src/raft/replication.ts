@@ -6,6 +6,7 @@ import type { Progress } from './progress.ts';
 import { releasePostponedReads } from './reads.ts';
 import { matchOf } from './tracker.ts';
 import { type Entry, EntryKind } from './types.ts';
+import { mayCache } from './write-caching.ts';
 
 // The leader's sending side of log replication (paper, 5.3), pipelined and flow-controlled (dissertation, 10.2).
 
@@ -13,9 +14,10 @@ const EMPTY = Buffer.alloc(0);
 const NO_ENTRIES: readonly Entry[] = [];
 
 /** Appends an entry with the next index and the current term. The leader counts itself for it when it is durable. */
-export function appendEntry(core: Core, kind: EntryKind, data: Buffer): Entry {
+export function appendEntry(core: Core, kind: EntryKind, data: Buffer, isCacheable = false): Entry {
   const entry: Entry = { index: core.log.lastIndex + 1, term: core.term, kind, data };
   core.log.append(entry);
+  if (!isCacheable) core.caching.syncIndex = entry.index;
   core.uncommittedBytes += data.length;
   core.idleTicks = 0;
   return entry;
@@ -85,7 +87,7 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
 
 function sendEntries(core: Core, peer: Progress, prevTerm: number, entries: readonly Entry[]): void {
   const commit = core.log.committed;
-  core.send({
+  const message = {
     type: MessageType.Append,
     from: core.id,
     to: peer.id,
@@ -94,7 +96,10 @@ function sendEntries(core: Core, peer: Progress, prevTerm: number, entries: read
     prevTerm,
     commit,
     entries,
-  });
+  };
+  // What a learner has in memory counts for nothing.
+  const isCached = mayCache(core) && !peer.isLearner;
+  core.send(isCached ? { ...message, isCached } : message);
   let sizeBytes = 0;
   for (const entry of entries) sizeBytes += entrySizeBytes(entry);
   peer.sent(entries.length, sizeBytes);

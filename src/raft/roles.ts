@@ -67,6 +67,8 @@ export function becomeLeader(core: Core): void {
   trackSelf(core, core.self);
   // There may be a membership change anywhere in the tail, so there can be no new one until the whole tail is applied.
   core.pendingConfIndex = core.log.lastIndex;
+  core.caching.syncIndex = core.log.lastIndex;
+  core.caching.ledTerm = core.term;
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { RaftLog } from './log.ts';
 import { MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
-import { jointIndex, jointVote, type VoteResult } from './quorum.ts';
-import { type Tracker, voteOf } from './tracker.ts';
+import { jointIndex, jointVote, majority, type VoteResult } from './quorum.ts';
+import { receivedOf, type Tracker, voteOf } from './tracker.ts';
 import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
 
 /**
@@ -145,6 +145,37 @@ export const protocolRules = {
    */
   provesDurable(termOfWork: Term, term: Term): boolean {
     return termOfWork === term;
+  },
+
+  // --- Write caching (not in the paper; see write-caching.ts) ---
+
+  /** An entry counts for clients when a majority of each half has it, so every election meets a node that had it. */
+  cachedQuorumIndex(tracker: Tracker): Index {
+    return jointIndex(tracker.voters, tracker.votersOutgoing, receivedOf);
+  },
+
+  /** An entry that must be synced counts only when it is committed, and so do those after it. */
+  mayPassSyncedEntry(syncIndex: Index, committed: Index): boolean {
+    return syncIndex <= committed;
+  },
+
+  /** The mark and the term must be on disk first: after a crash, they show that the node may have lost entries. */
+  mayAcknowledgeFromMemory(markedTerm: Term, term: Term): boolean {
+    return markedTerm === term;
+  },
+
+  /**
+   * Whether the granted votes of one half prove that the candidate has all acknowledged entries, although some voters
+   * may have lost theirs: the certain ones are a majority, or every voter has agreed. If the uncertain ones are a
+   * majority, nothing can prove it. They then decide, after waiting for the others, which may have more.
+   */
+  areVotesSufficient(voters: readonly Progress[], hasWaited: boolean): boolean {
+    const granted = voters.filter(({ vote }) => vote === true);
+    const uncertain = granted.filter(({ isVoteUncertain }) => isVoteUncertain).length;
+    const needed = majority(voters.length);
+    return (
+      granted.length - uncertain >= needed || granted.length === voters.length || (hasWaited && uncertain >= needed)
+    );
   },
 
   // --- Membership ---

@@ -11,6 +11,7 @@ import { onReadIndex, onReadIndexResponse } from './reads.ts';
 import { becomeFollower } from './roles.ts';
 import { onTransferLeader } from './transfer.ts';
 import { NO_NODE } from './types.ts';
+import { onCached, onLogEndRequest, onLogEndResponse } from './write-caching.ts';
 
 /** Handles one message: first its term, then its content. */
 export function step(core: Core, message: Message): void {
@@ -82,13 +83,21 @@ function dispatch(core: Core, message: Message): void {
       if (followSender(core, message)) onSnapshot(core, message);
       break;
     case MessageType.AppendResponse:
+    case MessageType.Cached:
     case MessageType.HeartbeatResponse: {
       const peer = core.tracker.get(message.from);
       if (core.role !== 'leader' || peer === undefined) break;
       if (message.type === MessageType.AppendResponse) onAppendResponse(core, peer, message);
+      else if (message.type === MessageType.Cached) onCached(core, peer, message);
       else onHeartbeatResponse(core, peer, message);
       break;
     }
+    case MessageType.LogEndRequest:
+      if (core.role === 'leader') onLogEndRequest(core, message);
+      break;
+    case MessageType.LogEndResponse:
+      onLogEndResponse(core, message);
+      break;
     case MessageType.Vote:
     case MessageType.PreVote:
       onVoteRequest(core, message);

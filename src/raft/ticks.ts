@@ -8,6 +8,7 @@ import { majorityVote } from './quorum.ts';
 import { becomeFollower } from './roles.ts';
 import { recentlyActiveOf } from './tracker.ts';
 import { NO_NODE } from './types.ts';
+import { tickCaching } from './write-caching.ts';
 
 /** Advances the time by one tick. */
 export function tick(core: Core): void {
@@ -19,6 +20,7 @@ export function tick(core: Core): void {
     core.applyLoading = false;
   }
   if (core.leader !== NO_NODE) noteStableTick(core);
+  tickCaching(core);
   if (core.role === 'leader') tickLeader(core);
   else tickFollower(core);
 }

@@ -70,5 +70,6 @@ export class Tracker {
 
 export const voteOf = (peer: Progress): boolean | undefined => peer.vote;
 export const matchOf = (peer: Progress): Index => peer.match;
+export const receivedOf = (peer: Progress): Index => peer.received;
 export const ackedReadIdOf = (peer: Progress): number => peer.ackedReadId;
 export const recentlyActiveOf = (peer: Progress): boolean => peer.recentlyActive;

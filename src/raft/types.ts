@@ -46,4 +46,6 @@ export interface HardState {
   readonly term: Term;
   readonly vote: StoredVote;
   readonly commit: Index;
+  /** The node may have acknowledged entries that are not on its disk; see write-caching.ts. Missing if false. */
+  readonly isCaching?: true;
 }

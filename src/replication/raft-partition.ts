@@ -4,7 +4,6 @@ import type {
   ActiveProducer,
   EpochEnd,
   LeaderEpoch,
-  LogError,
   LogRead,
   Offset,
   PartitionLog,
@@ -13,7 +12,7 @@ import type {
   TimestampMs,
   TimestampOffset,
 } from '../log/index.ts';
-import { encodeLinkNote, type LinkNote } from '../log/index.ts';
+import { encodeLinkNote, type LinkNote, LogError } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { MembershipConfig, NodeId, Term } from '../raft/index.ts';
 import { Appends } from './append/appends.ts';
@@ -235,6 +234,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
+    if (offset > this.log.committedOffset && offset <= this.log.highWatermark) await this.#untilCommitted(offset);
     await this.log.deleteRecordsBefore(offset);
     await this.#deletions?.share(this, offset);
     return this.log.logStartOffset;
@@ -331,6 +331,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.#listeners.advanced();
   }
 
+  onCached(): void {
+    this.#listeners.advanced();
+  }
+
   onReplaced(): void {
     this.#listeners.stateChanged();
   }
@@ -350,6 +354,20 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   onIsr(): void {
     this.#listeners.stateChanged();
+  }
+
+  /** Waits for cached records to be committed. Rejects with LogError if this node stops leading first. */
+  #untilCommitted(offset: Offset): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        if (offset > this.log.committedOffset && this.isLeader) return;
+        stop();
+        if (offset <= this.log.committedOffset) resolve();
+        else reject(new LogError('busy', `this node no longer leads ${this.topic}-${this.partition}`));
+      };
+      const stop = this.#listeners.onAdvance(check, false);
+      check();
+    });
   }
 
   /** The end of what consumers may read. */

@@ -109,7 +109,7 @@ export class RecordDeletions {
     const mine = this.#find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);
     const { log } = mine;
-    if (log.highWatermark < offset || log.durableIndex < log.commitIndex) return answer(-1);
+    if (log.committedOffset < offset || log.durableIndex < log.commitIndex) return answer(-1);
     await log.deleteRecordsBefore(offset);
     this.#remember(mine, offset).informed.set(from, 'voter');
     return answer(log.logStartOffset);

@@ -6,6 +6,7 @@ import { GroupNumbers } from './group-numbers.ts';
 import {
   BATCH_PREFIX_BYTES,
   batchChecksum,
+  CACHED_APPEND,
   CheckedBy,
   DEFINE_GROUP,
   DEFINE_GROUP_BYTES,
@@ -148,7 +149,7 @@ export class FrameWriter {
       case MessageType.PreVoteResponse:
         this.#flag(message.reject);
         this.#number(message.commit);
-        this.#number(message.commitTerm);
+        this.#number(message.uncertainTerm ?? message.commitTerm);
         break;
       case MessageType.Heartbeat:
         this.#number(message.commit);
@@ -168,6 +169,11 @@ export class FrameWriter {
       case MessageType.ReadIndex:
         this.#number(message.requestId);
         break;
+      case MessageType.Cached:
+        this.#number(message.index);
+        break;
+      case MessageType.LogEndRequest:
+      case MessageType.LogEndResponse:
       case MessageType.ReadIndexResponse:
         this.#number(message.requestId);
         this.#number(message.index);
@@ -253,7 +259,7 @@ export class FrameWriter {
       this.#at += 16;
       this.#count(group.partition);
     }
-    this.#byte(message.type);
+    this.#byte(message.type === MessageType.Append && message.isCached === true ? CACHED_APPEND : message.type);
     this.#count(number);
     this.#number(message.term);
   }

@@ -3,14 +3,16 @@ import { EntryKind } from '../raft/index.ts';
 
 // A Raft message is a record in the head of a frame. `from` and `to` follow from the connection. Every record has:
 //   message type u8 | group number u32 | term f64 | fields of the type, in the order of message-types.ts
-// with f64 for numbers and u8 for booleans. A record of type 0 defines a group's number on this connection, before its
-// first use:
+// with f64 for numbers and u8 for booleans. A granted vote has its `uncertainTerm`, or 0, in place of `commitTerm`.
+// A record of type 0 defines a group's number on this connection, before its first use:
 //   0 u8 | number u32 | topic id, 16 bytes | partition u32
 // Numbers start at 0. When the table is full, 0 is defined again, which makes all earlier numbers invalid.
 // The head describes entries, proposals and snapshot data; their bytes follow after the head in the same order:
 //   entry kind u8 | checked by u8 | bytes u32 | CRC-32C u32 | with CheckedBy.Batch: payload bytes [0, 21) again
 
 export const DEFINE_GROUP = 0;
+/** The type of an Append message with `isCached`. */
+export const CACHED_APPEND = 19;
 export const DEFINE_GROUP_BYTES = 1 + 4 + 16 + 4;
 /** Type, group and term. */
 export const RECORD_HEAD_BYTES = 1 + 4 + 8;

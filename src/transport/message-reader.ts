@@ -13,6 +13,7 @@ import { HeadReader } from './head-reader.ts';
 import {
   BATCH_PREFIX_BYTES,
   batchChecksum,
+  CACHED_APPEND,
   CheckedBy,
   computeBatchChecksum,
   DEFINE_GROUP,
@@ -127,16 +128,8 @@ export class MessageReader {
     const to = this.#to;
     switch (type) {
       case MessageType.Append:
-        return {
-          type,
-          from,
-          to,
-          term,
-          prevIndex: head.number(),
-          prevTerm: head.number(),
-          commit: head.number(),
-          entries: [],
-        };
+      case CACHED_APPEND:
+        return this.#append(type, term, false);
       case MessageType.AppendResponse:
         return {
           type,
@@ -152,8 +145,10 @@ export class MessageReader {
       case MessageType.PreVote:
         return { type, from, to, term, lastIndex: head.number(), lastTerm: head.number(), transfer: head.flag() };
       case MessageType.VoteResponse:
-      case MessageType.PreVoteResponse:
-        return { type, from, to, term, reject: head.flag(), commit: head.number(), commitTerm: head.number() };
+      case MessageType.PreVoteResponse: {
+        const vote = { type, from, to, term, reject: head.flag(), commit: head.number(), commitTerm: head.number() };
+        return vote.reject || vote.commitTerm === 0 ? vote : { ...vote, commitTerm: 0, uncertainTerm: vote.commitTerm };
+      }
       case MessageType.Heartbeat:
         return {
           type,
@@ -173,6 +168,10 @@ export class MessageReader {
         return { type, from, to, term, transferee: head.number() };
       case MessageType.ReadIndex:
         return { type, from, to, term, requestId: head.number() };
+      case MessageType.Cached:
+        return { type, from, to, term, index: head.number() };
+      case MessageType.LogEndRequest:
+      case MessageType.LogEndResponse:
       case MessageType.ReadIndexResponse:
         return { type, from, to, term, requestId: head.number(), index: head.number() };
       default:
@@ -185,12 +184,9 @@ export class MessageReader {
     const to = this.#to;
     const head = this.#head;
     switch (type) {
-      case MessageType.Append: {
-        const prevIndex = head.number();
-        const prevTerm = head.number();
-        const commit = head.number();
-        return { type, from, to, term, prevIndex, prevTerm, commit, entries: this.#entries(prevIndex) };
-      }
+      case MessageType.Append:
+      case CACHED_APPEND:
+        return this.#append(type, term, true);
       case MessageType.Snapshot: {
         const index = head.number();
         const snapshotTerm = head.number();
@@ -207,6 +203,17 @@ export class MessageReader {
       default:
         throw new WireError('protocol', `unknown message type ${type} with payloads`);
     }
+  }
+
+  #append(wireType: number, term: number, hasEntries: boolean): Message {
+    const head = this.#head;
+    const prevIndex = head.number();
+    const prevTerm = head.number();
+    const commit = head.number();
+    const entries = hasEntries ? this.#entries(prevIndex) : [];
+    const type = MessageType.Append;
+    const message = { type, from: this.#from, to: this.#to, term, prevIndex, prevTerm, commit, entries };
+    return wireType === CACHED_APPEND ? { ...message, isCached: true } : message;
   }
 
   #entries(prevIndex: number): readonly Entry[] {

@@ -82,9 +82,10 @@ function newCounters(): RpcCounters {
 
 /** The kind of traffic of each Raft message type; a response has the kind of its request. */
 export const rpcTypeOf: readonly RpcType[] = (() => {
-  const types: RpcType[] = new Array(16).fill('other');
+  const types: RpcType[] = new Array(Math.max(...Object.values(MessageType)) + 1).fill('other');
   types[MessageType.Append] = 'append_entries';
   types[MessageType.AppendResponse] = 'append_entries';
+  types[MessageType.Cached] = 'append_entries';
   for (const type of [
     MessageType.Vote,
     MessageType.VoteResponse,

@@ -55,6 +55,9 @@ export class RoundTrips {
       case MessageType.AppendResponse:
         this.#answered(group, rpcTypeOf[message.type]!, message.reject, message.index);
         break;
+      case MessageType.Cached:
+        this.#answered(group, 'append_entries', false, message.index);
+        break;
       case MessageType.VoteResponse:
       case MessageType.PreVoteResponse:
         this.#answered(group, 'vote', message.reject, 0);

@@ -189,9 +189,20 @@ describe('described settings', () => {
     );
   });
 
-  it('all 46 topic settings are described, with documentation', () => {
+  it('the limits of write.caching come from the topic, else from the server', () => {
+    const limits = (topic: Record<string, string>, server = {}) =>
+      new ServerConfig(map(server)).topicSettings(map({ 'write.caching': 'true', ...topic })).writeCaching;
+    assert.equal(limits({})?.flushMs, 100);
+    assert.equal(limits({}, { 'log.flush.scheduler.interval.ms': '30' })?.flushMs, 30);
+    assert.equal(limits({ 'flush.ms': '60000' })?.flushMs, 1_000);
+    assert.equal(limits({}, { 'log.flush.interval.messages': '7' })?.flushRecords, 7);
+    for (const name of ['flush.ms', 'flush.bytes']) assert.equal(limits({ [name]: '0' }), undefined);
+    assert.equal(limits({ 'write.caching': 'false' }), undefined);
+  });
+
+  it('all 48 topic settings are described, with documentation', () => {
     const rows = describeTopic(new ServerConfig(), new Map(), null);
-    assert.equal(rows.length, 46);
+    assert.equal(rows.length, 48);
     assert.ok(rows.every((row) => row.documentation.length > 10 && row.source === ConfigSource.Default));
   });
 

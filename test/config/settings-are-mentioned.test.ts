@@ -15,7 +15,10 @@ import {
 } from '../../src/config/schema/index.ts';
 
 /** Settings that the code need not mention, and why. */
-const NEEDS_NO_MENTION = new Map([['raft', 'without effect: a single node is a Raft group too']]);
+const NEEDS_NO_MENTION = new Map([
+  ['raft', 'without effect: a single node is a Raft group too'],
+  ['log.flush.scheduler.interval.ms', 'a synonym of flush.ms, but not the other way round'],
+]);
 
 /**
  * These tests search the source text for names, so that a setting is not forgotten. They do not show that it has the

@@ -12,7 +12,7 @@ function entry(index: number, term = 1): Entry {
 }
 
 function work(entries: readonly Entry[], hardState?: HardState): AppendWork {
-  return { hardState, mustSync: true, snapshot: undefined, entries, responses: [] };
+  return { hardState, mustSync: true, mayWait: false, snapshot: undefined, entries, responses: [] };
 }
 
 /** Writes to a log that keeps the terms of its entries and records all calls. */
@@ -27,6 +27,7 @@ function opened() {
       return terms.length - 1;
     },
     termAt: (index: number) => terms[index],
+    flushCached: () => undefined,
     append(entries: readonly Entry[], hardState?: HardState): number {
       if (entries.length > 0) terms.length = entries[0]!.index;
       terms.push(...entries.map(({ term }) => term));

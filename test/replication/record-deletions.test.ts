@@ -16,7 +16,7 @@ test('a follower deletes all requested records or none', async () => {
     },
   } as unknown as Transport;
   const log = {
-    highWatermark: 40,
+    committedOffset: 40,
     commitIndex: 9,
     durableIndex: 9,
     logStartOffset: 10,
@@ -34,7 +34,7 @@ test('a follower deletes all requested records or none', async () => {
 
   assert.equal(await tell(50), -1, 'it is not known to be committed here');
   assert.equal(log.logStartOffset, 10);
-  log.highWatermark = 50;
+  log.committedOffset = 50;
   log.durableIndex = 8;
   assert.equal(await tell(50), -1, 'it is not on the disk here');
   assert.equal(await tell(50, 2), -1, 'by a leader of before');

@@ -11,7 +11,7 @@ const HARD_STATE = { term: 2, vote: 0, commit: 7 };
 
 function work(snapshotIndex = 0): AppendWork {
   const snapshot = snapshotIndex > 0 ? ({ index: snapshotIndex } as Snapshot) : undefined;
-  return { hardState: HARD_STATE, mustSync: true, snapshot, entries: [], responses: [] };
+  return { hardState: HARD_STATE, mustSync: true, mayWait: false, snapshot, entries: [], responses: [] };
 }
 
 /** A installer, a received snapshot up to index 7, and the outcome of both. */

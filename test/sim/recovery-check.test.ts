@@ -9,7 +9,7 @@ function entry(index: number, term: number): Entry {
 }
 
 function work(hardState: HardState | undefined, ...entries: Entry[]): AppendWork {
-  return { hardState, mustSync: true, snapshot: undefined, entries, responses: [] };
+  return { hardState, mustSync: true, mayWait: false, snapshot: undefined, entries, responses: [] };
 }
 
 function logOf(hardState: HardState, ...entries: Entry[]): EntryLog {

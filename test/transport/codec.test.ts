@@ -57,24 +57,34 @@ function messageOf<T extends MessageType>(type: T, fields: Record<string, fc.Arb
 }
 
 const index = fc.maxSafeNat().map((value) => Math.floor(value / 2));
+const appends = messageOf(MessageType.Append, {
+  prevIndex: index,
+  prevTerm: number,
+  commit: number,
+  entries: fc.array(plain({ term: number, kind, data: payload }), { maxLength: 5 }),
+}).map((message) => {
+  assert(message.type === MessageType.Append);
+  return {
+    ...message,
+    entries: message.entries.map((entry, at) => ({ ...entry, index: message.prevIndex + 1 + at })),
+  };
+});
+const refusal = { reject: fc.constant(true), commit: number, commitTerm: number };
+const grant = { reject: fc.constant(false), commit: fc.constant(0), commitTerm: fc.constant(0) };
 const messages: fc.Arbitrary<Message> = fc.oneof(
-  messageOf(MessageType.Append, {
-    prevIndex: index,
-    prevTerm: number,
-    commit: number,
-    entries: fc.array(plain({ term: number, kind, data: payload }), { maxLength: 5 }),
-  }).map((message) => {
-    assert(message.type === MessageType.Append);
-    return {
-      ...message,
-      entries: message.entries.map((entry, at) => ({ ...entry, index: message.prevIndex + 1 + at })),
-    };
-  }),
+  appends,
+  appends.map((message) => ({ ...message, isCached: true as const })),
+  messageOf(MessageType.Cached, { index: number }),
+  messageOf(MessageType.LogEndRequest, { requestId: number, index: number }),
+  messageOf(MessageType.LogEndResponse, { requestId: number, index: number }),
   messageOf(MessageType.AppendResponse, { index: number, reject: fc.boolean(), hintIndex: number, hintTerm: number }),
   messageOf(MessageType.Vote, { lastIndex: number, lastTerm: number, transfer: fc.boolean() }),
   messageOf(MessageType.PreVote, { lastIndex: number, lastTerm: number, transfer: fc.boolean() }),
-  messageOf(MessageType.VoteResponse, { reject: fc.boolean(), commit: number, commitTerm: number }),
-  messageOf(MessageType.PreVoteResponse, { reject: fc.boolean(), commit: number, commitTerm: number }),
+  ...[MessageType.VoteResponse, MessageType.PreVoteResponse].flatMap((type) => [
+    messageOf(type, refusal),
+    messageOf(type, grant),
+    messageOf(type, { ...grant, uncertainTerm: fc.integer({ min: 1 }) }),
+  ]),
   messageOf(MessageType.Heartbeat, { commit: number, readId: number, sentTick: number, quiesce: fc.boolean() }),
   messageOf(MessageType.HeartbeatResponse, { readId: number, sentTick: number }),
   messageOf(MessageType.Snapshot, {

@@ -12,7 +12,7 @@ const ROLES = {
   leader: 'Leader',
 } as const;
 
-const TYPES: Record<MessageType, string> = {
+const TYPES: Partial<Record<MessageType, string>> = {
   [MessageType.Append]: 'MsgApp',
   [MessageType.AppendResponse]: 'MsgAppResp',
   [MessageType.Vote]: 'MsgVote',
@@ -31,7 +31,7 @@ const TYPES: Record<MessageType, string> = {
 };
 
 export function messageTypeName(message: Message): string {
-  return TYPES[message.type];
+  return TYPES[message.type] ?? String(message.type);
 }
 
 /** Describes every node and every message in transit. */

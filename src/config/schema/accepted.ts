@@ -98,10 +98,7 @@ num.recovery.threads.per.data.dir int 2 H C 1..
   ...accepted(
     'Every acknowledged record is on disk; see wal.sync.enable.',
     `
-log.flush.interval.messages long 9223372036854775807 H C 1..
-log.flush.interval.ms long ~ H C -
 log.flush.offset.checkpoint.interval.ms int 60000 H - 0..
-log.flush.scheduler.interval.ms long 9223372036854775807 H - -
 log.flush.start.offset.checkpoint.interval.ms int 60000 H - 0..
 log.preallocate boolean false M C -
 `,

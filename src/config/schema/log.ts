@@ -94,6 +94,18 @@ export const logSettings: readonly Setting[] = [
     min: 0,
     importance: 'high',
   }),
+  long('log.flush.interval.messages', LONG_MAX, 'Default of flush.messages, for topics with write.caching.', {
+    ...dynamic,
+    min: 1,
+    importance: 'high',
+  }),
+  long('log.flush.interval.ms', null, 'Default of flush.ms. Overrides log.flush.scheduler.interval.ms.', {
+    ...dynamic,
+    importance: 'high',
+  }),
+  long('log.flush.scheduler.interval.ms', LONG_MAX, 'Default of flush.ms, for topics with write.caching.', {
+    importance: 'high',
+  }),
   long('log.roll.ms', null, 'Age at which a segment is closed. Overrides log.roll.hours.', {
     ...dynamic,
     min: 1,

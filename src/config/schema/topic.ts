@@ -13,7 +13,6 @@ function checkInterval(value: string): string | undefined {
 }
 
 const NO_THROTTLE = 'Replication is not throttled.';
-const SYNCED = 'Every acknowledged record is on disk; see wal.sync.enable.';
 
 function unused(setting: Setting): Setting {
   return { ...setting, works: false };
@@ -43,8 +42,16 @@ export const topicSettings: readonly Setting[] = [
   long('file.delete.delay.ms', 60_000, 'Time between the deletion of a segment and the removal of its files.', {
     min: 0,
   }),
-  unused(long('flush.messages', LONG_MAX, SYNCED, { min: 1 })),
-  unused(long('flush.ms', LONG_MAX, SYNCED, { min: 0 })),
+  long('flush.bytes', 4_194_304, 'With write.caching: bytes of a partition after which they are synced.', { min: 0 }),
+  long('flush.messages', LONG_MAX, 'With write.caching: records of a partition after which they are synced.', {
+    min: 1,
+  }),
+  long(
+    'flush.ms',
+    LONG_MAX,
+    'With write.caching: time after which records are synced; 100 ms by default, and 1 s at most.',
+    { min: 0 },
+  ),
   unused(list('follower.replication.throttled.replicas', '', NO_THROTTLE, { check: checkThrottledReplicas })),
   int('index.interval.bytes', 4096, 'Bytes of records between two entries of the offset index.', { min: 0 }),
   unused(list('leader.replication.throttled.replicas', '', NO_THROTTLE, { check: checkThrottledReplicas })),
@@ -159,6 +166,11 @@ export const topicSettings: readonly Setting[] = [
   long('segment.jitter.ms', 0, 'Maximum random reduction of segment.ms.', { min: 0 }),
   long('segment.ms', 604_800_000, 'Age at which a segment is closed.', { min: 1 }),
   unused(boolean('unclean.leader.election.enable', false, 'Raft elects no leader that lacks a committed record.')),
+  boolean(
+    'write.caching',
+    false,
+    'Whether records are acknowledged when a majority of the replicas has them in memory. A crash of a majority, or of the only replica, loses those that are not synced yet. Transactions and offsets are always synced.',
+  ),
 ];
 
 /**

@@ -56,6 +56,7 @@ const IS_REPLACING = 1;
 const HAS_FAILURE = 2;
 const HAS_MEMBERSHIP = 4;
 const HAS_REMOTE = 8;
+const IS_CACHING = 16;
 const IS_SEALED = 1;
 const IS_COMPACTED = 2;
 const HAS_GAPS = 4;
@@ -66,7 +67,8 @@ export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
     (facts.isReplacing === true ? IS_REPLACING : 0) |
       (failure === null ? 0 : HAS_FAILURE) |
       (membership === undefined ? 0 : HAS_MEMBERSHIP) |
-      (remote === undefined ? 0 : HAS_REMOTE),
+      (remote === undefined ? 0 : HAS_REMOTE) |
+      (hardState.isCaching === true ? IS_CACHING : 0),
   );
   writer.uint(hardState.term);
   writer.uint(hardState.vote);
@@ -113,7 +115,7 @@ export function readLogFacts(reader: NumberReader, { topic, topicId, partition }
     topic,
     topicId,
     partition,
-    hardState,
+    hardState: (flags & IS_CACHING) === 0 ? hardState : { ...hardState, isCaching: true },
     firstIndex,
     logStartOffset,
     deletedOffset,

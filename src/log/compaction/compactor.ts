@@ -238,7 +238,7 @@ export class Compactor {
         for (const segment of group) {
           await passThrough(files, segment, this.#pace, async (batch) => {
             // The last batch stays until another follows: readers need it to reach the end of the log.
-            const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.highWatermark;
+            const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.committedOffset;
             const compacted = (await compactor.compact(batch)) ?? (isEnd ? asIs(batch) : undefined);
             if (compacted === undefined) return;
             if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', 'only the disk reserve is left');

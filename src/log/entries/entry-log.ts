@@ -1,4 +1,5 @@
 import { assert, type Logger, SmallCopies } from '../../base/index.ts';
+import type { WriteCaching } from '../../config/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
   type Entry,
@@ -17,6 +18,7 @@ import type { FlushedEnd, MemoryTail } from '../tail/memory-tail.ts';
 import { TailEntry } from '../tail/tail-entry.ts';
 import { LogError, type LogId, type Offset } from '../types.ts';
 import type { WalItem, WalOwner } from '../wal/wal.ts';
+import { LogQueue, type WriteCache } from '../wal/write-cache.ts';
 import { CarriedEntries, CarriedItem } from './carried-entries.ts';
 import { HardStateItem, type NoteCallbacks, NoteItem } from './log-items.ts';
 import { MissingFrames } from './missing-frames.ts';
@@ -30,8 +32,8 @@ export interface EntryLogContext {
   readonly defer: (callback: () => void) => void;
   /** Returns the error with which appends would be refused at present, if any. */
   refusal(): LogError | undefined;
-  /** Queues a frame for the write-ahead log. */
-  push(item: WalItem): void;
+  /** The way to the write-ahead log. */
+  readonly writeCache: WriteCache;
 }
 
 export interface EntryLogEvents {
@@ -70,6 +72,7 @@ export class EntryLog implements WalOwner {
   readonly name: string;
   readonly tail: MemoryTail;
   readonly state: DerivedState;
+  readonly queue: LogQueue;
   /** The error that took the log offline: reads and writes fail with it. */
   failure: LogError | undefined;
   /** Set when the log is deleted: it accepts and returns nothing any more. */
@@ -85,7 +88,9 @@ export class EntryLog implements WalOwner {
   #durableIndex: Index;
   #commitIndex: Index;
   #replayedCommit: Index = 0;
-  #highWatermark: Offset;
+  #committedOffset: Offset;
+  /** The last entry that consumers see before it is committed. */
+  #exposed: TailEntry | undefined;
   /** Entries from this index on were truncated. Their replacements are on disk once `durableIndex` has reached it. */
   #replacedFrom: Index;
   #appendCount = 0;
@@ -114,12 +119,13 @@ export class EntryLog implements WalOwner {
     this.name = `${image.topic}-${image.partition}`;
     this.tail = tail;
     this.state = state;
-    this.#missing = new MissingFrames(this, context);
+    this.queue = new LogQueue(context.writeCache);
+    this.#missing = new MissingFrames(this, this.queue);
     this.#hardState = image.hardState;
     this.#durableHardState = image.hardState;
     this.#durableIndex = image.flushedIndex;
     this.#commitIndex = image.flushedIndex;
-    this.#highWatermark = image.flushedOffset;
+    this.#committedOffset = image.flushedOffset;
     this.#replacedFrom = image.isReplacing === true ? image.flushedIndex + 1 : 0;
     if (image.failure !== null) this.failForGood(image.failure);
   }
@@ -149,7 +155,10 @@ export class EntryLog implements WalOwner {
     return this.#commitIndex;
   }
   get highWatermark(): Offset {
-    return this.#highWatermark;
+    return this.#exposed?.nextOffset ?? this.#committedOffset;
+  }
+  get committedOffset(): Offset {
+    return this.#committedOffset;
   }
   get flushedIndex(): Index {
     return this.tail.flushed.index;
@@ -176,8 +185,8 @@ export class EntryLog implements WalOwner {
 
   // --- appends ---
 
-  /** See RaftLogStorage. */
-  append(entries: readonly Entry[], hardState?: HardState, options: AppendOptions = COPYING): number {
+  /** See RaftLogStorage. With `limits`, the write waits for one of them. */
+  append(entries: readonly Entry[], hardState?: HardState, options = COPYING, limits?: WriteCaching): number {
     assert(!this.removed, 'nothing is appended to a deleted log');
     assert(!this.isBeingReplaced, 'appends wait while a snapshot replaces the log');
     if (entries.length === 0 && hardState === undefined) return this.#appendCount;
@@ -188,17 +197,20 @@ export class EntryLog implements WalOwner {
       return number;
     }
     this.#missing.push();
+    // The write of a replacement cannot wait: a crash would bring back the truncated entries.
+    const delay = (entries[0]?.index ?? 0) > this.lastIndex ? limits : undefined;
     if (hardState !== undefined) {
       this.#hardState = hardState;
       const item = new HardStateItem(this, this.number, hardState);
       if (entries.length === 0) item.append = number;
-      this.#context.push(item);
+      this.queue.push(item, delay);
     }
-    if (entries.length > 0) this.#appendEntries(entries, number, options);
+    if (entries.length > 0) this.#appendEntries(entries, number, options, delay);
     return number;
   }
 
-  #appendEntries(entries: readonly Entry[], number: number, { owned, onReleased }: AppendOptions): void {
+  #appendEntries(entries: readonly Entry[], number: number, options: AppendOptions, delay?: WriteCaching): void {
+    const { owned, onReleased } = options;
     const first = entries[0]!.index;
     const { lastIndex } = this;
     assert(first > this.#commitIndex, 'committed entries are never truncated');
@@ -210,7 +222,8 @@ export class EntryLog implements WalOwner {
       const stored = owned === true ? { bytes: entry.data, lease } : this.#copy(entry.data);
       const added = this.#add(entry, stored);
       if (at === entries.length - 1) added.append = number;
-      this.#context.push(added);
+      added.isCached = delay !== undefined;
+      this.queue.push(added, delay, added.nextOffset - added.baseOffset);
     }
   }
 
@@ -231,6 +244,7 @@ export class EntryLog implements WalOwner {
   truncateFrom(index: Index): void {
     assert(index > this.#commitIndex, 'committed entries are never truncated');
     this.#events.onTruncated(this.tail.truncateFrom(index));
+    if (this.#exposed?.dropped === true) this.#exposed = index - 1 > this.#commitIndex ? this.tail.last : undefined;
     this.state.truncateFrom(index);
     this.#replacedFrom = this.isReplacing ? Math.min(this.#replacedFrom, index) : index;
     this.#durableIndex = Math.min(this.#durableIndex, index - 1);
@@ -242,9 +256,15 @@ export class EntryLog implements WalOwner {
     assert(!this.isBeingReplaced, 'commits wait while a snapshot replaces the log');
     assert(index <= this.lastIndex, 'only entries in the log are committed');
     this.#commitIndex = index;
-    this.#highWatermark = this.tail.at(index)!.nextOffset;
+    this.#committedOffset = this.tail.at(index)!.nextOffset;
+    if (this.#exposed !== undefined && this.#exposed.index <= index) this.#exposed = undefined;
     this.state.commitTo(index);
     this.#events.onFlushable();
+  }
+
+  /** See RaftLogStorage. */
+  exposeTo(index: Index): void {
+    if (index > (this.#exposed?.index ?? this.#commitIndex)) this.#exposed = this.tail.at(index);
   }
 
   /** See RaftLogStorage. */
@@ -287,7 +307,7 @@ export class EntryLog implements WalOwner {
         apply();
         resolve();
       };
-      this.#context.push(make({ onDurable, onFailed: reject }));
+      this.queue.push(make({ onDurable, onFailed: reject }));
     });
   }
 
@@ -327,13 +347,15 @@ export class EntryLog implements WalOwner {
   }
 
   onItemsFailed(items: readonly WalItem[], error: LogError): void {
+    // Waiting frames would leave a gap after the failed ones.
+    this.queue.take();
     this.#carried.onFailed(items);
     for (const item of items) if (item instanceof NoteItem) item.callbacks.onFailed(error);
     if (this.removed) return;
     this.#hardState = this.#durableHardState;
-    const keptIndex = Math.max(this.#durableIndex, this.#commitIndex);
+    const keptIndex = Math.max(this.#durableIndex, this.#exposed?.index ?? this.#commitIndex);
     if (keptIndex < this.lastIndex) this.truncateFrom(keptIndex + 1);
-    // Entries that the other replicas committed while the local disk was full.
+    // Entries that were acknowledged from memory, or that the other replicas committed, while the local disk was full.
     this.#missing.setEntries([...this.tail.from(this.#durableIndex + 1)]);
     if (error.reason !== 'disk-full') this.failure = error;
     this.#listener?.onFailed(error);
@@ -366,7 +388,7 @@ export class EntryLog implements WalOwner {
 
   /** Writes all unflushed entries to the write-ahead log again, so that the files that hold them now can be reused. */
   carryForward(): void {
-    this.#carried.push([...this.unflushed()], this.#context);
+    this.#carried.push([...this.unflushed()], this.queue);
   }
 
   /** Generation of the oldest WAL file that holds an unflushed entry; undefined if there is none. */
@@ -409,6 +431,8 @@ export class EntryLog implements WalOwner {
   /** Removes the log from memory; it must not be used any more. */
   remove(): void {
     this.removed = true;
+    this.queue.take();
+    this.#exposed = undefined;
     this.state.producers.clear();
     this.#events.onTruncated(this.tail.clear(this.tail.flushed));
   }
@@ -421,7 +445,8 @@ export class EntryLog implements WalOwner {
     this.#durableHardState = image.hardState;
     this.#durableIndex = image.flushedIndex;
     this.#commitIndex = image.flushedIndex;
-    this.#highWatermark = image.flushedOffset;
+    this.#committedOffset = image.flushedOffset;
+    this.#exposed = undefined;
     this.#replacedFrom = 0;
     this.#missing.forget();
     this.#writtenEntry = undefined;

@@ -2,13 +2,13 @@ import { crc32c } from '@node-rs/crc32';
 import { EntryKind, type HardState, type Index, type MembershipConfig } from '../../raft/index.ts';
 import type { LogError, LogId, Offset } from '../types.ts';
 import type { WalItem, WalOwner } from '../wal/wal.ts';
-import { FrameType } from '../wal/wal-format.ts';
+import { FLAG_CACHING, FrameType } from '../wal/wal-format.ts';
 
 /** A hard state as a frame of the write-ahead log. */
 export class HardStateItem implements WalItem {
   readonly type: FrameType = FrameType.HardState;
   readonly kind: EntryKind = EntryKind.NoOp;
-  readonly flags = 0;
+  readonly flags: number;
   readonly payload = undefined;
   readonly payloadCrc = 0;
   readonly owner: WalOwner;
@@ -25,6 +25,7 @@ export class HardStateItem implements WalItem {
     this.owner = owner;
     this.logNumber = logNumber;
     this.hardState = hardState;
+    this.flags = hardState.isCaching === true ? FLAG_CACHING : 0;
     this.index = hardState.commit;
     this.term = hardState.term;
     this.extra = hardState.vote;

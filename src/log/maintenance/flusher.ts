@@ -107,7 +107,8 @@ export class Flusher {
   onFlushable(log: MaintainedLog): void {
     const { budget, flushLogBytes } = this.#options;
     this.#flushable.add(log.entryLog.number);
-    if (log.entryLog.unflushedBytes >= flushLogBytes || this.#isMostlyWritten(log)) this.#flushSoon.add(log);
+    const isLarge = log.entryLog.unflushedBytes >= flushLogBytes;
+    if (isLarge || this.#isMostlyWritten(log) || this.#servesCachedWrites(log)) this.#flushSoon.add(log);
     else if (budget.unflushedBytes * 2 > budget.bytesMax) this.#isMemoryShort = true;
     else return;
     this.queue.wake();
@@ -118,6 +119,13 @@ export class Flusher {
     const bytes = this.#options.flushLogBytes * WRITTEN_SHARE;
     const writtenBytes = open === undefined ? 0 : open.directTo - open.sizeBytes;
     return writtenBytes >= bytes && entryLog.unflushedBytes - writtenBytes < bytes;
+  }
+
+  /** Whether a flush would record direct writes of cached entries, or create the segment that these need. */
+  #servesCachedWrites({ entryLog, segments: { open, settings } }: MaintainedLog): boolean {
+    if (settings.writeCaching === undefined || !entryLog.hasFlushable) return false;
+    if (open?.isNameDurable === true) return open.directTo > open.sizeBytes;
+    return entryLog.unflushedBytes >= this.#options.flushLogBytes * WRITTEN_SHARE;
   }
 
   /**

@@ -15,6 +15,8 @@ import type { SmallBatchPolicy } from './small-batch-policy.ts';
  * A commit with more entries than this per `logBytesMin` goes to the write-ahead log, where small entries cost less.
  */
 const ENTRIES_MAX = 16;
+/** Cached entries count this much towards that limit, so batches of 1 KB are enough: no producer waits for them. */
+const CACHED_WEIGHT = 1 / 8;
 /** The limits are divided by this while `SmallBatchPolicy` chooses direct writes: a batch of 16 KB is then enough. */
 const SMALL_BATCH_DIVISOR = 16;
 
@@ -72,11 +74,12 @@ export class DirectSegmentWriter {
     const { logs, smallBatches, isAllowed } = this.#options;
     if (!isAllowed()) return items;
     const bytes = payloadBytes(items);
-    smallBatches?.noteCommit(bytes);
+    const cached = items.filter((item) => item instanceof TailEntry && item.isCached);
+    if (cached.length === 0) smallBatches?.noteCommit(bytes);
+    const weight = items.length - (1 - CACHED_WEIGHT) * cached.length;
     const divisor = smallBatches?.isDirect === true ? SMALL_BATCH_DIVISOR : 1;
     const logBytesMin = this.#options.logBytesMin / divisor;
-    if (bytes * divisor < this.#options.commitBytesMin || bytes * ENTRIES_MAX < items.length * logBytesMin)
-      return items;
+    if (bytes * divisor < this.#options.commitBytesMin || bytes * ENTRIES_MAX < weight * logBytesMin) return items;
     const newest = new Map<number, { bytes: number; entry: TailEntry }>();
     for (const item of items) {
       if (!(item instanceof TailEntry) || item.kind !== EntryKind.Data) continue;

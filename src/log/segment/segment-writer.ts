@@ -91,6 +91,11 @@ export class SegmentWriter {
         const entries = log.entryLog.flushable(STAGING_BYTES);
         if (entries.length === 0) return;
         const segment = await this.#segmentFor(log, entries[0]!, extent);
+        // Cached entries of a busy log are written directly from now on.
+        const isAwaited =
+          extent === 'whole-blocks' && log.segments.settings.writeCaching !== undefined && this.#canGoDirect;
+        if (isAwaited && !segment.isNameDurable && !entries[0]!.dropped)
+          await this.#syncName(log.segments.folder, segment);
         // The log was deleted, or replaced by a snapshot, meanwhile.
         if (entries[0]!.dropped) continue;
         const fitting = this.#fitting(log.segments, segment, entries);

@@ -106,7 +106,10 @@ export class LogSnapshots {
       const mayClose = entryLog.unflushedBytes > segments.settings.segmentBytesMax;
       if (withOpen || mayClose) await maintain(() => writer.flush(this.#log));
       const { transactions } = entryLog.state;
-      const stableOffset = Math.min(entryLog.highWatermark, transactions.oldest?.firstOffset ?? entryLog.highWatermark);
+      const stableOffset = Math.min(
+        entryLog.committedOffset,
+        transactions.oldest?.firstOffset ?? entryLog.committedOffset,
+      );
       const copies: SegmentCopy[] = [];
       for (const segment of segments.all) {
         if (!withOpen && (!segment.sealed || segment.nextOffset > stableOffset)) break;
@@ -133,14 +136,14 @@ export class LogSnapshots {
     const { entryLog, segments } = this.#log;
     entryLog.throwIfFailed();
     try {
-      if (entryLog.flushedOffset < entryLog.highWatermark || writer.dueMs(segments) <= writer.nowMs())
+      if (entryLog.flushedOffset < entryLog.committedOffset || writer.dueMs(segments) <= writer.nowMs())
         await maintain(() => writer.rollIfDue(this.#log));
     } catch (error) {
       const failure = toLogError(error, entryLog.name);
       // Copying the segments that are closed already is what frees the disk.
       if (failure.reason !== 'disk-full') throw failure;
     }
-    return entryLog.flushedOffset < entryLog.highWatermark ? writer.nowMs() : writer.dueMs(segments);
+    return entryLog.flushedOffset < entryLog.committedOffset ? writer.nowMs() : writer.dueMs(segments);
   }
 
   /** See PartitionLog.closeSegment. */

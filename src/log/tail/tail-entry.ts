@@ -39,6 +39,8 @@ export class TailEntry implements Entry, WalItem {
   position = -1;
   /** Number of the append that ends with this entry; 0 if others follow. */
   append = 0;
+  /** Its write was delayed (`write.caching`), so no producer waits for it. */
+  isCached = false;
   /** Truncated, or its write failed: a report that it is durable is ignored. */
   dropped = false;
   readonly #lease: StoredBytes['lease'];

@@ -32,7 +32,7 @@ const FLAG_UNSYNCED = 1;
 export const FrameType = {
   /** index, term, kind; payload: the entry's data; extra: the base offset of data. */
   Entry: 1,
-  /** index: commit, term: term, extra: vote. */
+  /** index: commit, term: term, extra: vote; flags: FLAG_CACHING or none. */
   HardState: 2,
   /** Payload: JSON of the log's id. */
   Create: 3,
@@ -55,6 +55,9 @@ export const FLAG_CARRIED = 1;
 
 /** The log start was moved by DeleteRecords, not by retention. */
 export const FLAG_REQUESTED = 2;
+
+/** `HardState.isCaching`. */
+export const FLAG_CACHING = 4;
 
 export interface Frame {
   readonly type: FrameType;

@@ -129,10 +129,13 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const baseOffset = options.baseOffset ?? log.logEndOffset;
     if (baseOffset < log.logEndOffset) return Promise.resolve(this.#refused(OFFSET_TAKEN));
     const lastOffset = stamp(batch, baseOffset, group.term);
-    const placed = group.propose(batch, batch === records ? memory : undefined);
+    const isCacheable =
+      settings.writeCaching !== undefined && options.origin === 'client' && !batchHeader.isTransactional(batch, 0);
+    const placed = group.propose(batch, batch === records ? memory : undefined, isCacheable);
     // Leadership is being transferred or is already lost: the client sends the batch to the next leader.
     if (typeof placed === 'string') return Promise.resolve(this.#refused(NOT_LEADER));
     this.#uncommitted.add(placed, batch.length);
+    if (options.acks === 1 && group.isCaching) this.#waits.written(placed);
     return this.#acknowledge(options, placed, baseOffset, lastOffset, verdict.appendTimeMs);
   }
 
@@ -161,6 +164,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   onCommitted(index: Index): void {
     this.#uncommitted.committed(index);
     this.#acknowledgeProgress();
+  }
+
+  onCached(index: Index): void {
+    this.onCommitted(index);
   }
 
   /** Only matters if min.insync.replicas is larger than the quorum. */
@@ -195,17 +202,17 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   /** Acknowledges the records that are committed and on as many replicas as min.insync.replicas requires. */
   #acknowledgeProgress(): void {
-    const { commitIndex, isLeader } = this.#group;
+    const { acknowledgedIndex, isLeader } = this.#group;
     const minInSync = this.#minInSync;
     if (minInSync <= this.#replicas.quorum) {
-      this.#waits.acknowledged(commitIndex);
+      this.#waits.acknowledged(acknowledgedIndex);
       return;
     }
     // Only the leader knows how many replicas have the records.
     if (!isLeader) return;
-    this.#waits.acknowledged(Math.min(commitIndex, this.#replicas.indexOnAtLeast(minInSync)));
+    this.#waits.acknowledged(Math.min(acknowledgedIndex, this.#replicas.indexOnAtLeast(minInSync)));
     if (this.#replicas.isr.length < minInSync) {
-      this.#waits.failCommittedUpTo(commitIndex, {
+      this.#waits.failCommittedUpTo(acknowledgedIndex, {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
         errorMessage: `the records are stored, but on fewer replicas than min.insync.replicas, which is ${minInSync}`,
       });

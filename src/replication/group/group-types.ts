@@ -40,6 +40,8 @@ export interface EntryListener {
   onProgress?(): void;
   /** All entries up to `index` are committed. */
   onCommitted?(index: Index): void;
+  /** A majority has all entries up to `index` at least in memory (`write.caching`); they are not committed yet. */
+  onCached?(index: Index): void;
   /** Entries from `index` on were truncated: they were never committed and never will be. */
   onTruncated?(index: Index): void;
   /** A snapshot replaced the log: it is not known whether the uncommitted entries were committed. */

@@ -46,15 +46,13 @@ export class LogWrites {
    * Appends a proposal before the Raft node hands it out, so that it is in the log when the call returns. `kept`: the
    * memory that contains it; undefined if the log copies it.
    */
-  propose(entry: Entry, kept: KeptBatch | undefined): void {
-    const hint = this.#commitHint();
-    this.#lastAppend =
-      kept === undefined
-        ? this.#log.append([entry], hint)
-        : this.#log.append([entry], hint, { owned: true, onReleased: kept.onReleased });
+  propose(entry: Entry, kept: KeptBatch | undefined, mayWait = false): void {
+    const options = { owned: kept !== undefined, onReleased: kept?.onReleased, mayWait };
+    this.#lastAppend = this.#log.append([entry], this.#commitHint(), options);
   }
 
   add(work: AppendWork): void {
+    if (!work.mayWait) this.#log.flushCached();
     const pending = { work, appendNumber: this.#append(work) };
     // Usually it is the only one, and `push` would make room for 16 more.
     if (this.#works.length === 0) this.#works = [pending];
@@ -76,6 +74,12 @@ export class LogWrites {
     this.#head = 0;
   }
 
+  /** For a group that is closed with all its entries in the log: writes them, then removes `HardState.isCaching`. */
+  endCaching(): void {
+    const { term, vote, commit, isCaching } = this.#log.hardState;
+    if (isCaching === true) this.#log.append([], { term, vote, commit });
+  }
+
   /** Called when the whole log is durable, whatever was appended before. */
   restart(): void {
     this.#lastAppend = this.#log.durableAppend;
@@ -85,7 +89,7 @@ export class LogWrites {
    * Appends the entries that the log does not have yet: proposals of this node are already there. Returns the number of
    * the append to wait for.
    */
-  #append({ entries, hardState }: AppendWork): number {
+  #append({ entries, hardState, mayWait }: AppendWork): number {
     const log = this.#log;
     let known = 0;
     const last = entries.at(-1);
@@ -93,7 +97,7 @@ export class LogWrites {
       known = entries.length;
     while (known < entries.length && log.termAt(entries[known]!.index) === entries[known]!.term) known++;
     // A commit index alone is not written, because others would wait for that write: a later append includes it.
-    if (known === entries.length && !this.#changesVote(hardState)) return this.#lastAppend;
+    if (known === entries.length && !this.#changesMoreThanCommit(hardState)) return this.#lastAppend;
     const added = known === 0 ? entries : entries.slice(known);
     const first = added[0]?.index ?? 0;
     if (first > 0 && first <= log.lastIndex) {
@@ -102,13 +106,15 @@ export class LogWrites {
       this.#owner.onTruncating(first);
     }
     this.#metrics.entriesAppended += added.length;
-    this.#lastAppend = log.append(added, hardState, this.#memory.received.takeOwnership(added));
+    const options = this.#memory.received.takeOwnership(added);
+    this.#lastAppend = log.append(added, hardState, mayWait ? { ...options, mayWait } : options);
     return this.#lastAppend;
   }
 
-  #changesVote(hardState: HardState | undefined): boolean {
-    const { term, vote } = this.#log.hardState;
-    return hardState !== undefined && (hardState.term !== term || hardState.vote !== vote);
+  #changesMoreThanCommit(hardState: HardState | undefined): boolean {
+    if (hardState === undefined) return false;
+    const { term, vote, isCaching } = this.#log.hardState;
+    return hardState.term !== term || hardState.vote !== vote || hardState.isCaching !== isCaching;
   }
 
   /**

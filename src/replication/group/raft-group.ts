@@ -35,9 +35,12 @@ import { LeadershipChecks } from './leadership-checks.ts';
 import { LogWrites, type WritesOwner } from './log-writes.ts';
 import { isSoleVoter, openNode } from './open-node.ts';
 import { peerNextIndex } from './peer-next-index.ts';
+import { isSuperseded } from './superseded.ts';
 
 /** Limit for the rounds of one `pump`: a Raft node that has more to do is in an endless loop. */
 const READY_ROUNDS_MAX = 10_000;
+const UNCERTAIN =
+  'this replica may have lost cached records (write.caching); until it has caught up, an election needs all other replicas';
 /** How often a log that rejects writes is tried again, in milliseconds. */
 const RESUME_INTERVAL_MS = 1_000;
 /** Limit for `#moveCredit`, which would otherwise grow while a new replica is away. */
@@ -72,6 +75,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   #installer: SnapshotInstaller | undefined;
   #node: RaftNode;
   #committed: Index;
+  /** The last index that `onCached` has reported. */
+  #cached: Index = 0;
   /**
    * The commit index that a leader sent with its first append to an empty log; 0 if the log was not empty. Undefined
    * before.
@@ -113,6 +118,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     // The node may have voted or acknowledged entries because of data that is lost now.
     if (this.#failure !== undefined) this.#node.onStorageFailed();
     this.log.setProgressListener(this);
+    if (this.#node.isUncertain) this.#context.logger.warn(this.#subject(), UNCERTAIN);
   }
 
   /** Sets the receivers of events, which are called in this order. */
@@ -144,6 +150,14 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
   get commitIndex(): Index {
     return this.#committed;
+  }
+  /** The index up to which producers get their acknowledgement, and consumers read. */
+  get acknowledgedIndex(): Index {
+    return Math.max(this.#committed, this.#cached);
+  }
+  /** Whether the write of the newest proposal may wait. */
+  get isCaching(): boolean {
+    return this.#node.isCaching;
   }
   get lastIndex(): Index {
     return this.#node.lastIndex;
@@ -181,19 +195,20 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   /**
    * Appends a batch with its final offsets and epoch; `writeAppended` must be called first. Returns the index, or the
    * reason for a refusal. The caller may reuse the bytes when the batch is durable, or at once if the group has peers,
-   * unless `memory` was taken over.
+   * unless `memory` was taken over. `isCacheable`: see `RaftNode.propose`.
    */
-  propose(batch: Buffer, memory?: TransferableBuffer): Index | RefusalReason {
+  propose(batch: Buffer, memory?: TransferableBuffer, isCacheable = false): Index | RefusalReason {
     const node = this.#node;
     const index = node.lastIndex + 1;
     const kept = this.#copies ? this.#memory.proposed.keep(index, batch, memory) : takeOwnership(batch, memory);
-    const result = node.propose(kept?.bytes ?? batch);
+    const result = node.propose(kept?.bytes ?? batch, EntryKind.Data, isCacheable);
     if (result.outcome !== 'appended') {
       kept?.onReleased?.();
       return result.outcome === 'refused' ? result.reason : 'not-leader';
     }
     assert(this.log.lastIndex + 1 === index && result.index === index, 'the log is settled before a batch is proposed');
-    this.#writes.propose({ index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch }, kept);
+    const entry = { index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch };
+    this.#writes.propose(entry, kept, node.isCaching);
     this.#times.proposed(index);
     const learners = node.membership.learners.length;
     this.#moveCredit = learners === 0 ? 0 : Math.min(MOVE_CREDIT_BYTES_MAX, this.#moveCredit + learners * batch.length);
@@ -280,6 +295,9 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   /** Leaves the group. */
   close(): void {
+    // Otherwise the next start would have to assume that acknowledged entries were lost.
+    const isIntact = this.#takesPart && !this.#node.isUncertain && this.#installer?.isInstalling !== true;
+    if (isIntact) this.#writes.endCaching();
     this.#closed = true;
     this.#writes.clear();
     this.#installer?.cancel();
@@ -369,6 +387,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
       this.#memory.whileSending(() => this.#handle(ready));
     }
     this.#noteCommit();
+    this.#noteCached();
     this.#noteQuiescence();
     this.log.peerNextIndex = this.isLeader ? peerNextIndex(this.#node, this.log) : 0;
     for (const each of this.#entryListeners) each.onProgress?.();
@@ -378,7 +397,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   #handle(ready: Ready): void {
     if (ready.append !== undefined) this.#write(ready.append);
-    for (const message of ready.messages) this.#send(message);
+    const { messages } = ready;
+    for (let at = 0; at < messages.length; at++) {
+      if (!isSuperseded(messages[at]!, messages[at + 1])) this.#send(messages[at]!);
+    }
     for (const load of ready.loads) this.#load(load);
     this.#checks.take(ready);
     // The log accepts a membership only for an entry that it knows to be committed.
@@ -477,6 +499,14 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     for (const each of this.#entryListeners) each.onCommitted?.(index);
   }
 
+  #noteCached(): void {
+    const index = this.#node.cachedIndex;
+    if (index <= this.acknowledgedIndex || !this.isLeader) return;
+    this.#cached = index;
+    this.log.exposeTo(index);
+    for (const each of this.#entryListeners) each.onCached?.(index);
+  }
+
   #noteQuiescence(): void {
     const isQuiesced = this.#node.quiesced || this.#failure !== undefined;
     if (isQuiesced === this.isQuiesced) return;
@@ -510,6 +540,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#memory.detach();
     this.#writes.restart();
     this.#committed = Math.max(this.#committed, this.log.commitIndex);
+    this.#cached = 0;
     for (const work of works) this.#write(work);
     for (const each of this.#entryListeners) each.onReplaced?.();
     this.#emitMembership();
@@ -596,6 +627,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
 
   onTruncating(from: Index): void {
+    this.#cached = Math.min(this.#cached, from - 1);
     for (const each of this.#entryListeners) each.onTruncated?.(from);
   }
 

@@ -86,9 +86,9 @@ export class ReplicaSet implements StateListener {
   checkIsr(nowMs: number): void {
     const { nodeId } = this.#context;
     const { members, lastIndex } = this.#group;
-    const views = members.map(({ id, match }) => ({
+    const views = members.map(({ id, received }) => ({
       id,
-      match: id === nodeId ? lastIndex : match,
+      match: id === nodeId ? lastIndex : received,
       isAlive: this.#isAlive(id),
     }));
     this.#tracker?.check(views, lastIndex, nowMs);
@@ -129,7 +129,7 @@ export class ReplicaSet implements StateListener {
 
   /** The index up to which at least `count` voters have the log, as far as this leader knows. */
   indexOnAtLeast(count: number): Index {
-    const matches = this.#group.members.filter(({ isLearner }) => !isLearner).map(({ match }) => match);
+    const matches = this.#group.members.filter(({ isLearner }) => !isLearner).map(({ received }) => received);
     matches.sort((a, b) => b - a);
     return matches[count - 1] ?? 0;
   }
@@ -180,7 +180,7 @@ export class ReplicaSet implements StateListener {
     const wallMs = clock.wallMs();
     const states = members.map((peer): FollowerState => {
       const isSelf = peer.id === nodeId;
-      const lagEntries = isSelf ? 0 : Math.max(0, lastIndex - peer.match);
+      const lagEntries = isSelf ? 0 : Math.max(0, lastIndex - peer.received);
       const { caughtUpMs, hasKeptUp } = tracker.progress(peer.id, nowMs);
       const isActive = this.#isAlive(peer.id);
       const lagMs = isSelf || (lagEntries === 0 && isActive) ? 0 : Math.max(0, nowMs - caughtUpMs);
@@ -190,7 +190,7 @@ export class ReplicaSet implements StateListener {
         lagEntries,
         lagMs: Number.isFinite(lagMs) ? lagMs : nowMs - Math.max(0, metrics.leaderSinceMs),
         lastCaughtUpMs: isSelf || hasKeptUp ? Math.round(wallMs - lagMs) : -1,
-        logEndOffset: lagEntries === 0 ? log.logEndOffset : (log.endOffsetAt(peer.match) ?? -1),
+        logEndOffset: lagEntries === 0 ? log.logEndOffset : (log.endOffsetAt(peer.received) ?? -1),
         isActive,
       };
     });

@@ -29,7 +29,7 @@ export function stopOnSignals(options: StopOptions): void {
   const stop = (signal: string): void => {
     if (stoppingSinceMs !== undefined) {
       if (signal !== 'SIGINT' || performance.now() - stoppingSinceMs < SAME_SIGNAL_MS) return;
-      logger.warn({ signal }, 'stopped at once, without a transfer of leadership; no acknowledged record is lost');
+      logger.warn({ signal }, 'stopped at once, without a transfer of leadership; no synced record is lost');
       exit(ExitCode.StartAgain);
       return;
     }

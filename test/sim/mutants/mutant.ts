@@ -1,4 +1,13 @@
-import { coreParts, type Layer, logParts, makePlan, type Parts, type RunResult, runGroup } from '../../../sim/index.ts';
+import {
+  coreParts,
+  type Layer,
+  logParts,
+  makePlan,
+  type Parts,
+  type Plan,
+  type RunResult,
+  runGroup,
+} from '../../../sim/index.ts';
 import { createRaftNode, type ProtocolRules, type RaftNode } from '../../../src/raft/index.ts';
 
 /** A deliberate bug, which the simulator must find. */
@@ -12,6 +21,8 @@ export interface Mutant {
   readonly isRare?: true;
   /** The layer whose runs find it. Default: the bare core. */
   readonly layer?: Layer;
+  /** Changes each plan. */
+  readonly adapt?: (plan: Plan) => Plan;
   readonly parts: Parts;
 }
 
@@ -43,9 +54,10 @@ export function changed(node: RaftNode, changes: Partial<RaftNode>): RaftNode {
 }
 
 /** Returns the first run that finds the mutant, up to `seedsMax`. */
-export async function firstCatch({ parts, seedsMax, layer = 'core' }: Mutant): Promise<RunResult | undefined> {
+export async function firstCatch({ parts, seedsMax, layer = 'core', adapt }: Mutant): Promise<RunResult | undefined> {
   for (let seed = 1; seed <= seedsMax; seed++) {
-    const plan = makePlan(seed, layer);
+    const drawn = makePlan(seed, layer);
+    const plan = adapt?.(drawn) ?? drawn;
     const result = await runGroup(plan, parts);
     if (result.failure === undefined) continue;
     // A seed that fails without the deliberate bug proves nothing about it.

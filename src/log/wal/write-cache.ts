@@ -1,0 +1,108 @@
+import type { Clock, Timer } from '../../base/index.ts';
+import type { WriteCaching } from '../../config/index.ts';
+import type { WalItem } from './wal.ts';
+
+export interface WriteCacheOptions {
+  readonly clock: Clock;
+  /** Limit for the waiting frames of all logs. */
+  readonly bytesMax: number;
+  /** Queues a frame for the write-ahead log. */
+  readonly push: (item: WalItem) => void;
+}
+
+/**
+ * The frames of all logs that wait in memory (`write.caching`). When the time of one log is up, all are written, since
+ * they then share their syncs.
+ */
+export class WriteCache {
+  readonly #options: WriteCacheOptions;
+  readonly #queues = new Set<LogQueue>();
+  #bytes = 0;
+  #timer: Timer | undefined;
+  #timerMs = Number.POSITIVE_INFINITY;
+
+  constructor(options: WriteCacheOptions) {
+    this.#options = options;
+  }
+
+  push(item: WalItem): void {
+    this.#options.push(item);
+  }
+
+  /** `queue` has its first waiting frame, which is due in `flushMs`. */
+  add(queue: LogQueue, flushMs: number): void {
+    const { clock } = this.#options;
+    this.#queues.add(queue);
+    const dueMs = clock.monotonicMs() + flushMs;
+    if (dueMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = dueMs;
+    this.#timer = clock.setTimer(flushMs, () => this.flush());
+  }
+
+  /** Counts more waiting bytes, and writes everything if they are too many. */
+  addBytes(bytes: number): void {
+    this.#bytes += bytes;
+    if (this.#bytes >= this.#options.bytesMax) this.flush();
+  }
+
+  /** The frames of `queue`, of `bytes`, wait no longer. */
+  remove(queue: LogQueue, bytes: number): void {
+    this.#queues.delete(queue);
+    this.#bytes -= bytes;
+    if (this.#queues.size > 0) return;
+    this.#timer?.cancel();
+    this.#timerMs = Number.POSITIVE_INFINITY;
+  }
+
+  flush(): void {
+    for (const queue of this.#queues) queue.flush();
+  }
+}
+
+/** Passes the frames of one log to the write-ahead log in their order: one that cannot wait takes the others along. */
+export class LogQueue {
+  readonly #cache: WriteCache;
+  #items: WalItem[] | undefined;
+  #bytes = 0;
+  #records = 0;
+
+  constructor(cache: WriteCache) {
+    this.#cache = cache;
+  }
+
+  /** With `limits`, the frame waits until one of them is reached. `records`: how many it contains. */
+  push(item: WalItem, limits?: WriteCaching, records = 0): void {
+    if (limits === undefined) {
+      this.flush();
+      this.#cache.push(item);
+      return;
+    }
+    if (this.#items === undefined) {
+      this.#items = [];
+      this.#cache.add(this, limits.flushMs);
+    }
+    this.#items.push(item);
+    // A hard state stays with the entry that follows it.
+    if (item.payload === undefined) return;
+    this.#bytes += item.payload.length;
+    this.#records += records;
+    this.#cache.addBytes(item.payload.length);
+    if (this.#bytes >= limits.flushBytes || this.#records >= limits.flushRecords) this.flush();
+  }
+
+  flush(): void {
+    if (this.#items !== undefined) for (const item of this.take()) this.#cache.push(item);
+  }
+
+  /** Removes the waiting frames without writing them. */
+  take(): readonly WalItem[] {
+    const items = this.#items;
+    if (items === undefined) return [];
+    this.#cache.remove(this, this.#bytes);
+    this.#items = undefined;
+    this.#bytes = 0;
+    this.#records = 0;
+    return items;
+  }
+}

@@ -1,0 +1,153 @@
+import type { Core } from './core.ts';
+import { type AppendMessage, type CachedMessage, type LogEndMessage, MessageType } from './message-types.ts';
+import type { Progress } from './progress.ts';
+import type { AppendWork } from './ready.ts';
+import { type Index, NO_NODE } from './types.ts';
+
+// Write caching: entries count for clients once a quorum has them in memory, and are written later. Raft still commits
+// only what a quorum has on disk, so logs cannot diverge, whatever is lost. A node marks its hard state before it
+// acknowledges from memory. If it starts with that mark, it is uncertain: see `areVotesSufficient` in rules.ts.
+
+/** Ticks without an acknowledgement from memory after which the mark is removed. */
+const UNMARK_AFTER_TICKS = 2;
+
+// --- leaders ---
+
+/**
+ * Whether new entries may wait in memory. Not while a voter is missing: the next failure would then lose records, and
+ * leave too few certain votes for an election.
+ */
+export function mayCache(core: Core): boolean {
+  const { caching, log } = core;
+  if (caching.syncIndex >= log.lastIndex || caching.syncIndex > log.committed) return false;
+  return !caching.isVoterGone && core.leadTransferee === NO_NODE && core.tracker.allVoters.every(isReplicating);
+}
+
+const isReplicating = ({ state }: Progress): boolean => state === 'replicate';
+
+/** Whether this leader counts the entries in its own memory. A sole voter needs no mark: it asks nobody for votes. */
+export function isLeaderCaching(core: Core): boolean {
+  if (core.role !== 'leader' || !mayCache(core)) return false;
+  return core.caching.markedTerm === core.term || core.tracker.isOnlyVoter(core.id);
+}
+
+/** Called before the leader hands out entries. */
+export function cacheOwnEntries(core: Core): void {
+  if (isLeaderCaching(core)) {
+    noteAcknowledged(core);
+    if (core.self !== undefined) core.self.cachedMatch = core.log.lastIndex;
+  } else if (mayCache(core)) mark(core);
+}
+
+/** The index up to which a quorum has the log, in memory or on disk; at least the commit index. */
+export function cachedIndex(core: Core): Index {
+  const { caching, log, rules } = core;
+  if (core.role !== 'leader' || caching.syncIndex >= log.lastIndex) return log.committed;
+  // The leader's first entry is never cached, so all that follow are of its own term.
+  if (!rules.mayPassSyncedEntry(caching.syncIndex, log.committed)) return log.committed;
+  return Math.max(log.committed, rules.cachedQuorumIndex(core.tracker));
+}
+
+export function onCached(core: Core, peer: Progress, { index }: CachedMessage): void {
+  if (peer.state !== 'replicate' || index <= peer.cachedMatch) return;
+  peer.cachedMatch = index;
+  peer.inflights.freeUpTo(index);
+  peer.flowPaused = false;
+  if (peer.next <= core.log.lastIndex) core.appendsWanted = true;
+}
+
+/** The end of a leader's log covers everything that the sender can have acknowledged in this term or before. */
+export function onLogEndRequest(core: Core, { from, requestId }: LogEndMessage): void {
+  const { id, term, log } = core;
+  core.send({ type: MessageType.LogEndResponse, from: id, to: from, term, requestId, index: log.lastIndex });
+}
+
+// --- followers ---
+
+/** Responds to an Append message that was accepted up to `index`. */
+export function acknowledgeAppend(core: Core, message: AppendMessage, index: Index): void {
+  const { caching } = core;
+  const { write } = caching;
+  core.sendAppendResponse(message.from, index);
+  if (message.isCached !== true || isUncertain(core)) return;
+  if (message.entries.length > 0) {
+    if (!core.rules.mayAcknowledgeFromMemory(caching.markedTerm, core.term)) {
+      mark(core);
+      return;
+    }
+    noteAcknowledged(core);
+    core.send({ type: MessageType.Cached, from: core.id, to: message.from, term: core.term, index });
+  }
+  caching.write = write === 'now' ? 'now' : 'later';
+}
+
+/** Called for a node that starts with the mark. */
+export function becomeUncertain(core: Core): void {
+  const { caching, term } = core;
+  caching.isMarked = true;
+  caching.uncertainTerm = term;
+  // Any entry of a later term comes from a leader that had all acknowledged entries.
+  caching.needed = { term: term + 1, index: 0 };
+  // The response to a request from before the start may still be on its way.
+  caching.requestId = Math.floor(core.settings.random() * 2 ** 48);
+}
+
+/** Whether this node may lack entries that it has acknowledged. */
+export function isUncertain({ caching, log, rules }: Core): boolean {
+  const { needed } = caching;
+  if (needed === undefined) return false;
+  if (!rules.isUpToDate(log.lastTerm, log.lastIndex, needed.term, needed.index)) return true;
+  caching.needed = undefined;
+  return false;
+}
+
+/** Asks the leader where its log ends, if this node is uncertain and does not know that yet. */
+export function requestLogEnd(core: Core): void {
+  const { id, term, leader, caching } = core;
+  if (!isUncertain(core) || caching.needed!.term <= term) return;
+  core.send({ type: MessageType.LogEndRequest, from: id, to: leader, term, requestId: caching.requestId, index: 0 });
+}
+
+export function onLogEndResponse({ caching }: Core, { requestId, term, index }: LogEndMessage): void {
+  if (caching.needed !== undefined && requestId === caching.requestId && term < caching.needed.term) {
+    caching.needed = { term, index };
+  }
+}
+
+// --- the mark ---
+
+function noteAcknowledged({ caching }: Core): void {
+  caching.idleTicks = 0;
+  if (caching.write === 'nothing') caching.write = 'later';
+}
+
+function mark({ caching }: Core): void {
+  caching.idleTicks = 0;
+  if (caching.markWork !== undefined) return;
+  caching.isMarked = true;
+  caching.mustWriteMark = true;
+}
+
+/** Removes the mark, so that a crash leaves this node certain. That is written after all acknowledged entries. */
+export function unmark(core: Core): void {
+  const { caching, log } = core;
+  if (!caching.isMarked || log.hasEntriesToWrite || isUncertain(core)) return;
+  caching.isMarked = false;
+  caching.mustWriteMark = true;
+  caching.markWork = undefined;
+  caching.markedTerm = 0;
+}
+
+export function tickCaching(core: Core): void {
+  const { caching } = core;
+  if (core.role === 'leader' && caching.syncIndex < core.log.lastIndex) {
+    caching.isVoterGone = core.tracker.allVoters.some(({ id }) => id !== core.id && core.settings.isGone(id));
+  }
+  if (caching.isMarked && ++caching.idleTicks > UNMARK_AFTER_TICKS) unmark(core);
+}
+
+export function onWorkDurable({ caching }: Core, work: AppendWork): void {
+  if (work !== caching.markWork) return;
+  caching.markWork = undefined;
+  caching.markedTerm = work.hardState!.term;
+}
