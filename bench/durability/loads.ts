@@ -8,6 +8,7 @@ import type { Subject } from '../comparison/setups.ts';
 import type { Figures } from '../metrics.ts';
 import { LOADS, type LoadName, RATE } from './pairs.ts';
 import { withProfile } from './profile.ts';
+import { withRequestTime } from './request-time.ts';
 
 const RECORD_BYTES = 1024;
 /** Unmeasured start of a round at a fixed rate, in which the new clients open their connections. */
@@ -72,7 +73,11 @@ export async function roundOnBroker(round: Round, place: Place): Promise<Figures
   await driver.ask('create', subject.bootstrap, topic, LOADS[load].partitions, subject.pids().length, ...topicSettings);
   // The costs of creating the topic are not those of its records.
   await comeToRest(subject);
-  const figures = await withCompilerShare(subject, () => measure(round, place, topic));
+  const isTimed = subject.kind === 'chronik' && LOADS[load].isProduce;
+  const measured = (): Promise<Figures> => measure(round, place, topic);
+  const figures = await withCompilerShare(subject, () =>
+    isTimed ? withRequestTime(subject, LOADS[load].producers, measured) : measured(),
+  );
   await driver.ask('clear', subject.bootstrap, topic);
   await pause(200);
   await comeToRest(subject);
