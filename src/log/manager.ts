@@ -138,7 +138,7 @@ class NodeLogManager implements LogManager {
       writeCache: new WriteCache({
         clock,
         bytesMax: tailBytesMax / 4,
-        push: (item) => this.#queue.push(item),
+        wal: () => this.#queue,
       }),
       onFlushable: (log: MaintainedLog) => this.#flusher.onFlushable(log),
     };
@@ -359,6 +359,7 @@ class NodeLogManager implements LogManager {
       defer: this.#context.defer,
       makeRoom: () => this.#flusher.makeRoom(),
       refusal: () => this.#flusher.refusal(),
+      fillCommit: () => this.#context.writeCache.fillCommit(),
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
       onDiskFull: () => this.space.noteFull(this.#flusher.diskFull ? undefined : this.#options.walDisk?.description),

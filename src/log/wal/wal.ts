@@ -75,6 +75,8 @@ export interface WalOptions {
   readonly makeRoom: () => Promise<void>;
   /** Returns an error if no entries can be accepted at present. */
   readonly refusal: () => LogError | undefined;
+  /** Called when a commit could begin; may push frames for it. */
+  readonly fillCommit: () => void;
   readonly beforeCommit: BeforeCommit | undefined;
   /** Whether commits are so expensive that each one waits for the producers that the last one has acknowledged. */
   readonly shouldGather: () => boolean;
@@ -94,6 +96,8 @@ export interface FrameQueue {
   readonly nextSequence: number;
   /** Bytes that are queued or being written. */
   readonly queuedBytes: number;
+  /** Whether a further frame would have to wait for the commit after the next. */
+  readonly isCommitFull: boolean;
   /** Queues a frame; its owner is notified later, never from within this call. */
   push(item: WalItem): void;
   /** Resolves when everything pushed so far is durable or has failed. */
@@ -165,6 +169,10 @@ export class WriteAheadLog implements FrameQueue {
     return this.#pendingBytes + this.#writingBytes;
   }
 
+  get isCommitFull(): boolean {
+    return this.#pendingBytes >= COMMIT_BYTES_MAX;
+  }
+
   // The queue is bounded by `TailBudget`, which makes producers wait.
   push(item: WalItem): void {
     this.#pending.push(item);
@@ -214,6 +222,7 @@ export class WriteAheadLog implements FrameQueue {
 
   /** Undefined if nothing is pending. */
   #beginCommit(): { readonly items: WalItem[]; readonly written: Promise<LogError | undefined> } | undefined {
+    this.#options.fillCommit();
     if (this.#pending.length === 0) return undefined;
     const { queuedBytes } = this;
     const items = this.#take();

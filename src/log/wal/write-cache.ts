@@ -1,22 +1,24 @@
 import type { Clock, Timer } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
-import type { WalItem } from './wal.ts';
+import type { FrameQueue, WalItem } from './wal.ts';
 
 export interface WriteCacheOptions {
   readonly clock: Clock;
   /** Limit for the waiting frames of all logs. */
   readonly bytesMax: number;
-  /** Queues a frame for the write-ahead log. */
-  readonly push: (item: WalItem) => void;
+  readonly wal: () => FrameQueue;
 }
 
 /**
- * The frames of all logs that wait in memory (`write.caching`). When the time of one log is up, all are written, since
- * they then share their syncs.
+ * The frames of all logs that wait in memory (`write.caching`). When the time of one log is up, all are due, since
+ * they then share their syncs. A busy write-ahead log gets them one commit at a time: they would not be on disk sooner in
+ * its queue, but would delay synced topics there, and stay too small for direct writes.
  */
 export class WriteCache {
   readonly #options: WriteCacheOptions;
   readonly #queues = new Set<LogQueue>();
+  /** In the order in which they became due. */
+  readonly #due = new Set<LogQueue>();
   #bytes = 0;
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
@@ -26,7 +28,7 @@ export class WriteCache {
   }
 
   push(item: WalItem): void {
-    this.#options.push(item);
+    this.#options.wal().push(item);
   }
 
   /** `queue` has its first waiting frame, which is due in `flushMs`. */
@@ -37,26 +39,45 @@ export class WriteCache {
     if (dueMs >= this.#timerMs) return;
     this.#timer?.cancel();
     this.#timerMs = dueMs;
-    this.#timer = clock.setTimer(flushMs, () => this.flush());
+    this.#timer = clock.setTimer(flushMs, () => this.#expire());
   }
 
   /** Counts more waiting bytes, and writes everything if they are too many. */
   addBytes(bytes: number): void {
     this.#bytes += bytes;
-    if (this.#bytes >= this.#options.bytesMax) this.flush();
+    if (this.#bytes >= this.#options.bytesMax) this.#expire();
   }
 
   /** The frames of `queue`, of `bytes`, wait no longer. */
   remove(queue: LogQueue, bytes: number): void {
     this.#queues.delete(queue);
+    this.#due.delete(queue);
     this.#bytes -= bytes;
-    if (this.#queues.size > 0) return;
-    this.#timer?.cancel();
-    this.#timerMs = Number.POSITIVE_INFINITY;
+    if (this.#queues.size === 0) this.#stopTimer();
+  }
+
+  /** Adds due frames to the next commit, until that is full. */
+  fillCommit(): void {
+    for (const queue of this.#due) {
+      if (this.#options.wal().isCommitFull) return;
+      queue.flush();
+    }
   }
 
   flush(): void {
-    for (const queue of this.#queues) queue.flush();
+    for (const queue of [...this.#due, ...this.#queues]) queue.flush();
+  }
+
+  #expire(): void {
+    for (const queue of this.#queues) this.#due.add(queue);
+    this.#queues.clear();
+    this.#stopTimer();
+    this.fillCommit();
+  }
+
+  #stopTimer(): void {
+    this.#timer?.cancel();
+    this.#timerMs = Number.POSITIVE_INFINITY;
   }
 }
 
