@@ -38,8 +38,8 @@ import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
 import { SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
-import { WalFolder } from './wal-folder/wal-folder.ts';
 import { WriteCache } from './wal/write-cache.ts';
+import { WalFolder } from './wal-folder/wal-folder.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
