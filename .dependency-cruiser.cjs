@@ -19,9 +19,9 @@ const layers = [
 const webLayers = [
   ['main'],
   ['host'],
-  ['console', 'mcp', 'messages', 'sql', 'validation'],
+  ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
-  ['registry', 'scan'],
+  ['duckdb', 'registry', 'scan'],
   ['api'],
 ];
 
@@ -35,6 +35,7 @@ const sharedWithWeb = [
   'admin',
   'api',
   'security',
+  'object-store',
   'config',
   'protocol',
   'base',

@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes keycloak actionlint)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes keycloak iceberg actionlint)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -93,6 +93,22 @@ keycloak() {
   tar -xzf "$cache"/keycloak/*.tar.gz -C "$cache/keycloak" --strip-components=1
   rm "$cache"/keycloak/*.tar.gz
   done_with keycloak "$version"
+}
+
+# Readers of Iceberg tables: PyIceberg and the Java library.
+iceberg() {
+  need python3 'install Python 3.11 or newer with its venv module'
+  need mvn 'install Maven'
+  local source=$here/iceberg target=$cache/iceberg stamp
+  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
+  if ! fresh iceberg "$stamp"; then
+    rm -rf "$target"
+    python3 -m venv "$target/venv"
+    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
+    done_with iceberg "$stamp"
+  fi
+  javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/ReadTables.java"
 }
 
 # The linter of the workflows in .github/.
@@ -196,13 +212,13 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | keycloak | actionlint) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | keycloak | iceberg | actionlint) "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
     embedded-kafka) embedded_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak iceberg actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 

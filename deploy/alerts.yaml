@@ -89,3 +89,15 @@ groups:
           {
             summary: "the link {{ $labels.link }} is more than five minutes behind its source: a failover would lose those records",
           }
+      - alert: IcebergTableLags
+        expr: max without (instance, loop) (chronik_iceberg_lag_seconds - chronik_iceberg_commit_interval_seconds) > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          {
+            summary: "the Iceberg table of {{ $labels.topic }} is more than ten minutes late: retention may overtake it",
+          }
+      - alert: IcebergTableMissesRecords
+        expr: increase((max without (instance, loop) (chronik_iceberg_missed_records_total))[1h:1m]) > 0
+        labels: { severity: critical }
+        annotations: { summary: "records of {{ $labels.topic }} were deleted before its Iceberg table got them" }

@@ -29,7 +29,7 @@ export interface AuditActor {
   /** The address of the connection. */
   readonly host: string;
   /** `admin` is the gRPC service for cluster commands; `node` means that the cluster acted by itself. */
-  readonly via: 'kafka' | 'admin' | 'registry' | 'node';
+  readonly via: 'kafka' | 'admin' | 'registry' | 'http' | 'node';
   readonly clientId: string | null;
   /** User and address of the console's visitor. Any client can claim this, so it never replaces `principal` or `host`. */
   readonly forwardedFor: string | null;

@@ -87,12 +87,19 @@ export type NodeLoad =
   | { readonly nodeId: number; readonly metrics: { readonly loopBusy: readonly (number | null)[] } }
   | { readonly nodeId: number; readonly missing: string };
 
+/** An Iceberg table that cannot be written, or is late. */
+export interface TroubledTable {
+  readonly topic: string;
+  readonly isFailing: boolean;
+}
+
 /** What the diagnosis of a cluster needs beyond Kafka's APIs. */
 export interface HealthFacts {
   readonly cluster: ClusterFacts;
   readonly loads: readonly NodeLoad[];
   /** The findings on the security of the node that responds. */
   readonly alerts: readonly string[];
+  readonly tables: readonly TroubledTable[];
 }
 
 /** Begins the name of a topic that the client may not describe. No real name can contain it. */

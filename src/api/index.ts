@@ -19,6 +19,7 @@ export {
   type ImpairedPartitionFacts,
   type MemberFacts,
   type NodeLoad,
+  type TroubledTable,
   visibleStorage,
 } from './cluster-facts.ts';
 export type { CopyError, CopyState } from './copy-state.ts';

@@ -111,7 +111,11 @@ async function createTopic(
       `${name} gets ${factor} ${factor === 1 ? 'replica' : 'replicas'} instead of ${savedFactor}: no more nodes are running. "chronik cluster rebalance --replication-factor ${savedFactor}" adds the others later`,
     );
   const topic = { name, partitions, replicationFactor: factor };
-  const settings = await acceptedSettings(client, topic, { ...saved, ...given }, onNote);
+  // A table would outlive a topic that is restored only for a look, and would count its deleted offsets as missed.
+  const { 'iceberg.enable': hadTable, ...others } = saved;
+  if (hadTable?.toLowerCase() === 'true' && !('iceberg.enable' in given))
+    onNote(`${name} is restored without iceberg.enable=true: set it afterwards to get a new table`);
+  const settings = await acceptedSettings(client, topic, { ...others, ...given }, onNote);
   const whileRestoring = Object.entries({ ...settings, ...WHILE_RESTORING });
   const [result] = await createTopics(client, [{ ...topic, settings: whileRestoring }]);
   if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);

@@ -10,6 +10,7 @@ import { addContextCommands } from './commands/context.ts';
 import { addDoctorCommand } from './commands/doctor/doctor.ts';
 import { addGroupCommands } from './commands/group/group.ts';
 import { addShareGroupCommands } from './commands/group/share-group.ts';
+import { addIcebergCommands } from './commands/iceberg.ts';
 import { addQuotaCommands } from './commands/quota.ts';
 import { addSchemaCommands } from './commands/schema/schema.ts';
 import { addSecureCommand } from './commands/secure.ts';
@@ -50,6 +51,7 @@ const LIGHT = new Set([
   'context',
   'sql',
   'schema',
+  'iceberg',
   'apply',
   'backup',
   'restore',
@@ -120,6 +122,7 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   }
   addSqlCommand(program, recordInput, recordOutput);
   addSchemaCommands(program, recordInput);
+  addIcebergCommands(program);
   addApplyCommand(program);
   addConfigCommands(program);
   addClientCommands(program);

@@ -10,6 +10,7 @@ export {
   inheritedListValue,
 } from './describe.ts';
 export { decodeText } from './file-text.ts';
+export { type PartitionTerm, type PartitionTransform, parsePartitionBy } from './iceberg.ts';
 export { jaasFileOf } from './java-options.ts';
 export { type ListenerOptions, protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listeners.ts';
 export { ServerConfig, withListenerSettings } from './live.ts';
@@ -26,6 +27,7 @@ export { assign, type RecoverRequest } from './sources.ts';
 export { TrackedConfig } from './tracked.ts';
 export {
   ConfigSource,
+  type IcebergSettings,
   type LiveConfig,
   type LogSettings,
   ResourceType,

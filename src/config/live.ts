@@ -209,6 +209,14 @@ export class ServerConfig implements LiveConfig {
       remoteSource: overrides.get('remote.source') ?? '',
       isLinked,
       schemaRules: schemaRulesOf(overrides),
+      iceberg: flag('iceberg.enable')
+        ? {
+            commitIntervalMs: number('iceberg.commit.interval.ms'),
+            partitionBy:
+              overrides.get('iceberg.partition.by') ?? topicSchema.get('iceberg.partition.by')!.defaultValue!,
+            snapshotRetentionMs: number('iceberg.snapshot.retention.ms'),
+          }
+        : undefined,
     };
   }
 }

@@ -84,6 +84,14 @@ export interface TopicSettings extends LogSettings {
   readonly isLinked: boolean;
   /** Absent if the topic validates no schemas. */
   readonly schemaRules?: SchemaRules | undefined;
+  /** Absent unless iceberg.enable is set. */
+  readonly iceberg?: IcebergSettings | undefined;
+}
+
+export interface IcebergSettings {
+  readonly commitIntervalMs: number;
+  readonly partitionBy: string;
+  readonly snapshotRetentionMs: number;
 }
 
 /** The values that were set at one level, for example for one topic or group, by name. */

@@ -43,6 +43,12 @@ export function invalidTopicConfigs(overrides: Overrides, config: LiveConfig): s
   if (minCompactionLagMs > maxCompactionLagMs) {
     return `Conflict: min.compaction.lag.ms (${minCompactionLagMs}) must not exceed max.compaction.lag.ms (${maxCompactionLagMs}).`;
   }
+  if (settings.iceberg !== undefined && settings.writeCaching !== undefined) {
+    return 'Conflict: iceberg.enable cannot be combined with write.caching. After a crash, offsets could be used again, and the table would skip those records.';
+  }
+  if (settings.iceberg !== undefined && !config.boolean('remote.log.storage.system.enable')) {
+    return 'iceberg.enable needs an object store: set remote.log.storage.system.enable and object.store.url (a folder is enough) on all servers.';
+  }
   return settings.remoteEnabled ? invalidRemoteConfigs(settings, config) : undefined;
 }
 

@@ -1,4 +1,6 @@
 export type { SchemaSource, StoredSchema } from '../schemas/index.ts';
+export { readAvro } from './avro/read.ts';
+export { writeAvro } from './avro/write.ts';
 export { Decoder } from './decoder.ts';
 export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';
 export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
@@ -6,7 +8,9 @@ export { type SchemaChecks, schemaChecks, trySchemaChecks } from './schema-check
 export { schemaFingerprint } from './schema-codecs.ts';
 export { type SchemaMark, strictMark } from './schema-mark.ts';
 export { type Decoded, FORMATS, type Format, type Side } from './types.ts';
-export { bytesOf, EncodeError, isObject } from './values/byte-writer.ts';
+export { signedBytes, unscaled } from './values/big-numbers.ts';
+export { ByteReader } from './values/byte-reader.ts';
+export { bytesOf, describe, EncodeError, integerOf, isObject, numberText } from './values/byte-writer.ts';
 export { Decimal } from './values/decimal.ts';
 export { parseJson, parseJsonAsWritten, toJson } from './values/json.ts';
-export { parseDate } from './values/moments.ts';
+export { parseDate, parseMoment, parseTime } from './values/moments.ts';

@@ -3,6 +3,7 @@ import {
   type ImpairedPartitionFacts,
   type MemberFacts,
   type NodeLoad,
+  type TroubledTable,
   visibleStorage,
 } from '../api/index.ts';
 import { type BalancerStatus, counted, describeDisk, isRefusingRecords, isReplaced, listed } from '../base/index.ts';
@@ -136,6 +137,28 @@ export function linkProblems(links: readonly DescribedLink[]): Problem[] {
       return problem('bad', `The source of the link ${name} has records that its promoted topics lack`);
     if (waiting! > 0) return problem('warn', `The link ${name} cannot copy ${counted(waiting!, 'partition')} now`);
     return [];
+  });
+}
+
+/** One problem for the Iceberg tables that fail, and one for those that are only late. */
+export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVisible): Problem[] {
+  return [true, false].flatMap((isFailing): Problem[] => {
+    const some = tables.filter((table) => table.isFailing === isFailing);
+    if (some.length === 0) return [];
+    const topics = some.every(isVisible) ? listed(some.map(({ topic }) => topic)) : counted(some.length, 'topic');
+    const [noun, verb] = some.length === 1 ? ['table', 'is'] : ['tables', 'are'];
+    const remedy = isFailing
+      ? 'The status of the tables names the cause.'
+      : 'Check the load of the writing node and the store.';
+    return [
+      {
+        tone: isFailing ? 'bad' : 'warn',
+        text: `The Iceberg ${noun} of ${topics} ${isFailing ? 'cannot be written' : `${verb} more than ten minutes late`}`,
+        advice: `${remedy} Retention does not wait for a table.`,
+        command: 'chronik iceberg status',
+        path: ['iceberg'],
+      },
+    ];
   });
 }
 

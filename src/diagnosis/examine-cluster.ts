@@ -13,6 +13,7 @@ import {
   NAMED_GROUPS_MAX,
   type Problem,
   problemsOf,
+  tableProblems,
 } from './cluster-problems.ts';
 import { DeadLetterCounts } from './dead-letter-counts.ts';
 import { diagnoseGroup } from './diagnose-group.ts';
@@ -64,6 +65,7 @@ export async function examineCluster(client: KafkaClient): Promise<Examination> 
   const problems = [
     ...problemsOf(health?.cluster, disks, health?.loads ?? [], health?.alerts, isVisible),
     ...linkProblems(links ?? []),
+    ...tableProblems(health?.tables ?? [], isVisible),
     ...(groups?.problems ?? []),
   ];
   const findings = allFindings(problems, [...unchecked.sort(), ...(groups?.unchecked ?? [])]);

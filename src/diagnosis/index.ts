@@ -10,6 +10,7 @@ export {
   NAMED_GROUPS_MAX,
   type Problem,
   problemsOf,
+  tableProblems,
 } from './cluster-problems.ts';
 export { DeadLetterCounts } from './dead-letter-counts.ts';
 export { diagnoseGroup, findingsAtAGlance, type GroupSources, noteLag } from './diagnose-group.ts';

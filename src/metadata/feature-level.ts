@@ -54,6 +54,7 @@ export const OPERATIONS_LEVEL = 7;
 const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
   [6, /^(confluent\.(key|value)\.|(key|value)\.payload\.validation$|share\.retry\.backoff\.)/],
   [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms|write\.caching|flush\.bytes)$/],
+  [OPERATIONS_LEVEL, /^iceberg\./],
 ];
 
 /** Throws ApiError for a setting that some members would ignore. */

@@ -33,6 +33,7 @@ export {
   unsupportedLevel,
 } from './feature-level.ts';
 export { FORMER_FACTOR_RESOURCE, factorToRegain, rememberFactors } from './former-factors.ts';
+export { ICEBERG_RESOURCE } from './iceberg-resource.ts';
 export {
   consumerOffsetsTopic,
   coordinatorTopics,
@@ -46,6 +47,7 @@ export { Metadata, type MetadataOptions } from './metadata.ts';
 export { nextEvent } from './next-event.ts';
 export { isPlacedByHand, PLACED_RESOURCE } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
+export { RESTORING } from './restoring.ts';
 export { MetadataState } from './state.ts';
 export { TopicController } from './topic-controller.ts';
 export {

@@ -72,3 +72,17 @@ export function checkEndpoint(endpoint: string): string {
 function withoutSecrets(text: string): string {
   return text.replace(/\/\/[^/]*@/, '//…@');
 }
+
+/** Where the bucket is, from the settings, the URL or the environment. Throws ObjectStoreError. */
+export function s3Place(settings: ObjectStoreSettings) {
+  const address = parseS3Url(settings.url);
+  // The client would read some of these itself, and then not know that paths contain the bucket.
+  const { AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, AWS_REGION, AWS_DEFAULT_REGION } = process.env;
+  const given = settings.endpoint ?? address.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || undefined);
+  const endpoint = given === undefined ? undefined : checkEndpoint(given.trim());
+  return {
+    region: (settings.region ?? address.region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined))?.trim(),
+    endpoint,
+    pathStyle: settings.pathStyle ?? endpoint !== undefined,
+  };
+}

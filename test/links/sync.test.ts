@@ -82,6 +82,7 @@ test('a copy has the settings of its source, also the defaults of its brokers, u
     'cleanup.policy': 'compact',
     'segment.ms': '999999',
     'local.retention.ms': '60000',
+    'iceberg.partition.by': 'region',
   });
   await pair.create();
   const kept = { 'cleanup.policy': 'compact', 'retention.ms': '3600000' };

@@ -17,6 +17,10 @@ const OPEN = [
   /^(GET|POST|DELETE) \/_search\/scroll(\/\*)?$/,
   // Its tools use the other routes; test/web/mcp/ calls them with few permissions.
   /^(GET|POST) \/mcp$/,
+  // They list the tables that the user may read; test/web/iceberg/ has some.
+  /^GET \/(_api\/iceberg|iceberg\/v1\/(config|namespaces))$/,
+  // Refuses everybody, with Iceberg's status for unsupported operations.
+  / \/iceberg\/v1\/\*$/,
   // There are no partitions that the user may see.
   /^POST \/_api\/cluster\/preferred-leaders$/,
   /^GET \/(_mapping|_cat\/indices|_sql\/tables)$/,

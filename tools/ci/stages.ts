@@ -50,7 +50,9 @@ export const STAGES: readonly Stage[] = [
     seconds: 200,
     lane: 'alone',
     // The runner has just made the bundle.
-    commands: [`TEST_BUNDLED_WORKERS=true ${tests("'test/!(sim|package)/**/*.long.ts' test/sim/clusters.long.ts")}`],
+    commands: [
+      `TEST_BUNDLED_WORKERS=true ${tests("'test/!(sim|package|web)/**/*.long.ts' 'test/web/!(iceberg)/**/*.long.ts' test/sim/clusters.long.ts")}`,
+    ],
   },
   { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
   {
@@ -226,6 +228,13 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   {
+    name: 'iceberg',
+    when: [...src('web/iceberg', 'web/duckdb'), 'src/server/node/iceberg-', 'compat/iceberg'],
+    seconds: 150,
+    needs: ['iceberg', 's3'],
+    commands: [tests("'test/web/iceberg/*.long.ts'"), 'node compat/iceberg.ts --seed $SEED'],
+  },
+  {
     name: 'console',
     when: [...src('web', 'diagnosis'), 'ui/', 'compat/console'],
     seconds: 330,
@@ -309,6 +318,7 @@ export const STAGES: readonly Stage[] = [
       'node bench/schemas.ts 0.2',
       'node bench/indexing.ts 1',
       'node bench/scan.ts --mb 32 --rounds 1 --seconds 1',
+      'node bench/iceberg.ts --mb 20 --seconds 1',
       'node bench/cold-reads.ts --mb 300 --rounds 1',
       'node bench/uploads.ts --quick',
       'node bench/loops.ts --rounds 1 --seconds 1',

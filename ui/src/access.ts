@@ -21,6 +21,7 @@ interface Access {
   readonly grant?: string;
   readonly schemasTopic?: string;
   readonly hasConnect?: boolean;
+  readonly hasObjectStore?: boolean;
 }
 
 /** The user's permissions; undefined until the server has responded. `path` is the request that they came from. */
@@ -86,6 +87,7 @@ const PAGE_NEEDS: Readonly<Record<string, Needs>> = {
   search: 'Read any topic',
   sql: 'Describe any topic',
   schemas: 'Read schemas',
+  iceberg: 'Read any topic',
   connect: 'DescribeConfigs cluster',
   transactions: 'Describe any transactional id',
   audit: 'Alter cluster',

@@ -30,3 +30,32 @@ tests:
           - exp_labels: { severity: warning, link: standby }
             exp_annotations:
               summary: "the link standby is more than five minutes behind its source: a failover would lose those records"
+  - name: an Iceberg table raises an alert when it is later than its interval allows, also when its writer moves
+    interval: 1m
+    input_series:
+      - { series: 'chronik_iceberg_lag_seconds{topic="orders",instance="a"}', values: 0+60x17 stale }
+      - { series: 'chronik_iceberg_lag_seconds{topic="orders",instance="b"}', values: _x18 1080+60x5 }
+      - { series: 'chronik_iceberg_commit_interval_seconds{topic="orders",instance="a"}', values: 300x17 stale }
+      - { series: 'chronik_iceberg_commit_interval_seconds{topic="orders",instance="b"}', values: _x18 300x5 }
+      - { series: 'chronik_iceberg_lag_seconds{topic="daily",instance="a"}', values: 0+60x23 }
+      - { series: 'chronik_iceberg_commit_interval_seconds{topic="daily",instance="a"}', values: 86400x23 }
+    alert_rule_test:
+      - { alertname: IcebergTableLags, eval_time: 20m }
+      - alertname: IcebergTableLags
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: orders }
+            exp_annotations:
+              summary: "the Iceberg table of orders is more than ten minutes late: retention may overtake it"
+  - name: missed records raise an alert, also when a new writer is the one that finds them
+    interval: 1m
+    input_series:
+      - { series: 'chronik_iceberg_missed_records_total{topic="orders",instance="a"}', values: 2 2 2 stale }
+      - { series: 'chronik_iceberg_missed_records_total{topic="orders",instance="b"}', values: _ _ _ 9 9 }
+    alert_rule_test:
+      - { alertname: IcebergTableMissesRecords, eval_time: 2m }
+      - alertname: IcebergTableMissesRecords
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: critical, topic: orders }
+            exp_annotations: { summary: "records of orders were deleted before its Iceberg table got them" }

@@ -55,6 +55,7 @@ function withVisibleNames(facts: HealthFacts, isVisible: (topic: string) => bool
   const { cluster } = facts;
   return {
     ...facts,
+    tables: facts.tables.map(renamed),
     cluster: {
       ...cluster,
       members: cluster.members.map(({ storage, ...member }) => ({

@@ -1,3 +1,4 @@
+import { icebergSettings } from './iceberg.ts';
 import { COMPRESSION_TYPES, compressionLevels } from './log.ts';
 import { schemaValidationSettings } from './schema-validation.ts';
 import { boolean, double, int, LONG_MAX, list, long, type Setting, string } from './setting.ts';
@@ -21,6 +22,7 @@ function unused(setting: Setting): Setting {
 /** Kafka's topic settings. */
 export const topicSettings: readonly Setting[] = [
   ...compressionLevels,
+  ...icebergSettings,
   ...schemaValidationSettings,
   list(
     'cleanup.policy',

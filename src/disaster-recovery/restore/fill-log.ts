@@ -7,12 +7,6 @@ import { abortedIn, storedBatches } from '../source/stored-batches.ts';
 import type { LogPlan } from './log-plan.ts';
 import { finishLog, type RefillOptions, sendBatches, type TopicToFill } from './refill.ts';
 
-/**
- * The setting `remote.source` of a topic whose batches are being appended. This value rejects producers, and keeps the
- * objects in the store until all batches were read.
- */
-export const RESTORING = 'restore';
-
 export interface FillOptions extends RefillOptions {
   /** The store that holds the segments. */
   readonly store: ObjectStore;

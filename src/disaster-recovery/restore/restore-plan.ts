@@ -3,11 +3,10 @@ import type { RestoredPartition } from '../../cluster/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
 import { chooseGeneration, generationsByName, lastCopiedMs, ledgerOf } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
-import { withoutLink } from '../../metadata/index.ts';
+import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
-import { RESTORING } from './fill-log.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
 /** The last known leader epoch and offset range of a partition. */

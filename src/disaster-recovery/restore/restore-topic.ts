@@ -1,11 +1,11 @@
 import { ResourceType } from '../../config/index.ts';
 import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTracker } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
-import { type Controller, countNodes, type Metadata, type NewTopic } from '../../metadata/index.ts';
+import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { encodeManifest, manifestKey } from '../../tiering/index.ts';
 import { splitBatches } from '../source/stored-batches.ts';
-import { type FillOptions, fillLog, RESTORING } from './fill-log.ts';
+import { type FillOptions, fillLog } from './fill-log.ts';
 import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
 import { finishLog, sendBatches } from './refill.ts';
 import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';

@@ -3,11 +3,18 @@ import type { RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../
 import type { LiveConfig } from '../../config/index.ts';
 import { affectedTransactions, EMPTY_LEDGER, lastWriteMs, type RestoredTransactions } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
-import { ApiError, type Controller, type Metadata, type TopicImage, withoutLink } from '../../metadata/index.ts';
+import {
+  ApiError,
+  type Controller,
+  type Metadata,
+  RESTORING,
+  type TopicImage,
+  withoutLink,
+} from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
-import { type FillOptions, fillLog, RESTORING } from '../restore/fill-log.ts';
+import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import { openTopic } from '../restore/restore-topic.ts';
 import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
@@ -41,7 +48,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     replicationFactor: metadata.state.assignment(source.id, 0)!.replicas.length,
     assignments: new Map(),
     configs: new Map([
-      ...withoutLink(source.configs),
+      // A table would outlive the copy, which is often made only for a look.
+      ...[...withoutLink(source.configs)].filter(([name]) => name !== 'iceberg.enable'),
       ...Object.entries(KEEPS_EVERYTHING),
       ['remote.source', RESTORING],
     ]),

@@ -1,5 +1,5 @@
 import type { ObjectStoreMetrics } from '../metrics.ts';
-import { checkEndpoint, type ObjectStoreSettings, parseS3Url } from '../settings.ts';
+import { type ObjectStoreSettings, parseS3Url, s3Place } from '../settings.ts';
 import type { ObjectStore } from '../types.ts';
 import type { S3Checksum, S3Keys, S3Limits, S3Start } from './messages.ts';
 import { S3Store } from './store.ts';
@@ -25,18 +25,13 @@ export function openS3(settings: ObjectStoreSettings, metrics: ObjectStoreMetric
 /** Everything that the thread needs, and the prefix of the keys. Throws ObjectStoreError. */
 export function startOf(settings: ObjectStoreSettings): { readonly start: S3Start; readonly prefix: string } {
   const address = parseS3Url(settings.url);
-  // The client would read some of these itself, and then not know that paths contain the bucket.
-  const { AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, AWS_REGION, AWS_DEFAULT_REGION } = process.env;
-  const given = settings.endpoint ?? address.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || undefined);
-  const endpoint = given === undefined ? undefined : checkEndpoint(given.trim());
+  const place = s3Place(settings);
   const start = {
     bucket: address.bucket,
-    region: (settings.region ?? address.region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined))?.trim(),
-    endpoint,
-    pathStyle: settings.pathStyle ?? endpoint !== undefined,
+    ...place,
     keys: settings.keys && trimmed(settings.keys),
     mayAskInstance: settings.mayAskInstance === true,
-    checksum: settings.checksum ?? address.checksum ?? checksumFor(endpoint),
+    checksum: settings.checksum ?? address.checksum ?? checksumFor(place.endpoint),
     limits: { ...LIMITS, ...settings.limits },
   };
   return { start, prefix: address.prefix };

@@ -14,10 +14,14 @@ const PARTS_MAX = 10_000;
 const PARTS_AT_ONCE = 4;
 /** Uploads of processes that ended meanwhile. No upload takes this long. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
-/** Key prefix of topic segments, the only objects that are uploaded in parts. */
-const SEGMENTS_FOLDER = 'topics/';
-/** The whole key counts, because other programs have that folder too, such as the S3 sink of Kafka Connect. */
-const SEGMENT_KEY = /^topics\/[\w.-]+\/[\w-]{22}\/\d+\/segments\/\d{20}-\d+-\d+$/;
+/**
+ * The objects that are uploaded in parts, by their folder. The whole key counts, because other programs have these
+ * folders too, such as the S3 sink of Kafka Connect.
+ */
+const LARGE_OBJECTS = [
+  { folder: 'topics/', keys: /^topics\/[\w.-]+\/[\w-]{22}\/\d+\/segments\/\d{20}-\d+-\d+$/ },
+  { folder: 'iceberg/', keys: /^iceberg\/[\w.-]+\/[\da-f-]{36}\/data\/\d{10}-[\da-f-]{36}\.parquet$/ },
+] as const;
 /** S3's limit for one request. */
 const KEYS_PER_DELETION = 1000;
 
@@ -116,7 +120,7 @@ export class S3Store implements ObjectStore {
     pieces: PieceReader,
     signal?: AbortSignal,
   ): Promise<void> {
-    void this.#endAbandonedUploads();
+    void this.#endAbandonedUploads(key);
     const uploadId = await this.#ask('CreateMultipartUpload', { key }, signal);
     const failing = new AbortController();
     const either = signal === undefined ? failing.signal : AbortSignal.any([signal, failing.signal]);
@@ -163,13 +167,16 @@ export class S3Store implements ObjectStore {
   }
 
   /** Once for each process. The bucket may have uploads of other programs, which are left alone. */
-  async #endAbandonedUploads(): Promise<void> {
+  async #endAbandonedUploads(besideKey: string): Promise<void> {
     if (this.#hasCleaned) return;
     this.#hasCleaned = true;
+    // A process uploads only one kind of object.
+    const { folder, keys } =
+      LARGE_OBJECTS.find((each) => besideKey.startsWith(this.#prefix + each.folder)) ?? LARGE_OBJECTS[0];
     try {
-      const asked = { prefix: this.#prefix + SEGMENTS_FOLDER, olderThanMs: ABANDONED_AFTER_MS };
+      const asked = { prefix: this.#prefix + folder, olderThanMs: ABANDONED_AFTER_MS };
       for (const { key, uploadId } of await this.#ask('ListMultipartUploads', asked)) {
-        const isOwn = key.startsWith(this.#prefix) && SEGMENT_KEY.test(key.slice(this.#prefix.length));
+        const isOwn = key.startsWith(this.#prefix) && keys.test(key.slice(this.#prefix.length));
         if (isOwn) await this.#abandon(key, uploadId);
       }
     } catch {

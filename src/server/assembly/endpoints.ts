@@ -1,6 +1,7 @@
 import { joinedMetrics } from '../loops/joined-metrics.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
 import { damageFamilies, diskFamilies } from '../metrics/disk-metrics.ts';
+import { icebergFamilies } from '../metrics/iceberg-metrics.ts';
 import { metricsText } from '../metrics/metrics.ts';
 import { metricsLogin } from '../metrics/metrics-login.ts';
 import { watchReplicas } from '../metrics/replica-readiness.ts';
@@ -19,7 +20,18 @@ export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, Kafka
 /** Serves /metrics, and lets the health checks report the node as ready. */
 export function serveMetrics(
   { options, dependencies, nodeId, config, clock }: NodeContext,
-  { logs, tiering, link, replicas, node: { metadata, balancer }, endpoint, coordinators, links, broker }: NodeParts,
+  {
+    logs,
+    tiering,
+    link,
+    replicas,
+    node: { metadata, balancer },
+    endpoint,
+    coordinators,
+    links,
+    iceberg,
+    broker,
+  }: NodeParts,
 ): ReturnType<typeof metricsText> {
   const { transport } = link;
   const { local, scrape } = metricsText({
@@ -37,6 +49,7 @@ export function serveMetrics(
       ...coordinators.metricFamilies(),
       ...(tiering?.families ?? []),
       ...links.families,
+      ...icebergFamilies(iceberg, clock),
       // The event loops of a node share its disk.
       ...(options.owner === undefined ? diskFamilies(logs) : []),
       ...damageFamilies(logs),
@@ -71,6 +84,7 @@ export async function serveWeb(
       partitions: replicas,
       broker,
       groups: coordinators.groups,
+      iceberg: parts.iceberg,
       tiering,
       admin,
       logs,
@@ -92,9 +106,13 @@ export async function serveWeb(
   disposers.defer(() => web.close());
   broker.readGroupProgressFrom((group) => groupProgress(web.answers, group));
   broker.readHealthFrom(async (includeLoads) => {
-    const { clusterStatus, history } = web.answers;
-    const [cluster, loads] = await Promise.all([clusterStatus(null), includeLoads ? history(null) : []]);
-    return { cluster, loads, alerts };
+    const { clusterStatus, history, icebergTroubles } = web.answers;
+    const [cluster, loads, tables] = await Promise.all([
+      clusterStatus(null),
+      includeLoads ? history(null) : [],
+      icebergTroubles(null),
+    ]);
+    return { cluster, loads, alerts, tables };
   });
   return web;
 }

@@ -1,5 +1,6 @@
 import { TransportRequests } from '../../broker/index.ts';
 import { Coordinators } from '../../coordinator/index.ts';
+import { IcebergTables } from '../node/iceberg-tables.ts';
 import { ServerLinks } from '../node/links.ts';
 import { watchWithoutStore } from '../node/missing-store.ts';
 import { type NodeRecovery, openRecovery } from '../node/recovery.ts';
@@ -13,6 +14,7 @@ export interface ServicesPart {
   /** Undefined without an object store. */
   readonly recovery: NodeRecovery | undefined;
   readonly links: ServerLinks;
+  readonly iceberg: IcebergTables;
 }
 
 /** Starts the services that use partitions: coordinators, uploads to the object store, and links. */
@@ -59,7 +61,16 @@ export async function startServices(
   });
   disposers.defer(() => links.close());
   await links.start();
-  return { nodeRequests, coordinators, recovery, links };
+  // Not the audited controller: commits are no administrative changes, and would displace those.
+  const iceberg = new IcebergTables({
+    nodeId,
+    metadata,
+    controller: node.controller,
+    config,
+    clock,
+    logger: loggerOf('web'),
+  });
+  return { nodeRequests, coordinators, recovery, links, iceberg };
 }
 
 /** Starts the uploads of segments, metadata and offsets, if there is an object store. */

@@ -4,6 +4,7 @@ import type { ClusterAdmin } from '../../cluster/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
+import type { IcebergTables } from '../node/iceberg-tables.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 import type { WebAnswers } from './process.ts';
@@ -21,6 +22,7 @@ export interface WebSources {
   readonly metadata: Pick<MetadataView, 'topic' | 'featureLevelsKnown'>;
   readonly requests: NodeRequests;
   readonly audit: Pick<AuditLog, 'record' | 'stored'>;
+  readonly iceberg: IcebergTables;
   /** Undefined if this node serves no console. */
   readonly history: () => ClusterHistory | undefined;
 }
@@ -34,8 +36,10 @@ export function webAnswers({
   metadata,
   requests,
   audit,
+  iceberg,
   history,
 }: WebSources): Omit<WebAnswers, keyof SessionAnswers> {
+  const icebergReports = async () => (await nodes.all('icebergReports', null)).flatMap(({ answer }) => answer);
   return {
     health: () => ({ notReady: notReady() ?? null }),
     mayChangeCluster: () => true,
@@ -61,6 +65,15 @@ export function webAnswers({
       await audit.stored();
       return null;
     },
+    icebergTables: (which) => (which === 'all' ? iceberg.all() : iceberg.own()),
+    icebergSwap: (change) => iceberg.swap(change),
+    icebergReport: (report) => {
+      iceberg.report(report);
+      return null;
+    },
+    icebergReports,
+    icebergTroubles: () => iceberg.troubled(icebergReports),
+    localReplicas: async (topicId) => (await nodes.ownLoops('localReplicas', topicId)).flatMap(({ answer }) => answer),
     relay: (request) => relay(requests, request),
     connections: async () => {
       const answers = await nodes.all('connections', null);

@@ -1,10 +1,12 @@
 import type { Clock } from '../../base/index.ts';
 import type { Broker, BrokerConnection } from '../../broker/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
+import type { LogManager } from '../../log/index.ts';
 import { type Metadata, ownerOf } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { LagSample } from '../../web/api/index.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
+import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { Tiering } from '../node/tiering.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
 
@@ -19,11 +21,16 @@ export interface QuestionSources {
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'list'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
+  readonly iceberg: Pick<IcebergTables, 'reports'>;
+  readonly logs: Pick<LogManager, 'logs'>;
+  /** Null if the logs are in memory. */
+  readonly dataDir: string | null;
   readonly clock: Clock;
 }
 
 /** What each node knows of its own clients, and of the groups and partitions that it manages. */
-function nodeAnswers({ broker, groups, lagSamples, searchable, tiering, clock }: QuestionSources) {
+function nodeAnswers(sources: QuestionSources) {
+  const { broker, groups, lagSamples, searchable, tiering, iceberg, logs, dataDir, clock } = sources;
   return {
     commitTimes: (group: string) => groups.commitTimes(group),
     groupJoins: (group: string) => groups.joins.of(group),
@@ -37,6 +44,13 @@ function nodeAnswers({ broker, groups, lagSamples, searchable, tiering, clock }:
     },
     copyStates: async (topic: string) => (await tiering?.copyStates(topic)) ?? [],
     searchable: (_: null) => searchable.list(),
+    icebergReports: (_: null) => [...iceberg.reports.values()],
+    localReplicas: (topicId: string) =>
+      [...logs.logs.values()].flatMap(({ id, failure, flushedOffset }) =>
+        id.topicId === topicId && failure === undefined && dataDir !== null
+          ? [{ partition: id.partition, dataDir, flushedOffset }]
+          : [],
+      ),
     clientMetrics: (instanceId: string | null) => clientsPage(broker.telemetry, clock, instanceId) ?? null,
   };
 }

@@ -58,7 +58,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   let history: ClusterHistory | undefined;
   let lags: LagRecorder | undefined;
   const lagSamples = (group: string) => lags?.read(group) ?? [];
-  const nodes = new ClusterQuestions(nodeId, { ...parts, searchable, lagSamples }, metadata, transport);
+  const nodes = new ClusterQuestions(nodeId, { ...parts, dataDir, searchable, lagSamples }, metadata, transport);
   const answers: WebAnswers = {
     ...webAnswers({ ...parts, nodes, history: () => history }),
     ...sessionAnswers(parts, () => parts.address().login!.listener),
@@ -81,6 +81,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   // A further event loop has no port, but tells the first one what to index.
   const isAsked = port !== undefined || options.owner !== undefined;
   const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
+  const forgetTables = parts.iceberg.watch(port === undefined ? undefined : () => endpoint.wake());
   // Further event loops coordinate groups too.
   if (listens && isAsked && options.settings.get('search.port') !== '-1')
     lags = new LagRecorder({
@@ -92,6 +93,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   const close = (): Promise<void> => {
     lags?.stop();
     forgetSearchable();
+    forgetTables();
     return endpoint.close();
   };
   if (port === undefined) return { port, isEncrypted: false, answers, close };

@@ -4,6 +4,14 @@ export { disconnectSignal, onClose } from './disconnect.ts';
 export { statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';
 export type { HistoryMetric, MissingHistory, NodeHistory } from './history.ts';
+export {
+  type IcebergQuestions,
+  type IcebergTable,
+  type LocalReplica,
+  type TablePointer,
+  type TableReport,
+  tableLagMs,
+} from './iceberg.ts';
 export { Instances } from './instances.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { nodeNetwork } from './node-network.ts';

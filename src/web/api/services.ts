@@ -5,6 +5,7 @@ import type { LiveConfig } from '../../config/index.ts';
 import type { SchemaSource } from '../../schemas/index.ts';
 import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
+import type { IcebergQuestions } from './iceberg.ts';
 import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
 import type { SearchablePartition } from './searchable.ts';
@@ -28,7 +29,7 @@ export interface LocalNode {
 export type AskedResource = readonly [kind: 'Cluster' | 'Topic' | 'Group' | 'TransactionalId', name: string | null];
 
 /** Requests to the server process, each with its parameter and response, which are sent as JSON. */
-export interface NodeQuestions extends SessionQuestions {
+export interface NodeQuestions extends SessionQuestions, IcebergQuestions {
   /** `notReady` is null if the node serves Kafka clients, and otherwise the reason as a sentence. */
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
   /** Members and impaired partitions. Waits up to 2 s for nodes that do not respond. */

@@ -24,6 +24,7 @@ const schema = {
         mayChange: { type: 'boolean' },
         reason: { type: 'string', description: 'Why not, and what allows it' },
         hasConnect: { type: 'boolean', description: 'True if connect.workers names workers, otherwise absent' },
+        hasObjectStore: { type: 'boolean', description: 'True if the server has an object store, otherwise absent' },
         permissions: {
           type: 'object',
           additionalProperties: { type: 'array', items: { type: 'string' } },
@@ -44,7 +45,8 @@ export function addAccessRoute(app: FastifyInstance, refusal: (request: FastifyR
     const { services, query } = request;
     const ofUser = services.node.facts.login === undefined ? {} : await permissionsOf(services, query);
     const hasConnect = services.config.string('connect.workers') !== '' || undefined;
-    return { mayChange: reason === undefined, reason, hasConnect, ...ofUser };
+    const hasObjectStore = services.config.boolean('remote.log.storage.system.enable') || undefined;
+    return { mayChange: reason === undefined, reason, hasConnect, hasObjectStore, ...ofUser };
   });
 }
 

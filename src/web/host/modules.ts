@@ -8,6 +8,7 @@ import {
   overviewModule,
   topicsModule,
 } from '../console/index.ts';
+import { icebergModule } from '../iceberg/index.ts';
 import { mcpModule } from '../mcp/index.ts';
 import { messagesModule } from '../messages/index.ts';
 import { registryModule } from '../registry/index.ts';
@@ -20,6 +21,7 @@ export const modules: readonly MakeWebModule[] = [
   auditModule,
   connectModule,
   groupsModule,
+  icebergModule,
   linksModule,
   mcpModule,
   messagesModule,

@@ -53,15 +53,19 @@ async function* readWith(
   yield* readRange(kafka, { ...read, ...local }, from, Math.min(to, ends.get(partition)!.offset), signal);
 }
 
-/** As `readBatches`, for a known topic id and a range that ends at or before the last stable offset. */
+/**
+ * As `readBatches`, for a known topic id and a range that ends at or before the last stable offset. `onLogStart` is
+ * called before each buffer and at the end: records before its offset may have been left out because they are deleted.
+ */
 export function readCommittedRange(
   network: ReadNetwork,
   partition: KnownPartition,
   from: number,
   to: number,
   signal: AbortSignal | undefined,
+  onLogStart?: (offset: number) => void,
 ): AsyncGenerator<Buffer, void> {
-  return readRange(network, partition, from, to, signal);
+  return readRange(network, partition, from, to, signal, onLogStart);
 }
 
 async function* readRange(
@@ -70,6 +74,7 @@ async function* readRange(
   from: number,
   to: number,
   signal: AbortSignal | undefined,
+  onLogStart?: (offset: number) => void,
 ): AsyncGenerator<Buffer, void> {
   const reader = new PartitionReader(
     network,
@@ -81,9 +86,14 @@ async function* readRange(
     for (;;) {
       signal?.throwIfAborted();
       const piece = await reader.next();
-      if (piece === undefined) return;
-      for (const view of piece.views) yield* intact(reader, view);
+      if (piece === undefined) break;
+      for (const view of piece.views)
+        for await (const batches of intact(reader, view)) {
+          onLogStart?.(reader.logStartOffset);
+          yield batches;
+        }
     }
+    onLogStart?.(reader.logStartOffset);
   } finally {
     reader.close();
   }

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { Channel, type ChannelMessage, workerFile } from '../../base/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
+import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
-import { killFirst, processBytesMax, watchMemory } from './memory-watch.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 

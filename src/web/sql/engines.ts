@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import type { WebServices } from '../api/index.ts';
+import { isBloated } from '../duckdb/index.ts';
 import { type EngineEvent, EngineProcess } from './engine-process.ts';
 import { assertInstalled } from './installed.ts';
-import { isBloated } from './memory-watch.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 

@@ -16,6 +16,7 @@ export const pages: readonly PageEntry[] = [
   { path: 'search', title: 'Search', load: () => import('./search/index.tsx') },
   { path: 'sql', title: 'SQL', load: () => import('./sql/index.tsx') },
   { path: 'schemas', title: 'Schemas', load: () => import('./schemas/index.tsx') },
+  { path: 'iceberg', title: 'Iceberg', load: () => import('./iceberg.tsx') },
   { path: 'connect', title: 'Connect', load: () => import('./connect/index.tsx') },
   { path: 'transactions', title: 'Transactions', load: () => import('./transactions.tsx') },
   { path: 'clients', title: 'Clients', load: () => import('./clients.tsx') },
@@ -29,6 +30,9 @@ export const pages: readonly PageEntry[] = [
 /** The pages that the navigation offers to this user. */
 export function offeredPages(): readonly PageEntry[] {
   return pages.filter(
-    ({ path }) => may(needsOfPage(path)) && (path !== 'connect' || access.value?.hasConnect === true),
+    ({ path }) =>
+      may(needsOfPage(path)) &&
+      (path !== 'connect' || access.value?.hasConnect === true) &&
+      (path !== 'iceberg' || access.value?.hasObjectStore === true),
   );
 }

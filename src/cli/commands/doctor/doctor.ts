@@ -8,7 +8,7 @@ import { note, printJson, printLine } from '../../output/output.ts';
 const SIGNS = { bad: 'PROBLEM', warn: 'WARNING' };
 
 const HELP = `
-Checks nodes, partitions, disks, links and groups, as the console's overview does. Needs Describe on the cluster.
+Checks nodes, partitions, disks, links, tables and groups, as the console's overview does. Needs Describe on the cluster.
 Exits with 1 if there is a finding; a check that cannot run is one.
 
 The archive has no secrets and no records, but it names hosts, topics and groups: look at it before you share it.`;

@@ -8,6 +8,7 @@ import {
   mostUrgentFirst,
   NAMED_GROUPS_MAX,
   problemsOf,
+  tableProblems,
 } from '../../../diagnosis/index.ts';
 import { groupListOf } from '../groups/list-groups.ts';
 import { visibleTo } from '../nodes/impaired.ts';
@@ -33,12 +34,13 @@ export function overviewRoutes(app: FastifyInstance): void {
     '/_api/overview',
     { schema: { tags, summary: 'The cluster in figures, and what is wrong' } },
     async ({ services }) => {
-      const [cluster, histories, snapshot, stopped, links] = await Promise.all([
+      const [cluster, histories, snapshot, stopped, links, tables] = await Promise.all([
         services.node.ask('clusterStatus', null),
         services.node.ask('history', null),
         snapshotsOf(services).latest(),
         ifQuick(groupListOf(services).page({ problems: true, offset: 0, limit: NAMED_GROUPS_MAX })),
         ifQuick(describeLinks(services.kafka, null)),
+        services.node.ask('icebergTroubles', null),
       ]);
       return {
         clusterId: cluster.clusterId,
@@ -62,6 +64,7 @@ export function overviewRoutes(app: FastifyInstance): void {
             visibleTo(services, snapshot),
           ),
           ...linkProblems(links ?? []),
+          ...tableProblems(tables, visibleTo(services, snapshot)),
           ...groupProblems(stopped?.groups ?? [], stopped?.total ?? 0),
         ]),
         /** The checks that failed or took too long. The cluster is healthy only without these and without problems. */

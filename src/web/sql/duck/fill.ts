@@ -1,5 +1,5 @@
 import type { DuckDBDataChunk } from '@duckdb/node-api';
-import { bindings, type Vector } from './bindings.ts';
+import { duckBindings, type Vector } from '../../duckdb/index.ts';
 import type { Page, ScanColumn, TextColumn } from './types.ts';
 
 /** Rows of a chunk: the size of the engine's vectors. */
@@ -9,6 +9,7 @@ export const CHUNK_ROWS = 2048;
 const STRING_BYTES = 16;
 const INLINE_BYTES_MAX = 12;
 
+const bindings = duckBindings();
 const strings = new Uint8Array(CHUNK_ROWS * STRING_BYTES);
 const stringLengths = new Int32Array(strings.buffer);
 const stringPointers = new BigUint64Array(strings.buffer);

@@ -1,0 +1,167 @@
+import type { TroubledTable } from '../../api/index.ts';
+import type { Clock, Logger, Timer } from '../../base/index.ts';
+import { type LiveConfig, ResourceType } from '../../config/index.ts';
+import { type Controller, ICEBERG_RESOURCE, type Metadata, RESTORING, type TopicImage } from '../../metadata/index.ts';
+import {
+  type IcebergQuestions,
+  type IcebergTable,
+  type TablePointer,
+  type TableReport,
+  tableLagMs,
+} from '../../web/api/index.ts';
+
+/** The only key of a table's resource; its value is the pointer as JSON. */
+const POINTER = 'pointer';
+/** Interval for checking which tables this node writes, while any topic has iceberg.enable. */
+const CHECK_MS = 1_000;
+/** Lag beyond the commit interval from which a table is late, as for the alert IcebergTableLags. */
+const LATE_MS = 600_000;
+
+interface Sources {
+  readonly nodeId: number;
+  readonly metadata: Metadata;
+  readonly controller: Pick<Controller, 'alterConfigs'>;
+  readonly config: LiveConfig;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The node's part of Iceberg tables: their pointers, and which ones it writes. Its web process does the writing. */
+export class IcebergTables {
+  readonly #sources: Sources;
+  /** Names of the topics with iceberg.enable. */
+  readonly #enabled = new Set<string>();
+  readonly #reports = new Map<string, TableReport>();
+  #timer: Timer | undefined;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * Calls `wake` regularly while this node has tables to write; undefined if it has no web process. Returns a function
+   * that stops this.
+   */
+  watch(wake: (() => void) | undefined): () => void {
+    const { metadata } = this.#sources;
+    const look = (names: readonly string[]): void => {
+      for (const name of names) {
+        if (this.#settingsOf(metadata.topic(name)) === null) this.#enabled.delete(name);
+        else this.#enabled.add(name);
+      }
+      if (this.#timer === undefined) this.#check(wake);
+    };
+    const lookAtAll = (): void => look([...this.#enabled, ...metadata.topics().map(({ name }) => name)]);
+    const forget = metadata.onChange((change) => {
+      if (change.kind === 'replaced') lookAtAll();
+      else if (change.kind === 'topic-created' || change.kind === 'topic-deleted') look([change.topic.name]);
+      else if (change.kind === 'configs-changed' && change.resourceType === ResourceType.Topic)
+        look([change.resourceName]);
+    });
+    lookAtAll();
+    return () => {
+      forget();
+      this.#timer?.cancel();
+    };
+  }
+
+  all(): readonly IcebergTable[] {
+    const ids = new Set([...this.#enabledIds(), ...this.#sources.metadata.configuredResources(ICEBERG_RESOURCE)]);
+    return [...ids].map((id) => this.#table(id));
+  }
+
+  /** The tables that this node writes. */
+  own(): readonly IcebergTable[] {
+    const tables = this.#enabledIds().map((id) => this.#table(id));
+    return tables.filter(({ writerId }) => writerId === this.#sources.nodeId);
+  }
+
+  swap({ id, from, to }: IcebergQuestions['icebergSwap']['parameter']): Promise<boolean> {
+    const entry = (pointer: TablePointer | null) => new Map([[POINTER, pointer && JSON.stringify(pointer)]]);
+    const options = { validateOnly: false, basis: entry(from) };
+    return this.#sources.controller.alterConfigs(ICEBERG_RESOURCE, id, entry(to), options);
+  }
+
+  get reports(): ReadonlyMap<string, TableReport> {
+    return this.#reports;
+  }
+
+  /** Keeps a writer's report, and logs the problems that are new. */
+  report(report: TableReport): void {
+    const { metadata, logger } = this.#sources;
+    const before = this.#reports.get(report.id);
+    this.#reports.set(report.id, report);
+    const topic = metadata.topicById(topicIdOf(report.id))?.name;
+    if (topic === undefined) return;
+    if (report.error !== null && report.error !== before?.error)
+      logger.error({ topic }, `cannot write the Iceberg table of ${topic}: ${report.error}`);
+    if (report.warning !== null && report.warning !== before?.warning) logger.warn({ topic }, report.warning);
+  }
+
+  /** The tables of the cluster that fail or are late. A writer that has just started has not measured its lag yet. */
+  async troubled(allReports: () => Promise<readonly TableReport[]>): Promise<readonly TroubledTable[]> {
+    if (this.#enabled.size === 0) return [];
+    const reports = new Map((await allReports()).map((report) => [report.id, report]));
+    const nowMs = this.#sources.clock.wallMs();
+    return this.all().flatMap(({ id, topic, pointer, settings }) => {
+      const report = reports.get(id);
+      if (settings === null || report === undefined) return [];
+      const isLate =
+        report.lagRecords !== null && tableLagMs(pointer, report, nowMs) > settings.commitIntervalMs + LATE_MS;
+      return isLate || report.error !== null ? [{ topic, isFailing: report.error !== null }] : [];
+    });
+  }
+
+  #check(wake: (() => void) | undefined): void {
+    const { config, clock, nodeId } = this.#sources;
+    const own = new Set(this.own().map(({ id }) => id));
+    for (const id of this.#reports.keys()) if (!own.has(id)) this.#reports.delete(id);
+    let error: string | null = null;
+    if (!config.boolean('remote.log.storage.system.enable'))
+      error = `node ${nodeId} has no object store: set remote.log.storage.system.enable and object.store.url`;
+    else if (wake === undefined)
+      error = `node ${nodeId} serves no console, whose process writes the tables: give it a search.port`;
+    for (const id of own) {
+      const known = this.#reports.get(id) ?? { id, lagRecords: null, completeMs: 0, error: null, warning: null };
+      this.report(error === null ? known : { ...known, error });
+    }
+    if (own.size > 0 && error === null) wake?.();
+    this.#timer = this.#enabled.size === 0 ? undefined : clock.setTimer(CHECK_MS, () => this.#check(wake));
+  }
+
+  #enabledIds(): readonly string[] {
+    const { metadata } = this.#sources;
+    const topics = [...this.#enabled].flatMap((name) => metadata.topic(name) ?? []);
+    return topics.map(({ id }) => `${metadata.clusterId}/${id}`);
+  }
+
+  #table(id: string): IcebergTable {
+    const { metadata } = this.#sources;
+    const topicId = topicIdOf(id);
+    const isForeign = id !== `${metadata.clusterId}/${topicId}`;
+    const topic = isForeign ? undefined : metadata.topicById(topicId);
+    const pointer = JSON.parse(
+      metadata.dynamicConfigs(ICEBERG_RESOURCE, id).get(POINTER) ?? 'null',
+    ) as TablePointer | null;
+    const settings = this.#settingsOf(topic);
+    const leaderId = topic?.partitions.find((each) => each.leaderId !== -1)?.leaderId;
+    const writerId = settings === null || leaderId === undefined ? null : metadata.state.ownerOf(leaderId);
+    const name = topic?.name ?? pointer!.topic;
+    return { id, topic: name, topicId, hasTopic: topic !== undefined, isForeign, pointer, settings, writerId };
+  }
+
+  #settingsOf(topic: TopicImage | undefined): IcebergTable['settings'] {
+    // Resolving the settings of thousands of topics would slow down the start.
+    if (topic?.configs.has('iceberg.enable') !== true) return null;
+    const { iceberg, retentionMs, remoteSource } = this.#sources.config.topicSettings(topic.configs);
+    // A restore appends records that it deletes again at its end.
+    if (iceberg === undefined || remoteSource === RESTORING) return null;
+    // With a longer interval, retention would always delete records first.
+    const intervalMsMax = retentionMs < 0 ? Number.POSITIVE_INFINITY : Math.max(CHECK_MS, retentionMs / 2);
+    return { ...iceberg, commitIntervalMs: Math.min(iceberg.commitIntervalMs, intervalMsMax) };
+  }
+}
+
+function topicIdOf(tableId: string): string {
+  return tableId.slice(tableId.lastIndexOf('/') + 1);
+}

@@ -1,0 +1,98 @@
+import { PARTITION_PREFIX } from '../format/partition-spec.ts';
+import type { Field, Type } from '../format/schema.ts';
+import type { Columns } from '../format/table-metadata.ts';
+import { RECORD_COLUMNS, valueFields } from './record-columns.ts';
+import { itemOf, type Shape, type StructShape } from './shape.ts';
+
+/** Maximum number of field ids in a table, nested ones included. */
+export const FIELDS_MAX = 1_000;
+/** An object without a schema that has more names becomes a map. */
+const INFERRED_FIELDS_MAX = 100;
+const NAME_LENGTH_MAX = 200;
+/** Iceberg's metadata columns, and the name that DuckDB gives the id of a nested column. */
+const RESERVED = [
+  '_file',
+  '_pos',
+  '_deleted',
+  '_spec_id',
+  '_partition',
+  '_row_id',
+  '_last_updated_sequence_number',
+  '__duckdb_field_id',
+];
+/** Begins the comment of a column that does not have the name of its field; the name follows as JSON. */
+const RENAMED = 'field ';
+
+/** The name that a column has in the values. */
+export function sourceName({ name, doc }: Field): string {
+  return doc === undefined ? name : (JSON.parse(doc.slice(RENAMED.length)) as string);
+}
+
+/** Adds columns for the fields of `shape` that have none. No column is changed or removed. */
+export function evolved(columns: Columns, shape: StructShape): Columns {
+  const evolution = new Evolution(columns.lastId);
+  const fields = evolution.fields(valueFields(columns), shape, RECORD_COLUMNS.fields);
+  if (evolution.lastId === columns.lastId) return columns;
+  return { fields: [...RECORD_COLUMNS.fields, ...fields], lastId: evolution.lastId };
+}
+
+class Evolution {
+  lastId: number;
+
+  constructor(lastId: number) {
+    this.lastId = lastId;
+  }
+
+  /** `beside`: other columns of the same struct, whose names are taken. */
+  fields(known: readonly Field[], shape: StructShape, beside: readonly Field[] = []): Field[] {
+    const fields = known.map((field) => ({
+      ...field,
+      type: this.#extended(field.type, shape.fields.get(sourceName(field))),
+    }));
+    const sources = new Set(known.map(sourceName));
+    const taken = new Set([...RESERVED, ...[...beside, ...known].map(({ name }) => name.toLowerCase())]);
+    for (const [source, each] of shape.fields) {
+      const type = sources.has(source) ? undefined : this.#created(each);
+      if (type === undefined) continue;
+      const name = columnName(source, taken);
+      taken.add(name.toLowerCase());
+      const doc = name === source ? {} : { doc: RENAMED + JSON.stringify(source) };
+      fields.push({ id: ++this.lastId, name, required: false, type, ...doc });
+    }
+    return fields;
+  }
+
+  #extended(type: Type, shape: Shape): Type {
+    if (typeof type === 'string' || typeof shape !== 'object') return type;
+    if (type.type === 'struct')
+      return shape.kind === 'struct' ? { ...type, fields: this.fields(type.fields, shape) } : type;
+    if ((type.type === 'list') !== (shape.kind === 'list')) return type;
+    if (type.type === 'list') return { ...type, element: this.#extended(type.element, itemOf(shape)) };
+    return { ...type, value: this.#extended(type.value, itemOf(shape)) };
+  }
+
+  /** Undefined while the shape has no known type, and at the limit. */
+  #created(shape: Shape): Type | undefined {
+    if (this.lastId >= FIELDS_MAX) return undefined;
+    if (typeof shape !== 'object') return shape;
+    if (shape.kind === 'struct' && (shape.isDeclared || shape.fields.size <= INFERRED_FIELDS_MAX)) {
+      const fields = this.fields([], shape);
+      return fields.length === 0 ? undefined : { type: 'struct', fields };
+    }
+    const item = this.#created(itemOf(shape));
+    if (item === undefined) return undefined;
+    if (shape.kind === 'list')
+      return { type: 'list', 'element-id': ++this.lastId, 'element-required': false, element: item };
+    const [keyId, valueId] = [++this.lastId, ++this.lastId];
+    return { type: 'map', 'key-id': keyId, key: 'string', 'value-id': valueId, 'value-required': false, value: item };
+  }
+}
+
+/** Engines ignore the case of names, and take a dot for nesting. */
+function columnName(source: string, taken: ReadonlySet<string>): string {
+  let base = source.slice(0, NAME_LENGTH_MAX).replace(/[.\p{C}]/gu, '_') || '_';
+  if (base.toLowerCase().startsWith(PARTITION_PREFIX)) base = `_${base}`;
+  let name = base;
+  for (let number = 2; taken.has(name.toLowerCase()); number++) name = `${base}_${number}`;
+  return name;
+}

@@ -1,0 +1,32 @@
+import type { Field, Type } from '../format/schema.ts';
+import type { Columns } from '../format/table-metadata.ts';
+
+const field = (id: number, name: string, type: Type): Field => ({ id, name, required: false, type });
+
+/** The first columns of every table. `RowBuffer` fills them in this order. */
+export const RECORD_COLUMNS: Columns = {
+  fields: [
+    // Iceberg reserves `_partition`: Spark refuses to select a column of that name.
+    field(1, '_kafka_partition', 'int'),
+    field(2, '_offset', 'long'),
+    field(3, '_timestamp', 'timestamptz'),
+    field(4, '_key', 'binary'),
+    field(5, '_headers', {
+      type: 'list',
+      'element-id': 9,
+      'element-required': false,
+      element: { type: 'struct', fields: [field(10, 'key', 'string'), field(11, 'value', 'binary')] },
+    }),
+    field(6, '_is_tombstone', 'boolean'),
+    field(7, '_value', 'binary'),
+    field(8, '_error', 'string'),
+  ],
+  lastId: 11,
+};
+
+/** The column of values that have no fields, such as arrays. */
+export const WHOLE_VALUE = '_decoded_value';
+
+export function valueFields({ fields }: Columns): readonly Field[] {
+  return fields.slice(RECORD_COLUMNS.fields.length);
+}

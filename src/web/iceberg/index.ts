@@ -1,0 +1,1 @@
+export { icebergModule } from './module.ts';

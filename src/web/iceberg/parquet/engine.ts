@@ -1,0 +1,113 @@
+import { randomUUID } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type DuckDBAppender, type DuckDBConnection, DuckDBDataChunk, DuckDBInstance } from '@duckdb/node-api';
+import type { FileStatistics } from '../format/manifests.ts';
+import type { Field } from '../format/schema.ts';
+import type { RowBuffer } from './row-buffer.ts';
+import { definitions, fieldIds, identifier, literal, typeText } from './sql-text.ts';
+import { statisticsOf } from './statistics.ts';
+
+/** The last column of the staged rows. No column of a table has a dot in its name. */
+const GROUP = identifier('.group');
+/** DuckDB keeps a row group in memory while it writes it. */
+const OPTIONS = "format parquet, compression zstd, compression_level 1, row_group_size_bytes '32MB'";
+
+/** A Parquet file in the engine's folder. */
+export interface LocalFile {
+  readonly path: string;
+  readonly statistics: FileStatistics;
+}
+
+/** Writes Parquet files with DuckDB, for one table at a time. */
+export class ParquetEngine {
+  readonly #instance: DuckDBInstance;
+  readonly #connection: DuckDBConnection;
+  readonly #folder: string;
+  readonly #paths: string[] = [];
+  #fields: readonly Field[] = [];
+  #staging: { readonly appender: DuckDBAppender; readonly chunk: DuckDBDataChunk } | undefined;
+
+  private constructor(instance: DuckDBInstance, connection: DuckDBConnection, folder: string) {
+    this.#instance = instance;
+    this.#connection = connection;
+    this.#folder = folder;
+  }
+
+  /** `folder` takes the files, and the data that exceeds `memoryBytes`. */
+  static async open(folder: string, memoryBytes: number): Promise<ParquetEngine> {
+    const instance = await DuckDBInstance.create(':memory:', {
+      memory_limit: `${Math.round(memoryBytes / 1024)}KiB`,
+      threads: '1',
+      temp_directory: join(folder, 'spill'),
+      autoinstall_known_extensions: 'false',
+      autoload_known_extensions: 'false',
+      enable_external_file_cache: 'false',
+      // Required for a limit of row groups in bytes. One thread keeps the order anyway.
+      preserve_insertion_order: 'false',
+    });
+    return new ParquetEngine(instance, await instance.connect(), folder);
+  }
+
+  /** Begins work with these columns, without rows. */
+  async begin(fields: readonly Field[]): Promise<void> {
+    await this.clear();
+    this.#fields = fields;
+    await this.#connection.run(`create table staged (${definitions(fields)}, ${GROUP} int)`);
+    const appender = await this.#connection.createAppender('staged');
+    const types = Array.from({ length: fields.length + 1 }, (_, column) => appender.columnType(column));
+    this.#staging = { appender, chunk: DuckDBDataChunk.create(types) };
+  }
+
+  /** Takes the rows of a buffer. */
+  stage(rows: RowBuffer): void {
+    const { appender, chunk } = this.#staging!;
+    rows.moveTo(chunk);
+    appender.appendDataChunk(chunk);
+    appender.flushSync();
+    chunk.reset();
+  }
+
+  /** Writes the staged rows of one table partition; see RowBuffer. */
+  writeGroup(group: number): Promise<LocalFile> {
+    return this.#write(`select * exclude (${GROUP}) from staged where ${GROUP} = ${group}`);
+  }
+
+  /** Writes the rows of several files into one. Files may lack the newer columns, at any depth. */
+  merge(paths: readonly string[]): Promise<LocalFile> {
+    const columns = this.#fields.map(
+      ({ name, type }) => `${identifier(name)}::${typeText(type)} as ${identifier(name)}`,
+    );
+    const files = `read_parquet([${paths.map(literal).join()}], union_by_name = true, hive_partitioning = false)`;
+    return this.#write(`select ${columns.join()} from (from ${files} union all by name from staged)`);
+  }
+
+  /** A path for a file that `clear` deletes. */
+  newPath(): string {
+    this.#paths.push(join(this.#folder, `${randomUUID()}.parquet`));
+    return this.#paths.at(-1)!;
+  }
+
+  /** Frees the rows and deletes the files. */
+  async clear(): Promise<void> {
+    const staging = this.#staging;
+    this.#staging = undefined;
+    staging?.appender.clear();
+    staging?.appender.closeSync();
+    await this.#connection.run('drop table if exists staged');
+    for (const path of this.#paths.splice(0)) await rm(path, { force: true });
+  }
+
+  close(): void {
+    this.#connection.closeSync();
+    this.#instance.closeSync();
+  }
+
+  async #write(query: string): Promise<LocalFile> {
+    const path = this.newPath();
+    await this.#connection.run(
+      `copy (${query}) to ${literal(path)} (${OPTIONS}, field_ids {${fieldIds(this.#fields)}})`,
+    );
+    return { path, statistics: await statisticsOf(this.#connection, query, this.#fields) };
+  }
+}

@@ -1,0 +1,150 @@
+import { isObject } from '../../../decoding/index.ts';
+import type { Vector } from '../../duckdb/index.ts';
+import { FIELDS_MAX, sourceName } from '../columns/evolution.ts';
+import { isVoid } from '../columns/shape.ts';
+import type { Field, ListType, MapType, Type } from '../format/schema.ts';
+import { type Builder, mismatch, type RowContext, scalarBuilder } from './scalar-builders.ts';
+import { listItems, Slots, structChild } from './vectors.ts';
+
+/** How DuckDB stores a list: the index of its first item and their number, with 64 bits each. */
+const LIST_BYTES = 16;
+/** Limits the memory of one record, whose list may have many empty items of a type with many fields. */
+const ROWS_BYTES_MAX = 128 * 1024 * 1024;
+
+export function builderOf(id: number, type: Type, place: string, context: RowContext): Builder {
+  if (typeof type !== 'string')
+    return type.type === 'struct'
+      ? new StructBuilder(type.fields, place, context)
+      : new ListBuilder(type, place, context);
+  const builder = scalarBuilder(type, place, context);
+  context.scalars.set(id, builder);
+  return builder;
+}
+
+/** The builders of some fields, which get one value each from an object. */
+export class FieldBuilders {
+  readonly builders: readonly Builder[];
+  readonly #bySource: ReadonlyMap<string, Builder>;
+  readonly #prefix: string;
+  readonly #context: RowContext;
+
+  constructor(fields: readonly Field[], prefix: string, context: RowContext) {
+    this.builders = fields.map(({ id, name, type }) => builderOf(id, type, prefix + name, context));
+    this.#bySource = new Map(fields.map((field, at) => [sourceName(field), this.builders[at]!]));
+    this.#prefix = prefix;
+    this.#context = context;
+  }
+
+  /** `length`: the number of values that each builder has afterwards. */
+  put(object: Readonly<Record<string, unknown>> | undefined, length: number): void {
+    for (const name in object) {
+      const builder = this.#bySource.get(name);
+      if (builder !== undefined) builder.put(object[name] ?? null);
+      else if (!isVoid(object[name]))
+        this.#context.misfit ??= `${this.#prefix}${name.slice(0, 100)} has no column: a table has at most ${FIELDS_MAX}`;
+    }
+    for (const builder of this.builders) if (builder.length < length) builder.put(null);
+  }
+
+  lacks(object: Readonly<Record<string, unknown>>): boolean {
+    for (const name in object) if (this.#bySource.get(name)?.lacks(object[name]) ?? !isVoid(object[name])) return true;
+    return false;
+  }
+}
+
+class StructBuilder implements Builder {
+  readonly #fields: FieldBuilders;
+  readonly #place: string;
+  readonly #context: RowContext;
+  readonly #slots: Slots;
+
+  constructor(fields: readonly Field[], place: string, context: RowContext) {
+    this.#fields = new FieldBuilders(fields, `${place}.`, context);
+    this.#place = place;
+    this.#context = context;
+    this.#slots = new Slots(0, context);
+  }
+
+  get length(): number {
+    return this.#slots.length;
+  }
+
+  put(value: unknown): void {
+    const object = isObject(value) ? value : undefined;
+    if (object === undefined && value !== null) this.#context.misfit ??= mismatch(this.#place, 'struct', value);
+    this.#slots.add(object !== undefined);
+    this.#fields.put(object, this.length);
+  }
+
+  lacks(value: unknown): boolean {
+    return isObject(value) && this.#fields.lacks(value);
+  }
+
+  moveTo(vector: Vector): void {
+    this.#slots.moveTo(vector);
+    for (const [index, builder] of this.#fields.builders.entries()) builder.moveTo(structChild(vector, index));
+  }
+}
+
+/** Also builds maps, which DuckDB stores as lists of structs with a key and a value. */
+class ListBuilder implements Builder {
+  readonly #keys: Builder | undefined;
+  readonly #items: Builder;
+  readonly #place: string;
+  readonly #context: RowContext;
+  readonly #slots: Slots;
+
+  constructor(type: ListType | MapType, place: string, context: RowContext) {
+    if (type.type === 'list') this.#items = builderOf(type['element-id'], type.element, `${place}[]`, context);
+    else {
+      this.#keys = builderOf(type['key-id'], type.key, `a key of ${place}`, context);
+      this.#items = builderOf(type['value-id'], type.value, `${place}[]`, context);
+    }
+    this.#place = place;
+    this.#context = context;
+    this.#slots = new Slots(LIST_BYTES, context);
+  }
+
+  get length(): number {
+    return this.#slots.length;
+  }
+
+  put(value: unknown): void {
+    const items = this.#itemsOf(value);
+    if (items === undefined && value !== null)
+      this.#context.misfit ??= mismatch(this.#place, this.#keys === undefined ? 'list' : 'map', value);
+    const first = this.#items.length;
+    const keys = items !== undefined && this.#keys !== undefined ? Object.keys(value as object) : undefined;
+    for (let index = 0; items !== undefined && index < items.length; index++) {
+      if (this.#context.bytes > ROWS_BYTES_MAX) {
+        this.#context.misfit ??= `${this.#place} is too large for one row`;
+        break;
+      }
+      // Two malformed keys could become equal.
+      if (keys?.[index]?.isWellFormed() === false) this.#context.misfit ??= mismatch(this.#place, 'map', keys[index]);
+      else {
+        this.#keys?.put(keys![index]);
+        this.#items.put(items[index] ?? null);
+      }
+    }
+    const at = this.#slots.add(items !== undefined);
+    this.#slots.view.setUint32(at, first, true);
+    this.#slots.view.setUint32(at + 8, this.#items.length - first, true);
+  }
+
+  lacks(value: unknown): boolean {
+    return this.#itemsOf(value)?.some((item) => this.#items.lacks(item)) === true;
+  }
+
+  moveTo(vector: Vector): void {
+    this.#slots.moveTo(vector);
+    const items = listItems(vector, this.#items.length);
+    this.#keys?.moveTo(structChild(items, 0));
+    this.#items.moveTo(this.#keys === undefined ? items : structChild(items, 1));
+  }
+
+  #itemsOf(value: unknown): readonly unknown[] | undefined {
+    if (this.#keys === undefined) return Array.isArray(value) ? value : undefined;
+    return isObject(value) ? Object.values(value) : undefined;
+  }
+}

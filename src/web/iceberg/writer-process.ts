@@ -1,0 +1,76 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Channel, type ChannelMessage, workerFile } from '../../base/index.ts';
+import { schemaMethods } from '../../schemas/index.ts';
+import type { WebHost } from '../api/index.ts';
+import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
+import { ENGINE_BYTES, type ToWriter, type WriterHost } from './writer-messages.ts';
+
+const HEAP_MB_MAX = 512;
+/** Allowance for the largest batch, decompressed and as rows. */
+const RECORDS_BYTES = 512 * 1024 * 1024;
+/** Characters kept of the error output, for the reason of a failure. */
+const OUTPUT_MAX = 4_000;
+/** Subfolder of the data folder; the system's folder for temporary files may be memory. */
+const FOLDER = 'iceberg.tmp';
+
+/** The child process that writes tables, from its start to its end. */
+export class WriterProcess {
+  /** Resolves with the reason when the process has ended. */
+  readonly ended: Promise<string>;
+  readonly #child: ChildProcess;
+
+  constructor({ facts, ownNode, schemas, logger }: WebHost) {
+    const folder = emptyFolder(facts.dataDir);
+    const child = fork(fileURLToPath(workerFile('web/iceberg/writer')), [], {
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
+    });
+    this.#child = child;
+    killFirst(child.pid);
+    // A send error means that the process has exited, which `close` reports.
+    const send = (message: ToWriter): void => void child.send?.(message, () => {});
+    const methods: WriterHost = {
+      ...schemaMethods(schemas),
+      ask: ({ name, parameter }) => ownNode.ask(name, parameter as never),
+      warn: ({ fields, message }) => logger.warn(fields, message),
+    };
+    const channel = new Channel(send, methods);
+    child.on('message', (message: ChannelMessage) => channel.receive(message));
+    let output = '';
+    child.stderr?.on('data', (text: Buffer) => {
+      output = (output + text).slice(-OUTPUT_MAX);
+    });
+    const { promise, resolve } = Promise.withResolvers<string>();
+    let excess: string | undefined;
+    const endWatch = watchMemory(child.pid, processBytesMax(ENGINE_BYTES) + RECORDS_BYTES, () => {
+      excess = 'it has needed too much memory';
+      child.kill('SIGKILL');
+    });
+    child.on('error', (error) => resolve(error.message));
+    child.once('close', (code, signal) =>
+      resolve(excess ?? /^.*Error\b.*: .*/im.exec(output)?.[0] ?? (signal === null ? `exit code ${code}` : signal)),
+    );
+    this.ended = promise.finally(() => {
+      endWatch();
+      rmSync(folder, { recursive: true, force: true });
+    });
+    send({ kind: 'start', facts, folder });
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    await this.ended;
+  }
+}
+
+function emptyFolder(dataDir: string | null): string {
+  if (dataDir === null) return mkdtempSync(join(tmpdir(), 'chronik-iceberg-'));
+  const folder = join(dataDir, FOLDER);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
+  return folder;
+}

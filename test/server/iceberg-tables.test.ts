@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '../../src/base/index.ts';
+import { ServerConfig } from '../../src/config/index.ts';
+import { tableProblems } from '../../src/diagnosis/index.ts';
+import { RESTORING } from '../../src/metadata/index.ts';
+import { IcebergTables } from '../../src/server/node/iceberg-tables.ts';
+import type { TableReport } from '../../src/web/api/index.ts';
+
+const MINUTE_MS = 60_000;
+const NOW_MS = Date.UTC(2026, 0, 1);
+
+/** A node that leads these topics, each with iceberg.enable and the given settings. */
+function tablesOf(settings: Readonly<Record<string, Readonly<Record<string, string>>>>): IcebergTables {
+  const topics = Object.entries(settings).map(([name, own]) => {
+    const configs = new Map(Object.entries({ 'iceberg.enable': 'true', ...own }));
+    return { name, id: name, configs, partitions: [{ leaderId: 1 }] };
+  });
+  const topic = (name: string) => topics.find((each) => each.name === name);
+  const metadata = {
+    clusterId: 'c',
+    state: { ownerOf: (id: number) => id },
+    topics: () => topics,
+    topic,
+    topicById: topic,
+    onChange: () => () => {},
+    configuredResources: () => [],
+    dynamicConfigs: () => new Map(),
+  };
+  const clock = { wallMs: () => NOW_MS, setTimer: () => ({ cancel() {} }) };
+  const config = new ServerConfig(new Map([['remote.log.storage.system.enable', 'true']]));
+  const tables = new IcebergTables({ nodeId: 1, metadata, clock, config, logger: silentLogger } as never);
+  tables.watch(() => {});
+  return tables;
+}
+
+test('a table is not written while its topic is being restored', () => {
+  const own = tablesOf({ a: {}, b: { 'remote.source': RESTORING } }).own();
+  assert.deepEqual(
+    own.map(({ topic }) => topic),
+    ['a'],
+  );
+});
+
+test('tables that fail, or are ten minutes behind their interval, are problems', async () => {
+  const report = (topic: string, minutes: number, more: Partial<TableReport> = {}): TableReport => {
+    return {
+      id: `c/${topic}`,
+      lagRecords: 1,
+      completeMs: NOW_MS - minutes * MINUTE_MS,
+      error: null,
+      warning: null,
+      ...more,
+    };
+  };
+  const troubled = await tablesOf({ timely: {}, late: {}, starting: {}, failing: {} }).troubled(async () => [
+    report('timely', 15),
+    report('late', 16),
+    report('starting', 60, { lagRecords: null }),
+    report('failing', 0, { error: 'access denied' }),
+  ]);
+  assert.deepEqual(
+    tableProblems(troubled, ({ topic }) => topic !== 'failing').map(({ tone, text }) => `${tone}: ${text}`),
+    [
+      'bad: The Iceberg table of 1 topic cannot be written',
+      'warn: The Iceberg table of late is more than ten minutes late',
+    ],
+  );
+});

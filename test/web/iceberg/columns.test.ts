@@ -1,0 +1,237 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Decimal } from '../../../src/decoding/index.ts';
+import { lowerBound, upperBound } from '../../../src/web/iceberg/format/single-values.ts';
+import { START_MS, tableMaker } from './support.ts';
+
+const newTable = await tableMaker();
+
+const avro = (fields: Readonly<Record<string, unknown>>, name = 'Order') => ({
+  type: 'record',
+  name,
+  fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+});
+
+test('a row has the position, time, key and headers of its record', async () => {
+  const table = newTable();
+  const headers = [
+    { key: 'trace', value: Buffer.from('a') },
+    { key: 'trace', value: null },
+  ];
+  table.send('plain text', { key: Buffer.from('a key of more than 12 bytes'), headers });
+  table.send(null, { timestamp: -1 });
+  await table.write();
+  const common = { _kafka_partition: 0, _error: null };
+  assert.deepEqual(await table.rows(), [
+    {
+      ...common,
+      _offset: 0,
+      _timestamp: '2026-01-31 12:00:00+00',
+      _key: 'a key of more than 12 bytes',
+      _headers: [
+        { key: 'trace', value: 'a' },
+        { key: 'trace', value: null },
+      ],
+      _is_tombstone: false,
+      _value: 'plain text',
+    },
+    { ...common, _offset: 1, _timestamp: null, _key: null, _headers: [], _is_tombstone: true, _value: null },
+  ]);
+});
+
+test('Avro has typed columns, with exact integers, decimals and times', async () => {
+  const table = newTable();
+  const encode = table.register(
+    'AVRO',
+    avro({
+      id: 'long',
+      total: { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 4 },
+      at: { type: 'long', logicalType: 'timestamp-micros' },
+      fine: { type: 'long', logicalType: 'timestamp-nanos' },
+      day: { type: 'int', logicalType: 'date' },
+      note: ['null', 'string'],
+      either: ['int', 'string'],
+      tags: { type: 'map', values: { type: 'array', items: 'double' } },
+      next: ['null', 'Order'],
+    }),
+  );
+  await table.append(
+    await encode(
+      `{"id":-9223372036854775808,"total":-12345678901234567890123456.7891,"at":"1969-12-31T23:59:59.999999Z",
+      "fine":"2026-01-01T00:00:00.123456789Z","day":"0001-01-01","note":null,"either":5,"tags":{"a":[1.5],"b":[]},"next":null}`,
+    ),
+  );
+  assert.deepEqual(await table.columns(), {
+    id: 'bigint',
+    total: 'decimal(38,4)',
+    at: 'timestamptz',
+    fine: 'varchar',
+    day: 'date',
+    note: 'varchar',
+    either: 'varchar',
+    tags: 'map(varchar, double[])',
+    next: 'varchar',
+  });
+  assert.deepEqual(await table.values(), [
+    {
+      id: -(2n ** 63n),
+      total: new Decimal('-12345678901234567890123456.7891'),
+      at: '1969-12-31 23:59:59.999999+00',
+      fine: '2026-01-01T00:00:00.123456789Z',
+      day: '0001-01-01',
+      either: '5',
+      tags: { a: [1.5], b: [] },
+    },
+  ]);
+});
+
+test('Protobuf has typed columns, and a time with nanoseconds keeps its bytes', async () => {
+  const table = newTable();
+  const encode = table.register(
+    'PROTOBUF',
+    `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+    message Order { uint64 id = 1; google.protobuf.Timestamp at = 2; google.protobuf.Int32Value count = 3;
+      repeated Item items = 4; message Item { string sku = 1; } }`,
+  );
+  await table.append(
+    await encode('{"id":18446744073709551615,"count":0,"items":[{"sku":"a"}]}'),
+    await encode('{"at":"2026-01-01T00:00:00.123456789Z"}'),
+  );
+  const types = { id: 'decimal(38,0)', at: 'timestamptz', count: 'bigint', items: 'struct(sku varchar)[]' };
+  assert.deepEqual(await table.columns(), types);
+  const [first, second] = await table.values();
+  assert.deepEqual(first, { id: 2n ** 64n - 1n, count: 0, items: [{ sku: 'a' }] });
+  assert.equal(second!['at'], '2026-01-01 00:00:00.123456+00');
+  assert.match(second!['_error'], /^at has the type timestamptz, which cannot hold .*123456789Z/);
+  assert.ok('_value' in second!);
+});
+
+test('a JSON Schema decides the types that it names, and the values decide the others', async () => {
+  const table = newTable();
+  const properties = {
+    total: { type: 'number' },
+    to: { $ref: '#/definitions/place' },
+    unused: { type: ['boolean', 'null'] },
+  };
+  const place = { properties: { since: { type: 'string', format: 'date' } } };
+  const encode = table.register('JSON', { type: 'object', properties, definitions: { place } });
+  await table.append(await encode('{"total":10,"more":1}'));
+  assert.deepEqual(await table.columns(), {
+    total: 'double',
+    to: 'struct(since date)',
+    unused: 'boolean',
+    more: 'bigint',
+  });
+});
+
+test('plain JSON gets columns as its fields appear, and what does not fit keeps its bytes', async () => {
+  const table = newTable();
+  await table.append(
+    '{"n":1,"x":1,"to":{"city":"Oslo"},"later":[]}',
+    '{"n":9007199254740993,"x":1.5,"mixed":1}',
+    '{"mixed":"a"}',
+  );
+  await table.append(
+    '{"n":1.5,"x":2}',
+    '{"to":{"zip":7},"later":[{"at":"2026-01-01T01:00:00+01:00"}]}',
+    '{broken',
+    '[1]',
+  );
+  assert.deepEqual(await table.columns(), {
+    n: 'bigint',
+    x: 'double',
+    to: 'struct(city varchar, zip bigint)',
+    mixed: 'varchar',
+    later: 'struct(at timestamptz)[]',
+    _decoded_value: 'bigint[]',
+  });
+  assert.deepEqual(await table.values(), [
+    { n: 1, x: 1, to: { city: 'Oslo' } },
+    { n: 9007199254740993n, x: 1.5, mixed: '1' },
+    { mixed: 'a' },
+    { x: 2, _value: '{\\x22n\\x22:1.5,\\x22x\\x22:2}', _error: 'n has the type long, which cannot hold 1.5' },
+    { to: { city: null, zip: 7 }, later: [{ at: '2026-01-01 00:00:00+00' }] },
+    { _value: '{broken', _error: 'the value is text, and has no fields' },
+    { _decoded_value: [1] },
+  ]);
+  assert.equal(table.pointer!.misfitRecords, 2);
+});
+
+test('a value with an unknown schema keeps its bytes, but one waits while the registry is unavailable', async () => {
+  const table = newTable();
+  table.send(Buffer.from([0, 0, 0, 0, 9, 1]));
+  const schemas = { byId: () => Promise.reject(new Error('no leader')) };
+  assert.match((await table.write(table.newWriter({ schemas }))).error!, /schema 9 cannot be read.*no leader/);
+  assert.equal(table.pointer!.rows, 0);
+  await table.write();
+  assert.match((await table.rows())[0]!['_error'], /the registry has no schema 9/);
+});
+
+test('names that engines would confuse or refuse are changed, and stay so', async () => {
+  const table = newTable();
+  const value = `{"id":1,"ID":2,"a.b":3,"":4,"_offset":5,"_partition":6,"_by_x":7,"it's \\"x\\"":8,"__proto__":9}`;
+  await table.append(value);
+  table.send(value);
+  await table.write(table.newWriter());
+  const names = ['id', 'ID_2', 'a_b', '_', '_offset_2', '_partition_2', '__by_x', `it's "x"`, '__proto__'];
+  const row = Object.fromEntries(names.map((name, at) => [name, at + 1]));
+  assert.deepEqual(await table.values(), [row, row]);
+});
+
+test('objects with many names are maps, and fields beyond the limit are reported', async () => {
+  const table = newTable();
+  const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, at) => [`f${at}`, at]));
+  await table.append(JSON.stringify({ labels: many(101), ...many(1_000) }));
+  assert.equal((await table.columns())['labels'], 'map(varchar, bigint)');
+  assert.match((await table.rows())[0]!['_error'], /^f986 has no column: a table has at most 1000/);
+});
+
+test('lists with more items than a chunk has rows keep their nulls', async () => {
+  const table = newTable();
+  const items = Array.from({ length: 5_000 }, (_, at) =>
+    at % 3 === 0 ? null : { text: at % 3 === 1 ? null : `${at}`.repeat(5) },
+  );
+  await table.append(JSON.stringify({ items }), '{"items":null}');
+  assert.deepEqual(await table.values(), [{ items }, {}]);
+});
+
+test('files are partitioned as the setting says, once its columns exist', async () => {
+  const table = newTable({ partitionBy: 'hour(_timestamp), to.city, month(day)' });
+  await table.append('{"day":"1969-12-31"}');
+  assert.match(
+    (await table.write()).warning!,
+    /iceberg.partition.by is not fully applied: the table has no column to.city/,
+  );
+  await table.append('{"to":{"city":"Oslo"},"day":"2026-03-01"}', '{"to":{"city":"null"}}', '{"to":null}');
+  assert.equal((await table.write()).warning, null);
+  const hour = { _by_hour_timestamp: START_MS / 3_600_000 };
+  assert.deepEqual(
+    (await table.files()).map(({ partition }) => partition),
+    [
+      { ...hour, _by_month_day: -1 },
+      { ...hour, _by_to_city: 'Oslo', _by_month_day: 674 },
+      { ...hour, _by_to_city: 'null', _by_month_day: null },
+      { ...hour, _by_to_city: null, _by_month_day: null },
+    ],
+  );
+});
+
+test('bounds enclose the values of a file', async () => {
+  const table = newTable();
+  const encode = table.register('AVRO', avro({ x: ['null', 'double'], text: 'string' }));
+  const texts = ['\ufeffa', `\ufeff${'b'.repeat(20)}`, '\ufeffb'];
+  for (const [at, x] of ['"NaN"', '0', 'null'].entries()) table.send(await encode(`{"x":${x},"text":"${texts[at]}"}`));
+  await table.write();
+  const [file] = await table.files();
+  const of = <Value>(entries: readonly { key: number; value: Value }[], id: number) =>
+    entries.find(({ key }) => key === id)?.value;
+  assert.deepEqual([of(file!.null_value_counts, 12), of(file!.nan_value_counts, 12)], [1, 1]);
+  assert.deepEqual([of(file!.lower_bounds, 12)!.readDoubleLE(), of(file!.upper_bounds, 12)!.readDoubleLE()], [-0, 0]);
+  assert.deepEqual(
+    [`${of(file!.lower_bounds, 13)}`, `${of(file!.upper_bounds, 13)}`],
+    ['\ufeffa', `\ufeff${'b'.repeat(14)}c`],
+  );
+  assert.equal(`${lowerBound('string', '😀'.repeat(17))}`, '😀'.repeat(16));
+  assert.equal(`${upperBound('string', `\ud7ff${'\u{10ffff}'.repeat(16)}`)}`, '\ue000');
+  assert.equal(upperBound('string', '\u{10ffff}'.repeat(17)), undefined);
+});

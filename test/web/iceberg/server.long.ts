@@ -1,0 +1,209 @@
+import assert from 'node:assert/strict';
+import { existsSync, globSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { AclOperation, AclResource, type AuditPage } from '../../../src/api/index.ts';
+import { silentLogger } from '../../../src/base/index.ts';
+import { KafkaClient, sendRecords } from '../../../src/client/index.ts';
+import { createAclsApi } from '../../../src/protocol/generated/create-acls.ts';
+import { Chronik } from '../../../src/server/index.ts';
+import type { TableStatus } from '../../../src/web/iceberg/table-status.ts';
+import { LogSource } from '../../../src/web/iceberg/writing/topic-source.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
+import { jsonOf, runInProcess } from '../../support/run-command.ts';
+
+const LOGIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+const ENABLED = { 'iceberg.enable': true, 'iceberg.commit.interval.ms': 1_000 };
+const TABLES = '/iceberg/v1/namespaces/chronik/tables';
+
+const folder = mkdtempSync(join(tmpdir(), 'chronik-test-'));
+after(() => rmSync(folder, { recursive: true }));
+const storeIn = (name: string) => ({
+  'remote.log.storage.system.enable': true,
+  'object.store.url': join(folder, name),
+});
+
+async function send(chronik: Chronik, topic: string, count: number): Promise<void> {
+  const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+  const records = Array.from({ length: count }, () => ({ timestamp: Date.now(), value: Buffer.from('{"a":1}') }));
+  await sendRecords(kafka, { topic, partition: 0 }, records).finally(() => kafka.close());
+}
+
+test('without an object store the setting is refused, and without a console it is reported', async () => {
+  await using plain = await Chronik.start();
+  const create = (...settings: string[]) =>
+    runInProcess([
+      'topic',
+      'create',
+      'a',
+      '-b',
+      plain.bootstrapServers,
+      ...settings.flatMap((each) => ['--config', each]),
+    ]);
+  assert.match((await create('iceberg.enable=true')).stderr, /iceberg.enable needs an object store: set /);
+  assert.match((await create('iceberg.partition.by=bucket(4, id)')).stderr, /iceberg.partition.by.*day\(\)/);
+  assert.match((await create('iceberg.enable=true', 'write.caching=true')).stderr, /combined with write.caching/);
+  const errors: string[] = [];
+  await using quiet = await Chronik.start({
+    settings: storeIn('unused'),
+    topics: [{ name: 'a', configs: ENABLED }],
+    metricsPort: 0,
+    logger: { ...silentLogger, error: (_, message) => void errors.push(message) },
+  });
+  await eventually(() => errors.length > 0, 'an error is logged');
+  assert.match(errors[0]!, /Iceberg table of a: node \d+ serves no console.*search.port/);
+  assert.match(await (await fetch(quiet.metricsUrl!)).text(), /^chronik_iceberg_failing\{topic="a"\} 1$/m);
+  const { stdout } = await runInProcess(['doctor', '-b', quiet.bootstrapServers]);
+  assert.match(stdout, /^PROBLEM: The Iceberg table of a cannot be written\n.*\n {2}Next: chronik iceberg status$/m);
+});
+
+describe('the tables of a server', () => {
+  let chronik: Chronik;
+  before(async () => {
+    const topics = [{ name: 'orders', configs: ENABLED }];
+    chronik = await Chronik.start({
+      storage: { folder: join(folder, 'data') },
+      settings: storeIn('store'),
+      topics,
+      consolePort: 0,
+      metricsPort: 0,
+    });
+  });
+  after(() => chronik.stop());
+
+  const run = (...words: string[]) => runInProcess([...words, '-b', chronik.bootstrapServers]);
+  const must = async (...words: string[]): Promise<void> =>
+    assert.equal((await run(...words)).code, 0, words.join(' '));
+  const iceberg = (...words: string[]) => run('iceberg', ...words, '--url', chronik.consoleUrl!);
+  const tables = async () =>
+    (await jsonOf<{ tables: TableStatus[] }>(['iceberg', 'status', '--url', chronik.consoleUrl!])).tables;
+  const withRows = (rows: number) =>
+    eventually(
+      async () =>
+        (await tables()).find((each) => each.name === 'orders' && each.rows === rows && each.lagRecords === 0),
+      `${rows} rows`,
+    );
+
+  test('are written without a request to the console, and shown by the command and the metrics', async () => {
+    await send(chronik, 'orders', 3);
+    await eventually(() => globSync(join(folder, 'store/iceberg/orders/*/data/*.parquet')).length > 0, 'a file');
+    await withRows(3);
+    const { stdout, stderr } = await iceberg('status');
+    assert.match(stdout, /^orders +writing +3 +1 /m);
+    assert.ok(stderr.includes(`${chronik.consoleUrl}/iceberg, namespace chronik`));
+    assert.match(await (await fetch(chronik.metricsUrl!)).text(), /^chronik_iceberg_lag_records\{topic="orders"\} 0$/m);
+  });
+
+  test('are served by a catalog that refuses changes', async () => {
+    const ask = async (path: string, method = 'GET') => {
+      const response = await fetch(`${chronik.consoleUrl}${path}`, { method });
+      // biome-ignore lint/suspicious/noExplicitAny: the test looks into it
+      return { status: response.status, body: (method === 'HEAD' ? undefined : await response.json()) as any };
+    };
+    assert.deepEqual((await ask(TABLES)).body, { identifiers: [{ namespace: ['chronik'], name: 'orders' }] });
+    assert.equal((await ask(`${TABLES}/orders`)).body.metadata.snapshots[0].summary['total-records'], '3');
+    assert.equal((await ask(`${TABLES}/orders`, 'HEAD')).status, 204);
+    assert.equal((await ask(`${TABLES}/none`)).body.error.type, 'NoSuchTableException');
+    assert.equal((await ask('/iceberg/v1/namespaces/other/tables')).body.error.type, 'NoSuchNamespaceException');
+    for (const method of ['POST', 'DELETE']) assert.equal((await ask(`${TABLES}/orders`, method)).body.error.code, 406);
+  });
+
+  test('report what was deleted while they were switched off', async () => {
+    await must('config', 'set', 'topic:orders', 'iceberg.enable=false');
+    await eventually(() => !existsSync(join(folder, 'data/iceberg.tmp')), 'the writer ends');
+    await send(chronik, 'orders', 4);
+    await must('topic', 'delete-records', 'orders', '--before-offset', '5', '--yes');
+    await must('config', 'set', 'topic:orders', 'iceberg.enable=true');
+    assert.equal((await withRows(5)).missedRecords, 2);
+  });
+
+  test('learn of records that are deleted after a read was planned', async (t) => {
+    const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+    t.after(() => kafka.close());
+    const { topicId } = (await kafka.metadata(['orders'])).topics[0]!;
+    const source = new LogSource(kafka, { topic: 'orders', topicId }, async () => []);
+    for (const to of [4, 7]) {
+      const events = [];
+      for await (const event of source.read(0, 0, to))
+        events.push('logStart' in event ? event : event.records.at(-1)!.offset);
+      assert.deepEqual(events, to === 4 ? [{ logStart: 5 }] : [{ logStart: 5 }, 6]);
+    }
+  });
+
+  test('are not begun for a topic that is restored from a backup', async () => {
+    await must('backup', 'orders', '--to', join(folder, 'backup'));
+    const { stderr } = await run('restore', 'orders', '--from', join(folder, 'backup'), '--as', 'copy');
+    assert.match(stderr, /copy is restored without iceberg.enable=true/);
+    assert.deepEqual(
+      (await tables()).map(({ name }) => name),
+      ['orders'],
+    );
+  });
+
+  test('outlive their topics, do not mix with new ones, and can be dropped', async () => {
+    assert.match((await iceberg('drop', 'orders')).stderr, /set iceberg.enable=false/);
+    await must('topic', 'delete', 'orders');
+    assert.deepEqual(
+      (await tables()).map(({ name, state }) => [name, state]),
+      [['orders', 'topic deleted']],
+    );
+    await must('topic', 'create', 'orders', '--config', 'iceberg.enable=true');
+    await send(chronik, 'orders', 1);
+    await withRows(1);
+    const earlier = (await tables())[1]!;
+    assert.match(`${earlier.name} ${earlier.rows}`, /^orders__[\da-f]{8} 5$/);
+    assert.equal((await fetch(`${chronik.consoleUrl}${TABLES}/${earlier.name}`)).status, 200);
+    assert.equal((await iceberg('drop', earlier.name)).code, 0);
+    assert.deepEqual([(await tables()).length, existsSync(new URL(earlier.location!))], [1, false]);
+    const { entries } = (await (await fetch(`${chronik.consoleUrl}/_api/audit`)).json()) as AuditPage;
+    const { kind, name, action, via, values } = entries[0]!;
+    assert.deepEqual(
+      [kind, name, action, via, values[0]!.before],
+      ['topic', 'orders', 'drop-table', 'http', earlier.location],
+    );
+    assert.deepEqual(
+      entries.filter((each) => each.kind === 'broker'),
+      [],
+      'commits are not audited',
+    );
+  });
+});
+
+test('with logins, tables are written by the node and need Read on their topic', async () => {
+  await using chronik = await Chronik.start({
+    topics: ['orders', 'secret'].map((name) => ({ name, configs: ENABLED })),
+    consolePort: 0,
+    settings: {
+      ...storeIn('secured'),
+      listeners: `PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://localhost:${await freePort()}`,
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${LOGIN_MODULE} required user_alice="a";`,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    },
+  });
+  const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+  const allow = { resourceType: AclResource.Topic, host: '*', permissionType: 3, principal: 'User:alice' };
+  const creations = [
+    { ...allow, resourceName: 'orders', operation: AclOperation.Read },
+    { ...allow, resourceName: 'secret', operation: AclOperation.Describe },
+  ];
+  await kafka.ask(createAclsApi, { creations }).finally(() => kafka.close());
+  for (const topic of ['secret', 'orders']) await send(chronik, topic, 2);
+  const headers = { authorization: `Basic ${btoa('alice:a')}` };
+  const ask = (path: string, method = 'GET') => fetch(`${chronik.consoleUrl}${path}`, { method, headers });
+  const shown = await eventually(async () => {
+    const { tables } = (await (await ask('/_api/iceberg')).json()) as { tables: TableStatus[] };
+    return tables[0]?.rows === 2 && tables;
+  }, 'two rows');
+  assert.equal(shown.length, 1);
+  assert.deepEqual(await (await ask(TABLES)).json(), { identifiers: [{ namespace: ['chronik'], name: 'orders' }] });
+  const statuses = await Promise.all(
+    ['orders', 'secret', 'none'].map(async (name) => (await ask(`${TABLES}/${name}`)).status),
+  );
+  assert.deepEqual(statuses, [200, 403, 403]);
+  assert.equal((await ask('/_api/iceberg/orders', 'DELETE')).status, 403);
+  assert.equal((await fetch(`${chronik.consoleUrl}/iceberg/v1/config`)).status, 401);
+});
