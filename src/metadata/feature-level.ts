@@ -54,7 +54,7 @@ export const OPERATIONS_LEVEL = 7;
 const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
   [6, /^(confluent\.(key|value)\.|(key|value)\.payload\.validation$|share\.retry\.backoff\.)/],
   [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms|write\.caching|flush\.bytes)$/],
-  [OPERATIONS_LEVEL, /^iceberg\./],
+  [OPERATIONS_LEVEL, /^(balancer|iceberg|replica\.move)\./],
 ];
 
 /** Throws ApiError for a setting that some members would ignore. */

@@ -57,7 +57,7 @@ export async function startWeb(
       ...facts,
     },
     ask: async (name) => {
-      const answer = ({ linksOfTopics: () => [], ...answers } as typeof answers)[name];
+      const answer = ({ linksOfTopics: () => [], icebergTroubles: () => [], ...answers } as typeof answers)[name];
       if (answer === undefined) throw new Error(`a test has no answer to ${name}`);
       return answer();
     },
