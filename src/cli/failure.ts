@@ -110,7 +110,8 @@ function codeOf(error: unknown): unknown {
 
 /** Replacements for the library's error messages, which are Apache Kafka's. */
 const WORDS: Readonly<Record<string, string>> = {
-  KAFKA_STORAGE_ERROR: 'the broker cannot read its disk, or the object store with older records; its log says why',
+  KAFKA_STORAGE_ERROR:
+    "the broker's disk is full or fails, or it cannot read older records from the object store; its log says why",
 };
 
 /** Returns the message of a broker's error response; undefined for other errors. */

@@ -6,7 +6,7 @@ import { acksOption, type Compression, compressionOption, nameValue, wholeNumber
 import { registryOption } from '../connection/registry.ts';
 import { clientOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
-import { CommandError, UsageError } from '../failure.ts';
+import { CommandError, explain, UsageError } from '../failure.ts';
 import { note, printJson } from '../output/output.ts';
 import { Progress } from '../output/progress.ts';
 import { findDestination } from '../records/destination.ts';
@@ -18,6 +18,8 @@ import { DELIVERY_MS, type Destination, type RecordProducer, RecordSender } from
 import { checkEncoding } from '../records/text-input.ts';
 
 const RETRY_MS = 250;
+/** Retries after which the reason is shown; an election needs fewer. */
+const SILENT_RETRIES = 4;
 
 interface ProduceOptions extends CodingOptions {
   readonly file?: string;
@@ -188,10 +190,17 @@ async function produceAll(
 }
 
 function createProducer(options: ProduceOptions): RecordProducer {
+  let shown = '';
+  const retryDelay = (_client: object, _operation: string, attempt: number, _retries: number, error: Error): number => {
+    const reason = attempt > SILENT_RETRIES ? explain(error, options.bootstrap) : shown;
+    if (reason !== shown) note(`${reason}; trying again for up to ${DELIVERY_MS / 1_000} seconds`);
+    shown = reason;
+    return RETRY_MS;
+  };
   return new Producer<Buffer, Buffer, Buffer, Buffer>({
     ...clientOptions(options),
     retries: DELIVERY_MS / RETRY_MS,
-    retryDelay: RETRY_MS,
+    retryDelay,
     compression: options.compression,
     idempotent: options.idempotent ?? false,
   });

@@ -3,7 +3,6 @@ import { Readable, Writable } from 'node:stream';
 import { Command } from 'commander';
 import { addConsumeCommand } from '../../../src/cli/commands/consume.ts';
 import { addProduceCommand } from '../../../src/cli/commands/produce.ts';
-import type { Chronik } from '../../../src/server/index.ts';
 
 type Input = Buffer | string | readonly (Buffer | string)[];
 
@@ -11,7 +10,7 @@ type Input = Buffer | string | readonly (Buffer | string)[];
 export class Commands {
   readonly #bootstrap: string;
 
-  constructor(server: Chronik) {
+  constructor(server: { readonly bootstrapServers: string }) {
     this.#bootstrap = server.bootstrapServers;
   }
 
