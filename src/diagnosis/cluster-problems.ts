@@ -1,43 +1,12 @@
-import {
-  type ClusterFacts,
-  type ImpairedPartitionFacts,
-  type MemberFacts,
-  type NodeLoad,
-  type TroubledTable,
-  visibleStorage,
-} from '../api/index.ts';
-import { type BalancerStatus, counted, describeDisk, isRefusingRecords, isReplaced, listed } from '../base/index.ts';
+import type { ClusterFacts, ImpairedPartitionFacts, MemberFacts, NodeLoad, TroubledTable } from '../api/index.ts';
+import { type BalancerStatus, counted, isReplaced, listed } from '../base/index.ts';
 import type { DescribedLink } from '../client/index.ts';
-
-export type IsVisible = (partition: { readonly topic: string }) => boolean;
-
-export interface DiskFacts {
-  readonly nodeId: number;
-  /** Null if the node does not report it. */
-  readonly diskBytes: number | null;
-  readonly diskFreeBytes: number | null;
-}
-
-/** Something that is wrong now, in sentences. */
-export interface Problem {
-  readonly tone: 'bad' | 'warn';
-  readonly text: string;
-  readonly advice: string;
-  /** The command that shows more about it. */
-  readonly command?: string;
-  /** Number of problems that this one summarizes; 1 if absent. */
-  readonly count?: number;
-  /** Path and query of the console page with the details. */
-  readonly path: readonly string[];
-  readonly query?: Readonly<Record<string, string | boolean>>;
-}
+import { type IsVisible, nameOf, type Problem, STATUS } from './problem.ts';
+import { type DiskFacts, diskProblems, storageProblems } from './storage-problems.ts';
 
 /** Groups that are named as problems of their own; one more problem counts the rest. */
 export const NAMED_GROUPS_MAX = 5;
 
-const STATUS = 'chronik cluster status';
-const DISK_FULL = 0.95;
-const DISK_NEARLY_FULL = 0.85;
 const BUSY = 0.9;
 /** Number of samples in a minute; a shorter burst is not a problem. */
 const BUSY_SAMPLES = 6;
@@ -51,15 +20,16 @@ export function problemsOf(
   isVisible: IsVisible = () => true,
 ): Problem[] {
   const members = cluster?.members ?? [];
+  const isStandalone = members.length === 1 && members[0]!.raftPort === 0;
   // A node's own warning says more than the share of its disk that is used.
   const hasWarned = ({ nodeId }: DiskFacts): boolean =>
     members.some((member) => member.nodeId === nodeId && (member.storage?.disk?.state ?? 'ok') !== 'ok');
-  return mostUrgentFirst([
+  const problems = mostUrgentFirst([
     ...(cluster === undefined ? [] : controllerProblems(cluster)),
-    ...leaderless(cluster?.leaderless ?? [], isVisible),
+    ...leaderless(cluster?.leaderless ?? [], members, isVisible),
     ...memberProblems(members.filter((member) => !isReplaced(member, cluster?.balancer))),
     ...balancerProblems(cluster?.balancer),
-    ...members.flatMap((member) => storageProblems(member, isVisible)),
+    ...members.flatMap((member) => storageProblems(member, isStandalone, isVisible)),
     ...disks.filter((disk) => !hasWarned(disk)).flatMap(diskProblems),
     ...underReplicated(cluster === undefined ? [] : lackingReplicas(cluster), isVisible),
     ...(cluster === undefined ? [] : reducedFactors(cluster, isVisible)),
@@ -67,6 +37,13 @@ export function problemsOf(
     ...(cluster === undefined ? [] : upgradeProblems(cluster)),
     ...alerts.map(securityProblem),
   ]);
+  return isStandalone ? problems.map(withoutStatus) : problems;
+}
+
+/** The status needs a Raft port, which a standalone server does not have. */
+function withoutStatus(problem: Problem): Problem {
+  const { command, ...rest } = problem;
+  return command === STATUS ? rest : problem;
 }
 
 export function mostUrgentFirst(problems: readonly Problem[]): Problem[] {
@@ -197,19 +174,34 @@ function upgradeProblems({ upgrade, members }: ClusterFacts): Problem[] {
   ];
 }
 
-function leaderless(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {
+function leaderless(
+  partitions: readonly ImpairedPartitionFacts[],
+  members: readonly MemberFacts[],
+  isVisible: IsVisible,
+): Problem[] {
   if (partitions.length === 0) return [];
   const names = partitions.every(isVisible) ? listed(partitions.map(nameOf)) : counted(partitions.length, 'partition');
   return [
     {
       tone: 'bad',
       text: `${names} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
-      advice:
-        'Nobody can write or read there until more than half of the replicas are running. Start their nodes. If all are lost, see chronik cluster restart-partition.',
+      advice: `Nobody can write or read there. ${electionAdvice(partitions, members)}`,
       command: STATUS,
       ...placeOf(partitions.filter(isVisible)),
     },
   ];
+}
+
+function electionAdvice(partitions: readonly ImpairedPartitionFacts[], members: readonly MemberFacts[]): string {
+  const running = new Set(members.filter(({ state }) => state !== 'fenced').map(({ nodeId }) => nodeId));
+  const down = partitions.map(({ replicas }) => replicas.filter((id) => !running.has(id)));
+  const ids = [...new Set(down.flat())].sort((a, b) => a - b);
+  if (ids.length === 0)
+    return "All replicas are running. If this lasts, check the network, and read their nodes' logs.";
+  const start = `Start ${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`;
+  return partitions.some(({ replicas }, index) => 2 * down[index]!.length >= replicas.length)
+    ? `${start}: an election needs more than half of the replicas. If all are lost, see chronik cluster restart-partition.`
+    : `${start}: a replica that is damaged, or has crashed with write.caching, does not count for a majority.`;
 }
 
 function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {
@@ -221,7 +213,7 @@ function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisibl
     {
       tone: 'warn',
       text: `${counted(impaired.length, 'partition')} ${impaired.length === 1 ? 'lacks' : 'lack'} a replica in sync`,
-      advice: `Replicas on ${missing.size === 1 ? 'node' : 'nodes'} ${listed([...missing].sort((a, b) => a - b))} are behind or not running. All records are still there. Start those nodes, or check their network and disks.`,
+      advice: `Replicas on ${missing.size === 1 ? 'node' : 'nodes'} ${listed([...missing].sort((a, b) => a - b))} are behind or not running. The other replicas serve the clients. Start those nodes, or check their network and disks.`,
       command: STATUS,
       ...placeOf(impaired.filter(isVisible)),
     },
@@ -284,51 +276,6 @@ function memberProblems(members: readonly MemberFacts[]): Problem[] {
   });
 }
 
-function storageProblems({ nodeId, storage }: MemberFacts, isVisible: IsVisible): Problem[] {
-  if (storage === undefined) return [];
-  const { disk, damagedCount, damaged } = visibleStorage(storage, isVisible);
-  const problems: Problem[] = [];
-  if (disk !== null && disk.state !== 'ok') {
-    const isRefusing = isRefusingRecords(disk.state);
-    const effect = isRefusing ? 'The node refuses producers until there is space again. ' : '';
-    problems.push({
-      tone: isRefusing ? 'bad' : 'warn',
-      text: `The disk of node ${nodeId} ${describeDisk(disk)}`,
-      advice: `${effect}Shorten the retention of large or growing topics, move partitions, or give the node more space.`,
-      command: STATUS,
-      path: ['topics'],
-      query: { sort: '-sizeBytes' },
-    });
-  }
-  if (damagedCount > 0) {
-    const names = damaged.length === damagedCount ? `: ${listed(damaged.map(nameOf))}` : '';
-    problems.push({
-      tone: 'bad',
-      text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
-      advice:
-        'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names, or see chronik cluster restart-partition.',
-      command: STATUS,
-      path: ['nodes'],
-    });
-  }
-  return problems;
-}
-
-function diskProblems({ nodeId, diskBytes, diskFreeBytes }: DiskFacts): Problem[] {
-  if (diskBytes === null || diskFreeBytes === null || diskBytes === 0) return [];
-  const used = 1 - diskFreeBytes / diskBytes;
-  if (used < DISK_NEARLY_FULL) return [];
-  return [
-    {
-      tone: used > DISK_FULL ? 'bad' : 'warn',
-      text: `The disk of node ${nodeId} is ${Math.floor(used * 100)}% full`,
-      advice: 'Shorten the retention of large topics, or give the node more space.',
-      path: ['topics'],
-      query: { sort: '-sizeBytes' },
-    },
-  ];
-}
-
 function busyNodes(history: NodeLoad): Problem[] {
   if ('missing' in history) return [];
   const latest = history.metrics.loopBusy.slice(-BUSY_SAMPLES);
@@ -341,10 +288,6 @@ function busyNodes(history: NodeLoad): Problem[] {
       path: ['nodes'],
     },
   ];
-}
-
-function nameOf({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
-  return `${topic}-${partition}`;
 }
 
 function placeOf(partitions: readonly ImpairedPartitionFacts[]): Pick<Problem, 'path' | 'query'> {

@@ -7,18 +7,18 @@ import { ErrorCode } from '../protocol/index.ts';
 import { brokerSources } from './broker-sources.ts';
 import {
   allFindings,
-  type DiskFacts,
   groupProblems,
   linkProblems,
   NAMED_GROUPS_MAX,
-  type Problem,
   problemsOf,
   tableProblems,
 } from './cluster-problems.ts';
 import { DeadLetterCounts } from './dead-letter-counts.ts';
 import { diagnoseGroup } from './diagnose-group.ts';
 import { LagHistory } from './lag-history.ts';
+import type { Problem } from './problem.ts';
 import { readGroup } from './read-group.ts';
+import type { DiskFacts } from './storage-problems.ts';
 
 /** Groups that are examined, those with members first. */
 const GROUPS_MAX = 200;

@@ -3,12 +3,10 @@ export { brokerSources } from './broker-sources.ts';
 export {
   allFindings,
   groupProblems,
-  type IsVisible,
   lackingReplicas,
   linkProblems,
   mostUrgentFirst,
   NAMED_GROUPS_MAX,
-  type Problem,
   problemsOf,
   tableProblems,
 } from './cluster-problems.ts';
@@ -17,6 +15,7 @@ export { diagnoseGroup, findingsAtAGlance, type GroupSources, noteLag } from './
 export { type Examination, examineCluster } from './examine-cluster.ts';
 export { LEFT_MS_MAX } from './findings.ts';
 export { LagHistory, type LagRates, type LagSums, ratesOf } from './lag-history.ts';
+export type { IsVisible, Problem } from './problem.ts';
 export { type GroupReading, readGroup, sharePartitions } from './read-group.ts';
 export { type Finding, type GroupPartition, memberName } from './situation.ts';
 export { totalLags } from './total-lags.ts';

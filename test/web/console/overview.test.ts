@@ -83,6 +83,28 @@ suite('the overview', () => {
     ]);
   });
 
+  test('tells a missing majority from an election that needs more than a majority', () => {
+    const advice = (...down: number[]): string => {
+      const members = [1, 2, 3].map((id) => member(id, { state: down.includes(id) ? 'fenced' : 'up' }));
+      return problemsOf({ ...healthy, members, leaderless: [{ ...partition, leaderId: -1 }] }, [], [])[0]!.advice;
+    };
+    assert.match(advice(2, 3), /Start nodes 2 and 3: an election needs more than half.*restart-partition/);
+    assert.match(advice(3), /Start node 3: .*write\.caching, does not count for a majority\.$/);
+    assert.match(advice(), /All replicas are running/);
+  });
+
+  test('gives a standalone server only remedies that it has, and does not blame small topics', () => {
+    const findingOf = (sizeBytes: number, raftPort: number) => {
+      const sizes = { totalBytes: 81_920, freeBytes: 0, reserveBytes: 512, bytesPerSecond: 0, timeLeftMs: 0 };
+      const disk = { state: 'full', ...sizes, topics: [{ topic: 'orders', sizeBytes, bytesPerSecond: 0 }] } as const;
+      const members = [member(1, { raftPort, storage: { disk, damagedCount: 0, damaged: [] } })];
+      const { advice, command = '' } = problemsOf({ ...healthy, members }, [], [])[0]!;
+      return `${advice} ${command}`;
+    };
+    assert.doesNotMatch(findingOf(70_000, 0), /move partitions|cluster status|other files/);
+    assert.match(findingOf(2_048, 9093), /only 2\.0 KB of the 82 KB.* other files.*move partitions.*cluster status/);
+  });
+
   test('reports an upgrade that is not finalized, but not a cluster that is still forming', () => {
     const commands = (release: string) => {
       const members = [member(1), member(2, { release })];

@@ -1,0 +1,73 @@
+import { type MemberFacts, visibleStorage } from '../api/index.ts';
+import { bytesText, counted, type DiskStatus, describeDisk, isRefusingRecords, listed } from '../base/index.ts';
+import { type IsVisible, nameOf, type Problem, STATUS } from './problem.ts';
+
+export interface DiskFacts {
+  readonly nodeId: number;
+  /** Null if the node does not report it. */
+  readonly diskBytes: number | null;
+  readonly diskFreeBytes: number | null;
+}
+
+const DISK_FULL = 0.95;
+const DISK_NEARLY_FULL = 0.85;
+/** Topics that take less of a disk's used space than this are probably not the cause of a full disk. */
+const TOPICS_SHARE_MIN = 0.1;
+
+export function storageProblems(
+  { nodeId, storage }: MemberFacts,
+  isStandalone: boolean,
+  isVisible: IsVisible,
+): Problem[] {
+  if (storage === undefined) return [];
+  const { disk, damagedCount, damaged } = visibleStorage(storage, isVisible);
+  const problems: Problem[] = [];
+  if (disk !== null && disk.state !== 'ok') {
+    const isRefusing = isRefusingRecords(disk.state);
+    const effect = isRefusing ? 'The node refuses producers until there is space again. ' : '';
+    problems.push({
+      tone: isRefusing ? 'bad' : 'warn',
+      text: `The disk of node ${nodeId} ${describeDisk(disk)}`,
+      advice: `${effect}${spaceAdvice(disk, isStandalone)}`,
+      command: STATUS,
+      path: ['topics'],
+      query: { sort: '-sizeBytes' },
+    });
+  }
+  if (damagedCount > 0) {
+    const names = damaged.length === damagedCount ? `: ${listed(damaged.map(nameOf))}` : '';
+    problems.push({
+      tone: 'bad',
+      text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
+      advice: isStandalone
+        ? 'Check this disk. Stop the server and restore the file that its log names, or delete the topic.'
+        : 'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names, or see chronik cluster restart-partition.',
+      command: STATUS,
+      path: ['nodes'],
+    });
+  }
+  return problems;
+}
+
+function spaceAdvice({ totalBytes, freeBytes, topics }: DiskStatus, isStandalone: boolean): string {
+  const usedBytes = totalBytes - freeBytes;
+  const topicBytes = topics.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const remedy = `Shorten the retention of large or growing topics, ${isStandalone ? '' : 'move partitions, '}or give the node more space.`;
+  if (topicBytes >= TOPICS_SHARE_MIN * usedBytes) return remedy;
+  return `The listed topics take only ${bytesText(topicBytes)} of the ${bytesText(usedBytes)} in use, so look for other files on that disk first. ${remedy}`;
+}
+
+export function diskProblems({ nodeId, diskBytes, diskFreeBytes }: DiskFacts): Problem[] {
+  if (diskBytes === null || diskFreeBytes === null || diskBytes === 0) return [];
+  const used = 1 - diskFreeBytes / diskBytes;
+  if (used < DISK_NEARLY_FULL) return [];
+  return [
+    {
+      tone: used > DISK_FULL ? 'bad' : 'warn',
+      text: `The disk of node ${nodeId} is ${Math.floor(used * 100)}% full`,
+      advice: 'Shorten the retention of large topics, or give the node more space.',
+      path: ['topics'],
+      query: { sort: '-sizeBytes' },
+    },
+  ];
+}
