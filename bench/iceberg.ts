@@ -1,6 +1,6 @@
 /**
- * Benchmark of writing a backlog of Avro records to an Iceberg table in a folder, merges included, and of a producer's
- * latency before and meanwhile. Needs Linux, for the processor time and memory of the writer.
+ * Benchmark of writing a backlog of Avro records to an Iceberg table in a folder, and of a producer's latency before
+ * and meanwhile. Needs Linux, for the processor time and memory of the writer.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,8 +17,8 @@ import { SeededRandom } from '../test/support/system/random.ts';
 
 const usage = `node bench/iceberg.ts [options]
 
-  --mb N        size of the topic (default 1000)
-  --seconds N   of producing before the table is enabled (default 10)`;
+  --mb N        size of the topic (default 600)
+  --seconds N   of producing before the table is enabled (default 5)`;
 
 const MB = 1_000_000;
 const PARTITIONS = 4;
@@ -28,8 +28,8 @@ const TICKS_A_SECOND = 100;
 
 const { values } = parseArgs({
   options: {
-    mb: { type: 'string', default: '1000' },
-    seconds: { type: 'string', default: '10' },
+    mb: { type: 'string', default: '600' },
+    seconds: { type: 'string', default: '5' },
     help: { type: 'boolean', default: false },
   },
 });

@@ -35,7 +35,9 @@ export function exactNumber(text: string, double = Number(text)): ExactNumber {
     if (Number.isSafeInteger(double)) return double;
     return text.length > BIGINT_DIGITS_MAX ? new Decimal(text) : BigInt(text);
   }
-  return Number.isFinite(double) && normalized(text) === normalized(String(double)) ? double : new Decimal(text);
+  const shortest = String(double);
+  const isExact = Number.isFinite(double) && (text === shortest || normalized(text) === normalized(shortest));
+  return isExact ? double : new Decimal(text);
 }
 
 /** Normal form for comparing numbers: the digits without leading and trailing zeros, and the exponent. */

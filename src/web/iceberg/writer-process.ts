@@ -9,7 +9,14 @@ import type { WebHost } from '../api/index.ts';
 import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
 import { ENGINE_BYTES, type ToWriter, type WriterHost } from './writer-messages.ts';
 
-const HEAP_MB_MAX = 512;
+/** The initial size spares the full collections of a heap that is still growing. */
+const V8_FLAGS = ['--max-old-space-size=512', '--initial-old-space-size=128'];
+/** Makes glibc reuse large buffers. By default it returns each to the kernel, which must clear it for the next use. */
+const MALLOC_SETTINGS = {
+  MALLOC_MMAP_THRESHOLD_: `${32 << 20}`,
+  MALLOC_TOP_PAD_: `${64 << 20}`,
+  MALLOC_ARENA_MAX: '1',
+};
 /** Allowance for the largest batch, decompressed and as rows. */
 const RECORDS_BYTES = 512 * 1024 * 1024;
 /** Characters kept of the error output, for the reason of a failure. */
@@ -27,7 +34,8 @@ export class WriterProcess {
     const folder = emptyFolder(facts.dataDir);
     const child = fork(fileURLToPath(workerFile('web/iceberg/writer')), [], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
+      execArgv: ['--disable-warning=ExperimentalWarning', ...V8_FLAGS],
+      env: { ...MALLOC_SETTINGS, ...process.env },
     });
     this.#child = child;
     killFirst(child.pid);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Decimal } from '../../../src/decoding/index.ts';
+import { Decimal, parseMoment } from '../../../src/decoding/index.ts';
+import { microsOf } from '../../../src/web/iceberg/columns/conversions.ts';
 import { lowerBound, upperBound } from '../../../src/web/iceberg/format/single-values.ts';
 import { START_MS, tableMaker } from './support.ts';
 
@@ -234,4 +235,25 @@ test('bounds enclose the values of a file', async () => {
   assert.equal(`${lowerBound('string', '😀'.repeat(17))}`, '😀'.repeat(16));
   assert.equal(`${upperBound('string', `\ud7ff${'\u{10ffff}'.repeat(16)}`)}`, '\ue000');
   assert.equal(upperBound('string', '\u{10ffff}'.repeat(17)), undefined);
+});
+
+test('texts of any length keep their characters', async () => {
+  const texts = [0, 11, 12, 31, 32, 33].flatMap((length) =>
+    ['', '\x7f', '\x80', 'é€😀'].map((end) => 'a'.repeat(length) + end),
+  );
+  const table = newTable();
+  await table.append(...texts.map((text) => JSON.stringify({ text })));
+  assert.deepEqual(
+    await table.values(),
+    texts.map((text) => ({ text })),
+  );
+});
+
+test('the fast conversion of times agrees with the general one', () => {
+  for (const year of ['0099', '1000', '1969', '2024', '2100', '9999'])
+    for (const day of ['01-01', '02-28', '02-29', '02-30', '04-31', '12-31', '13-01', '01-00'])
+      for (const time of ['00:00:00.000', '23:59:59.999999', '12:30:01.000001', '24:00:00.000']) {
+        const text = `${year}-${day}T${time}Z`;
+        assert.equal(microsOf(text), parseMoment(text, 1_000_000), text);
+      }
 });

@@ -10,8 +10,13 @@ import { statisticsOf } from './statistics.ts';
 
 /** The last column of the staged rows. No column of a table has a dot in its name. */
 const GROUP = identifier('.group');
-/** DuckDB keeps a row group in memory while it writes it. */
-const OPTIONS = "format parquet, compression zstd, compression_level 1, row_group_size_bytes '32MB'";
+const OPTIONS = [
+  'format parquet, compression zstd, compression_level 1',
+  // DuckDB keeps a row group in memory while it writes it.
+  "row_group_size_bytes '32MB'",
+  // Gives up a dictionary early for columns with many different values.
+  'dictionary_size_limit 2000',
+].join();
 
 /** A Parquet file in the engine's folder. */
 export interface LocalFile {

@@ -6,6 +6,8 @@ const FIRST_SLOTS = 64;
 /** How DuckDB stores a string: its length, then up to 12 bytes, or its first 4 bytes and a pointer. */
 const STRING_BYTES = 16;
 const INLINE_BYTES_MAX = 12;
+/** Up to this length, copying characters in a loop is faster than a call of `Buffer.write`. */
+const SHORT_TEXT = 32;
 
 /** Counts the memory of all vectors of some rows. */
 export interface Usage {
@@ -79,7 +81,7 @@ export class Strings {
     }
     const [bytes, start] = [this.#bytes, this.#used];
     if (!isText) bytes.set(value, start);
-    const length = isText ? bytes.write(value, start) : value.length;
+    const length = isText ? writeText(bytes, start, value) : value.length;
     const at = this.slots.add();
     const { view } = this.slots;
     view.setUint32(at, length, true);
@@ -110,6 +112,17 @@ export class Strings {
     if (this.#bytes.length > 4 * this.#used) this.#bytes = Buffer.alloc(0);
     this.#used = 0;
   }
+}
+
+/** Returns the number of bytes. */
+function writeText(bytes: Buffer, start: number, text: string): number {
+  if (text.length > SHORT_TEXT) return bytes.write(text, start);
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    if (code > 0x7f) return bytes.write(text, start);
+    bytes[start + index] = code;
+  }
+  return text.length;
 }
 
 export function structChild(vector: Vector, index: number): Vector {
