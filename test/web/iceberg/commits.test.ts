@@ -129,6 +129,14 @@ test('small files are merged across schemas, snapshots expire, and unused files 
   await table.assertComplete();
 });
 
+test('a shorter snapshot retention applies at once', async () => {
+  const table = newTable();
+  for (const value of ['{"a":1}', '{"a":2}']) await table.append(value);
+  table.settings = { ...table.settings, snapshotRetentionMs: 1_000 };
+  await table.write();
+  assert.equal((await table.version()).metadata.snapshots.length, 1);
+});
+
 test('many small manifests are combined', async () => {
   const table = newTable();
   for (let day = 0; day < 20; day++) {

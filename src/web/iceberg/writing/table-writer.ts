@@ -52,10 +52,11 @@ export class TableWriter {
   #isBehind = false;
   #mayMerge = true;
   #isTidy = false;
-  /** Monotonic times before which no turn, no maintenance and no removal of files takes place. */
+  /** Monotonic times before which no turn and no maintenance takes place. */
   #turnMs = 0;
   #maintenanceMs = 0;
-  #tidyMs = 0;
+  /** Monotonic time of the last removal of files. */
+  #tidiedMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
   #maintenanceFailures = 0;
   #maintenanceError: string | null = null;
@@ -243,7 +244,8 @@ export class TableWriter {
       const commit = this.#mayMerge ? await this.#merger.merge(this.#version!, this.#folder, engine) : undefined;
       if (commit === undefined) this.#mayMerge = false;
       else await this.#publish(commit);
-      if (!this.#isTidy && clock.monotonicMs() >= this.#tidyMs) await this.#tidy();
+      const tidyMs = this.#tidiedMs + Math.min(TIDY_MS, this.#settings.snapshotRetentionMs);
+      if (!this.#isTidy && clock.monotonicMs() >= tidyMs) await this.#tidy();
       [this.#maintenanceError, this.#maintenanceFailures] = [null, 0];
     } catch (error) {
       if (error instanceof ConflictError) throw error;
@@ -259,7 +261,7 @@ export class TableWriter {
       await this.#publish(new Commit(this.#version!, this.#folder));
     await removeUnusedFiles(this.#version!, this.#folder);
     this.#isTidy = this.#version!.metadata.snapshots.length <= 1;
-    this.#tidyMs = clock.monotonicMs() + Math.min(TIDY_MS, snapshotRetentionMs);
+    this.#tidiedMs = clock.monotonicMs();
   }
 
   /** Deletes nothing after a failure, because the commit may have succeeded all the same. */
