@@ -171,6 +171,37 @@ describe('the tables of a server', () => {
   });
 });
 
+test('the table of a compacted topic has the records that compaction has left, and misses none', async () => {
+  await using chronik = await Chronik.start({
+    storage: { folder: join(folder, 'compacted-data') },
+    settings: { ...storeIn('compacted'), 'log.cleaner.backoff.ms': 50 },
+    topics: [{ name: 'stock', configs: { 'cleanup.policy': 'compact', 'segment.bytes': 1_048_576 } }],
+    consolePort: 0,
+  });
+  const run = (...words: string[]) => runInProcess([...words, '-b', chronik.bootstrapServers]);
+  const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+  using _ = { [Symbol.dispose]: () => kafka.close() };
+  // Each record fills a segment.
+  for (const key of 'aabac') {
+    const record = { key: Buffer.from(key), value: Buffer.alloc(600_000, key), timestamp: Date.now() };
+    await sendRecords(kafka, { topic: 'stock', partition: 0 }, [record]);
+  }
+  await run('config', 'set', 'topic:stock', 'min.cleanable.dirty.ratio=0.01');
+  const { topicId } = (await kafka.metadata(['stock'])).topics[0]!;
+  const source = new LogSource(kafka, { topic: 'stock', topicId }, async () => []);
+  await eventually(async () => {
+    let count = 0;
+    for await (const event of source.read(0, 0, 5)) if ('records' in event) count += event.records.length;
+    return count === 3;
+  }, 'the log is compacted');
+  await run('config', 'set', 'topic:stock', 'iceberg.enable=true');
+  const { rows, missedRecords, error } = await eventually(async () => {
+    const { tables } = await jsonOf<{ tables: TableStatus[] }>(['iceberg', 'status', '--url', chronik.consoleUrl!]);
+    return tables.find((table) => table.lagRecords === 0);
+  }, 'the table is complete');
+  assert.deepEqual([rows, missedRecords, error], [3, 0, null]);
+});
+
 test('with logins, tables are written by the node and need Read on their topic', async () => {
   await using chronik = await Chronik.start({
     topics: ['orders', 'secret'].map((name) => ({ name, configs: ENABLED })),
