@@ -14,6 +14,7 @@ import { deadLetters } from './console/checks/dead-letters.ts';
 import { failover } from './console/checks/failover.ts';
 import { fewRights } from './console/checks/few-rights.ts';
 import { firstView } from './console/checks/first-view.ts';
+import { iceberg } from './console/checks/iceberg.ts';
 import { lagHistory } from './console/checks/lag-history.ts';
 import { links } from './console/checks/links.ts';
 import { messages } from './console/checks/messages.ts';
@@ -34,7 +35,7 @@ import { createExampleData } from './console/example-data.ts';
 const CONSOLE_DISTANCE = 2_000;
 /** The checks of a group do not disturb each other, and spend much of their time waiting. */
 const TOGETHER = [
-  ['roles', 'links', 'tiering'],
+  ['roles', 'links', 'tiering', 'iceberg'],
   ['queries', 'messages'],
 ];
 const checks: Readonly<Record<string, Check>> = {
@@ -55,6 +56,7 @@ const checks: Readonly<Record<string, Check>> = {
   offsets,
   tail,
   tiering,
+  iceberg,
   units,
   audit,
   pages,

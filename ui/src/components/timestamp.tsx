@@ -1,5 +1,10 @@
+import { signal } from '@preact/signals';
 import { formatDuration } from '../format.ts';
 import { timeZone } from '../preferences.ts';
+
+/** Changes every second. A component that reads a signal is not rendered again with its parent, so ages need this. */
+const tick = signal(0);
+setInterval(() => tick.value++, 1_000);
 
 function inZone(ms: number, zone: 'local' | 'utc'): string {
   const date = new Date(ms);
@@ -23,6 +28,7 @@ export function Timestamp({ ms }: { ms: number | null | undefined }) {
 /** How long ago something was, in its largest unit; the tooltip has the time. */
 export function Age({ ms }: { ms: number | null | undefined }) {
   if (ms === null || ms === undefined || ms < 0) return <>–</>;
+  void tick.value;
   return (
     <time dateTime={new Date(ms).toISOString()} title={inZone(ms, timeZone.value)}>
       {ago(ms)}

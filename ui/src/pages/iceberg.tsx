@@ -96,12 +96,13 @@ function Problems({ table: { name, error, warning, missedRecords } }: { table: T
 
 function Connect({ table }: { table: string }) {
   const url = new URL('iceberg', document.baseURI).href;
+  const load = `load_catalog("chronik", uri="${url}").load_table("${table}")`;
   return (
     <Section title="Connect">
       <p>Spark, Trino and other engines need this REST catalog, and access to the object store.</p>
       <Command text={url} />
       <p>With PyIceberg:</p>
-      <Command text={`load_catalog("chronik", uri="${url}").load_table("${table}").scan().to_arrow()`} />
+      <Command text={`from pyiceberg.catalog import load_catalog; print(${load}.scan(limit=10).to_arrow())`} />
     </Section>
   );
 }
