@@ -19,6 +19,8 @@ export const ANY_DECIMAL = decimal(18);
 /** Programs print a double with up to this many digits. */
 const DOUBLE_DIGITS = 17;
 const ZONED_TIME = /^\d{4}-\d\d-\d\dT.{5,18}(Z|[+-]\d\d:\d\d)$/;
+/** An escape, a quote, or a number without its sign. */
+const JSON_TOKEN = /\\.|"|\d[\d.eE+-]*/g;
 
 /** The shape of a decoded value that has no schema. */
 export function shapeOf(value: unknown, depth = 0): Shape {
@@ -51,6 +53,20 @@ function scalarShape(value: unknown): Primitive {
 export function isDouble({ text }: Decimal): boolean {
   const digits = text.replace(/[eE].*|\D/g, '').replace(/^0+|0+$/g, '');
   return digits.length <= DOUBLE_DIGITS && Number.isFinite(Number(text)) && Number(text) !== 0;
+}
+
+/**
+ * JSON text from which types are inferred. Python and Java print a whole double as `10.0` or `1.0E7`, which decodes to
+ * an integer; such numbers are replaced by a fraction.
+ */
+export function withFractions(json: string): string {
+  const isWholeDouble = (token: string): boolean =>
+    token.length <= DOUBLE_DIGITS + 5 && /[.e]/i.test(token) && Number.isSafeInteger(Number(token));
+  let isInString = false;
+  return json.replace(JSON_TOKEN, (token) => {
+    if (token === '"') isInString = !isInString;
+    return !isInString && isWholeDouble(token) ? '0.5' : token;
+  });
 }
 
 /** A shape that takes the values of both. Strings take everything. May change `a`, and use parts of `b`. */

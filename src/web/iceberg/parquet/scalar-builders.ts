@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { Decimal, describe, integerOf, numberText, toJson, unscaled } from '../../../decoding/index.ts';
 import type { Vector } from '../../duckdb/index.ts';
 import { daysOf, microsOf, timeOfDay, withoutNanos } from '../columns/conversions.ts';
@@ -164,7 +165,7 @@ class FixedBuilder implements ScalarBuilder {
   }
 }
 
-/** A string column takes everything: bytes in Base64, and other values as JSON text. A binary one also takes text. */
+/** A string column takes other values as JSON text. Text and bytes convert by UTF-8, as when an Avro schema evolves. */
 class StringBuilder implements ScalarBuilder {
   last: string | null = null;
   readonly #isBinary: boolean;
@@ -191,7 +192,11 @@ class StringBuilder implements ScalarBuilder {
       this.store(isUnicode ? value : value.toWellFormed());
     } else if (value instanceof Uint8Array) {
       if (this.#isBinary) this.#strings.add(value);
-      else this.store(Buffer.from(value).toString('base64'));
+      else if (isUtf8(value)) this.store(Buffer.from(value).toString());
+      else {
+        this.#context.misfit ??= mismatch(this.#place, 'string', value);
+        this.store(Buffer.from(value).toString('base64'));
+      }
     } else if (this.#isBinary) {
       this.#context.misfit ??= mismatch(this.#place, 'binary', value);
       this.store(null);

@@ -5,7 +5,7 @@ import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
 import { declaredShape } from '../columns/declared.ts';
 import { evolved } from '../columns/evolution.ts';
 import { valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
-import { common, type Shape, type StructShape, shapeOf } from '../columns/shape.ts';
+import { common, type Shape, type StructShape, shapeOf, withFractions } from '../columns/shape.ts';
 import { specFor } from '../format/partition-spec.ts';
 import { type Columns, columnsOf, withColumns, withSpec } from '../format/table-metadata.ts';
 import type { ParquetEngine } from '../parquet/engine.ts';
@@ -131,9 +131,16 @@ export class Append {
     for (const record of records) {
       const decoded = await this.#decoder.value(record);
       const { fields } = this.#valueOf(decoded) ?? (await this.#declare(decoded));
-      if (fields !== undefined && this.#rows.lacks(fields)) shape = common(shape, shapeOf(fields));
+      if (fields === undefined || !this.#rows.lacks(fields)) continue;
+      shape = common(shape, shapeOf(decoded.format === 'json' ? await this.#sampleOf(record.value!) : fields));
     }
     if (shape !== undefined) await this.#evolve(shape as StructShape);
+  }
+
+  /** The fields of a plain JSON value, as far as their types are concerned. */
+  async #sampleOf(value: Uint8Array): Promise<RowValue['fields']> {
+    const text = withFractions(new TextDecoder().decode(value));
+    return this.#valueOf(await this.#decoder.decode(Buffer.from(text), 'json'))!.fields;
   }
 
   async #evolve(shape: StructShape): Promise<void> {
