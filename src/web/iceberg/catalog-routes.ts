@@ -17,10 +17,15 @@ const ENDPOINTS = [
 
 const ERROR_TYPES: Readonly<Record<number, string>> = {
   400: 'BadRequestException',
+  401: 'NotAuthorizedException',
   403: 'ForbiddenException',
   406: 'UnsupportedOperationException',
   503: 'ServiceUnavailableException',
 };
+
+/** PyIceberg sends this unless it has `auth` or a token, even in place of the property header.Authorization. */
+const NO_TOKEN = 'Bearer None';
+const NO_TOKEN_ADVICE = 'log in as a Kafka user, with auth={"type": "basic", "basic": {"username": …, "password": …}}';
 
 class NotFoundError extends HttpError {
   readonly type: string;
@@ -37,8 +42,14 @@ const schemaOf = (summary: string): { schema: FastifySchema } => ({ schema: { ta
 export function catalogRoutes(app: FastifyInstance, tableStore: TableStore): void {
   app.setErrorHandler((error: Error, _, reply) => {
     const code = statusOf(error);
-    const type = error instanceof NotFoundError ? error.type : (ERROR_TYPES[code] ?? 'ServiceFailureException');
-    return reply.code(code).send({ error: { message: error.message, type, code } });
+    return reply
+      .code(code)
+      .send(errorBody(code, error.message, error instanceof NotFoundError ? error.type : undefined));
+  });
+  // Refused logins are sent by the host, in its own format.
+  app.addHook('preSerialization', async ({ headers }, { statusCode }, body: { error?: unknown }) => {
+    if (typeof body.error !== 'string') return body;
+    return errorBody(statusCode, headers.authorization === NO_TOKEN ? NO_TOKEN_ADVICE : body.error);
   });
 
   app.get('/iceberg/v1/config', schemaOf('Settings for clients of the catalog'), async () => ({
@@ -105,6 +116,10 @@ export function catalogRoutes(app: FastifyInstance, tableStore: TableStore): voi
       throw new HttpError(406, 'this catalog is read-only, and has nothing but the tables of topics');
     },
   });
+}
+
+function errorBody(code: number, message: string, type = ERROR_TYPES[code] ?? 'ServiceFailureException') {
+  return { error: { message, type, code } };
 }
 
 function exists({ pointer }: IcebergTable): boolean {

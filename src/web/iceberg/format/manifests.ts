@@ -82,6 +82,7 @@ function entrySchema({ fields }: PartitionSpec, types: readonly Primitive[]): ob
     required(102, 'partition', record('r102', partition)),
     required(103, 'record_count', 'long'),
     required(104, 'file_size_in_bytes', 'long'),
+    byColumn(108, 'column_sizes', 117, 'long'),
     byColumn(109, 'value_counts', 119, 'long'),
     byColumn(110, 'null_value_counts', 121, 'long'),
     byColumn(137, 'nan_value_counts', 138, 'long'),
@@ -132,7 +133,9 @@ export function manifestFile(schema: Schema, spec: PartitionSpec, entries: reado
     'format-version': '2',
     content: 'data',
   };
-  return avroFile(entrySchema(spec, partitionTypes(spec, schema)), metadata, entries);
+  // The sizes of columns are optional, but PyIceberg's `inspect.entries` fails without the map.
+  const written = entries.map((entry) => ({ ...entry, data_file: { ...entry.data_file, column_sizes: [] } }));
+  return avroFile(entrySchema(spec, partitionTypes(spec, schema)), metadata, written);
 }
 
 export function manifestSummary(
