@@ -125,7 +125,7 @@ export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVis
     const topics = some.every(isVisible) ? listed(some.map(({ topic }) => topic)) : counted(some.length, 'topic');
     const [noun, verb] = some.length === 1 ? ['table', 'is'] : ['tables', 'are'];
     const remedy = isFailing
-      ? 'The status of the tables names the cause.'
+      ? 'The status of the tables, or the log of the writing node, names the cause.'
       : 'Check the load of the writing node and the store.';
     return [
       {

@@ -24,6 +24,7 @@ interface Table {
   readonly sizeBytes: number;
   readonly lagRecords: number | null;
   readonly lagMs: number | null;
+  readonly committedMs: number | null;
   readonly misfitRecords: number;
   readonly missedRecords: number;
   readonly error: string | null;
@@ -67,10 +68,19 @@ async function status(name: string | undefined, options: Options): Promise<void>
       each.missedRecords,
     ]),
   );
-  for (const each of tables)
-    for (const text of [each.error, each.warning]) if (text !== null) note(`${each.name}: ${text}`);
+  for (const each of tables) for (const text of remarksOf(each)) note(`${each.name}: ${text}`);
   if (tables.length === 0) note('there are none: run chronik config set topic:NAME iceberg.enable=true');
   else note(`connect to the REST catalog ${catalog}, namespace ${all.namespace}`);
+}
+
+function remarksOf({ error, warning, state, committedMs, misfitRecords, missedRecords }: Table): string[] {
+  const remarks = [error, warning].filter((text) => text !== null);
+  // The lag is unknown here, and records that were still waiting are not counted as missed.
+  if ((state === 'stopped' || state === 'topic deleted') && committedMs !== null)
+    remarks.push(`has no records that were produced after ${new Date(committedMs).toISOString()}`);
+  if (misfitRecords > 0) remarks.push('misfits have the reason in the column _error, and the record in _value');
+  if (missedRecords > 0) remarks.push('the table property chronik.missed-offsets lists what was deleted too early');
+  return remarks;
 }
 
 async function drop(name: string, options: Options): Promise<void> {

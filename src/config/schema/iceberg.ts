@@ -1,9 +1,18 @@
 import { parsePartitionBy } from '../iceberg.ts';
 import { boolean, long, type Setting, string } from './setting.ts';
 
+/** The columns that every table has, by whether their types rule out a term alone, or in a function of time. */
+const NOT_ALONE = ['_timestamp', '_key', '_headers', '_value'];
+const NOT_TIMES = ['_kafka_partition', '_offset', '_key', '_headers', '_is_tombstone', '_value', '_error'];
+
 function checkPartitionBy(value: string): string | undefined {
-  if (parsePartitionBy(value) !== undefined) return undefined;
-  return 'a list of different columns, each alone or in year(), month(), day() or hour()';
+  const terms = parsePartitionBy(value);
+  if (terms === undefined) return 'a list of different columns, each alone or in year(), month(), day() or hour()';
+  const wrong = terms.find(({ transform, column }) =>
+    (transform === 'identity' ? NOT_ALONE : NOT_TIMES).includes(column),
+  );
+  if (wrong === undefined) return undefined;
+  return `a list of strings, integers, booleans, dates or functions of times, such as day(_timestamp); ${wrong.column} cannot be used like this`;
 }
 
 /** Topic settings for the Iceberg table of a topic. */

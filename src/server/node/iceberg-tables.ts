@@ -95,7 +95,8 @@ export class IcebergTables {
     if (topic === undefined) return;
     if (report.error !== null && report.error !== before?.error)
       logger.error({ topic }, `cannot write the Iceberg table of ${topic}: ${report.error}`);
-    if (report.warning !== null && report.warning !== before?.warning) logger.warn({ topic }, report.warning);
+    if (report.warning !== null && report.warning !== before?.warning)
+      logger.warn({ topic }, `Iceberg table of ${topic}: ${report.warning}`);
   }
 
   /** The tables of the cluster that fail or are late. A writer that has just started has not measured its lag yet. */
@@ -120,7 +121,7 @@ export class IcebergTables {
     if (!config.boolean('remote.log.storage.system.enable'))
       error = `node ${nodeId} has no object store: set remote.log.storage.system.enable and object.store.url`;
     else if (wake === undefined)
-      error = `node ${nodeId} serves no console, whose process writes the tables: give it a search.port`;
+      error = `node ${nodeId} serves no console, whose process writes the tables: give it a search.port, or see the warning at its start`;
     for (const id of own) {
       const known = this.#reports.get(id) ?? { id, lagRecords: null, completeMs: 0, error: null, warning: null };
       this.report(error === null ? known : { ...known, error });

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
-import type { ObjectStore } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 
 const PIECE_BYTES = 4 * 1024 * 1024;
 const DELETIONS_AT_ONCE = 1_000;
@@ -15,6 +15,12 @@ export function newLocation(store: ObjectStore, topic: string, uuid: string): st
 
 export function isInStore(store: ObjectStore, location: string): boolean {
   return location.startsWith(`${store.description}/iceberg/`);
+}
+
+function explainMissing(error: unknown): never {
+  if (!(error instanceof ObjectStoreError) || error.reason !== 'missing') throw error;
+  const remedy = 'Readers need that file: bring it back, or drop the table to build it anew from the topic.';
+  throw new ObjectStoreError('missing', `${error.message} ${remedy}`, { cause: error });
 }
 
 /** The files of a table, by the URLs that its metadata has. Methods throw ObjectStoreError. */
@@ -38,7 +44,7 @@ export class TableFolder {
   }
 
   get(url: string): Promise<Buffer> {
-    return this.#store.get(this.#key(url));
+    return this.#store.get(this.#key(url)).catch(explainMissing);
   }
 
   put(url: string, content: Buffer): Promise<void> {
@@ -58,7 +64,9 @@ export class TableFolder {
     try {
       for (let from = 0; from < sizeBytes; from += PIECE_BYTES)
         await file.writeFile(
-          await this.#store.get(this.#key(url), { from, to: Math.min(sizeBytes, from + PIECE_BYTES) }),
+          await this.#store
+            .get(this.#key(url), { from, to: Math.min(sizeBytes, from + PIECE_BYTES) })
+            .catch(explainMissing),
         );
     } finally {
       await file.close();

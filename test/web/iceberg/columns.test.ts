@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parsePartitionBy } from '../../../src/config/index.ts';
+import { icebergSettings } from '../../../src/config/schema/iceberg.ts';
 import { Decimal, parseMoment } from '../../../src/decoding/index.ts';
 import { microsOf } from '../../../src/web/iceberg/columns/conversions.ts';
+import { RECORD_COLUMNS } from '../../../src/web/iceberg/columns/record-columns.ts';
+import { specFor } from '../../../src/web/iceberg/format/partition-spec.ts';
 import { lowerBound, upperBound } from '../../../src/web/iceberg/format/single-values.ts';
 import { START_MS, tableMaker } from './support.ts';
 
@@ -158,6 +162,33 @@ test('plain JSON gets columns as its fields appear, and what does not fit keeps 
   assert.equal(table.pointer!.misfitRecords, 2);
 });
 
+test('a whole number that JSON writes as a double makes a double column', async () => {
+  const table = newTable();
+  await table.append(
+    String.raw`{"a":10.0,"b":[-1.0E7],"n":10,"v1.0 \"2.0\\":{"c":-0.0},"at":"2026-01-01T00:00:10.0Z"}`,
+  );
+  await table.append('{"a":10.5}');
+  const types = ['double', 'double[]', 'bigint', 'struct(c double)', 'timestamptz'];
+  assert.deepEqual(Object.values(await table.columns()), types);
+  assert.deepEqual([(await table.rows()).map((row) => row['a']), table.pointer!.misfitRecords], [[10, 10.5], 0]);
+});
+
+test('a string that Avro promotes to bytes stays text, unless it is no UTF-8', async () => {
+  const table = newTable();
+  const [before, after] = ['string', 'bytes'].map((type) => table.register('AVRO', avro({ text: type })));
+  const header = (await after!('{"text":""}')).subarray(0, 5);
+  const withByte = (byte: number) => Buffer.concat([header, Buffer.of(2, byte)]);
+  await table.append(await before!('{"text":"a"}'), withByte(0x62), withByte(0xff));
+  assert.deepEqual(
+    (await table.rows()).map((row) => [row['text'], row['_error']]),
+    [
+      ['a', null],
+      ['b', null],
+      ['/w==', 'text has the type string, which cannot hold bytes'],
+    ],
+  );
+});
+
 test('a value with an unknown schema keeps its bytes, but one waits while the registry is unavailable', async () => {
   const table = newTable();
   table.send(Buffer.from([0, 0, 0, 0, 9, 1]));
@@ -217,6 +248,23 @@ test('files are partitioned as the setting says, once its columns exist', async 
   );
 });
 
+test('a partition term that cannot be used says whether its name or its type is wrong', async () => {
+  const table = newTable({ partitionBy: 'region, total' });
+  table.send('{"Region":"eu","total":1.5}');
+  assert.match(
+    (await table.write()).warning!,
+    /no column region .*did you mean Region.*; total is a double, not one of/,
+  );
+});
+
+test('iceberg.partition.by refuses exactly those terms of the record columns that no table can apply', () => {
+  const { check } = icebergSettings.find(({ name }) => name === 'iceberg.partition.by')!;
+  for (const term of RECORD_COLUMNS.fields.flatMap(({ name }) => [name, `hour(${name})`])) {
+    const { unusable } = specFor(parsePartitionBy(term)!, { type: 'struct', ...RECORD_COLUMNS }, []);
+    assert.equal(check!(term) === undefined, unusable.length === 0, term);
+  }
+});
+
 test('bounds enclose the values of a file', async () => {
   const table = newTable();
   const encode = table.register('AVRO', avro({ x: ['null', 'double'], text: 'string' }));
@@ -224,6 +272,7 @@ test('bounds enclose the values of a file', async () => {
   for (const [at, x] of ['"NaN"', '0', 'null'].entries()) table.send(await encode(`{"x":${x},"text":"${texts[at]}"}`));
   await table.write();
   const [file] = await table.files();
+  assert.deepEqual(Reflect.get(file!, 'column_sizes'), [], 'PyIceberg needs this map');
   const of = <Value>(entries: readonly { key: number; value: Value }[], id: number) =>
     entries.find(({ key }) => key === id)?.value;
   assert.deepEqual([of(file!.null_value_counts, 12), of(file!.nan_value_counts, 12)], [1, 1]);

@@ -84,6 +84,24 @@ test('records that were deleted first are counted and logged, but not those from
   assert.match((await table.version()).metadata.properties['chronik.missed-offsets']!, /"from":5,"to":6/);
 });
 
+test('a table that deletion has passed does not wait for its interval', async () => {
+  const table = newTable({ commitIntervalMs: 60 * MINUTE_MS });
+  await table.append('{"a":1}');
+  await table.append('{"a":2}', '{"a":3}');
+  table.partitions[0]!.start = 1;
+  assert.equal((await table.write()).lagRecords, 2);
+  table.partitions[0]!.start = 2;
+  await table.write();
+  assert.deepEqual([table.pointer!.rows, table.pointer!.missedRecords], [2, 1]);
+});
+
+test('a table whose files are lost names the remedy', async () => {
+  const table = newTable();
+  await table.append('{"a":1}');
+  await table.store.remove(await table.keys());
+  assert.match((await table.write(table.newWriter())).error!, /metadata.json.*bring it back, or drop the table/);
+});
+
 test('a partition without a leader is reported, while the others and new ones go on', async () => {
   const table = newTable();
   await table.append('{"a":1}');

@@ -149,6 +149,10 @@ describe('the tables of a server', () => {
       (await tables()).map(({ name, state }) => [name, state]),
       [['orders', 'topic deleted']],
     );
+    assert.match(
+      (await iceberg('status')).stderr,
+      /orders: has no records that were produced after 2.*\n.*missed-offsets/,
+    );
     await must('topic', 'create', 'orders', '--config', 'iceberg.enable=true');
     await send(chronik, 'orders', 1);
     await withRows(1);
@@ -236,5 +240,11 @@ test('with logins, tables are written by the node and need Read on their topic',
   );
   assert.deepEqual(statuses, [200, 403, 403]);
   assert.equal((await ask('/_api/iceberg/orders', 'DELETE')).status, 403);
-  assert.equal((await fetch(`${chronik.consoleUrl}/iceberg/v1/config`)).status, 401);
+  const refusal = async (authorization: string): Promise<string> => {
+    const response = await fetch(`${chronik.consoleUrl}/iceberg/v1/config`, { headers: { authorization } });
+    const { error } = (await response.json()) as { error: { type: string; message: string } };
+    return `${response.status} ${error.type}: ${error.message}`;
+  };
+  assert.match(await refusal(''), /^401 NotAuthorizedException: log in with the name and password/);
+  assert.match(await refusal('Bearer None'), /^401 NotAuthorizedException: .*auth=/);
 });

@@ -48,7 +48,10 @@ export function specFor(
   for (const { transform, column } of terms) {
     const leaf = leaves.get(column);
     if (leaf === undefined || !SOURCE_TYPES[transform].includes(leaf.type)) {
-      unusable.push(`the table has no column ${column} of one of the types ${SOURCE_TYPES[transform].join(', ')}`);
+      const found = leaf === undefined ? `the table has no column ${column} with` : `${column} is a ${leaf.type}, not`;
+      const similar = [...leaves.keys()].find((name) => name !== column && name.toLowerCase() === column.toLowerCase());
+      const hint = similar === undefined ? '' : ` (did you mean ${similar}?)`;
+      unusable.push(`${found} one of the types ${SOURCE_TYPES[transform].join(', ')}${hint}`);
       continue;
     }
     let field = known.find((each) => each['source-id'] === leaf.id && each.transform === transform);

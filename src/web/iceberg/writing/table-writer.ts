@@ -126,7 +126,9 @@ export class TableWriter {
     };
     const lag = measure();
     const waitedMs = Math.abs(nowMs - (pointer.appendedMs ?? Number.NEGATIVE_INFINITY));
-    const isDue = this.#isBehind || lag >= EARLY_RECORDS || waitedMs >= this.#settings.commitIntervalMs;
+    // Once deletion has passed the table, the remaining records are next.
+    const isOvertaken = bounds.some((each, at) => !(each instanceof Error) && each.start > (offsets[at] ?? 0));
+    const isDue = this.#isBehind || isOvertaken || lag >= EARLY_RECORDS || waitedMs >= this.#settings.commitIntervalMs;
     if (lag > 0 && isDue) await this.#append(bounds, nowMs);
     this.#isBehind = measure() > 0 && isDue;
     this.#checkSpec();
