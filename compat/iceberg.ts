@@ -82,8 +82,22 @@ async function allMerged(cluster: Cluster): Promise<void> {
     });
 }
 
+/** Lets old snapshots expire, and waits until the folder has no data files of them, or of killed writers. */
+async function allTidy(cluster: Cluster, storeFolder: string): Promise<void> {
+  const names = Object.keys(PARTITION_BY);
+  for (const name of names) await setTopicConfig(cluster, name, 'iceberg.snapshot.retention.ms', '1000');
+  for (const name of names) {
+    await until(WAIT_MS, `the folder of ${name} has only current data files`, async () => {
+      const stored = globSync(`iceberg/${name}/*/data/*.parquet`, { cwd: storeFolder });
+      return stored.length === (await statusOf(cluster, name))?.files;
+    });
+    // The readers need their snapshot for longer.
+    await setTopicConfig(cluster, name, 'iceberg.snapshot.retention.ms', '3600000');
+  }
+}
+
 /** The process that writes a node's tables, among the node's descendants. */
-async function writerOf(node: ClusterNode): Promise<number> {
+function findWriter(node: ClusterNode): number | undefined {
   const read = (path: string): string => {
     try {
       return readFileSync(path, 'latin1');
@@ -95,9 +109,12 @@ async function writerOf(node: ClusterNode): Promise<number> {
     (read(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [])
       .map(Number)
       .flatMap((each) => [each, ...descendants(each)]);
-  const find = () => descendants(node.pid).find((pid) => /iceberg.writer\.worker/.test(read(`/proc/${pid}/cmdline`)));
-  await until(WAIT_MS, `node ${node.id} has a writer`, () => find() !== undefined);
-  return find()!;
+  return descendants(node.pid).find((pid) => /iceberg.writer\.worker/.test(read(`/proc/${pid}/cmdline`)));
+}
+
+async function writerOf(node: ClusterNode): Promise<number> {
+  await until(WAIT_MS, `node ${node.id} has a writer`, () => findWriter(node) !== undefined);
+  return findWriter(node)!;
 }
 
 /** Returns as soon as a writer has a Parquet file that it has not committed. */
@@ -132,9 +149,10 @@ async function begin(name: string, nodes: number, settings: Readonly<Record<stri
   await Promise.race([once(producer.stdout, 'data'), exit]);
   producer.stdout.resume();
   expect(producer.exitCode === null, 'the producer has failed');
-  const compare = async (store: Readonly<Record<string, string>>): Promise<void> => {
+  const compare = async (store: Readonly<Record<string, string>>, prepare?: () => Promise<void>): Promise<void> => {
     producer.stdin.end();
     equal((await exit)[0], 0, 'exit code of the producer');
+    await prepare?.();
     const { code, output } = await runProgram(
       PYTHON[0],
       [...PYTHON.slice(1), 'compare', JSON.stringify({ ...task, store })],
@@ -159,6 +177,7 @@ async function oneNode(): Promise<void> {
   };
   const { cluster, compare } = await begin('one-node', 1, { ...store, cores: '2' });
   const node = cluster.nodes[0]!;
+  expect(findWriter(node) === undefined, 'a writer runs although no topic has a table');
   await enable(cluster);
   for (const victim of ['writer', 'node', 'writer', 'node']) {
     await advances(cluster);
@@ -174,7 +193,7 @@ async function oneNode(): Promise<void> {
   await allMerged(cluster);
   await setTopicConfig(cluster, 'json', 'iceberg.partition.by', 'hour(_timestamp)');
   await advances(cluster, 'json');
-  await compare({});
+  await compare({}, () => allTidy(cluster, store['object.store.url']));
 }
 
 /** Three nodes and an S3 server, which alone has the first records when the tables begin. */

@@ -263,8 +263,6 @@ def compare():
         for reader, result in results.items():
             assert_same(topic, reader, result[topic]["rows"], canonical(rows), tables[topic].schema().as_struct())
             assert_filtered(f"{reader}, {topic}", filters[topic], rows, result[topic]["filtered"], files)
-        operations = [each.summary.operation.value for each in tables[topic].snapshots()]
-        assert "replace" in operations, f"no files of {topic} were merged: {operations}"
         print(f"{topic}: {len(rows)} rows in {files} files, {len(filters[topic])} filters, {tables[topic].metadata.last_sequence_number} snapshots")
 
 
