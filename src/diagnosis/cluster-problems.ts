@@ -119,23 +119,29 @@ export function linkProblems(links: readonly DescribedLink[]): Problem[] {
 
 /** One problem for the Iceberg tables that fail, and one for those that are only late. */
 export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVisible): Problem[] {
-  return [true, false].flatMap((isFailing): Problem[] => {
-    const some = tables.filter((table) => table.isFailing === isFailing);
+  return (['failing', 'late', 'setting'] as const).flatMap((trouble): Problem[] => {
+    const some = tables.filter((table) => table.trouble === trouble);
     if (some.length === 0) return [];
     const topics = some.every(isVisible) ? listed(some.map(({ topic }) => topic)) : counted(some.length, 'topic');
     const [noun, verb] = some.length === 1 ? ['table', 'is'] : ['tables', 'are'];
-    const remedy = isFailing
-      ? 'The status of the tables, or the log of the writing node, names the cause.'
-      : 'Check the load of the writing node and the store.';
-    return [
-      {
-        tone: isFailing ? 'bad' : 'warn',
-        text: `The Iceberg ${noun} of ${topics} ${isFailing ? 'cannot be written' : `${verb} more than ten minutes late`}`,
-        advice: `${remedy} Retention does not wait for a table.`,
-        command: 'chronik iceberg status',
-        path: ['iceberg'],
+    const hurry = 'Retention does not wait for a table.';
+    const { state, advice } = {
+      failing: {
+        state: 'cannot be written',
+        advice: `The status of the tables, or the log of the writing node, names the cause. ${hurry}`,
       },
-    ];
+      late: {
+        state: `${verb} more than ten minutes late`,
+        advice: `Check the load of the writing node and the store. ${hurry}`,
+      },
+      setting: {
+        state: `${verb} not partitioned as iceberg.partition.by says`,
+        advice: 'The status of the tables names the terms that do not apply. Correct the setting.',
+      },
+    }[trouble];
+    const text = `The Iceberg ${noun} of ${topics} ${state}`;
+    const tone = trouble === 'failing' ? 'bad' : 'warn';
+    return [{ tone, text, advice, command: 'chronik iceberg status', path: ['iceberg'] }];
   });
 }
 

@@ -62,17 +62,19 @@ test('tables that fail, or are ten minutes behind their interval, are problems',
       ...more,
     };
   };
-  const troubled = await tablesOf({ timely: {}, late: {}, starting: {}, failing: {} }).troubled(async () => [
+  const troubled = await tablesOf({ timely: {}, late: {}, starting: {}, failing: {}, typo: {} }).troubled(async () => [
     report('timely', 15),
     report('late', 16),
     report('starting', 60, { lagRecords: null }),
     report('failing', 0, { error: 'access denied' }),
+    report('typo', 0, { warning: 'there is no column regoin' }),
   ]);
   assert.deepEqual(
     tableProblems(troubled, ({ topic }) => topic !== 'failing').map(({ tone, text }) => `${tone}: ${text}`),
     [
       'bad: The Iceberg table of 1 topic cannot be written',
       'warn: The Iceberg table of late is more than ten minutes late',
+      'warn: The Iceberg table of typo is not partitioned as iceberg.partition.by says',
     ],
   );
 });

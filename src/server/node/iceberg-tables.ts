@@ -99,17 +99,19 @@ export class IcebergTables {
       logger.warn({ topic }, `Iceberg table of ${topic}: ${report.warning}`);
   }
 
-  /** The tables of the cluster that fail or are late. A writer that has just started has not measured its lag yet. */
+  /** The tables of the cluster that need attention. A writer that has just started has not measured its lag yet. */
   async troubled(allReports: () => Promise<readonly TableReport[]>): Promise<readonly TroubledTable[]> {
     if (this.#enabled.size === 0) return [];
     const reports = new Map((await allReports()).map((report) => [report.id, report]));
     const nowMs = this.#sources.clock.wallMs();
-    return this.all().flatMap(({ id, topic, pointer, settings }) => {
+    return this.all().flatMap(({ id, topic, pointer, settings }): TroubledTable[] => {
       const report = reports.get(id);
       if (settings === null || report === undefined) return [];
       const isLate =
         report.lagRecords !== null && tableLagMs(pointer, report, nowMs) > settings.commitIntervalMs + LATE_MS;
-      return isLate || report.error !== null ? [{ topic, isFailing: report.error !== null }] : [];
+      if (report.error !== null) return [{ topic, trouble: 'failing' }];
+      if (isLate) return [{ topic, trouble: 'late' }];
+      return report.warning === null ? [] : [{ topic, trouble: 'setting' }];
     });
   }
 
