@@ -70,7 +70,7 @@ export class DamageReporter {
     const { state } = this.#options.metadata;
     const restore = 'restore that file from a copy and start again';
     if (state.assignment(topicId, partition)?.holders.length !== 1) {
-      return `Bring the other replicas back, or ${restore}. If they are lost, see chronik-server --recover`;
+      return `Bring the other replicas back, or ${restore}. If they are lost or damaged too, see chronik-server --recover`;
     }
     const hasOtherNode = new Set([...state.members.values()].map(({ nodeId, owner }) => owner ?? nodeId)).size > 1;
     const giveUp = hasOtherNode

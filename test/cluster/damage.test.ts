@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { batchHeader, buildBatch, readRecords } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
+import { recoveryReport } from '../../src/server/recover/recovery-report.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
 
 const THREE = [1, 2, 3];
@@ -141,6 +142,47 @@ describe('a replica whose log is damaged', () => {
     await Promise.all([first.start(), nodes.restart(nodeId, MEMBERS)]);
     await nodes.until(() => other.replicas.metrics.rebuilds === 1 && isWhole(), 'three replicas are in sync');
     for (const node of nodes.nodes.values()) await assertServed(node);
+  });
+
+  it('a recovery keeps the intact replica, and says so if there is none', async () => {
+    await nodes.sleep(500);
+    await Promise.all(started.map((node) => node.kill()));
+    const [, , mend] = THREE.map((id) => nodes.rot(id, SEGMENT));
+    await nodes.recover(THREE, (plan) => {
+      assert.match(
+        recoveryReport(plan, new Map()),
+        /Every replica .* is damaged.*\n {2}t-0 on node 1: .* is damaged at/,
+      );
+      return false;
+    });
+    mend!();
+    await nodes.recover(THREE, ({ partitions }) => {
+      assert.deepEqual(
+        partitions.map(({ nodeId, condition, damage }) => [nodeId, condition, damage]),
+        [[3, 'complete', undefined]],
+      );
+      return true;
+    });
+    const survivors = await Promise.all(THREE.map((id) => nodes.open(id, MEMBERS)));
+    await Promise.all(survivors.map((node) => node.start()));
+    await nodes.until(() => leader() !== undefined, 't-0 has a leader');
+    await assertServed(survivors[2]!);
+  });
+
+  it('a recovery that keeps an older replica does not claim that nothing is lost', async () => {
+    await started[2]!.kill();
+    await write(1);
+    await nodes.sleep(500);
+    await Promise.all(started.slice(0, 2).map((node) => node.kill()));
+    for (const id of [1, 2]) nodes.rot(id, SEGMENT);
+    await nodes.recover(THREE, (plan) => {
+      const offsets = [0, 1].map((partition) => ({ ...plan.partitions[0]!, topic: '__consumer_offsets', partition }));
+      assert.match(
+        recoveryReport({ ...plan, partitions: [...offsets, ...plan.partitions] }, new Map()),
+        /are lost:\n {2}t-0 ends at 100\n {2}2 partitions of __consumer_offsets$/,
+      );
+      return false;
+    });
   });
 
   it('the only replica of a partition stays offline when damaged, and the log says what to do', async () => {

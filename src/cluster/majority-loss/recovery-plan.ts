@@ -1,5 +1,6 @@
 import {
   epochBefore,
+  LogError,
   type LogId,
   type LogManager,
   type LogSettings,
@@ -20,6 +21,8 @@ import { METADATA_ID } from '../metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../node-state.ts';
 import { readStoredMetadata } from './stored-logs.ts';
 
+const CHECK_PIECE_BYTES = 4 * 1024 * 1024;
+
 /** The data folder of a stopped node, or of one of its further event loops. */
 export interface SurvivingFolder {
   /** For messages. */
@@ -39,7 +42,7 @@ export interface Survivor extends SurvivingFolder {
 /**
  * - `complete`: all replicas have survived.
  * - `in-sync`: the replica was in sync when the metadata last changed. Later records may be missing.
- * - `behind`: the replica was not in sync.
+ * - `behind`: the replica was not in sync, or a newer one is damaged.
  * - `damaged`: the only surviving replica cannot be read, and stays offline.
  * - `lost`: no replica has survived. The partition restarts empty.
  */
@@ -54,6 +57,13 @@ export interface PlannedPartition extends LogId {
   readonly leaderEpoch: Term;
   /** The replica that is kept; undefined if it is lost or damaged. */
   readonly log: PartitionLog | undefined;
+  /** What is wrong with that replica, if several have survived and each has a damaged segment. */
+  readonly damage?: string;
+}
+
+interface Replica {
+  readonly survivor: Survivor;
+  readonly log: PartitionLog;
 }
 
 /** What a recovery keeps and gives up. */
@@ -77,7 +87,7 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
-  const newest = newestReplica(nodes, METADATA_ID);
+  const [newest] = newestFirst(nodes, METADATA_ID);
   if (newest === undefined) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
@@ -92,18 +102,14 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
       `${path} is not the current data folder of a member of the cluster ${state.clusterId}: recover without it.`,
     );
   }
-  const partitions = state.topics().flatMap(({ name: topic, id: topicId, partitions: images }) =>
-    images.map((image) => {
+  const partitions: PlannedPartition[] = [];
+  for (const { name: topic, id: topicId, partitions: images } of state.topics()) {
+    for (const image of images) {
       const id = { topic, topicId, partition: image.partition };
-      return planPartition(
-        id,
-        image,
-        epochBefore(state.firstHead(topicId, image.partition)),
-        survivors,
-        newest.survivor,
-      );
-    }),
-  );
+      const formerEpoch = epochBefore(state.firstHead(topicId, image.partition));
+      partitions.push(await planPartition(id, image, formerEpoch, survivors, newest.survivor));
+    }
+  }
   const isUnknown = ({ topic, topicId, partition }: LogId): boolean =>
     topic !== METADATA_TOPIC && state.assignment(topicId, partition) === undefined;
   return {
@@ -127,41 +133,65 @@ async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Pro
   return { ...folder, record, found };
 }
 
-function planPartition(
+async function planPartition(
   id: LogId,
   { replicas, isr, leaderEpoch: knownEpoch }: PartitionImage,
   formerEpoch: Term,
   survivors: readonly Survivor[],
   controller: Survivor,
-): PlannedPartition {
+): Promise<PlannedPartition> {
   const leaderEpoch = Math.max(knownEpoch, formerEpoch);
-  const newest = newestReplica(survivors, id);
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
   // A log from before the partition was restarted empty stays given up.
-  if (newest === undefined || newest.log.lastTerm <= formerEpoch) {
+  const candidates = newestFirst(survivors, id).filter(({ log }) => log.lastTerm > formerEpoch);
+  const [newest] = candidates;
+  if (newest === undefined) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
     const { nodeId } = (damaged ?? controller).record;
     const condition = damaged === undefined ? 'lost' : 'damaged';
     return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, log: undefined };
   }
-  const { survivor, log } = newest;
-  const { nodeId } = survivor.record;
   const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
+  const { survivor, log, ...damage } = await replicaToKeep(candidates);
+  const { nodeId } = survivor.record;
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log };
+  if (log.logEndOffset < newest.log.logEndOffset) condition = 'behind';
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, ...damage };
 }
 
-/** The replica that would win an election among the survivors. */
-function newestReplica(
-  survivors: readonly Survivor[],
-  id: LogId,
-): { readonly survivor: Survivor; readonly log: PartitionLog } | undefined {
+/**
+ * The first replica whose segments are intact; if there is none, the first. The others are deleted, and opening a log
+ * does not read its older segments, so they are checked here.
+ */
+async function replicaToKeep(candidates: readonly Replica[]): Promise<Replica & { readonly damage?: string }> {
+  if (candidates.length === 1) return candidates[0]!;
+  const damages: string[] = [];
+  for (const candidate of candidates) {
+    const damage = await damageOf(candidate.log);
+    if (damage === undefined) return candidate;
+    damages.push(`node ${candidate.survivor.record.nodeId}: ${damage}`);
+  }
+  return { ...candidates[0]!, damage: damages[0]! };
+}
+
+async function damageOf(log: PartitionLog): Promise<string | undefined> {
+  try {
+    while ((await log.verifySome(CHECK_PIECE_BYTES, 0, false)) > 0);
+    return undefined;
+  } catch (error) {
+    if (error instanceof LogError && error.reason === 'damaged') return error.message;
+    throw error;
+  }
+}
+
+/** The usable replicas, beginning with the one that would win an election among the survivors. */
+function newestFirst(survivors: readonly Survivor[], id: LogId): Replica[] {
   const replicas = survivors.flatMap((survivor) => {
     const log = survivor.found.get(logKey(id));
     return log !== undefined && isUsable(log) ? [{ survivor, log }] : [];
   });
-  return replicas.sort((a, b) => b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex)[0];
+  return replicas.sort((a, b) => b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex);
 }
 
 function isUsable(log: PartitionLog | undefined): boolean {

@@ -1,12 +1,14 @@
+import { counted } from '../../base/index.ts';
 import type { RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
 import type { LogId } from '../../log/index.ts';
+import { coordinatorTopics } from '../../metadata/index.ts';
 import type { LogEndings } from './log-endings.ts';
 
 /** The worst first. */
 const CONDITIONS: readonly (readonly [ReplicaCondition, string])[] = [
   ['lost', 'No replica has survived. These partitions restart empty:'],
   ['damaged', 'The only surviving replica is damaged. These partitions stay offline:'],
-  ['behind', 'The surviving replica was not in sync. Records from these offsets on are lost:'],
+  ['behind', 'The newest intact replica was not in sync. Records from these offsets on are lost:'],
   ['in-sync', 'The surviving replica was in sync at that time. Records from these offsets on, if any, are lost:'],
   ['complete', 'All replicas have survived. These partitions lose nothing:'],
 ];
@@ -27,11 +29,20 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   for (const [condition, title] of CONDITIONS) {
     const hasRecords = condition !== 'lost' && condition !== 'damaged';
     const matching = partitions.filter((partition) => partition.condition === condition);
-    section(
-      title,
-      matching.map((each) => (hasRecords ? `${nameOf(each)} ends at ${each.endOffset}` : nameOf(each))),
-    );
+    // The offsets of the coordinators' partitions mean nothing to a user, and would bury the topics.
+    const named = matching.filter(({ topic }) => !coordinatorTopics.has(topic));
+    const counts = Map.groupBy(matching, ({ topic }) => topic);
+    section(title, [
+      ...named.map((each) => (hasRecords ? `${nameOf(each)} ends at ${each.endOffset}` : nameOf(each))),
+      ...[...counts]
+        .filter(([topic]) => coordinatorTopics.has(topic))
+        .map(([topic, some]) => `${counted(some.length, 'partition')} of ${topic}`),
+    ]);
   }
+  section(
+    'Every replica of these partitions is damaged. This one is kept and the others are deleted, so copy them first:',
+    partitions.flatMap((each) => (each.damage === undefined ? [] : [`${nameOf(each)} on ${each.damage}`])),
+  );
   section(
     'No coordinator would end these transactions. They are aborted, even if their producer has committed them:',
     [...endings].flatMap(([partition, { aborted }]) =>
