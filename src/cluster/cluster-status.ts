@@ -4,6 +4,7 @@ import {
   ApiError,
   type Controller,
   factorToRegain,
+  isMajority,
   type Member,
   type Metadata,
   type PartitionImage,
@@ -108,7 +109,7 @@ export class StatusReporter {
         : this.#ask<BalancerStatus | null>(metadata.controllerId, 'cluster.balancer'),
     ]);
     const lost = await this.#nodesWithoutMetadata(nodes.filter((nodeId) => lags.get(nodeId) === undefined));
-    const partitions = this.#partitions();
+    const partitions = this.#partitions(lags);
     return {
       clusterId: metadata.clusterId,
       controllerId: metadata.controllerId,
@@ -140,19 +141,27 @@ export class StatusReporter {
     };
   }
 
-  #partitions(): readonly NamedPartition[] {
-    const { metadata, reconciler } = this.#options;
+  #partitions(lags: Lags): readonly NamedPartition[] {
+    const { metadata } = this.#options;
     return metadata.topics().flatMap((topic) =>
       topic.partitions.map((image) => {
-        // Without a controller the metadata receives no new leaders, so use what the replicas of this node know.
-        const own = metadata.controllerId === -1 ? reconciler.get(topic.id, image.partition) : undefined;
+        const leaderId = metadata.controllerId === -1 ? this.#probableLeader(topic.id, image, lags) : image.leaderId;
         // Without a leader, nobody reports that a replica which lost its data has left the ISR.
         const lost = image.leaderId === -1 ? metadata.state.assignment(topic.id, image.partition)?.lost : undefined;
         const isr = lost === undefined ? image.isr : image.isr.filter((node) => !lost.includes(node));
         const replicasMin = factorToRegain(metadata.state, topic.id, image.partition);
-        return { topic: topic.name, ...image, isr, replicasMin, leaderId: own?.status.leaderId ?? image.leaderId };
+        return { topic: topic.name, ...image, isr, replicasMin, leaderId };
       }),
     );
+  }
+
+  /** Without a controller the metadata receives no new leaders, and idle replicas may not have noticed a failure. */
+  #probableLeader(topicId: Uuid, { partition, leaderId, replicas }: PartitionImage, lags: Lags): NodeId {
+    const { metadata, reconciler } = this.#options;
+    const responds = (nodeId: NodeId): boolean => lags.get(nodeId) !== undefined;
+    const known = reconciler.get(topicId, partition)?.status.leaderId ?? leaderId;
+    const voters = metadata.state.assignment(topicId, partition)?.replicas ?? replicas;
+    return responds(known) && isMajority(voters.filter(responds), voters) ? known : -1;
   }
 
   #member(

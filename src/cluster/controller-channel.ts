@@ -52,7 +52,7 @@ export class ControllerChannel {
     calls.serve(method, async (request: Request, from): Promise<Positioned<Result>> => {
       // Without a cluster id, the members are not known yet: the first controller is about to write them.
       if (!election.isActive || metadata.clusterId === '') {
-        throw new ApiError(ErrorCode.NOT_CONTROLLER, this.#leaderText());
+        throw new ApiError(ErrorCode.NOT_CONTROLLER, `Node ${this.#options.nodeId} is not the controller now.`);
       }
       const value = await handler(request, from);
       return { value, end: metadata.appliedEnd };
@@ -66,8 +66,7 @@ export class ControllerChannel {
     for (;;) {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (this.#closed) throw new ApiError(ErrorCode.NOT_CONTROLLER, 'The server shuts down.');
-      if (leftMs <= 0)
-        throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `${this.#leaderText()} It gave no answer in time.`);
+      if (leftMs <= 0) throw this.#failure('did not respond in time');
       const answer = await this.#attempt<Request, Result>(method, request, leftMs, options.idempotent);
       if (answer === undefined) {
         await this.#nextChange(Math.min(RETRY_AFTER_MS, leftMs));
@@ -106,14 +105,14 @@ export class ControllerChannel {
       if (!(error instanceof RpcError)) throw error;
       if (error.code === 'failed') throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
       if (idempotent || error.code === 'refused') return undefined;
-      throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `${this.#leaderText()} It could not be asked: ${error.message}.`);
+      throw this.#failure(`could not be reached: ${error.message}`);
     }
   }
 
   /** Adds a time limit, which calls within this process do not have. */
   #withTimeout<Result>(answered: Promise<Result>, timeoutMs: number): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const late = new ApiError(ErrorCode.REQUEST_TIMED_OUT, `${this.#leaderText()} It gave no answer in time.`);
+      const late = this.#failure('did not respond in time');
       const timer = this.#options.clock.setTimer(timeoutMs, () => reject(late));
       answered.then(resolve, reject).finally(() => timer.cancel());
     });
@@ -143,8 +142,12 @@ export class ControllerChannel {
     );
   }
 
-  #leaderText(): string {
+  #failure(what: string): ApiError {
     const { leaderId } = this.#options.election;
-    return leaderId === -1 ? 'The metadata has no leader now.' : `The metadata is led by node ${leaderId}.`;
+    const message =
+      leaderId === -1
+        ? 'The cluster has no controller now. If this lasts, start the nodes that are down: an election needs a majority.'
+        : `The controller, node ${leaderId}, ${what}.`;
+    return new ApiError(ErrorCode.REQUEST_TIMED_OUT, message);
   }
 }

@@ -61,12 +61,15 @@ export function allFindings(problems: readonly Problem[], unchecked: readonly st
   ];
 }
 
-/** The under-replicated partitions, without those that only wait for the new replicas of a reassignment. */
+/** The under-replicated partitions, without those that only miss replicas which a reassignment adds or has dropped. */
 export function lackingReplicas({ underReplicated, reassignments }: ClusterFacts): ImpairedPartitionFacts[] {
-  const adding = new Map(reassignments.map((each) => [`${each.topic}-${each.partition}`, each.addingReplicas]));
-  return underReplicated.filter(({ topic, partition, replicas, isr }) =>
-    replicas.some((id) => !isr.includes(id) && adding.get(`${topic}-${partition}`)?.includes(id) !== true),
-  );
+  const moves = new Map(reassignments.map((each) => [nameOf(each), each]));
+  return underReplicated.filter((each) => {
+    const move = moves.get(nameOf(each));
+    const missing = each.replicas.filter((id) => !each.isr.includes(id));
+    const areAllIn = (ids: readonly number[] = []): boolean => missing.every((id) => ids.includes(id));
+    return !areAllIn(move?.addingReplicas) && !areAllIn(move?.removingReplicas);
+  });
 }
 
 /** One problem for each of `groups`, and one for the rest of `total`. */
@@ -151,11 +154,12 @@ function securityProblem(advice: string): Problem {
 
 function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] {
   if (controllerId !== -1) return [];
+  const voters = members.filter(({ metadataRole }) => metadataRole === 'voter').length;
   return [
     {
       tone: 'bad',
       text: 'The cluster has no controller',
-      advice: `Topics can't be created or changed until more than half of its ${counted(members.length, 'node')} reach each other. Start those that are down. If they are lost for good, see chronik-server --recover.`,
+      advice: `Topics can't be created or changed until more than half of the ${counted(voters, 'voting node')} reach each other. Start those that are down. If they are lost for good, see chronik-server --recover.`,
       command: STATUS,
       path: ['nodes'],
     },
@@ -202,12 +206,19 @@ function electionAdvice(partitions: readonly ImpairedPartitionFacts[], members: 
   const running = new Set(members.filter(({ state }) => state !== 'fenced').map(({ nodeId }) => nodeId));
   const down = partitions.map(({ replicas }) => replicas.filter((id) => !running.has(id)));
   const ids = [...new Set(down.flat())].sort((a, b) => a - b);
-  if (ids.length === 0)
-    return "All replicas are running. If this lasts, check the network, and read their nodes' logs.";
+  if (ids.length === 0) return adviceWithAllRunning(partitions, members);
   const start = `Start ${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`;
   return partitions.some(({ replicas }, index) => 2 * down[index]!.length >= replicas.length)
-    ? `${start}: an election needs more than half of the replicas. If all are lost, see chronik cluster restart-partition.`
+    ? `${start}: an election needs more than half of the replicas. If those are lost for good, see chronik-server --recover, or chronik cluster restart-partition if no replica is left.`
     : `${start}: a replica that is damaged, or has crashed with write.caching, does not count for a majority.`;
+}
+
+function adviceWithAllRunning(partitions: readonly ImpairedPartitionFacts[], members: readonly MemberFacts[]): string {
+  const damaged = new Set(members.flatMap(({ storage }) => storage?.damaged.map(nameOf) ?? []));
+  if (partitions.some((each) => damaged.has(nameOf(each)))) return 'Too many replicas are damaged; see that finding.';
+  if (partitions.some(({ isr }) => isr.length === 0))
+    return 'Nodes came back without the data. Put their data folders back, or give up the records with chronik cluster restart-partition.';
+  return "All replicas are running. If this lasts, check the network, and read their nodes' logs.";
 }
 
 function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisible: IsVisible): Problem[] {

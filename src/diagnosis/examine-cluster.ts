@@ -48,10 +48,10 @@ export async function examineCluster(client: KafkaClient): Promise<Examination> 
     const advice = 'Check the address and the login, and that a node is running. Its log says why it has stopped.';
     return { findings: [{ tone: 'bad', text: `No node can be asked (${reasonOf(error)})`, advice, path: ['nodes'] }] };
   }
-  const unchecked: string[] = [];
+  const failures = new Map<string, string>();
   const attempt: Attempt = (subject, check) =>
     inTime(client, check).catch((error: unknown) => {
-      unchecked.push(`${subject} (${reasonOf(error)})`);
+      failures.set(subject, `${subject} (${reasonOf(error)})`);
       return undefined;
     });
   const [health, answered, links, groups] = await Promise.all([
@@ -68,7 +68,13 @@ export async function examineCluster(client: KafkaClient): Promise<Examination> 
     ...tableProblems(health?.tables ?? [], isVisible),
     ...(groups?.problems ?? []),
   ];
-  const findings = allFindings(problems, [...unchecked.sort(), ...(groups?.unchecked ?? [])]);
+  for (const subject of groups?.unchecked ?? []) failures.set(subject, subject);
+  // A node that is down has its own finding.
+  for (const { nodeId } of health?.cluster?.members.filter(({ state }) => state === 'fenced') ?? []) {
+    failures.delete(`the disk of node ${nodeId}`);
+    failures.delete(`the groups of node ${nodeId}`);
+  }
+  const findings = allFindings(problems, [...failures.values()].sort());
   return { findings, health, disks, links };
 }
 
@@ -114,12 +120,15 @@ async function examineGroups(client: KafkaClient): Promise<{ problems: Problem[]
   const found = results
     .flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
     .sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
-  const missing =
-    results.filter(({ status }) => status === 'rejected').length +
-    ordered.slice(GROUPS_MAX).filter(({ state }) => state !== 'EMPTY').length;
+  const rejected = results.filter((result) => result.status === 'rejected');
+  const missing = rejected.length + ordered.slice(GROUPS_MAX).filter(({ state }) => state !== 'EMPTY').length;
+  // Other errors may name a group that the user must not see.
+  const isDenied = ({ reason }: PromiseRejectedResult): boolean =>
+    reason instanceof KafkaError && reason.is(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  const subject = `${counted(missing, 'group')}${rejected.some(isDenied) ? ' (this needs Describe on each group)' : ''}`;
   return {
     problems: groupProblems(found.slice(0, NAMED_GROUPS_MAX), found.length),
-    unchecked: [...(missing > 0 ? [counted(missing, 'group')] : []), ...silent.map((node) => `the groups of ${node}`)],
+    unchecked: [...(missing > 0 ? [subject] : []), ...silent.map((node) => `the groups of ${node}`)],
   };
 }
 

@@ -231,7 +231,7 @@ function deleted(partitions: readonly GroupPartition[]): Finding[] {
     findings.push({
       kind: 'beyond-end',
       tone: 'warn',
-      text: `The committed offset of ${listed(beyond.map(nameOf))} lies beyond the end: the topic was deleted and created again`,
+      text: `The committed offset of ${listed(beyond.map(nameOf))} lies beyond the end: the topic was created again, or the partition has lost records`,
       summary: 'offset beyond the end',
       advice: 'Set the offsets to the earliest record, or the group may miss what is there.',
       ...pointAt(beyond[0]!),

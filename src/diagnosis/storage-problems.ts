@@ -41,7 +41,7 @@ export function storageProblems(
       text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
       advice: isStandalone
         ? 'Check this disk. Stop the server and restore the file that its log names, or delete the topic.'
-        : 'A replica is rebuilt once the others are a majority: start their nodes, and check this disk. Without others, restore the file that the status names, or see chronik cluster restart-partition.',
+        : 'Check this disk. A replica is rebuilt once a majority is running and intact. Otherwise restore the file that the status names, or continue with an intact replica: see chronik-server --recover. Without one, see chronik cluster restart-partition.',
       command: STATUS,
       path: ['nodes'],
     });

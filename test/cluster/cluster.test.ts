@@ -122,6 +122,11 @@ describe('a cluster of three', () => {
   it('without a majority, a node still reports which nodes are away and which partitions have no leader', async () => {
     const [left, other] = followers();
     await left!.controller.createTopic(topic('t', { replicationFactor: 3 }), now);
+    await left!.controller.createTopic(topic('single', { numPartitions: 3, replicationFactor: 1 }), now);
+    await nodes.until(
+      () => left!.metadata.topic('single')!.partitions.every(({ leaderId }) => leaderId !== -1),
+      'all have leaders',
+    );
     for (const node of [nodes.controller(), other!]) {
       await node.kill();
       nodes.nodes.delete(node.nodeId);
@@ -134,7 +139,8 @@ describe('a cluster of three', () => {
     );
     const { members, leaderless } = await left!.running.admin.status();
     for (const { nodeId, state } of members) assert.equal(state, nodeId === left!.nodeId ? 'up' : 'fenced');
-    assert.equal(leaderless.length, 6);
+    assert.equal(leaderless.length, 6 + 2, 'also those of which this node has no replica');
+    await assert.rejects(left!.controller.createTopic(topic('u'), now), /no controller now.* start the nodes/);
   });
 
   it('a silent node is fenced, and serves again after its connection returns', async () => {

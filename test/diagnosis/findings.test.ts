@@ -194,7 +194,7 @@ test('partitions without a consumer, a leader or their records are named, the wo
     'bad: orders-1 has no consumer',
     'bad: orders-2 cannot be read: no leader, or the topic is gone',
     'warn: Retention has deleted 40 records of orders-0 that the group had not read',
-    'warn: The committed offset of orders-3 lies beyond the end: the topic was deleted and created again',
+    'warn: The committed offset of orders-3 lies beyond the end: the topic was created again, or the partition has lost records',
   ]);
 });
 

@@ -16,6 +16,12 @@ import { connect } from '../web/mcp/support.ts';
 
 const JAAS = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="open-sesame";';
 
+class ImpatientClient extends KafkaClient {
+  override retry<Result>(work: () => Promise<Result>): Promise<Result> {
+    return super.retry(work, 200);
+  }
+}
+
 /** Without the findings on disks and load, which depend on the machine. */
 function textsOf(findings: readonly Problem[]): string[] {
   return findings.map(({ text }) => text).filter((text) => !/^The disk of|at its limit$/.test(text));
@@ -50,6 +56,17 @@ test('the command, the overview and MCP have the same findings on a stopped node
   const diagnosis = () => assistant.call('diagnose_cluster');
   await eventually(async () => isExpected(textsOf((await diagnosis()).findings)), 'the findings of MCP');
   assert.equal((await doctor(cluster.brokers[0]!)).code, 1);
+  // Without a majority, the metadata still lists node 2 as a broker.
+  await cluster.killNode(2);
+  const [host, port] = cluster.brokers[0]!.split(':');
+  const client = new ImpatientClient([{ host: host!, port: Number(port) }]);
+  try {
+    const texts = async (): Promise<string> => textsOf((await examineCluster(client)).findings).join();
+    await eventually(async () => (await texts()).includes('Node 2 does not respond'), 'the second node');
+    assert.doesNotMatch(await texts(), /Could not check the (disk|groups) of node/);
+  } finally {
+    client.close();
+  }
 });
 
 test('checks that a user may not run are findings', async () => {
@@ -75,6 +92,10 @@ test('checks that a user may not run are findings', async () => {
     const cluster = { resourceType: 4, resourceName: 'kafka-cluster', principal: 'User:alice', host: '*' };
     await admin.ask(createAclsApi, { creations: [{ ...cluster, operation: 8, permissionType: 3 }] });
     assert.equal(await unchecked(), '');
+    const command = (line: string) => runInProcess(['-b', `127.0.0.1:${chronik.port}`, ...line.split(' ')]);
+    await command('topic create orders');
+    assert.equal((await command('group reset-offsets billing --topic orders --to-latest')).code, 0);
+    assert.equal(await unchecked(), 'Could not check 1 group (this needs Describe on each group)');
   } finally {
     alice.close();
     admin.close();

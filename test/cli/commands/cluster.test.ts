@@ -18,6 +18,22 @@ function chronik(line: string, node = cluster.address): Promise<Outcome> {
 }
 
 describe('cluster status', () => {
+  it('cluster status lists the partitions of internal topics last', async () => {
+    const internal = Array.from({ length: 50 }, (_, partition) => ({
+      ...status.leaderless[0]!,
+      topic: '__consumer_offsets',
+      partition,
+    }));
+    const other = await startFakeCluster({
+      status: async () => ({ ...status, leaderless: [...internal, ...status.leaderless] }),
+    });
+    try {
+      assert.match((await chronik('status', other.address)).stdout, /the first 20 of 51.*\nTOPIC.*\norders +3/);
+    } finally {
+      await other.stop();
+    }
+  });
+
   it('cluster status shows the members and all problems', async () => {
     const { code, stdout, stderr } = await chronik('status');
     assert.equal(code, 0, stderr);

@@ -93,6 +93,14 @@ suite('the overview', () => {
     assert.match(advice(), /All replicas are running/);
   });
 
+  test('does not blame the network if the running replicas are empty or damaged', () => {
+    const advice = (isr: number[], members = healthy.members): string =>
+      problemsOf({ ...healthy, members, leaderless: [{ ...partition, leaderId: -1, isr }] }, [], [])[0]!.advice;
+    assert.match(advice([]), /without the data.*restart-partition/);
+    const storage = { disk: null, damagedCount: 1, damaged: [partition] };
+    assert.match(advice([1, 2], [member(1, { storage }), member(2, { storage }), member(3)]), /replicas are damaged/);
+  });
+
   test('gives a standalone server only remedies that it has, and does not blame small topics', () => {
     const findingOf = (sizeBytes: number, raftPort: number) => {
       const sizes = { totalBytes: 81_920, freeBytes: 0, reserveBytes: 512, bytesPerSecond: 0, timeLeftMs: 0 };
@@ -124,6 +132,7 @@ suite('the overview', () => {
     const problems = (isr: number[]) =>
       problemsOf({ ...healthy, underReplicated: [{ ...partition, isr }], reassignments: [moving] }, [], []);
     assert.deepEqual([problems([1, 2]).length, problems([1]).length], [0, 1]);
+    assert.deepEqual(problems([1, 3]), [], 'nor the replica that has just left');
   });
 
   test('names the command for partitions that have lost replicas in a recovery', () => {

@@ -175,7 +175,9 @@ function printImpaired(title: string, partitions: readonly ImpairedPartition[]):
   heading(title, partitions.length);
   printTable(
     ['TOPIC', 'PARTITION', 'LEADER', 'REPLICAS', 'ISR'],
+    // The many partitions of internal topics would hide those of the user.
     partitions
+      .toSorted((a, b) => Number(a.topic.startsWith('__')) - Number(b.topic.startsWith('__')))
       .slice(0, LISTED_MAX)
       .map(({ topic, partition, leaderId, replicas, isr }) => [
         topic,
