@@ -74,7 +74,7 @@ test('a broker that cannot read older records is reported without what follows f
   const errors = [new ProtocolError('KAFKA_STORAGE_ERROR'), new ProtocolError('INVALID_FETCH_SESSION_EPOCH')];
   assert.match(
     explain(new MultipleErrors('', errors), 'a:1'),
-    /object store .*; its log says why \(KAFKA_STORAGE_ERROR\)$/,
+    /object store; its log says why \(KAFKA_STORAGE_ERROR\)$/,
   );
 });
 

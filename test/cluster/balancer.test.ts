@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ResourceType } from '../../src/config/index.ts';
-import { MetadataState, type NewTopic } from '../../src/metadata/index.ts';
+import { MetadataState, type NewTopic, OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import { type NodeOptions, type TestNode, TestNodes } from './nodes.ts';
 
@@ -11,6 +11,8 @@ const AWAY_MS = 4_000;
 /** Several times what the balancer needs to begin. */
 const LONG_MS = 4_000;
 const settings = { 'balancer.delay.ms': '500', 'balancer.node.away.ms': String(AWAY_MS) };
+/** The level at which the balancer's settings can be changed live. */
+const CURRENT = { featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
 const now = { validateOnly: false };
 
 function topic(fields: Partial<NewTopic> = {}): NewTopic {
@@ -64,15 +66,16 @@ describe('the balancer', () => {
     }
   }
 
-  function setEnabled(value: string): Promise<boolean> {
+  async function setEnabled(value: string): Promise<boolean> {
+    await nodes.until(() => nodes.controller().metadata.state.featureLevel >= OPERATIONS_LEVEL, 'the level has risen');
     const changes = new Map([['balancer.enable', value]]);
     return nodes.controller().controller.alterConfigs(ResourceType.Broker, '', changes, now);
   }
 
   it('gives a new node its share once it is not paused, and then moves nothing', async () => {
-    await threeWith(topic());
+    await threeWith(topic(), CURRENT);
     await setEnabled('false');
-    await join();
+    await join(CURRENT);
     await nodes.sleep(LONG_MS);
     assert.equal(held(4), 0);
     assert.match(await status(), /^off/);
@@ -170,9 +173,9 @@ describe('the balancer', () => {
   });
 
   it('gives nothing to a node at its reserve, until it has room', async () => {
-    await threeWith(topic());
+    await threeWith(topic(), CURRENT);
     await setEnabled('false');
-    await join({ settings: { ...settings, 'disk.reserve.bytes': String(8 * MB) } });
+    await join({ ...CURRENT, settings: { ...settings, 'disk.reserve.bytes': String(8 * MB) } });
     nodes.leaveFree(4, 6 * MB);
     await nodes.sleep(1_500);
     await setEnabled('true');
