@@ -98,12 +98,11 @@ function workers() {
   );
 }
 
-async function bundle() {
+async function buildTogether(entryPoints) {
   const { build } = await import('esbuild');
-  const startedSeconds = Date.now() / 1000;
-  const { outputFiles, metafile } = await build({
+  return build({
     absWorkingDir: root,
-    entryPoints: { main: 'src/main.ts', cli: 'src/cli/main.ts', web: 'src/web/main.ts', ...workers() },
+    entryPoints,
     // See src/base/program-files.ts.
     define: { CHRONIK_BUNDLE: 'true' },
     outdir: 'bundle',
@@ -121,7 +120,18 @@ async function bundle() {
     metafile: true,
     write: false,
   });
-  const inputs = Object.keys(metafile.inputs);
+}
+
+async function bundle() {
+  const startedSeconds = Date.now() / 1000;
+  // The server is built alone: code shared with the other programs would split it into more files, each of which costs
+  // time and memory at the start.
+  const builds = await Promise.all([
+    buildTogether({ main: 'src/main.ts' }),
+    buildTogether({ cli: 'src/cli/main.ts', web: 'src/web/main.ts', ...workers() }),
+  ]);
+  const outputFiles = builds.flatMap((each) => each.outputFiles);
+  const inputs = [...new Set(builds.flatMap(({ metafile }) => Object.keys(metafile.inputs)))];
   const ours = inputs.filter((path) => !path.includes('node_modules/'));
   const sources = JSON.stringify([...ours, ...JOINED_LIBRARIES.map((name) => `node_modules/${name}/package.json`)]);
   const files = [
