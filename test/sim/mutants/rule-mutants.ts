@@ -56,6 +56,8 @@ export const ruleMutants: readonly Mutant[] = [
     seedsMax: 1_000,
     parts: withRules({
       electionResult: (tracker) => electionResult(override(tracker, { votersOutgoing: [] })),
+      // This rule of write caching also demands a majority of each half.
+      areVotesSufficient: () => true,
     }),
   },
   {
