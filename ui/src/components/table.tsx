@@ -83,6 +83,8 @@ export function Table<Row>(props: TableProps<Row>) {
   }, [isVirtual, rowCount, onVisible]);
 
   if (rowCount === 0) return <div class="empty">{empty ?? 'Nothing here.'}</div>;
+  // A keyboard scrolls the table from a control in it, such as a sort button, or else from the table itself.
+  const isSortable = columns.some(({ sort }) => sort !== undefined);
   const from = isVirtual ? first : 0;
   const to = isVirtual ? last : rowCount;
   const shown = Array.from({ length: Math.max(0, to - from) }, (_, index) => from + index);
@@ -90,7 +92,7 @@ export function Table<Row>(props: TableProps<Row>) {
     <section
       ref={box}
       class={isVirtual ? 'table virtual' : 'table'}
-      tabIndex={isVirtual ? 0 : undefined}
+      tabIndex={isVirtual || !isSortable ? 0 : undefined}
       aria-label={label}
     >
       <table aria-rowcount={rowCount + 1}>
