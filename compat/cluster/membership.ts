@@ -75,6 +75,32 @@ export const membership: Readonly<Record<string, Scenario>> = {
     },
   },
 
+  'follower-moves-away': {
+    shows: 'consumers that read from a follower go on when its replica is removed and the leader stays',
+    chronikOnly: true,
+    run: async (stage) => {
+      const cluster = await stage.cluster({ settings: { 'auto.leader.rebalance.enable': 'false' } });
+      const topics = ['orders', 'payments'] as const;
+      await (await stage.franz(cluster, { topic: 'payments', partitions: 1, records: 0 })).ended(30_000);
+      await (await stage.franz(cluster, { topic: 'orders', partitions: 1, records: 0 })).ended(30_000);
+      await allInSync(cluster);
+      for (const topic of topics) await chronikCluster(cluster.nodes, ['transfer-leader', topic, '0', '--to', '1']);
+      const options = { partitions: 1, rate: 100, racks: ['rack-2'] };
+      const loads = [
+        await stage.franz(cluster, { ...options, topic: 'orders' }),
+        await stage.librdkafka(cluster, { ...options, topic: 'payments' }),
+      ];
+      const readOn = (when: string): Promise<number> => {
+        const before = loads.map(({ stat }) => stat.read);
+        return until(30_000, `both read ${when}`, () => loads.every(({ stat }, at) => stat.read > before[at]! + 100));
+      };
+      await readOn('from the follower');
+      await chronikCluster(cluster.nodes, ['reassign', ...topics.map((topic) => `${topic}:0=1,3`)]);
+      stage.tell(`100 more records after ${ms(await readOn('after the move'))}`);
+      for (const load of loads) await stage.settle(cluster, load);
+    },
+  },
+
   'transfer-leader': {
     shows: '`chronik cluster transfer-leader` moves a leader under load without an error at a client',
     chronikOnly: true,

@@ -243,6 +243,17 @@ describe('a follower', () => {
     assert.equal((await fetchOne({ fetchOffset: 0 }, 10)).errorCode, NOT_LEADER_OR_FOLLOWER);
   });
 
+  test('a node whose replica has moved away sends its consumers back to a leader that has not changed', async (t) => {
+    follow();
+    t.mock.method(broker.directory, 'get', () => undefined);
+    const redirect = async (rackId: string, currentLeaderEpoch: number) => {
+      const { errorCode, preferredReadReplica } = await fetchOne({ fetchOffset: 0, rackId, currentLeaderEpoch });
+      assert.equal(errorCode, NOT_LEADER_OR_FOLLOWER);
+      return preferredReadReplica;
+    };
+    assert.deepEqual([await redirect('a', 1), await redirect('a', 0), await redirect('', 1)], [2, -1, -1]);
+  });
+
   test('a follower that does not serve consumers names the leader and its address', async () => {
     await start({ followerReads: false });
     follow();

@@ -86,7 +86,7 @@ function respond(services: HandlerServices, context: FetchContext, terms: FetchT
     const hasChanged = fetch.session?.report(fetch) ?? true;
     if (incremental && !hasChanged) continue;
     const last = responses.at(-1);
-    const answer = answerOf(services, fetch, hints);
+    const answer = answerOf(services, fetch, hints, terms);
     if (last !== undefined && (byTopicId ? last.topicId === fetch.topicId : last.topic === fetch.topic)) {
       last.partitions.push(answer);
     } else responses.push({ topic: fetch.topic, topicId: fetch.topicId, partitions: [answer] });
@@ -104,10 +104,16 @@ function answerOf(
   services: HandlerServices,
   fetch: PartitionFetch,
   hints: LeaderHints,
+  { rack }: FetchTerms,
 ): FetchResponsePartitionDataInput {
   const { errorCode, divergingEpoch, request, partition } = fetch;
   const topic =
     partition?.topic ?? (fetch.topic !== '' ? fetch.topic : (services.metadata.topicById(fetch.topicId)?.name ?? ''));
+  const currentLeader = hints.leaderFor(errorCode, topic, request.partition, partition);
+  // The consumer was sent to a replica that has moved away since. Kafka raises the leader epoch then, but a Raft term
+  // stays the same, so franz-go would keep asking here.
+  const isStranded =
+    rack !== '' && partition === undefined && currentLeader?.leaderEpoch === request.currentLeaderEpoch;
   return {
     partitionIndex: request.partition,
     errorCode,
@@ -118,8 +124,8 @@ function answerOf(
       divergingEpoch === undefined
         ? undefined
         : { epoch: divergingEpoch.leaderEpoch, endOffset: divergingEpoch.endOffset },
-    preferredReadReplica: fetch.preferredReadReplica,
-    currentLeader: hints.leaderFor(errorCode, topic, request.partition, partition),
+    preferredReadReplica: isStranded ? currentLeader?.leaderId : fetch.preferredReadReplica,
+    currentLeader,
     // Like Kafka: an empty list for a partition that was not found, null for read_uncommitted.
     abortedTransactions: fetch.abortedTransactions ?? (partition === undefined ? [] : null),
     records: recordsOf(fetch),
