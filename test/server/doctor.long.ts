@@ -122,15 +122,14 @@ test('a disk at its reserve is a finding, which names only the topics that a use
     const admin = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
     try {
       await sendRecords(admin, { topic: 'orders', partition: 0 }, [
-        { key: null, value: Buffer.alloc(100_000), timestamp: 1 },
+        { key: null, value: Buffer.alloc(100_000), timestamp: Date.now() },
       ]);
       const cluster = { resourceType: 4, resourceName: 'kafka-cluster', principal: 'User:alice', host: '*' };
       await admin.ask(createAclsApi, { creations: [{ ...cluster, operation: 8, permissionType: 3 }] });
       await changeSettings(admin, { resourceType: 4, resourceName: '' }, [['disk.reserve.bytes', String(2 ** 50)]], []);
       const finding = /The disk of node \d+ has only its reserve left/;
       const seenBy = async (client: KafkaClient): Promise<string> => JSON.stringify(await examineCluster(client));
-      // Sizes are measured once a second, so the first finding may be older than the record.
-      await eventually(async () => /reserve left [^"]*; topics: orders \(/.test(await seenBy(admin)), 'the finding');
+      await eventually(async () => finding.test(await seenBy(admin)), 'the finding');
       assert.match((await examineCluster(admin)).findings[0]!.text, /reserve left .*; topics: orders \(/);
       const headers = { authorization: `Basic ${Buffer.from('alice:open-sesame').toString('base64')}` };
       const page = async (path: string) => (await fetch(`${chronik.consoleUrl}/_api/${path}`, { headers })).text();
