@@ -3,12 +3,15 @@ import { test } from 'node:test';
 import {
   deleteTopics,
   describeSettings,
+  type KafkaClient,
   KafkaError,
   listAcls,
   listQuotas,
   ResourceType,
 } from '../../src/client/index.ts';
+import type { Scope } from '../../src/links/source/scope.ts';
 import { aclText } from '../../src/links/source/source-access.ts';
+import { sourceTopics } from '../../src/links/source/source-topics.ts';
 import { ValueSync } from '../../src/links/sync/access-sync.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
@@ -246,4 +249,10 @@ test('nothing is copied from another cluster at the address of the source', asyn
   await using _ = await Chronik.start({ port: pair.sourceServer.port, topics: ['foreign'] });
   await pair.here.reports(/^source .*the address leads to the cluster/);
   assert.equal(await partitionCounts(pair.here), '');
+});
+
+test('a list of topics counts only if it comes from the cluster of the link', async () => {
+  const source = { metadata: async () => ({ clusterId: 'other', topics: [] }) } as unknown as KafkaClient;
+  const scope = { topics: ['*'], schemasTopic: '' } as unknown as Scope;
+  await assert.rejects(sourceTopics(source, scope, { clusterId: 'own' }), /leads to the cluster other, not to own/);
 });

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { RpcError } from '../../transport/index.ts';
 import { type Scope, scopeOf, topicTest } from '../source/scope.ts';
 import { SourceClient } from '../source/source-client.ts';
-import { isOtherTopic } from '../source/source-topics.ts';
+import { checkClusterId, isOtherTopic } from '../source/source-topics.ts';
 import type { LinkCall } from '../status.ts';
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkServices } from '../types.ts';
@@ -52,10 +52,7 @@ export class Sides {
   /** Rejects unless the source responds with its cluster id, so that no other cluster's topics and ACLs are copied. */
   async reach(): Promise<void> {
     try {
-      const { clusterId } = await this.source.metadata([]);
-      const { sourceClusterId } = this.link;
-      if ((clusterId ?? '') !== sourceClusterId)
-        throw new Error(`the address leads to the cluster ${clusterId}, not to ${sourceClusterId}`);
+      checkClusterId((await this.source.metadata([])).clusterId, this.link.sourceClusterId);
     } catch (error) {
       // Reset the client, since the credentials may have changed.
       this.#source.reset();
