@@ -55,7 +55,9 @@ export class CommittedReader {
       const records =
         nodeId < 0 ? undefined : await cursor.fetch(nodeId, random.pick([20, 500]), random.pick([1, 10_000]));
       if (records === undefined) await client.backOff(topic);
-      if (isWritten && records !== undefined && nodeId === leaderId && cursor.isAtEnd) return;
+      // The supposed leader may be a follower by now, whose end lags.
+      const isAtEnd = cursor.isAtEnd && cursor.position >= history.ledger.knownEnd(cursor.place);
+      if (isWritten && records !== undefined && nodeId === leaderId && isAtEnd) return;
       if (!isWritten || cursor.position > before) heldSinceUs = undefined;
       else if (records !== undefined) heldSinceUs ??= history.nowUs;
       const heldUs = history.nowUs - (heldSinceUs ?? history.nowUs);

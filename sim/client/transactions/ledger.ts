@@ -73,6 +73,11 @@ export class Ledger {
     return (this.writers.get(topic) ?? 0) === 0;
   }
 
+  /** The offset after the last record that was acknowledged or read. */
+  knownEnd(place: string): Offset {
+    return this.contents(place).length;
+  }
+
   /** Called when a reader has read everything that clients will ever write to the topic. */
   finished(topic: string): void {
     this.readTopics.add(topic);
