@@ -66,9 +66,9 @@ async function fillAndFree(cluster: Cluster): Promise<void> {
     expect(rounds < 60, `producers are not refused: ${refusal}`);
     refusal = (await produce(cluster, MEGABYTE.repeat(4))).output;
   }
-  const log = first.log();
-  contains(log, [/has only its reserve left .* topics: big/]);
-  expect(!log.includes('ENOSPC'), 'the smallest disk has filled up');
+  expect(!cluster.nodes.some((node) => node.log().includes('ENOSPC')), 'a disk has filled up');
+  // The state is logged with the next measurement.
+  await until(WAIT_MS, 'the reserve is logged', () => /has only its reserve left .* topics: big/.test(first.log()));
 
   equal(await first.stop(), 0, 'exit code');
   await cluster.launch();

@@ -19,6 +19,7 @@ const RESERVE_SHARE_MAX = 0.1;
 const SHORT = 2;
 const RESUME = 1.25;
 const EXHAUSTED = 0.5;
+const INTERNAL_ONLY = 0.25;
 /** How long the disk counts as full after a write found no room. Such writes are repeated every second. */
 const FULL_MS = 2_500;
 /** Rates cover one to two of these periods, and so at least one check of retention with its default interval. */
@@ -86,9 +87,14 @@ export class DiskSpace {
     return this.#options.clock.monotonicMs() < this.#fullUntilMs;
   }
 
-  /** Whether half of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */
+  /** Whether half of the reserve is left after this much. */
   hasRoomFor(bytes: number): boolean {
     return this.#leftBytes - bytes >= EXHAUSTED * this.#reserveBytes;
+  }
+
+  /** Whether a quarter of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */
+  hasLastRoomFor(bytes: number): boolean {
+    return this.#leftBytes - bytes >= INTERNAL_ONLY * this.#reserveBytes;
   }
 
   /** As `hasRoomFor`, and counts the bytes as used until the next measurement. For writes other than appends. */

@@ -79,6 +79,22 @@ describe('the disks of a cluster', () => {
     await write();
   });
 
+  it('a follower that is needed for a majority stores a few more records, but its disk does not fill', async () => {
+    const { leaderId } = leader()!.status;
+    const [gone, needed] = THREE.filter((id) => id !== leaderId);
+    await node(gone!).kill();
+    nodes.network.lostMethods.add('replication.disk-full');
+    await leaveFree(needed!, 0.5 * RESERVE);
+    assert.equal((await append('t', 20_000)).errorCode, ErrorCode.NONE);
+    await Promise.all(Array.from({ length: 50 }, () => append('t', 20_000)));
+    assert.equal((await node(needed!).running.admin.status()).members[needed! - 1]!.disk?.state, 'reserve');
+    assert.doesNotMatch(node(needed!).lines.join('\n'), /is full/);
+    nodes.network.lostMethods.clear();
+    await create('other', [leaderId, needed!]);
+    await leaveFree(needed!, Number.POSITIVE_INFINITY);
+    await write();
+  });
+
   it('a node that cannot store metadata is fenced until it can, and gets the status from another node', async () => {
     const { nodeId: id } = nodes.controller();
     const other = node((id % 3) + 1);

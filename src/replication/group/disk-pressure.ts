@@ -56,14 +56,15 @@ export class DiskPressure {
 
   /**
    * Whether this follower must not store `bytes` of records, which take room in the write-ahead log and in a segment.
-   * If its group needs it for a majority, it still stores those that are not committed: the leader refuses producers
-   * then, so they are few, and markers and membership changes follow them.
+   * If its group needs it for a majority, it has more room for those that are not committed, because markers and
+   * membership changes follow them. That room ends too: the leader may have accepted any amount before it was told.
    */
   refusesAsFollower(topic: string, voters: readonly NodeId[], areCommitted: boolean, bytes: number): boolean {
     const { nodeId, space } = this.#options;
     if (!this.isFull(nodeId, topic)) return false;
     this.#announce();
-    return !space.hasRoomFor(2 * bytes) && (areCommitted || 2 * this.#countWithRoom(topic, voters) > voters.length);
+    const isNeeded = !areCommitted && 2 * this.#countWithRoom(topic, voters) <= voters.length;
+    return !(isNeeded ? space.hasLastRoomFor(2 * bytes) : space.hasRoomFor(2 * bytes));
   }
 
   /** Whether a snapshot of this size fits beside the log that it replaces. */
