@@ -55,7 +55,7 @@ export class LinkAdmin {
     };
     validate(link);
     const sourceClusterId = await this.#probe(link);
-    await refuseTakenNames(this.#services, link);
+    await refuseTakenNames(this.#services, { ...link, sourceClusterId });
     if (validateOnly) return { sourceClusterId };
     if (!(await this.#store.create({ ...link, sourceClusterId }))) throw taken;
     logger.info({ link: name, source: link.bootstrapServers.join(',') }, `created the link ${name}`);

@@ -31,6 +31,8 @@ export interface SourceAddress {
   readonly bootstrapServers: readonly string[];
   /** Name of a credentials file that each node has; '' for none. */
   readonly credentials: string;
+  /** The only cluster to talk to; missing while it is not known yet. */
+  readonly sourceClusterId?: string;
 }
 
 /** A link as stored in `__meta`. Contains no secrets. */

@@ -1,18 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import {
   deleteTopics,
   describeSettings,
-  type KafkaClient,
   KafkaError,
   listAcls,
   listQuotas,
   ResourceType,
 } from '../../src/client/index.ts';
-import type { Scope } from '../../src/links/source/scope.ts';
+import { reasonOf } from '../../src/links/reason.ts';
+import { openSource } from '../../src/links/source/open-source.ts';
 import { aclText } from '../../src/links/source/source-access.ts';
-import { sourceTopics } from '../../src/links/source/source-topics.ts';
 import { ValueSync } from '../../src/links/sync/access-sync.ts';
+import type { LinkServices } from '../../src/links/types.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -251,8 +252,17 @@ test('nothing is copied from another cluster at the address of the source', asyn
   assert.equal(await partitionCounts(pair.here), '');
 });
 
-test('a list of topics counts only if it comes from the cluster of the link', async () => {
-  const source = { metadata: async () => ({ clusterId: 'other', topics: [] }) } as unknown as KafkaClient;
-  const scope = { topics: ['*'], schemasTopic: '' } as unknown as Scope;
-  await assert.rejects(sourceTopics(source, scope, { clusterId: 'own' }), /leads to the cluster other, not to own/);
+test('a client of the source refuses a cluster that takes the address between two requests', async () => {
+  await using own = await Chronik.start({ port: 0 });
+  const address = { bootstrapServers: [`127.0.0.1:${own.port}`], credentials: '', sourceClusterId: own.clusterId };
+  const services = { clock: systemClock, config: { string: () => '' } } as unknown as LinkServices;
+  const source = openSource(address, services);
+  try {
+    await source.metadata([]);
+    await own.stop();
+    await using _ = await Chronik.start({ port: own.port });
+    await assert.rejects(source.metadata([]), (error) => /leads to the cluster \S+, not to /.test(reasonOf(error)));
+  } finally {
+    source.close();
+  }
 });

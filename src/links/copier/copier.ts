@@ -153,10 +153,8 @@ export class Copier {
       const bootstrapServers = [...link.bootstrapServers.slice(first), ...link.bootstrapServers.slice(0, first)];
       this.#source ??= openSource({ ...link, bootstrapServers }, this.#services);
       const request = { topics: Array.from(byTopic.keys(), (name) => ({ name })), allowAutoTopicCreation: false };
-      const { clusterId, brokers, topics } = await (await this.#source.anyBroker()).ask(metadataApi, request);
+      const { brokers, topics } = await (await this.#source.anyBroker()).ask(metadataApi, request);
       if (signal.aborted) return this.#closeSource();
-      if ((clusterId ?? '') !== link.sourceClusterId)
-        throw new Error(`its address now belongs to the cluster ${clusterId}, not to ${link.sourceClusterId}`);
       const addresses = new Map(brokers.map((broker) => [broker.nodeId, broker]));
       const found = new Map(topics.map((topic) => [topic.name, topic]));
       for (const [name, copies] of byTopic) this.#routeTopic(copies, found.get(name), addresses);

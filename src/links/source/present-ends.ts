@@ -27,8 +27,7 @@ export async function withPresentEnds(
   const ask = async () => {
     const source = openSource(link, services);
     const read = async () => {
-      const { clusterId, topics: found } = await source.metadata([...new Set(unknown.map(({ topic }) => topic))]);
-      if ((clusterId ?? '') !== link.sourceClusterId) return undefined;
+      const { topics: found } = await source.metadata([...new Set(unknown.map(({ topic }) => topic))]);
       const ids = new Map(found.map(({ name, topicId }) => [name, topicId]));
       const same = unknown.filter(({ topic, sourceTopicId }) => !isOtherTopic(sourceTopicId, ids.get(topic)!));
       return offsetsAt(source, same, LATEST);

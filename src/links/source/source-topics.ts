@@ -7,17 +7,6 @@ const { NONE, LEADER_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode;
 
 export type SourceTopic = MetadataResponseTopic & { readonly name: string };
 
-interface Selection {
-  readonly withOperations?: boolean;
-  readonly copies?: ReadonlySet<string>;
-  /** The cluster that must respond; another one may have taken the address since the last request. */
-  readonly clusterId?: string;
-}
-
-export function checkClusterId(found: string | null, expected: string): void {
-  if ((found ?? '') !== expected) throw new Error(`the address leads to the cluster ${found}, not to ${expected}`);
-}
-
 /**
  * The topics of the source that a link selects, sorted by name, and the patterns that select none. `copies` stay
  * selected when the patterns change.
@@ -25,13 +14,11 @@ export function checkClusterId(found: string | null, expected: string): void {
 export async function sourceTopics(
   source: KafkaClient,
   scope: Scope,
-  { withOperations = false, copies = new Set(), clusterId }: Selection = {},
+  { withOperations = false, copies = new Set() }: { withOperations?: boolean; copies?: ReadonlySet<string> } = {},
 ): Promise<{ readonly topics: readonly SourceTopic[]; readonly findings: readonly Finding[] }> {
   const isInScope = topicTest(scope);
   const isSelected = (name: string): boolean => copies.has(name) || isInScope(name);
-  const metadata = await source.metadata(null, withOperations);
-  if (clusterId !== undefined) checkClusterId(metadata.clusterId, clusterId);
-  const selected = metadata.topics
+  const selected = (await source.metadata(null, withOperations)).topics
     .filter((topic): topic is SourceTopic => topic.name !== null && !topic.isInternal && isSelected(topic.name))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const topics: SourceTopic[] = [];

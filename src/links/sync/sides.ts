@@ -6,7 +6,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { RpcError } from '../../transport/index.ts';
 import { type Scope, scopeOf, topicTest } from '../source/scope.ts';
 import { SourceClient } from '../source/source-client.ts';
-import { checkClusterId, isOtherTopic } from '../source/source-topics.ts';
+import { isOtherTopic } from '../source/source-topics.ts';
 import type { LinkCall } from '../status.ts';
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkServices } from '../types.ts';
@@ -49,10 +49,10 @@ export class Sides {
     return this.#source.of(this.link);
   }
 
-  /** Rejects unless the source responds with its cluster id, so that no other cluster's topics and ACLs are copied. */
+  /** Rejects unless the source responds. */
   async reach(): Promise<void> {
     try {
-      checkClusterId((await this.source.metadata([])).clusterId, this.link.sourceClusterId);
+      await this.source.metadata([]);
     } catch (error) {
       // Reset the client, since the credentials may have changed.
       this.#source.reset();

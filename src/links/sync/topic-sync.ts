@@ -26,10 +26,7 @@ export class TopicSync {
   /** Runs one round. `isFull` also reads the settings of topics that are already mirrored. */
   async run(isFull: boolean): Promise<TopicRound> {
     const { source, scope, link, services } = this.#sides;
-    const { topics, findings } = await sourceTopics(source, scope, {
-      copies: new Set(this.#sides.topics().keys()),
-      clusterId: this.#sides.link.sourceClusterId,
-    });
+    const { topics, findings } = await sourceTopics(source, scope, { copies: new Set(this.#sides.topics().keys()) });
     const known = new Set(this.#sides.store.topics(link).map(({ name }) => name));
     const missing = findings.filter(({ kind }) => kind === 'topic');
     const miss = (subject: string, message: string): void => void missing.push({ kind: 'topic', subject, message });
