@@ -1,12 +1,11 @@
 import { assert, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
-import type { EntriesRead, LogError, LogProgress, PartitionLog } from '../../log/index.ts';
+import type { LogError, LogProgress, PartitionLog } from '../../log/index.ts';
 import {
   type AppendWork,
   type ConfChange,
   decodeConfChange,
   type Entry,
   EntryKind,
-  type EntryLoad,
   type Index,
   type MembershipConfig,
   type Message,
@@ -26,6 +25,7 @@ import type { GroupMetrics } from '../metrics.ts';
 import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import { takeOwnership } from './batch-memory.ts';
+import { EntryLoader } from './entry-loader.ts';
 import { FollowerChecks } from './follower-checks.ts';
 import { GroupMemory } from './group-memory.ts';
 import type { StorageOwner } from './group-storage.ts';
@@ -35,16 +35,13 @@ import { LeadershipChecks } from './leadership-checks.ts';
 import { LogWrites, type WritesOwner } from './log-writes.ts';
 import { isSoleVoter, openNode } from './open-node.ts';
 import { peerNextIndex } from './peer-next-index.ts';
+import { StorageRetry } from './storage-retry.ts';
 import { isSuperseded } from './superseded.ts';
 
 /** Limit for the rounds of one `pump`: a Raft node that has more to do is in an endless loop. */
 const READY_ROUNDS_MAX = 10_000;
 const UNCERTAIN =
   'this replica may have lost cached records (write.caching); until it has caught up, an election needs all other replicas';
-/** How often a log that rejects writes is tried again, in milliseconds. */
-const RESUME_INTERVAL_MS = 1_000;
-/** Limit for `#moveCredit`, which would otherwise grow while a new replica is away. */
-const MOVE_CREDIT_BYTES_MAX = 16 << 20;
 const NO_MEMBERS: readonly PeerView[] = [];
 
 /**
@@ -73,6 +70,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly #writes: LogWrites;
   /** Created with the first snapshot, which most groups never get. */
   #installer: SnapshotInstaller | undefined;
+  /** Created when a follower first needs entries from the disk. */
+  #loader: EntryLoader | undefined;
+  /** Created when the log first rejects writes. */
+  #retry: StorageRetry | undefined;
   #node: RaftNode;
   #committed: Index;
   /** The last index that `onCached` has reported. */
@@ -83,17 +84,11 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
    */
   #emptyUpTo: Index | undefined;
   #failure: LogError | undefined;
-  #isResuming = false;
   #wasLeader = false;
   #closed = false;
   #term: Term;
   /** Copies proposals: messages to peers use them for longer than the request lasts. */
   #copies = false;
-  /**
-   * Bytes that new replicas get beyond the rate limit of moves, because producers have added as many. Otherwise a
-   * partition that grows faster than the limit could never move.
-   */
-  #moveCredit = 0;
 
   /**
    * The log is open and durable. The caller adds the group to the scheduler, and lets it campaign if this node is the
@@ -210,8 +205,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     const entry = { index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch };
     this.#writes.propose(entry, kept, node.isCaching);
     this.#times.proposed(index);
-    const learners = node.membership.learners.length;
-    this.#moveCredit = learners === 0 ? 0 : Math.min(MOVE_CREDIT_BYTES_MAX, this.#moveCredit + learners * batch.length);
+    this.#loader?.noteProposed(batch.length, node.membership.learners.length);
     this.#schedule();
     return index;
   }
@@ -401,7 +395,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     for (let at = 0; at < messages.length; at++) {
       if (!isSuperseded(messages[at]!, messages[at + 1])) this.#send(messages[at]!);
     }
-    for (const load of ready.loads) this.#load(load);
+    for (const load of ready.loads) this.#openLoader().load(this.#node, load);
     this.#checks.take(ready);
     // The log accepts a membership only for an entry that it knows to be committed.
     if (ready.committed.length > 0) this.#noteCommit();
@@ -431,39 +425,14 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     else this.#node.reportSnapshot(message.to, false);
   }
 
-  #load(load: EntryLoad): void {
-    const node = this.#node;
-    const { scheduler, moves } = this.#context;
-    const send = (): Promise<number> => scheduler.loads.run(() => this.#sendLoaded(node, load));
-    if (!node.membership.learners.includes(load.peer) || !moves.appliesTo(this.log.id.topic)) {
-      void send();
-      return;
-    }
-    void moves.send(async () => {
-      const sizeBytes = await send();
-      const credited = Math.min(sizeBytes, this.#moveCredit);
-      this.#moveCredit -= credited;
-      return sizeBytes - credited;
+  #openLoader(): EntryLoader {
+    this.#loader ??= new EntryLoader({
+      log: this.log,
+      context: this.#context,
+      currentNode: () => (this.#closed ? undefined : this.#node),
+      onLoaded: (read) => this.#memory.whileSendingLoaded(read, () => this.pump()),
     });
-  }
-
-  /** Reads entries for the Raft node that asked for them. Returns their size. */
-  async #sendLoaded(node: RaftNode, load: EntryLoad): Promise<number> {
-    if (this.#closed) return 0;
-    let read: EntriesRead | undefined;
-    try {
-      read = await this.log.entries(load.from, load.to, load.bytesMax);
-    } catch {
-      // The Raft node asks again. Entries that the log no longer has are replaced by a snapshot.
-    }
-    if (this.#closed || node !== this.#node) {
-      read?.release();
-      return 0;
-    }
-    const sizeBytes = read?.entries.reduce((sum, { data }) => sum + data.length, 0) ?? 0;
-    node.onLoaded(load, read === undefined || read.entries.length === 0 ? undefined : read.entries);
-    this.#memory.whileSendingLoaded(read, () => this.pump());
-    return sizeBytes;
+    return this.#loader;
   }
 
   #applyChange(entry: Entry): void {
@@ -581,27 +550,18 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
 
   #resumeLater(): void {
-    if (this.#isResuming) return;
-    this.#isResuming = true;
-    this.#context.scheduler.after(RESUME_INTERVAL_MS, () => void this.#tryToResume());
-  }
-
-  async #tryToResume(): Promise<void> {
-    if (this.#closed) return;
-    const isPossible =
-      this.#installer?.isWriting !== true &&
-      (await this.log.resume().then(
-        () => true,
-        () => false,
-      ));
-    if (isPossible) this.#resume();
-    this.#isResuming = false;
-    if (this.#failure !== undefined) this.#resumeLater();
+    this.#retry ??= new StorageRetry({
+      log: this.log,
+      scheduler: this.#context.scheduler,
+      isWaiting: () => !this.#closed && this.#failure !== undefined,
+      isBusy: () => this.#installer?.isWriting === true,
+      onResumed: () => this.#resume(),
+    });
+    this.#retry.start();
   }
 
   /** The log accepts writes again: a new Raft node continues from what is durable. */
   #resume(): void {
-    if (this.#closed || this.log.failure !== undefined) return;
     this.#failure = undefined;
     this.#node = this.#openNode();
     this.#writes.restart();

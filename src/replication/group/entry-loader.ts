@@ -1,0 +1,69 @@
+import type { EntriesRead, PartitionLog } from '../../log/index.ts';
+import type { EntryLoad, RaftNode } from '../../raft/index.ts';
+import type { GroupContext } from './group-types.ts';
+
+/** Limit for `#moveCredit`, which would otherwise grow while a new replica is away. */
+const MOVE_CREDIT_BYTES_MAX = 16 << 20;
+
+export interface EntryLoaderOptions {
+  readonly log: PartitionLog;
+  readonly context: Pick<GroupContext, 'scheduler' | 'moves'>;
+  /** The group's Raft node, which is replaced after a storage failure; undefined when the group is closed. */
+  readonly currentNode: () => RaftNode | undefined;
+  /** The Raft node has the entries. The group sends them, and releases `read`. */
+  readonly onLoaded: (read: EntriesRead | undefined) => void;
+}
+
+/** Reads entries that a follower lacks and that are no longer in memory, for new replicas at the rate of moves. */
+export class EntryLoader {
+  readonly #options: EntryLoaderOptions;
+  /**
+   * Bytes that new replicas get beyond the rate limit of moves, because producers have added as many. Otherwise a
+   * partition that grows faster than the limit could never move.
+   */
+  #moveCredit = 0;
+
+  constructor(options: EntryLoaderOptions) {
+    this.#options = options;
+  }
+
+  noteProposed(bytes: number, learners: number): void {
+    this.#moveCredit = learners === 0 ? 0 : Math.min(MOVE_CREDIT_BYTES_MAX, this.#moveCredit + learners * bytes);
+  }
+
+  load(node: RaftNode, load: EntryLoad): void {
+    const { log, context } = this.#options;
+    const { scheduler, moves } = context;
+    const send = (): Promise<number> => scheduler.loads.run(() => this.#read(node, load));
+    if (!node.membership.learners.includes(load.peer) || !moves.appliesTo(log.id.topic)) {
+      void send();
+      return;
+    }
+    void moves.send(async () => {
+      const sizeBytes = await send();
+      const credited = Math.min(sizeBytes, this.#moveCredit);
+      this.#moveCredit -= credited;
+      return sizeBytes - credited;
+    });
+  }
+
+  /** Reads entries for the Raft node that asked for them. Returns their size. */
+  async #read(node: RaftNode, load: EntryLoad): Promise<number> {
+    const { log, currentNode, onLoaded } = this.#options;
+    if (node !== currentNode()) return 0;
+    let read: EntriesRead | undefined;
+    try {
+      read = await log.entries(load.from, load.to, load.bytesMax);
+    } catch {
+      // The Raft node asks again. Entries that the log no longer has are replaced by a snapshot.
+    }
+    if (node !== currentNode()) {
+      read?.release();
+      return 0;
+    }
+    const sizeBytes = read?.entries.reduce((sum, { data }) => sum + data.length, 0) ?? 0;
+    node.onLoaded(load, read === undefined || read.entries.length === 0 ? undefined : read.entries);
+    onLoaded(read);
+    return sizeBytes;
+  }
+}
