@@ -1,7 +1,7 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
-import { contains, equal, until } from '../../test/support/system/expect.ts';
+import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
 import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { chronikCluster, runProgram } from '../../test/support/system/tools.ts';
 import { python } from '../checks.ts';
@@ -156,6 +156,7 @@ export const losses: Readonly<Record<string, Scenario>> = {
       for (const [at, node] of lost.entries()) {
         equal(exits[at]?.code, 1, `exit code of node ${node.id}`);
         contains(node.log(), [`recovered without node ${node.id}`]);
+        expect(!node.log().includes('"stack"'), `node ${node.id} prints a stack trace`);
         rmSync(dataOf(node), { recursive: true });
       }
       await chronik(cluster, ['config', 'set', 'broker:', 'balancer.delay.ms=8000']);

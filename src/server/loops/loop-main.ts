@@ -2,7 +2,7 @@ import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { exitCodeOfFailure, exitCodeOfStart } from '../process/exit-code.ts';
 import { standardOutput } from '../process/log-output.ts';
-import { createLogger } from '../process/logging.ts';
+import { createLogger, logFailure } from '../process/logging.ts';
 import { type Server, startServer } from '../server.ts';
 import { StartError } from '../start-error.ts';
 import { labelledMetrics } from './joined-metrics.ts';
@@ -37,7 +37,7 @@ export function runLoop(): void {
     const level = options.logLevel as 'debug' | 'info' | 'warn' | 'error';
     const logger = await createLogger({ level, format: person ? 'text' : 'json', output });
     const die = (error: Error): never => {
-      logger.fatal({ err: error }, `the server stops at once: ${error.message}`);
+      logFailure(logger, error);
       return exit(exitCodeOfFailure(error));
     };
     process.on('uncaughtException', die);

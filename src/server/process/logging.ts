@@ -1,5 +1,6 @@
 import { pino } from 'pino';
 import type { Logger } from '../../base/index.ts';
+import { ClusterError } from '../../metadata/index.ts';
 import type { LogOutput } from './log-output.ts';
 
 export interface LoggingOptions {
@@ -20,6 +21,12 @@ export async function createLogger({ level, format, output }: LoggingOptions): P
     );
   };
   return logger;
+}
+
+/** Logs an error that ends a running server. A ClusterError without a cause needs no stack trace: it says what to do. */
+export function logFailure(logger: Logger, error: Error): void {
+  const isExplained = error instanceof ClusterError && error.cause === undefined;
+  logger.fatal(isExplained ? {} : { err: error }, `the server stops at once: ${error.message}`);
 }
 
 async function forPeople(output: LogOutput): Promise<{ write(line: string): void }> {

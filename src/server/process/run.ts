@@ -9,7 +9,7 @@ import { accessSummary } from './access-summary.ts';
 import { banner } from './banner.ts';
 import { exitCodeOfFailure } from './exit-code.ts';
 import { type LogOutput, standardOutput } from './log-output.ts';
-import { createLogger } from './logging.ts';
+import { createLogger, logFailure } from './logging.ts';
 import { stopOnSignals } from './signals.ts';
 
 /**
@@ -41,7 +41,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
     process.exit(code);
   };
   const die = (error: Error): never => {
-    logger.fatal({ err: error }, `the server stops at once: ${error.message}`);
+    logFailure(logger, error);
     return exit(exitCodeOfFailure(error));
   };
   process.on('uncaughtException', die);
