@@ -204,8 +204,7 @@ export class StatusReporter {
       const reported = lags.get(leader);
       const isOf = ([id, partition, node]: Lag, nodeId: NodeId): boolean =>
         id === move.topicId && partition === move.partition && node === nodeId;
-      const lagOf = (nodeId: NodeId): number | undefined =>
-        reported && (reported.find((lag) => isOf(lag, nodeId))?.[3] ?? 0);
+      const lagOf = (nodeId: NodeId): number | undefined => reported?.find((lag) => isOf(lag, nodeId))?.[3];
       return { ...move, lagEntries: new Map(move.addingReplicas.map((node) => [node, lagOf(node)])) };
     });
   }
@@ -244,11 +243,15 @@ export class StatusReporter {
     }
   }
 
+  /** Includes new replicas without lag, to tell them from those that their leader does not know yet. */
   #ownLags(): readonly Lag[] {
+    const { metadata, reconciler } = this.#options;
     const lags: Lag[] = [];
-    for (const led of this.#options.reconciler.led()) {
+    for (const led of reconciler.led()) {
+      const adding = metadata.topicById(led.topicId)?.partitions[led.partition]?.addingReplicas;
       for (const { nodeId, lagEntries, lagMs } of led.followerState()) {
-        if (lagEntries > 0) lags.push([led.topicId, led.partition, nodeId, lagEntries, Math.round(lagMs)]);
+        if (lagEntries > 0 || adding?.includes(nodeId) === true)
+          lags.push([led.topicId, led.partition, nodeId, lagEntries, Math.round(lagMs)]);
       }
     }
     return lags.sort((a, b) => b[3] - a[3]).slice(0, LAGS_MAX);
