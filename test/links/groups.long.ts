@@ -559,3 +559,20 @@ test('in a cluster, the sync goes on without each of the nodes', async () => {
   await isHeld(PROTOCOLS.consumer, here, /still has members/);
   for (const { client } of [source, here]) client.close();
 });
+
+test('the way back waits for a transaction that holds the offsets of a group', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  await here.commit('billing', 'orders', 1);
+  const producer = await TransactionalClient.start(pair.hereServer.port, 'tx', 2);
+  assert.equal(await producer.commitOffset('billing', 'orders', 7), NONE);
+  const waiting = here.run('link return move --yes');
+  const refused = await here.run('link return move --yes --wait 4');
+  await producer.end(true);
+  producer.close();
+  assert.match(refused.stderr, /a transaction is open here with offsets of the group billing: wait for its timeout/);
+  assert.deepEqual([refused.code, (await waiting).code, await source.offset('billing')], [1, 0, 7]);
+});

@@ -13,12 +13,12 @@ import {
   type TopicPartition,
   writeShareOffsets,
 } from '../../client/index.ts';
-import type { KafkaRecord } from '../../protocol/index.ts';
+import { ErrorCode, type KafkaRecord } from '../../protocol/index.ts';
 import type { Side } from '../inspect/compare.ts';
 import type { VerifiedTopic } from '../inspect/verify.ts';
 import { reasonOf } from '../reason.ts';
 import type { Scope } from '../source/scope.ts';
-import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
+import { type GroupName, hasMembers, offsetsOf, type SelectedGroup, selectedGroups } from '../source/source-group.ts';
 import { settingsOf } from '../source/source-settings.ts';
 import { isOtherTopic } from '../source/source-topics.ts';
 import { hasLaterRecords, type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
@@ -80,7 +80,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
   const each = <Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> =>
     Promise.all(items.map((item) => limiter.run(() => work(item))));
   const deadlineMs = clients.copy.clock.monotonicMs() + options.waitMs;
-  const groups = await groupsHere(options);
+  const groups = await groupsHere(options, deadlineMs);
   const tasks = (await each(options.topics, (topic) => planTopic(options, topic, deadlineMs))).flat();
   const matchAt = async (task: ReturnedPartition): Promise<Matching> => {
     const offsets = groups.flatMap((group) => group.offsets.filter((at) => partitionKey(at) === partitionKey(task)));
@@ -134,20 +134,35 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
   return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, matchings))).flat() };
 }
 
-async function groupsHere({ clients, topics, scope }: WayBackOptions): Promise<GroupHere[]> {
+async function groupsHere(options: WayBackOptions, deadlineMs: number): Promise<GroupHere[]> {
+  const { clients, topics, scope } = options;
   const names = new Set(topics.map(({ name }) => name));
   const { groups, silent } = await selectedGroups(clients.copy, scope.groups);
   if (silent.length > 0) throw new Error(`${silent[0]} does not list its groups`);
   const found: GroupHere[] = [];
   for (const name of groups) {
-    const offsets = (await offsetsOf(clients.copy, name, name.isActive !== true)).filter(({ topic }) =>
-      names.has(topic),
-    );
+    const offsets = (await stableOffsets(options, name, deadlineMs)).filter(({ topic }) => names.has(topic));
     if (offsets.length === 0) continue;
     if (name.isActive === true) throw new Error(`the group ${name.group} has members here: stop them first`);
     found.push({ ...name, offsets });
   }
   return found;
+}
+
+/** The offsets of a group here; if it has no members, once no transaction can replace them. */
+async function stableOffsets(
+  options: WayBackOptions,
+  name: SelectedGroup,
+  deadlineMs: number,
+): Promise<readonly CommittedOffset[]> {
+  for (;;) {
+    try {
+      return await offsetsOf(options.clients.copy, name, name.isActive !== true);
+    } catch (error) {
+      if (!(error instanceof KafkaError && error.is(ErrorCode.UNSTABLE_OFFSET_COMMIT))) throw error;
+    }
+    await waitForTransaction(options, `here with offsets of the group ${name.group}`, deadlineMs);
+  }
 }
 
 /** The partitions that were promoted, or were added since and have records. */
@@ -189,24 +204,31 @@ async function planTopic(
 }
 
 /** The high watermark, once no transaction hides records below it. */
-async function stableEnd(
-  { clients, signal }: WayBackOptions,
-  side: Side,
-  at: TopicPartition,
-  deadlineMs: number,
-): Promise<number> {
-  const client = clients[side];
+async function stableEnd(options: WayBackOptions, side: Side, at: TopicPartition, deadlineMs: number): Promise<number> {
+  const client = options.clients[side];
   const end = await offsetAt(client, at, LATEST);
   for (;;) {
     const { offset } = (await findOffsets(client, at.topic, [at.partition], LATEST, false)).get(at.partition)!;
     if (offset >= end) return end;
-    if (client.clock.monotonicMs() >= deadlineMs)
-      throw new Error(
-        `a transaction is open ${PLACES[side]} from offset ${offset} of ${at.topic}-${at.partition} on: wait for its timeout, or end it (see "chronik transaction")`,
-      );
-    await new Promise<void>((resolve) => client.clock.setTimer(POLL_MS, resolve));
-    signal?.throwIfAborted();
+    await waitForTransaction(
+      options,
+      `${PLACES[side]} from offset ${offset} of ${at.topic}-${at.partition} on`,
+      deadlineMs,
+    );
   }
+}
+
+/** Pauses before the next check of an open transaction, or rejects after the deadline. */
+async function waitForTransaction(
+  { clients, signal }: WayBackOptions,
+  where: string,
+  deadlineMs: number,
+): Promise<void> {
+  const { clock } = clients.copy;
+  if (clock.monotonicMs() >= deadlineMs)
+    throw new Error(`a transaction is open ${where}: wait for its timeout, or end it (see "chronik transaction")`);
+  await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+  signal?.throwIfAborted();
 }
 
 async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartition, timestamp: number): Promise<number> {
