@@ -1,6 +1,8 @@
 import { assert } from '../base/index.ts';
+import { decodeConfChange } from './conf-change-codec.ts';
 import type { Core } from './core.ts';
 import { entrySizeBytes } from './entry-ring.ts';
+import { ConfChangeOp } from './membership-types.ts';
 import { MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { releasePostponedReads } from './reads.ts';
@@ -70,6 +72,7 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   const lastIndex = log.lastIndex;
   const prevTerm = log.term(prevIndex);
   if (prevTerm === undefined || (peer.next <= lastIndex && peer.next < log.firstIndex)) return sendSnapshot(core, peer);
+  if (peer.isLearner && peer.next <= peer.formerVoterIndex) return sendSnapshot(core, peer);
 
   let entries = NO_ENTRIES;
   // With a full window, an empty message is still sent from time to time: if everything in flight was lost, its
@@ -78,11 +81,29 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
     const slice = log.slice(peer.next, lastIndex + 1, core.settings.appendBytesMax);
     // Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces.
     if (slice === undefined) return requestLoad(core, peer, Math.min(lastIndex, log.durableIndex) + 1);
+    if (findFormerVoter(core, peer, slice)) return sendSnapshot(core, peer);
     entries = slice;
   }
   if (entries.length === 0 && !evenIfEmpty) return false;
   sendEntries(core, peer, prevTerm, entries);
   return true;
+}
+
+/**
+ * Whether `entries` make a learner a voter although they are applied: it was a voter before it lost its log. They must
+ * not be sent. It would follow the old membership until it has caught up, and could be elected alone or by other such
+ * learners, without the newer entries. A snapshot has the current membership.
+ */
+function findFormerVoter(core: Core, peer: Progress, entries: readonly Entry[]): boolean {
+  if (!peer.isLearner) return false;
+  const found = entries.find(
+    ({ index, kind, data }) =>
+      kind === EntryKind.ConfChange &&
+      index <= core.log.applied &&
+      decodeConfChange(data).changes.some(({ op, id }) => op === ConfChangeOp.AddVoter && id === peer.id),
+  );
+  if (found !== undefined) peer.formerVoterIndex = found.index;
+  return found !== undefined;
 }
 
 function sendEntries(core: Core, peer: Progress, prevTerm: number, entries: readonly Entry[]): void {
@@ -123,7 +144,8 @@ export function sendLoaded(core: Core, peer: Progress, from: number, entries: re
   assert(entries.length > 0 && entries[0]!.index === from, 'loaded entries begin where they were asked for');
   const prevTerm = core.log.term(from - 1);
   const isStillNext = peer.next === from && !peer.paused && !(peer.state === 'replicate' && peer.inflights.full);
-  if (isStillNext && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
+  if (findFormerVoter(core, peer, entries)) sendAppend(core, peer, false);
+  else if (isStillNext && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
   resumeAppends(core, peer);
 }
 
