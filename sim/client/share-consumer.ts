@@ -112,6 +112,10 @@ export class ShareConsumer {
       });
       this.memberEpoch = answer.errorCode === ErrorCode.NONE ? answer.memberEpoch : 0;
       this.hasPartitions ||= (answer.assignment?.topicPartitions.length ?? 0) > 0;
+      for (const { topicId, partitions } of answer.assignment?.topicPartitions ?? []) {
+        for (const each of partitions)
+          this.history.share(plan.group, { name: plan.topic, topicId }, each).isAssigned = true;
+      }
     } catch (error) {
       if (!(error instanceof NoAnswer)) throw error;
     }
@@ -247,10 +251,11 @@ export class ShareConsumer {
         return `${type === Accept ? 'accepts' : 'releases'} ${first} to ${last} of partition ${partition} on n${nodeId}: ${result}`;
       });
       if (type !== Accept || errorCode === ErrorCode.INVALID_RECORD_STATE) continue;
+      const shares = this.shares(partition);
+      const isExclusive = shares.isAssigned && nowUs - sinceUs < LOCK_CERTAIN_US;
       for (let offset = first; offset <= last; offset++) {
-        if (errorCode === ErrorCode.NONE)
-          this.shares(partition).accepted(offset, this.client.name, nowUs - sinceUs < LOCK_CERTAIN_US);
-        else this.shares(partition).uncertain(offset);
+        if (errorCode === ErrorCode.NONE) shares.accepted(offset, this.client.name, isExclusive);
+        else shares.uncertain(offset);
       }
     }
   }

@@ -26,6 +26,11 @@ interface ShareRecord {
 export class ShareHistory {
   readonly name: string;
   acceptedCount = 0;
+  /**
+   * Whether the group has assigned the partition to a member. Before that, a coordinator may initialize its state again.
+   * Real consumers do not fetch it yet, but the simulated ones do.
+   */
+  isAssigned = false;
   /** Fetches whose response did not arrive: each may have delivered any record. */
   unanswered = 0;
   private readonly records = new Map<Offset, ShareRecord>();
