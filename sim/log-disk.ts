@@ -118,6 +118,7 @@ export class LogDisk implements ReplicaDisk {
       walBytesMax: limits.walSlots * limits.walSlotBytes,
       walSlotBytes: limits.walSlotBytes,
       openFilesMax: limits.openFilesMax,
+      ownEntriesMax: limits.ownEntriesMax,
       defer: (callback) => machine.after(0, () => letGo(machine, callback)),
     });
     const opened = await manager.open(LOG_ID, settings);

@@ -72,6 +72,8 @@ export interface LogLimits {
   readonly walSlotBytes: number;
   readonly walSlots: number;
   readonly openFilesMax: number;
+  /** Missing: the log's default. */
+  readonly ownEntriesMax?: number | undefined;
 }
 
 export interface LoadPlan {

@@ -71,7 +71,7 @@ export function makePlan(seed: number, layer: Layer): Plan {
     layer,
     group: { ...group, firstId: firstIdOf(seed), backsOff: group.storageMode !== 'responses' && seed % 2 === 0 },
     storage: storagePlan(random),
-    limits: logLimits(random),
+    limits: { ...logLimits(random), ownEntriesMax: [1_000, 2, 1_000, 5, 1][seed % 5] },
     load: loadPlan(random, layer),
     linkQuality: linkPlan(random),
     chaosMs,

@@ -109,6 +109,7 @@ class NodeLogManager implements LogManager {
       metrics,
       direct: options.bypassPageCache ?? true,
       wholeBlocksBytesMin: this.#flushLogBytes / 4,
+      ownEntriesMax: options.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax,
     });
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
     this.#context = {

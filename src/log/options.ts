@@ -57,6 +57,11 @@ export interface LogManagerOptions {
   readonly walSlotBytes?: number;
   /** Pool for the memory of entries, which may be shared with other modules. Default: a pool of its own. */
   readonly buffers?: BufferPool;
+  /**
+   * Raft's own entries in a segment, all of which are in memory and in checkpoints. At this number, the next batch begins
+   * a new segment, and a log without records forgets them. Default 1,000.
+   */
+  readonly ownEntriesMax?: number | undefined;
   /** Open segment files. Default 512. */
   readonly openFilesMax?: number;
   /** Reusable memory for reads from segments. Default 32 MiB. */
@@ -101,6 +106,7 @@ export const LOG_DEFAULTS = {
   tailBytesMax: 64 << 20,
   walBytesMax: 256 << 20,
   walSlotBytes: 16 << 20,
+  ownEntriesMax: 1_000,
   openFilesMax: 512,
   readBuffersBytesMax: 32 << 20,
   producersPerLogMax: 10_000,

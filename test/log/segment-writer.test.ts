@@ -85,7 +85,8 @@ class Source implements FlushableLog {
 function newWriter(disk: Disk, files: FileCache, random: Random): SegmentWriter {
   const metrics = newLogMetrics();
   const clock = new ManualClock();
-  return new SegmentWriter({ disk, files, clock, random, metrics, direct: true, wholeBlocksBytesMin: 4 * BLOCK });
+  const limits = { wholeBlocksBytesMin: 4 * BLOCK, ownEntriesMax: 1_000 };
+  return new SegmentWriter({ disk, files, clock, random, metrics, direct: true, ...limits });
 }
 
 test('segments of different logs roll up to segment.jitter.ms earlier than segment.ms, at different times', async () => {

@@ -6,25 +6,35 @@ import { baseOffsetFor, type Segment } from './segment.ts';
 
 /**
  * Decides when a log begins a new segment (Kafka's segment.bytes, segment.ms, segment.jitter.ms, segment.index.bytes).
+ * Flushes and direct writes both ask it, so that they agree on the segment of each batch.
  */
 export class RollPolicy {
   readonly #clock: Clock;
   readonly #random: Random;
+  readonly #ownEntriesMax: number;
   /**
    * Random part of the time until an open segment rolls: drawn once per segment, so that many logs do not roll at once.
    */
   readonly #jitterMs = new WeakMap<Segment, number>();
 
-  constructor(clock: Clock, random: Random) {
+  /** `ownEntriesMax`: see LogManagerOptions. */
+  constructor(clock: Clock, random: Random, ownEntriesMax: number) {
     this.#clock = clock;
     this.#random = random;
+    this.#ownEntriesMax = ownEntriesMax;
+  }
+
+  isFullOfOwnEntries(segment: Segment): boolean {
+    return segment.ownEntries.length >= this.#ownEntriesMax;
   }
 
   /** Whether `entry` must go to the next segment, if `segment` has `sizeBytes` before it. */
   mustRoll(settings: LogSettings, segment: Segment, entry: TailEntry, sizeBytes: number): boolean {
     if (entry.segmentBase !== -1) return entry.segmentBase !== segment.baseOffset;
     if (entry.kind !== EntryKind.Data) return false;
+    // No limit applies before the first batch: the next segment would have the same base offset, and so the same file.
     if (sizeBytes === 0) return baseOffsetFor(segment.baseOffset, entry) !== segment.baseOffset;
+    if (this.isFullOfOwnEntries(segment)) return true;
     const { segmentBytesMax, indexBytesMax } = settings;
     if (sizeBytes + entry.sizeBytes > segmentBytesMax || !segment.canAddress(entry.nextOffset, entry.index))
       return true;

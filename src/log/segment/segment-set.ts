@@ -1,4 +1,4 @@
-import { NO_ITEMS } from '../../base/index.ts';
+import { assert, NO_ITEMS } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import type { LogExtent } from '../segment-copies.ts';
 import type { DerivedState } from '../state/derived-state.ts';
@@ -159,8 +159,19 @@ export class SegmentSet {
 
   /** Adds a new segment, to which entries are flushed from now on. */
   add(segment: Segment): void {
+    assert(segment.baseOffset > (this.#all.at(-1)?.baseOffset ?? -1), 'each segment has a file of its own');
     this.#earlierBytes = this.sizeBytes;
     this.#all = this.#all.concat(segment);
+  }
+
+  /**
+   * Removes Raft's own entries from a log whose only segment has no records, which retention never removes. The file
+   * stays as it is, so a crash only brings these entries back.
+   */
+  forgetEntriesIfEmpty(): void {
+    const { open } = this;
+    if (open === undefined || this.#all.length > 1 || open.sizeBytes > 0 || open.directTo > 0) return;
+    this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex + 1, ownEntries: NO_ITEMS })]);
   }
 
   // --- log start ---
@@ -196,6 +207,7 @@ export class SegmentSet {
    * checkpoint.
    */
   finishReplay(): void {
+    this.#dissolveTwins();
     const start = this.#startOffset;
     const referred = this.#markReferenced();
     // A segment with only Raft's own entries begins and ends at the same offset. At the log start, it is not below it.
@@ -204,6 +216,25 @@ export class SegmentSet {
     );
     const count = alive === -1 ? this.#all.length : alive;
     if (count > 0) this.#replaceAll(this.#all.slice(count));
+  }
+
+  /**
+   * Folders and snapshots of releases up to 0.4.0 can have a sealed segment without records that has the same file as
+   * its successor. Its entries move to the segment before it; without one, the log begins behind them.
+   */
+  #dissolveTwins(): void {
+    const kept: Segment[] = [];
+    for (const [at, segment] of this.#all.entries()) {
+      const nextBase = this.#all[at + 1]?.baseOffset ?? this.#tail.flushed.nextOffset;
+      const before = kept.at(-1);
+      if (!segment.sealed || segment.sizeBytes > 0 || segment.baseOffset !== nextBase) kept.push(segment);
+      else if (before?.compacted === false) {
+        const moved = segment.ownEntries.map((own) => ({ ...own, position: before.sizeBytes }));
+        before.ownEntries = before.ownEntries.concat(moved);
+        before.lastIndex = segment.lastIndex;
+      }
+    }
+    if (kept.length < this.#all.length) this.#replaceAll(kept);
   }
 
   /**
@@ -294,6 +325,7 @@ export class SegmentSet {
     this.cleanOffset = image.cleanOffset;
     this.installCount = image.installCount ?? 0;
     this.#replaceAll([...segments]);
+    this.#dissolveTwins();
   }
 
   /** Compaction has removed all records of aborted transactions that ended below `cleanOffset`. */

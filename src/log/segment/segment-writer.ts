@@ -21,9 +21,6 @@ const STAGING_STEP_BYTES = 512 << 10;
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
 const SMALL_BYTES = 64 << 10;
 
-/** Raft's own entries in a segment, all of which are in memory and in checkpoints. */
-const OWN_ENTRIES_MAX = 1_000;
-
 /** How much of a log to flush: everything, or only whole blocks. */
 export type FlushExtent = 'all' | 'whole-blocks';
 
@@ -54,6 +51,8 @@ export interface SegmentWriterOptions {
   readonly direct: boolean;
   /** A smaller write past the page cache is not worth it, and can wait. */
   readonly wholeBlocksBytesMin: number;
+  /** See LogManagerOptions. */
+  readonly ownEntriesMax: number;
 }
 
 /** Flushes entries to segment files. All calls come from the node's maintenance queue, for one log one at a time. */
@@ -70,7 +69,7 @@ export class SegmentWriter {
   constructor(options: SegmentWriterOptions) {
     this.#options = options;
     this.unsynced = new UnsyncedFiles(options);
-    this.rollPolicy = new RollPolicy(options.clock, options.random);
+    this.rollPolicy = new RollPolicy(options.clock, options.random, options.ownEntriesMax);
   }
 
   get #canGoDirect(): boolean {
@@ -117,7 +116,7 @@ export class SegmentWriter {
       // Another topic may have the folder of a deleted log.
       if (log.entryLog.removed) return;
       if (log.entryLog.isReplacing || (firstBatch(log)?.segmentBase ?? -1) !== -1) return;
-      await this.#roll(log.segments);
+      if (log.segments.open?.sizeBytes) await this.#seal(log, log.segments.open);
     });
   }
 
@@ -146,9 +145,10 @@ export class SegmentWriter {
     }
   }
 
-  async #roll(segments: SegmentSet, evenIfEmpty = false): Promise<void> {
-    const segment = segments.open;
-    if (segment === undefined || (segment.sizeBytes === 0 && !evenIfEmpty)) return;
+  async #seal({ entryLog, segments }: FlushableLog, segment: Segment): Promise<void> {
+    // The file is cut at its flushed end, and the write-ahead log has only references to the batches behind that.
+    for (const { segmentBase } of entryLog.unflushed())
+      assert(segmentBase !== segment.baseOffset, 'no unflushed entry lies in a segment that is sealed');
     const index = await completeIndex(this.#options.files, segment, segments.settings.indexIntervalBytes);
     if (segment.maxTimestamp >= 0) index.addTime(segment.maxTimestamp, segment.maxTimestampOffset);
     await this.#options.files.use(segment.path, {}, async (file) => {
@@ -197,13 +197,13 @@ export class SegmentWriter {
 
   async #segmentFor(log: FlushableLog, entry: TailEntry, extent: FlushExtent): Promise<Segment> {
     const { segments } = log;
+    if (entry.kind !== EntryKind.Data && segments.open && this.rollPolicy.isFullOfOwnEntries(segments.open))
+      segments.forgetEntriesIfEmpty();
     const { open, folder } = segments;
     if (open !== undefined) {
       const continues = entry.kind !== EntryKind.Data || open.nextOffset >= log.entryLog.flushedOffset;
-      const isFull = open.ownEntries.length >= OWN_ENTRIES_MAX;
-      if (continues && !isFull && !this.rollPolicy.mustRoll(segments.settings, open, entry, open.sizeBytes))
-        return open;
-      await this.#roll(segments, true);
+      if (continues && !this.rollPolicy.mustRoll(segments.settings, open, entry, open.sizeBytes)) return open;
+      await this.#seal(log, open);
     }
     const { clock, disk } = this.#options;
     // After a start, the file may already have entries to which the write-ahead log refers: they are written again,
