@@ -13,6 +13,7 @@ import {
   SOURCE_TOPIC,
   type TopicPartition,
 } from '../client/index.ts';
+import { RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
@@ -183,6 +184,13 @@ async function topicNotes(
           // Always save the cleanup policy: under another default policy, the restored topic would lose records.
           ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
         ).map((setting) => [setting.name, setting.value ?? '']),
+      ),
+    ),
+    retentionDefaults: Object.fromEntries(
+      settings[index]!.flatMap(({ name: setting, value, configSource }) =>
+        configSource !== SOURCE_TOPIC && value !== null && RETENTION_SETTINGS.includes(setting)
+          ? [[setting, value]]
+          : [],
       ),
     ),
     clusterId: clusterId ?? '',

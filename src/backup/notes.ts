@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
 import type { CommittedOffset } from '../client/index.ts';
+import type { RetentionDefaults } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { topicPrefix } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
@@ -17,6 +18,8 @@ export interface TopicNote {
   readonly replicationFactor: number;
   /** The topic's own settings, and its cleanup policy wherever that is set. */
   readonly configs: Readonly<Record<string, string>>;
+  /** The server's defaults, where the topic had no setting of its own. Absent in notes of releases up to 0.4.0. */
+  readonly retentionDefaults?: RetentionDefaults;
   readonly clusterId: string;
   /** Start time of the topic's newest backup. */
   readonly savedMs: number;

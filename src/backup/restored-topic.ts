@@ -10,6 +10,7 @@ import {
   SOURCE_TOPIC,
   topicRefusal,
 } from '../client/index.ts';
+import { keptRetention, RETENTION_SETTINGS, type RetentionDefaults, retentionNotes } from '../copies/index.ts';
 import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
@@ -45,7 +46,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
   if (existing?.topicId === note.topicId) return { topicId: existing.topicId, complete: async () => {} };
   if (existing !== undefined) checkExisting(existing, note, target);
-  const { topicId, settings } =
+  const { topicId, settings: chosen } =
     existing === undefined
       ? await createTopic(client, note, brokers.length, target)
       : { topicId: existing.topicId, settings: { ...saved, ...given } };
@@ -61,14 +62,20 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   );
   // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
+  const defaults = defaultsOf(own);
+  const added = isRestoring ? retentionFor(note, chosen, defaults, target) : {};
+  const settings = { ...chosen, ...added };
+  // Compaction may begin with the first record.
+  const urgent = Object.entries(added).filter(([setting]) => !temporary.includes(setting));
+  if (urgent.length > 0) await changeSettings(client, resource, urgent, []);
   const wanted = {
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
     ...(existing === undefined ? {} : given),
   };
   const retentionMs = Number(
-    wanted['retention.ms'] ?? (isRestoring ? defaultRetentionMs(own) : present('retention.ms')),
+    wanted['retention.ms'] ?? (isRestoring ? defaults['retention.ms'] : present('retention.ms')),
   );
-  const policy = wanted['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
+  const policy = wanted['cleanup.policy'] ?? added['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
   if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
     onNote(
       `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
@@ -79,6 +86,21 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     topicId,
     complete: async () => (set.length + remove.length > 0 ? changeSettings(client, resource, set, remove) : undefined),
   };
+}
+
+/** Returns and reports the settings that keep this cluster's defaults from deleting what the saved topic kept. */
+function retentionFor(
+  { retentionDefaults = {} }: TopicNote,
+  settings: Settings,
+  defaults: RetentionDefaults,
+  { name, given, onNote }: TopicTarget,
+): Settings {
+  // A limit from the user is meant to apply, also if the former policy is unknown.
+  const isLimited = Object.keys(WHILE_RESTORING).some((limit) => Number(given[limit]) >= 0);
+  const former = isLimited ? { 'cleanup.policy': 'delete', ...retentionDefaults } : retentionDefaults;
+  const kept = keptRetention(settings, former, defaults);
+  for (const text of retentionNotes([[name, kept]])) onNote(text);
+  return { ...kept.known, ...kept.unknown };
 }
 
 function checkExisting(existing: MetadataResponseTopic, { partitions }: TopicNote, target: TopicTarget): void {
@@ -130,12 +152,16 @@ async function awaitTopic(client: KafkaClient, name: string, topicId: string | u
   throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, name);
 }
 
-/** The default of retention.ms for a topic without that setting. Brokers may configure it in minutes or hours. */
-function defaultRetentionMs(settings: readonly Setting[]): number {
-  const synonyms = settings.find(({ name }) => name === 'retention.ms')?.synonyms ?? [];
-  const first = synonyms.find(({ source, value }) => source !== SOURCE_TOPIC && value !== null);
-  const unit = Object.entries(UNITS_MS).find(([suffix]) => first?.name.endsWith(suffix));
-  return first === undefined ? -1 : Number(first.value) * (unit?.[1] ?? 1);
+/** The values that a topic would have without its own settings. Brokers may configure times in minutes or hours. */
+function defaultsOf(settings: readonly Setting[]): RetentionDefaults {
+  return Object.fromEntries(
+    settings.flatMap(({ name, synonyms }) => {
+      const first = synonyms.find(({ source, value }) => source !== SOURCE_TOPIC && value !== null);
+      if (first === undefined || !RETENTION_SETTINGS.includes(name)) return [];
+      const unit = Object.entries(UNITS_MS).find(([suffix]) => first.name.endsWith(suffix));
+      return [[name, unit === undefined ? first.value! : String(Number(first.value) * unit[1])]];
+    }),
+  );
 }
 
 function durationText(ms: number): string {

@@ -16,4 +16,11 @@ export {
   wholeEnd,
 } from './ledger.ts';
 export { RestoredLog } from './restored-log.ts';
+export {
+  type KeptRetention,
+  keptRetention,
+  RETENTION_SETTINGS,
+  type RetentionDefaults,
+  retentionNotes,
+} from './retention.ts';
 export { type AbortedTransaction, hasTransactions, TransactionTracker } from './tracker.ts';

@@ -3,19 +3,7 @@ import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
-import { type Outcome, runInProcess } from '../support/run-command.ts';
-import { type LostCluster, startCluster } from './lab.ts';
-
-function run({ options }: LostCluster, line: string, input = ''): Promise<Outcome> {
-  const own = line.startsWith('cluster') ? options.slice(2) : options.slice(0, 2);
-  return runInProcess([...line.split(' '), ...own], { input });
-}
-
-async function done(cluster: LostCluster, line: string, input?: string): Promise<string> {
-  const { code, stdout, stderr } = await run(cluster, line, input);
-  assert.equal(code, 0, `${line}: ${stderr}`);
-  return stdout;
-}
+import { done, run, startCluster } from './lab.ts';
 
 test('a backup keeps the records that a restored cluster has lost', (t) =>
   withFolder(async (folder) => {

@@ -59,7 +59,9 @@ test('the metadata is the same after it was copied', async () => {
     { kind: 'configs-changed', resourceType: 4, resourceName: '', changes: { 'log.retention.ms': '5' } },
     { kind: 'producer-ids-allocated', next: 5_001 },
   ];
-  const state = decodeMetadataCopy(await encodeMetadataCopy(events, systemClock));
+  const defaults = { 'retention.ms': '5' };
+  const { state, retentionDefaults } = decodeMetadataCopy(await encodeMetadataCopy(events, systemClock, defaults));
+  assert.deepEqual(retentionDefaults, defaults);
   assert.equal(state.clusterId, 'abc');
   assert.equal(state.nextProducerId, 5_001);
   assert.equal(state.topic('orders')?.partitions[1]?.leaderEpoch, 9);

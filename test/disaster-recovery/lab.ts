@@ -1,9 +1,11 @@
+import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Logger, silentLogger } from '../../src/base/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
 import { serverOptions } from '../../src/server/options.ts';
 import { type Server, startServer } from '../../src/server/server.ts';
 import { freePort } from '../support/free-port.ts';
+import { type Outcome, runInProcess } from '../support/run-command.ts';
 
 const HOST = '127.0.0.1';
 
@@ -28,13 +30,13 @@ export interface LostCluster {
 export async function startCluster(
   t: TestContext,
   objectStore: ObjectStore,
-  { nodes = 1, settings = {}, logger = silentLogger }: LabOptions = {},
+  { nodes = 1, settings = {}, settingsOfNodes = [], logger = silentLogger }: LabOptions = {},
 ): Promise<LostCluster> {
   const ports = await Promise.all(Array.from({ length: nodes }, async () => [await freePort(), await freePort()]));
   const peers = ports.map(([kafka, raft]) => `${HOST}:${kafka}:${raft}`).join(',');
   const servers = await Promise.all(
     ports.map(([port], at) => {
-      const options = { host: HOST, port: port!, settings: { ...SETTINGS, ...settings } };
+      const options = { host: HOST, port: port!, settings: { ...SETTINGS, ...settings, ...settingsOfNodes[at] } };
       const more = ['--node-id', String(at + 1), '--cluster-peers', peers, 'raft-cluster', '--bootstrap'];
       return startServer(serverOptions(options, more), {
         logger,
@@ -55,8 +57,25 @@ export async function startCluster(
   return { options: ['--bootstrap', bootstrapServers, '--node', nodeList], bootstrapServers, servers, stop };
 }
 
+type Settings = Record<string, string | number | boolean>;
+
 interface LabOptions {
   readonly nodes?: number;
-  readonly settings?: Record<string, string | number | boolean>;
+  readonly settings?: Settings;
+  /** Further settings of the first nodes. */
+  readonly settingsOfNodes?: readonly Settings[];
   readonly logger?: Logger;
+}
+
+/** Runs a command of `chronik`, given as words with single spaces. */
+export function run({ options }: LostCluster, line: string, input = ''): Promise<Outcome> {
+  const own = line.startsWith('cluster') ? options.slice(2) : options.slice(0, 2);
+  return runInProcess([...line.split(' '), ...own], { input });
+}
+
+/** Runs a command that must succeed, and returns its output. */
+export async function done(cluster: LostCluster, line: string, input?: string): Promise<string> {
+  const { code, stdout, stderr } = await run(cluster, line, input);
+  assert.equal(code, 0, `${line}: ${stderr}`);
+  return stdout;
 }

@@ -23,7 +23,7 @@ const STATE = 'BBBBBBBBBBBBBBBBBBBBBB';
 const SCHEMAS = 'CCCCCCCCCCCCCCCCCCCCCC';
 const LOCAL = 'DDDDDDDDDDDDDDDDDDDDDD';
 
-const isCompacted = (configs: ReadonlyMap<string, string>): boolean => configs.get('cleanup.policy') === 'compact';
+const defaults = { 'cleanup.policy': 'delete', 'retention.ms': '604800000', 'retention.bytes': '-1' };
 const all = (): boolean => true;
 
 function metadata(): MetadataState {
@@ -44,6 +44,7 @@ function source(more: Partial<ClusterSource>): ClusterSource {
   return {
     clusterId: 'lost',
     metadata: metadata(),
+    retentionDefaults: defaults,
     copiedMs: 5,
     watermarks: new Watermarks(),
     groups: [],
@@ -78,7 +79,7 @@ test('a restored partition has what was stored, and continues behind everything 
     source: source({ watermarks, groups, schemas }),
     stored: await findStoredPartitions(store, all),
     schemaTopic: '_schemas',
-    isCompacted,
+    defaults,
   });
   const partitions = new Map(
     plan.topics.flatMap((topic) => topic.partitions.map((each) => [`${each.topic}-${each.partition}`, each])),
@@ -132,7 +133,7 @@ test('without metadata, the topics are those of the manifests, and of several wi
   await storePartition(store, { topic: 'orders', topicId: ORDERS, partition: 2 }, [[10]]);
   await storePartition(store, { topic: 'orders', topicId: STATE, partition: 0 }, [[5]]);
   const stored = await findStoredPartitions(store, all);
-  const plan = planRestore({ source: source({ metadata: undefined }), stored, schemaTopic: '_schemas', isCompacted });
+  const plan = planRestore({ source: source({ metadata: undefined }), stored, schemaTopic: '_schemas', defaults });
   assert.deepEqual(
     plan.topics.map(({ name, id, partitions }) => [name, id, partitions.map(({ endOffset }) => endOffset)]),
     [['orders', ORDERS, [0, 0, 10]]],

@@ -9,6 +9,7 @@ import type { PartitionDirectory } from '../../replication/index.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { ControllerCopies } from './controller-copies.ts';
 import { OffsetCopies } from './offset-copies.ts';
+import { serveRetentionDefaults } from './retention-defaults.ts';
 import { SchemaCopies } from './schema-copies.ts';
 import { serveWatermarks } from './watermark-reports.ts';
 
@@ -43,11 +44,12 @@ export class ClusterCopies {
   #isReplaced = false;
 
   constructor(options: ClusterCopiesOptions) {
-    const { calls, partitions, clock, election, config } = options;
+    const { calls, partitions, metadata, clock, election, config } = options;
     this.#options = options;
     this.#offsets = new OffsetCopies(options);
     this.#schemas = new SchemaCopies({ ...options, schemaTopic: config.string('kafkastore.topic') });
     serveWatermarks(calls, partitions);
+    serveRetentionDefaults(calls, config, metadata);
     const intervalMs = (): number => this.#intervalMs;
     this.#task = new IntervalTask({ clock, intervalMs, run: (signal) => this.#write(signal) });
     this.#stopListening = election.onChange(() => {

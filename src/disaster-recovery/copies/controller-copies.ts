@@ -1,5 +1,7 @@
 import { type Clock, type Logger, Steps } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import type { RetentionDefaults } from '../../copies/index.ts';
 import type { Metadata, MetadataEvent } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import type { NodeId } from '../../raft/index.ts';
@@ -9,12 +11,14 @@ import { encodeMetadataCopy } from '../format/metadata-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
 import { CopySeries } from './copy-series.ts';
+import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
 import { askForWatermarks } from './watermark-reports.ts';
 
 export interface ControllerCopiesOptions {
   readonly store: ObjectStore;
   readonly metadata: Metadata;
   readonly calls: NodeCalls;
+  readonly config: LiveConfig;
   readonly intervalMs: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -27,7 +31,10 @@ export class ControllerCopies {
   readonly #metadataCopies: CopySeries;
   readonly #watermarkCopies: CopySeries;
   #watermarks: Watermarks | undefined;
-  #copiedEnd = -1;
+  /** The last answers of the other nodes. */
+  readonly #defaults = new Map<NodeId, RetentionDefaults>();
+  /** Identifies the content of the last metadata snapshot. */
+  #copied = '';
   #areWatermarksCopied = false;
 
   constructor(options: ControllerCopiesOptions, term: number) {
@@ -44,12 +51,31 @@ export class ControllerCopies {
     const { metadata, clock, intervalMs } = this.#options;
     const { clusterId } = metadata;
     await this.#alive.write(encodeAlive({ clusterId, writtenMs: clock.wallMs(), intervalMs: intervalMs() }), signal);
-    const end = metadata.appliedEnd;
-    if (end !== this.#copiedEnd) {
-      await this.#metadataCopies.write(await encodeMetadataCopy(await this.#snapshot(), clock), signal);
-      this.#copiedEnd = end;
-    }
-    await this.#writeWatermarks(signal);
+    // The metadata does not wait for other nodes, which may be unreachable. Their answers rarely change it.
+    await this.#writeMetadata(signal);
+    await Promise.all([this.#askForDefaults(), this.#writeWatermarks(signal)]);
+    await this.#writeMetadata(signal);
+  }
+
+  async #writeMetadata(signal: AbortSignal): Promise<void> {
+    const { metadata, config, clock } = this.#options;
+    const defaults = commonDefaults([retentionDefaultsOf(config), ...this.#defaults.values()]);
+    const content = JSON.stringify([metadata.appliedEnd, defaults]);
+    if (content === this.#copied) return;
+    await this.#metadataCopies.write(await encodeMetadataCopy(await this.#snapshot(), clock, defaults), signal);
+    this.#copied = content;
+  }
+
+  async #askForDefaults(): Promise<void> {
+    const { metadata, calls } = this.#options;
+    for (const nodeId of this.#defaults.keys()) if (!metadata.state.members.has(nodeId)) this.#defaults.delete(nodeId);
+    const others = [...metadata.brokers.keys()].filter((nodeId) => nodeId !== metadata.nodeId);
+    await Promise.all(
+      others.map(async (nodeId) => {
+        const defaults = await askForRetentionDefaults(calls, nodeId);
+        if (defaults !== undefined) this.#defaults.set(nodeId, defaults);
+      }),
+    );
   }
 
   async #writeWatermarks(signal: AbortSignal): Promise<void> {

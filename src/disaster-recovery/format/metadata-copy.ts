@@ -1,31 +1,54 @@
 import type { Clock } from '../../base/index.ts';
+import type { RetentionDefaults } from '../../copies/index.ts';
 import { decodeEvent, encodeEvent, type MetadataEvent, MetadataState } from '../../metadata/index.ts';
 import { CopyError, type CopyFormat, packLines, unpackLines } from './packed-lines.ts';
 
-/** Each line is an event of a snapshot of `__meta`: its kind, a space, and its fields as JSON. */
+/**
+ * Each line is an event of a snapshot of `__meta`: its kind, a space, and its fields as JSON. `cluster-created` has the
+ * additional field `retentionDefaults`, which releases up to 0.4.0 neither write nor read.
+ */
 const FORMAT: CopyFormat = { name: 'chronik-metadata', version: 1 };
 
-export function encodeMetadataCopy(events: readonly MetadataEvent[], clock: Clock): Promise<Buffer> {
-  return packLines(FORMAT, linesOf(events), clock);
+type CopiedEvent = MetadataEvent & { readonly retentionDefaults?: RetentionDefaults | undefined };
+
+export interface MetadataCopy {
+  readonly state: MetadataState;
+  /** The defaults of the nodes, which include static settings that the metadata does not have. */
+  readonly retentionDefaults: RetentionDefaults | undefined;
 }
 
-function* linesOf(events: readonly MetadataEvent[]): Iterable<string> {
+export function encodeMetadataCopy(
+  events: readonly MetadataEvent[],
+  clock: Clock,
+  retentionDefaults?: RetentionDefaults,
+): Promise<Buffer> {
+  return packLines(FORMAT, linesOf(events, retentionDefaults), clock);
+}
+
+function* linesOf(events: readonly MetadataEvent[], retentionDefaults?: RetentionDefaults): Iterable<string> {
   for (const event of events) {
-    const { key, value } = encodeEvent(event, false);
+    const copied: CopiedEvent = event.kind === 'cluster-created' ? { ...event, retentionDefaults } : event;
+    const { key, value } = encodeEvent(copied, false);
     yield `${key} ${value}`;
   }
 }
 
 /** Decodes a metadata snapshot. Throws CopyError. */
-export function decodeMetadataCopy(body: Buffer): MetadataState {
+export function decodeMetadataCopy(body: Buffer): MetadataCopy {
   const state = new MetadataState();
+  let retentionDefaults: RetentionDefaults | undefined;
   for (const line of unpackLines(FORMAT, body)) {
     const space = line.indexOf(' ');
     try {
-      state.apply(decodeEvent(Buffer.from(line.slice(0, space)), Buffer.from(line.slice(space + 1))).event);
+      const event: CopiedEvent = decodeEvent(
+        Buffer.from(line.slice(0, space)),
+        Buffer.from(line.slice(space + 1)),
+      ).event;
+      state.apply(event);
+      retentionDefaults ??= event.retentionDefaults;
     } catch (error) {
       throw new CopyError(error instanceof Error ? error.message : String(error));
     }
   }
-  return state;
+  return { state, retentionDefaults };
 }

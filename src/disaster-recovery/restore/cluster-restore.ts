@@ -1,11 +1,12 @@
 import type { Clock, Logger, Uuid } from '../../base/index.ts';
 import type { ClusterRestoreRequest, NodeCalls, RestoreStep } from '../../cluster/index.ts';
-import { type LiveConfig, ResourceType } from '../../config/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
-import type { Transaction } from '../../copies/index.ts';
+import { retentionNotes, type Transaction } from '../../copies/index.ts';
 import { ApiError, type Controller, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
@@ -107,7 +108,7 @@ export class ClusterRestore {
   }
 
   async #plan(lost: ClusterSource): Promise<RestorePlan> {
-    const { source, config } = this.#options;
+    const { source, config, calls } = this.#options;
     const { metadata } = lost;
     const unknown = new Set<string>();
     const stored = await findStoredPartitions(source, ({ topic, topicId }) => {
@@ -116,13 +117,12 @@ export class ClusterRestore {
       if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
       return false;
     });
-    // Use the lost cluster's default policy, since it is restored too.
-    const policy = metadata?.dynamicConfigs(ResourceType.Broker, '').get('log.cleanup.policy');
-    const defaults = policy === undefined ? [] : [['cleanup.policy', policy] as const];
-    const isCompacted = (configs: ReadonlyMap<string, string>): boolean =>
-      config.topicSettings(new Map([...defaults, ...configs])).cleanupCompact;
-    const plan = planRestore({ source: lost, stored, schemaTopic: config.string('kafkastore.topic'), isCompacted });
+    const nodes = [...this.#options.metadata.brokers.keys()];
+    const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
+    const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
+    const plan = planRestore({ source: lost, stored, schemaTopic: config.string('kafkastore.topic'), defaults });
     this.#notes.push(...lost.problems, ...stored.problems);
+    this.#notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
     if (metadata === undefined) this.#noteMissingMetadata(plan);
     else if (plan.topics.length === 0) this.#notes.push('The cluster had no topics when its metadata were copied.');
     if (unknown.size > 0) {
@@ -223,7 +223,7 @@ export class ClusterRestore {
       throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
     }
     this.#notes.push(
-      'There is no usable copy of the metadata: topics are restored from what the store has of them, and users, ACLs, quotas and settings of brokers are missing.',
+      'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.',
     );
   }
 

@@ -1,7 +1,15 @@
 import { type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
-import { chooseGeneration, generationsByName, lastCopiedMs, ledgerOf } from '../../copies/index.ts';
+import {
+  chooseGeneration,
+  generationsByName,
+  type KeptRetention,
+  keptRetention,
+  lastCopiedMs,
+  ledgerOf,
+  type RetentionDefaults,
+} from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
@@ -33,7 +41,9 @@ export interface PlannedTopic {
   readonly id: Uuid;
   /** -1: the default of the new cluster. */
   readonly replicationFactor: number;
+  /** The topic's own settings, and those of `retention`. */
   readonly configs: ReadonlyMap<string, string>;
+  readonly retention: KeptRetention;
   readonly partitions: readonly PlannedPartition[];
 }
 
@@ -59,18 +69,24 @@ export interface PlanOptions {
   readonly stored: StoredTopics;
   /** The topic of the schema registry, which has a snapshot of its own. */
   readonly schemaTopic: string;
-  /** Whether a topic with these settings is compacted. */
-  readonly isCompacted: (configs: ReadonlyMap<string, string>) => boolean;
+  /** The defaults of the new cluster, once the lost one's settings are restored. */
+  readonly defaults: RetentionDefaults;
 }
 
 /** Decides what the restored cluster will contain. Pure. */
-export function planRestore({ source, stored, schemaTopic, isCompacted }: PlanOptions): RestorePlan {
+export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptions): RestorePlan {
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
   const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups);
   const topics = facts.map((topic): PlannedTopic => {
-    const { name, id, configs, replicationFactor } = topic;
+    const { name, id, replicationFactor } = topic;
+    // The records of an attached topic expire at its source.
+    const retention = topic.configs.has('remote.source')
+      ? { known: {}, unknown: {} }
+      : keptRetention(Object.fromEntries(topic.configs), source.retentionDefaults, defaults);
+    const configs = new Map([...topic.configs, ...Object.entries({ ...retention.known, ...retention.unknown })]);
+    const isCompacted = (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
     // Partitions may have been added after the metadata snapshot.
     const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
@@ -84,9 +100,9 @@ export function planRestore({ source, stored, schemaTopic, isCompacted }: PlanOp
       if (name === schemaTopic && partition === 0 && source.schemas !== undefined && source.schemas.length > 0) {
         return planSchemas(name, source.schemas, last);
       }
-      return planPartition(topic, partition, found.get(partition), last, isCompacted(configs));
+      return planPartition(topic, partition, found.get(partition), last, isCompacted);
     });
-    return { name, id, replicationFactor, configs, partitions };
+    return { name, id, replicationFactor, configs, retention, partitions };
   });
   return { topics, groups };
 }
@@ -168,7 +184,7 @@ function largestCommitted(groups: readonly GroupOffsets[]): ReadonlyMap<string, 
 }
 
 /** Removes the marker of an unfinished restore and the link settings, so that a mirror becomes an ordinary topic. */
-function settled(configs: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+function settled(configs: ReadonlyMap<string, string>): Map<string, string> {
   const own = withoutLink(configs);
   if (own.get('remote.source') === RESTORING) own.delete('remote.source');
   return own;
@@ -192,12 +208,15 @@ function topicsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): Top
 function topicsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartition[]>): TopicInfo[] {
   const all = [...partitionsOf].map(([topicId, partitions]) => {
     const manifests = partitions.map(({ manifest }) => manifest);
-    return { topic: manifests[0]!.topic, topicId, copiedMs: lastCopiedMs(manifests), configs: manifests[0]!.configs };
+    const { topic, configs } = manifests.reduce((a, b) => (lastCopiedMs([b]) > lastCopiedMs([a]) ? b : a));
+    return { topic, topicId, copiedMs: lastCopiedMs(manifests), configs };
   });
   return [...generationsByName(all).values()]
     .map((generations) => {
       const { topic: name, topicId: id, configs } = chooseGeneration(generations)!;
       const own = settled(new Map(Object.entries(configs)));
+      // A manifest is not rewritten when settings change, so its limits may have been raised since.
+      for (const limit of ['retention.ms', 'retention.bytes']) if (Number(own.get(limit)) >= 0) own.delete(limit);
       return { name, id, configs: own, partitions: 0, replicationFactor: -1, leaderEpochs: [] };
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));

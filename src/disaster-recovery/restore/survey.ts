@@ -22,7 +22,8 @@ export async function surveyClusters(
   const topics = new Map<Uuid, number>();
   for (const [id, cluster] of clusters) {
     const metadata = await readMetadataCopy(store, cluster, []);
-    if (metadata !== undefined) topics.set(id, metadata.value.topics().filter(({ internal }) => !internal).length);
+    if (metadata !== undefined)
+      topics.set(id, metadata.value.state.topics().filter(({ internal }) => !internal).length);
   }
   const surveyed = new Map<Uuid, SurveyedCluster>();
   for (const [id, cluster] of clusters) {

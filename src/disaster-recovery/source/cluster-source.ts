@@ -1,9 +1,11 @@
 import type { Uuid } from '../../base/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
+import type { RetentionDefaults } from '../../copies/index.ts';
 import type { MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { dynamicDefaultsOf } from '../copies/retention-defaults.ts';
 import { schemasNumber } from '../format/keys.ts';
-import { decodeMetadataCopy } from '../format/metadata-copy.ts';
+import { decodeMetadataCopy, type MetadataCopy } from '../format/metadata-copy.ts';
 import { decodeOffsetsCopy } from '../format/offsets-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
@@ -14,6 +16,7 @@ export interface ClusterSource {
   readonly clusterId: Uuid;
   /** Undefined if no snapshot can be read: then only the topics in the store are known. */
   readonly metadata: MetadataState | undefined;
+  readonly retentionDefaults: RetentionDefaults;
   /** Time of the metadata snapshot, by the store's clock; -1 if there is none. */
   readonly copiedMs: number;
   readonly watermarks: Watermarks;
@@ -34,17 +37,19 @@ export async function readClusterSource(
   const newest = <Value>(series: string, decode: (body: Buffer) => Value) =>
     newestUsable(store, cluster.copies.get(series), decode, problems);
   const metadata = await readMetadataCopy(store, cluster, problems);
+  const state = metadata?.value.state;
   const groups: GroupOffsets[] = [];
   for (const series of cluster.copies.keys()) {
     if (series.startsWith('offsets/')) groups.push(...((await newest(series, decodeOffsetsCopy))?.value ?? []));
   }
   return {
     clusterId: cluster.clusterId,
-    metadata: metadata?.value,
+    metadata: state,
+    retentionDefaults: metadata?.value.retentionDefaults ?? (state === undefined ? {} : dynamicDefaultsOf(state)),
     copiedMs: metadata?.copy.modifiedMs ?? -1,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
     groups,
-    schemas: (await newest(schemaSeries(cluster, metadata?.value.topic(schemaTopic)?.id), (body) => body))?.value,
+    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id), (body) => body))?.value,
     problems,
   };
 }
@@ -62,7 +67,7 @@ export function readMetadataCopy(
   store: ObjectStore,
   { copies }: ListedCluster,
   problems: string[],
-): Promise<{ readonly value: MetadataState; readonly copy: ListedCopy } | undefined> {
+): Promise<{ readonly value: MetadataCopy; readonly copy: ListedCopy } | undefined> {
   return newestUsable(store, copies.get('metadata'), decodeMetadataCopy, problems);
 }
 

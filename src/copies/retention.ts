@@ -1,0 +1,74 @@
+/** Topic settings by name. */
+type Settings = Readonly<Record<string, string>>;
+
+/** The defaults of {@link RETENTION_SETTINGS} in a cluster. One that is absent is unknown, or differs between nodes. */
+export type RetentionDefaults = Settings;
+
+const POLICY = 'cleanup.policy';
+const LIMITS = ['retention.ms', 'retention.bytes'];
+const COMPACTION_DELAYS = ['min.compaction.lag.ms', 'delete.retention.ms'];
+const UNLIMITED = '-1';
+
+/** The topic settings that decide which records are deleted. */
+export const RETENTION_SETTINGS: readonly string[] = [POLICY, ...LIMITS, ...COMPACTION_DELAYS];
+
+/** Settings that a restored topic gets in addition to its own. */
+export interface KeptRetention {
+  /** Former defaults. */
+  readonly known: Settings;
+  /** Values that delete nothing, in place of former defaults that are unknown. */
+  readonly unknown: Settings;
+}
+
+/**
+ * Returns the settings that a restored topic needs so that the `present` defaults delete nothing that the `former` ones
+ * kept. Present limits that keep more stay in force.
+ */
+export function keptRetention(own: Settings, former: RetentionDefaults, present: RetentionDefaults): KeptRetention {
+  const known: Record<string, string> = {};
+  const unknown: Record<string, string> = {};
+  const policy = own[POLICY] ?? former[POLICY];
+  const inForce = [
+    ...(policy === undefined || policy.includes('delete') ? LIMITS : []),
+    ...(policy?.includes('compact') === true ? COMPACTION_DELAYS.filter((name) => name in former) : []),
+  ];
+  for (const name of inForce) {
+    const value = former[name] ?? UNLIMITED;
+    if (!(name in own) && extentOf(present[name]) < extentOf(value)) (name in former ? known : unknown)[name] = value;
+  }
+  if (policy === undefined) {
+    // The former policy may have ignored the limits. An empty policy neither deletes nor compacts.
+    const all = { ...present, ...known, ...unknown, ...own };
+    const isLimited = LIMITS.some((name) => extentOf(all[name]) < Number.POSITIVE_INFINITY);
+    if (isLimited || present[POLICY]?.includes('compact') !== false) unknown[POLICY] = '';
+  } else if (!(POLICY in own) && policy !== present[POLICY]) known[POLICY] = policy;
+  return { known, unknown };
+}
+
+/** How much a limit keeps. An unknown one may keep nothing. */
+function extentOf(limit: string | undefined): number {
+  if (limit === undefined) return -1;
+  return Number(limit) < 0 ? Number.POSITIVE_INFINITY : Number(limit);
+}
+
+/** Sentences for the user about what topics have got. Topics with the same settings share one. */
+export function retentionNotes(topics: readonly (readonly [name: string, KeptRetention])[]): string[] {
+  const notes = (kind: keyof KeptRetention, reason: string): string[] => {
+    const changed = topics.filter(([, kept]) => Object.keys(kept[kind]).length > 0);
+    return [...Map.groupBy(changed, ([, kept]) => JSON.stringify(kept[kind])).values()].map((group) => {
+      const settings = Object.entries(group[0]![1][kind]);
+      const names = group.map(([name]) => name);
+      const set = settings.map(([name, value]) => `${name}=${value || '""'}`).join(' and ');
+      const reset = settings.map(([name]) => `${name}=`).join(' ');
+      const [verb, topic] = names.length === 1 ? ['gets', names[0]] : ['get', 'NAME'];
+      return `${names.join(', ')} ${verb} ${set}${reason}. "chronik config set topic:${topic} ${reset}" applies the defaults of this cluster instead.`;
+    });
+  };
+  return [
+    ...notes('known', ', as by the former defaults of the servers'),
+    ...notes(
+      'unknown',
+      ', since the former defaults of the servers are not known. No record expires, so storage grows',
+    ),
+  ];
+}
