@@ -18,6 +18,7 @@ import type {
   TimestampOffset,
 } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
+import type { Segment } from './segment/segment.ts';
 import { SegmentSet, type SegmentSwap } from './segment/segment-set.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
 import { LogSnapshots } from './snapshot/log-snapshots.ts';
@@ -363,10 +364,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.#onStartRaised?.();
   }
 
-  /** Replaces segments by a compacted one; returns false if they are no longer all in the log. */
-  async swapSegments(swap: SegmentSwap): Promise<boolean> {
+  /** Replaces `group` by a compacted segment; returns false if its segments are no longer all in the log, or must stay. */
+  async swapSegments(group: readonly Segment[], result: Omit<SegmentSwap, 'bases' | 'installCount'>): Promise<boolean> {
     const { entryLog, segments } = this;
-    if (entryLog.removed || segments.isPinned || !segments.canSwap(swap)) return false;
+    if (entryLog.removed || segments.isPinned || !segments.holds(group)) return false;
+    const swap = { ...result, bases: group.map(({ baseOffset }) => baseOffset), installCount: segments.installCount };
     let isDone = false;
     segments.swapping = entryLog.pushNote(
       (callbacks) => NoteItem.swap(entryLog, entryLog.number, swap, callbacks),

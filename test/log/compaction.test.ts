@@ -5,12 +5,14 @@ import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger } from '../../src/base/index.ts';
 import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
+import { SegmentRemoval } from '../../src/log/maintenance/segment-removal.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
 import { batch, marker } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
+import { MEMBERS, receive, type SentSnapshot, send, settle } from './snapshot-parts.ts';
 
 const DAY_MS = 86_400_000;
 const COMPACTED: Partial<LogSettings> = {
@@ -426,6 +428,70 @@ test('a segment that is begun during a compaction is left out of it', async () =
   await fixture.open();
   assert.deepEqual(describe(await fixture.records()), expected);
   assert.equal((fixture.log as UnifiedLog).segments.cleanOffset, 10);
+});
+
+/** Writes `count` records with different keys, and closes the segment. */
+async function fillClosed(fixture: Fixture, count: number): Promise<void> {
+  for (let at = 0; at < count; at++) await fixture.put(`key ${at}`, 'v'.repeat(300));
+  await fixture.log.closeSegment();
+}
+
+async function snapshotOf(count: number, settings: Partial<LogSettings> = {}): Promise<SentSnapshot> {
+  const leader = await new Fixture(settings).open();
+  await fillClosed(leader, count);
+  leader.log.setMembership(1, MEMBERS);
+  return send(await leader.log.exportSnapshot());
+}
+
+for (const [step, suffix] of [
+  ['collects keys', '.log'],
+  ['writes its segment', '.cleaned'],
+] as const) {
+  test(`a snapshot that is installed while compaction ${step} keeps its records`, async () => {
+    const sent = await snapshotOf(8);
+    const fixture = new Fixture();
+    const mounted = fixture.disk.mount();
+    let installed: Promise<void> | undefined;
+    const install = async (): Promise<void> => {
+      if (installed !== undefined || !(fixture.log as UnifiedLog).segments.isBeingCleaned) return;
+      installed = receive(fixture.log, sent).then(settle);
+      await installed;
+    };
+    const open: Disk['open'] = async (path, options) => {
+      const file = await mounted.open(path, options);
+      if (!path.endsWith(suffix)) return file;
+      return overridden(file, {
+        read: (...args) => file.read(...args).finally(install),
+        write: (...args) => file.write(...args).finally(install),
+      });
+    };
+    await fixture.open(overridden(mounted, { open }));
+    await fillClosed(fixture, 4);
+    await fixture.turn();
+    assert.ok(installed !== undefined);
+    fixture.disk.crash();
+    await fixture.open();
+    assert.equal((await fixture.records()).length, 8);
+  });
+}
+
+test('removing the files of compacted segments spares those of a snapshot that have their names by then', async (t) => {
+  const small = { segmentBytesMax: 1_000 };
+  const sent = await snapshotOf(8, small);
+  const fixture = await new Fixture(small).open();
+  await fillClosed(fixture, 4);
+  fixture.log.updateSettings({ ...(fixture.log as UnifiedLog).segments.settings, segmentBytesMax: 4_000 });
+  const { remove } = SegmentRemoval.prototype;
+  const delayed = t.mock.method(SegmentRemoval.prototype, 'remove');
+  delayed.mock.mockImplementationOnce(async function (this: SegmentRemoval, log, removed) {
+    delayed.mock.restore();
+    await receive(fixture.log, sent).then(settle);
+    await remove.call(this, log, removed);
+  });
+  await fixture.turn();
+  fixture.disk.kill();
+  await fixture.open();
+  assert.equal((await fixture.records()).length, 8);
 });
 
 test('a topic that is created again while its old log is compacted keeps all its records', async () => {

@@ -133,7 +133,7 @@ export class Compactor {
     await this.#options.removal.remove(log, replaced);
   }
 
-  /** Returns the segments whose files are not needed any more. Errors: DiskError, LogError. */
+  /** Returns the segments that were replaced. Errors: DiskError, LogError. */
   async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<readonly Segment[]> {
     const nowMs = this.#options.writer.nowMs();
     const { segments } = log;
@@ -160,11 +160,10 @@ export class Compactor {
       const cleanOffset = isLast ? endOffset : segments.cleanOffset;
       // After a change of the policy, segments can leave the node during the pass.
       const isValid = (): boolean => beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore);
-      if (!(await this.#rewrite(log, group, compactor, cleanOffset, isValid))) break;
+      if (!segments.holds(group) || !(await this.#rewrite(log, group, compactor, cleanOffset, isValid))) break;
       replaced.push(...group);
     }
-    const bases = new Set(segments.all.map((segment) => segment.baseOffset));
-    return replaced.filter((segment) => !bases.has(segment.baseOffset));
+    return replaced;
   }
 
   /**
@@ -214,7 +213,7 @@ export class Compactor {
     isValid: () => boolean,
   ): Promise<boolean> {
     const { files, disk, flusher, slots, space } = this.#options;
-    const { folder, installCount, settings } = log.segments;
+    const { folder, settings } = log.segments;
     const cleanCount = log.segments.cleanCount + 1;
     const first = group[0]!;
     const target = new Segment(folder, {
@@ -248,16 +247,10 @@ export class Compactor {
         await output.finish(file);
       });
       if (target.sizeBytes > 0) await writeIndexFiles(files, target, output.index);
-      const swap = {
-        bases: group.map((segment) => segment.baseOffset),
-        replacement: target.sizeBytes > 0 ? target.image() : null,
-        cleanOffset,
-        cleanCount,
-        installCount,
-      };
+      const result = { replacement: target.sizeBytes > 0 ? target.image() : null, cleanOffset, cleanCount };
       await disk.syncFolder(folder);
       isHandedOver = true;
-      if (!isValid() || !(await log.swapSegments(swap))) {
+      if (!isValid() || !(await log.swapSegments(group, result))) {
         await this.#remove(target);
         return false;
       }

@@ -26,7 +26,7 @@ export class SegmentRemoval {
     this.#options = options;
   }
 
-  /** Renames the files at once. Errors: DiskError. */
+  /** Renames the files at once, except those whose names other segments of the log have by then. Errors: DiskError. */
   async remove(log: MaintainedLog, removed: readonly Segment[]): Promise<void> {
     const { disk, removals, files, writer, slots, flusher } = this.#options;
     // The frames that say so must not be lost.
@@ -35,7 +35,10 @@ export class SegmentRemoval {
       const paths = await flusher.queue.run(async () => {
         // The log was deleted with its folder, and another log may have the name now.
         if (log.entryLog.removed) return [];
-        writer.forget(segment.path);
+        // Compaction or a snapshot has given the name to another segment.
+        const { baseOffset, path } = segment;
+        if (log.segments.all.some((other) => other.baseOffset === baseOffset && other.path === path)) return [];
+        writer.forget(path);
         return setSegmentAside(disk, files, segment);
       });
       const delayMs = flusher.diskFull === undefined ? log.segments.settings.fileDeleteDelayMs : 0;

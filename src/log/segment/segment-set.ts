@@ -288,12 +288,18 @@ export class SegmentSet {
     this.#pins = this.#pins.toSpliced(this.#pins.indexOf(from), 1);
   }
 
+  /** Whether the log has these very segments, not only ones with their names, as it can after a snapshot. */
+  holds(group: readonly Segment[]): boolean {
+    const at = this.#all.indexOf(group[0]!);
+    return at !== -1 && group.every((segment, step) => this.#all[at + step] === segment);
+  }
+
   /**
    * Whether the segments that `swap` replaces are in the log. Their names alone do not show that: other segments
    * can have the same ones after a snapshot, or when replay finds a swap that the checkpoint includes, together
    * with later ones.
    */
-  canSwap({ bases, cleanCount, installCount }: SegmentSwap): boolean {
+  #canSwap({ bases, cleanCount, installCount }: SegmentSwap): boolean {
     if ((installCount ?? 0) !== this.installCount || cleanCount <= this.cleanCount) return false;
     const at = this.#all.findIndex((segment) => segment.baseOffset === bases[0]);
     return at !== -1 && bases.every((base, step) => this.#all[at + step]?.baseOffset === base);
@@ -301,7 +307,7 @@ export class SegmentSet {
 
   /** Replaces segments by a compacted one; returns false if they are no longer all in the log. */
   swap(swap: SegmentSwap): boolean {
-    if (!this.canSwap(swap)) return false;
+    if (!this.#canSwap(swap)) return false;
     const { bases, replacement, cleanOffset, cleanCount } = swap;
     const at = this.#all.findIndex((segment) => segment.baseOffset === bases[0]);
     const added = replacement === null ? [] : [this.#fromImage(replacement)];
