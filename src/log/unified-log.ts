@@ -1,4 +1,4 @@
-import { NO_ITEMS } from '../base/index.ts';
+import { assert, NO_ITEMS } from '../base/index.ts';
 import type { Entry, HardState, Index, MembershipConfig, Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
@@ -367,21 +367,18 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   /** Replaces `group` by a compacted segment; returns false if its segments are no longer all in the log, or must stay. */
   async swapSegments(group: readonly Segment[], result: Omit<SegmentSwap, 'bases' | 'installCount'>): Promise<boolean> {
     const { entryLog, segments } = this;
-    if (entryLog.removed || segments.isPinned || !segments.holds(group)) return false;
+    if (entryLog.removed || entryLog.isBeingReplaced || segments.isPinned || !segments.holds(group)) return false;
     const swap = { ...result, bases: group.map(({ baseOffset }) => baseOffset), installCount: segments.installCount };
-    let isDone = false;
     segments.swapping = entryLog.pushNote(
       (callbacks) => NoteItem.swap(entryLog, entryLog.number, swap, callbacks),
-      () => {
-        isDone = segments.swap(swap);
-      },
+      () => assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay'),
     );
     try {
       await segments.swapping;
     } finally {
       segments.swapping = undefined;
     }
-    return isDone;
+    return true;
   }
 
   // --- checkpoints ---

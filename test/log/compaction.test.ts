@@ -350,6 +350,37 @@ test('with both cleanup policies, retention applies to a compacted log', async (
   await fixture.manager.close();
 });
 
+test('a crash after retention ran while the frame of a swap was written loses no record', async () => {
+  const fixture = new Fixture({ cleanupDelete: true, retentionMs: -1 });
+  const mounted = fixture.disk.mount();
+  const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const open: Disk['open'] = async (path, options) => {
+    const file = await mounted.open(path, options);
+    const write: typeof file.write = async (...args) => {
+      if (options.dataSync === true && (fixture.writer?.log as UnifiedLog)?.segments.swapping !== undefined) {
+        reached.resolve();
+        await released.promise;
+      }
+      return file.write(...args);
+    };
+    return overridden(file, { write });
+  };
+  const maintenance = () => ({ cleanerBackoffMs: 1_000, retentionCheckMs: 1_001 });
+  await fixture.open(overridden(mounted, { open }), { maintenance });
+  await fillClosed(fixture, 1);
+  await fillClosed(fixture, 3);
+  await fixture.log.deleteRecordsBefore(1);
+  fixture.clock.advance(1_000);
+  await reached.promise;
+  fixture.clock.advance(1);
+  await settle();
+  released.resolve();
+  await settle();
+  fixture.disk.kill();
+  await fixture.open();
+  assert.equal((await fixture.records()).length, 3);
+});
+
 test('a crash during any operation of compaction leaves the old records or the new ones', async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const fixture = await new Fixture({}, seed).open();

@@ -194,6 +194,8 @@ export class SegmentSet {
 
   /** Removes dead segments from the log, up to the first that is needed. The caller removes their files. */
   dropDead(isNeeded: (segment: Segment) => boolean): readonly Segment[] {
+    // The frame that is being written may name them.
+    if (this.swapping !== undefined) return NO_ITEMS;
     const all = this.dead();
     const pinnedFrom = Math.min(...this.#pins);
     const needed = all.findIndex((segment) => segment.nextOffset > pinnedFrom || isNeeded(segment));
