@@ -14,6 +14,7 @@ import {
   type RemoteSegments,
   type TimestampOffset,
 } from '../../src/log/index.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
 import { EntryKind } from '../../src/raft/index.ts';
 import { batch, marker } from './batches.ts';
@@ -124,6 +125,29 @@ async function opened(disk = memoryDisk()) {
 }
 
 describe('a log with copies in an object store', () => {
+  it('gives a copy its aborted transactions, also if retention passes them while the copy is prepared', async (t) => {
+    const { manager } = await opened();
+    const writer = await Writer.open(manager, ID, SETTINGS);
+    const log = writer.log as UnifiedLog;
+    const producer = { producerId: 7, producerEpoch: 0 };
+    await writer.append();
+    await writer.append({ ...producer, baseSequence: 0, attributes: 0x10 });
+    await writer.appendBatch(marker({ ...producer, baseOffset: 2 }, false));
+    await log.closeSegment();
+    const placeOf = log.reader.placeOf.bind(log.reader);
+    t.mock.method(log.reader, 'placeOf', (...args: Parameters<typeof placeOf>) =>
+      placeOf(...args).finally(() => log.expireBefore(3)),
+    );
+    const { segments, release } = await log.copySegments(1);
+    release();
+    assert.equal(log.localStartOffset, 3);
+    assert.deepEqual(
+      segments.map(({ baseOffset, abortedTransactions }) => [baseOffset, abortedTransactions.length]),
+      [[1, 1]],
+    );
+    await manager.close();
+  });
+
   it('still serves what retention has removed from the node', async () => {
     const { store, manager } = await opened();
     const writer = await filled(manager);

@@ -4,12 +4,13 @@ import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { NoteItem } from '../entries/log-items.ts';
 import { toLogError } from '../errors.ts';
-import type { LogReader } from '../log-reader.ts';
+import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
 import { finishSwaps, removeReplaced } from '../segment/segment-names.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
+import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
@@ -32,6 +33,16 @@ export interface SnapshottedLog {
   readonly segments: SegmentSet;
   readonly reader: LogReader;
   facts(): LogFacts;
+}
+
+/** The records in [fromOffset, toOffset) of a segment. */
+interface PartToCopy {
+  readonly segment: Segment;
+  readonly fromOffset: Offset;
+  readonly toOffset: Offset;
+  /** The end of the segment at that time. */
+  readonly whole: BatchPlace;
+  readonly aborted: readonly AbortedRange[];
 }
 
 /** Exports a log for other nodes, and replaces it by the snapshot of another node. */
@@ -105,22 +116,11 @@ export class LogSnapshots {
       const { maintain, writer } = this.#context;
       const mayClose = entryLog.unflushedBytes > segments.settings.segmentBytesMax;
       if (withOpen || mayClose) await maintain(() => writer.flush(this.#log));
-      const { transactions } = entryLog.state;
-      const stableOffset = Math.min(
-        entryLog.committedOffset,
-        transactions.oldest?.firstOffset ?? entryLog.committedOffset,
-      );
       const copies: SegmentCopy[] = [];
-      for (const segment of segments.all) {
-        if (!withOpen && (!segment.sealed || segment.nextOffset > stableOffset)) break;
-        const first = Math.max(from, segments.startOffset);
-        if (segment.nextOffset <= first || segment.sizeBytes === 0) continue;
-        // More may be flushed to the open segment meanwhile.
-        const whole = { position: segment.sizeBytes, offset: segment.nextOffset };
-        const end = whole.offset <= stableOffset ? whole : await reader.placeOf(segment, stableOffset);
-        const start = await reader.placeOf(segment, first);
+      for (const { segment, fromOffset, toOffset, whole, aborted } of this.#partsToCopy(from, withOpen)) {
+        const end = toOffset === whole.offset ? whole : await reader.placeOf(segment, toOffset);
+        const start = await reader.placeOf(segment, fromOffset);
         if (start.position >= end.position) break;
-        const aborted = transactions.abortedRanges(start.offset, end.offset);
         copies.push(new CopiedSegment(reader, segment, start, end, aborted));
       }
       return { segments: copies, release };
@@ -128,6 +128,27 @@ export class LogSnapshots {
       release();
       throw toLogError(error, entryLog.name);
     }
+  }
+
+  /**
+   * Takes all that a copy needs in one step: a pin keeps only the files, while retention still raises the log start and
+   * forgets aborted transactions, and the open segment grows.
+   */
+  #partsToCopy(from: Offset, withOpen: boolean): readonly PartToCopy[] {
+    const { entryLog, segments } = this.#log;
+    const { committedOffset, state } = entryLog;
+    const stableOffset = Math.min(committedOffset, state.transactions.oldest?.firstOffset ?? committedOffset);
+    const parts: PartToCopy[] = [];
+    for (const segment of segments.all) {
+      const { baseOffset, nextOffset, sizeBytes, sealed } = segment;
+      if (!withOpen && (!sealed || nextOffset > stableOffset)) break;
+      const fromOffset = Math.max(from, segments.startOffset, baseOffset);
+      if (nextOffset <= fromOffset || sizeBytes === 0) continue;
+      const toOffset = Math.min(nextOffset, stableOffset);
+      const aborted = state.transactions.abortedRanges(fromOffset, toOffset);
+      parts.push({ segment, fromOffset, toOffset, whole: { position: sizeBytes, offset: nextOffset }, aborted });
+    }
+    return parts;
   }
 
   /** See PartitionLog.closeDueSegments. */
