@@ -34,6 +34,8 @@ export class Recovery implements ReplayTarget {
   readonly #directEntries: DirectEntryReader;
   /** Replay state of the logs that have entries in the write-ahead log. */
   readonly #replays = new Map<UnifiedLog, EntryReplay>();
+  /** Logs with lower numbers are in the checkpoint, or were deleted before it. */
+  #firstNewNumber = 0;
 
   /** Adds what it finds to `logs`, with `settings` until their owner opens them. */
   constructor(context: LogContext, settings: LogSettings, logs: LogRegistry, folders: FoundFolders) {
@@ -74,6 +76,7 @@ export class Recovery implements ReplayTarget {
 
   async #load({ head, logs, damaged }: CheckpointContent): Promise<void> {
     this.#logs.nextNumber = head.nextLogNumber;
+    this.#firstNewNumber = head.nextLogNumber;
     let work = 0;
     for (const image of logs) {
       this.#add(image);
@@ -140,8 +143,9 @@ export class Recovery implements ReplayTarget {
   }
 
   #create(frame: Frame): void {
-    if (this.#logs.byNumber.has(frame.logNumber) || frame.logNumber < this.#logs.nextNumber) return;
-    this.#logs.nextNumber = frame.logNumber + 1;
+    if (this.#logs.byNumber.has(frame.logNumber) || frame.logNumber < this.#firstNewNumber) return;
+    // A creation that was retried follows those of logs with higher numbers.
+    this.#logs.nextNumber = Math.max(this.#logs.nextNumber, frame.logNumber + 1);
     this.#add(emptyLogImage(parse<LogId>(frame), frame.logNumber));
   }
 

@@ -5,6 +5,7 @@ import { SeededRandom } from '../../sim/random.ts';
 import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, type LogManagerOptions } from '../../src/log/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, readAll, Writer } from './opened.ts';
+import { MEMBERS, receive, send } from './snapshot-parts.ts';
 
 const LIMITS = { tailBytesMax: 64_000, walBytesMax: 4 << 16, walSlotBytes: 1 << 16 };
 
@@ -94,6 +95,43 @@ test('a log on a full disk can be opened and read, and accepts appends once ther
   await fill(manager, writer, 10);
   assert.equal((await readAll(writer.log)).length, 110);
   await manager.close();
+});
+
+/** Opens a log whose creation the write-ahead log refuses; afterwards the disk has room again. */
+async function openRefused(disk: SimulatedDisk, manager: LogManager): Promise<Writer> {
+  await (await Writer.open(manager, logId('earlier'))).append();
+  disk.refusesWrites = true;
+  const writer = await Writer.open(manager);
+  while (writer.error === undefined) await tick();
+  disk.refusesWrites = false;
+  return writer;
+}
+
+test('a log whose creation was retried after that of a newer log survives a crash', async () => {
+  const disk = newDisk();
+  let manager = await open(disk);
+  const retried = await openRefused(disk, manager);
+  await (await Writer.open(manager, logId('newer'))).append();
+  await retried.append();
+  disk.kill();
+  manager = await open(disk);
+  await (await Writer.open(manager, logId('newest'))).append();
+  disk.kill();
+  manager = await open(disk);
+  for (const id of [ID, logId('newer'), logId('newest')])
+    assert.equal((await Writer.open(manager, id)).log.logEndOffset, 1, id.topic);
+  await manager.close();
+});
+
+test('a snapshot for a log whose creation was refused survives a crash', async () => {
+  const leader = await Writer.open(await open(newDisk()));
+  await leader.append();
+  leader.log.setMembership(1, MEMBERS);
+  const disk = newDisk();
+  const { log } = await openRefused(disk, await open(disk));
+  await receive(log, await send(await leader.log.exportSnapshot()));
+  disk.kill();
+  assert.equal((await readAll((await Writer.open(await open(disk))).log)).length, 1);
 });
 
 test('a torn commit of one crash is not reported as damage after the next', async () => {

@@ -302,6 +302,7 @@ export class EntryLog implements WalOwner {
    * Queues a note and resolves when it is durable. `apply` runs in the same step, so that no checkpoint comes between.
    */
   pushNote(make: (callbacks: NoteCallbacks) => NoteItem, apply: () => void): Promise<void> {
+    this.#missing.pushCreation();
     return new Promise((resolve, reject) => {
       const onDurable = (): void => {
         apply();

@@ -59,7 +59,7 @@ export class MissingFrames {
 
   /** Queues all missing frames; called before each append. */
   push(): void {
-    if (this.#needsCreation) this.#pushCreation();
+    this.pushCreation();
     const entries = this.#entries;
     this.#entries = NO_ITEMS;
     for (const entry of entries) this.#queue.push(entry);
@@ -68,7 +68,9 @@ export class MissingFrames {
     if (this.#needsMembership) this.#pushMembership();
   }
 
-  #pushCreation(): void {
+  /** Queues the creation if it is missing: replay ignores all frames of a log before it. */
+  pushCreation(): void {
+    if (!this.#needsCreation) return;
     this.#needsCreation = false;
     const { id, number } = this.#log;
     const onFailed = (): void => this.addCreation();
