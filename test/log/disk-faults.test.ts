@@ -2,9 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, type LogManagerOptions } from '../../src/log/index.ts';
+import {
+  DEFAULT_LOG_SETTINGS,
+  type Disk,
+  LogError,
+  type LogManager,
+  type LogManagerOptions,
+} from '../../src/log/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, readAll, Writer } from './opened.ts';
+import { overridden } from './overridden.ts';
 import { MEMBERS, receive, send } from './snapshot-parts.ts';
 
 const LIMITS = { tailBytesMax: 64_000, walBytesMax: 4 << 16, walSlotBytes: 1 << 16 };
@@ -160,6 +167,34 @@ test('a torn commit of one crash is not reported as damage after the next', asyn
   assert.equal(writer.log.failure, undefined);
   assert.deepEqual(await readAll(writer.log), expected);
   await manager.close();
+});
+
+test('a checkpoint that a killed process did not sync survives a power loss after the next start', async () => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const disk = new SimulatedDisk({ random: new SeededRandom(seed) });
+    const mounted = disk.mount();
+    const reached = Promise.withResolvers<void>();
+    let syncsLeft = Number.POSITIVE_INFINITY;
+    const openFile: Disk['open'] = async (path, options) => {
+      const file = await mounted.open(path, options);
+      const sync = (): Promise<void> => (syncsLeft-- > 0 ? file.sync() : new Promise(() => reached.resolve()));
+      return path === 'checkpoint' ? overridden(file, { sync }) : file;
+    };
+    const limits = { tailBytesMax: 1 << 20, walBytesMax: 64 << 16 };
+    const manager = await openOn(overridden(mounted, { open: openFile }), { ...LIMITS, ...limits });
+    const writer = await Writer.open(manager);
+    await fill(manager, writer, 150);
+    await writer.log.closeSegment();
+    // The second sync is that of the end record.
+    syncsLeft = 1;
+    void manager.checkpoint();
+    await reached.promise;
+    disk.kill();
+    await (await Writer.open(await open(disk, limits))).append();
+    disk.crash();
+    assert.equal((await readAll((await Writer.open(await open(disk, limits))).log)).length, 151);
+    disk.kill();
+  }
 });
 
 test('a failed sync stops the node, is not repeated, and acknowledges nothing', async () => {

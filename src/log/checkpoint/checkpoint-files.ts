@@ -15,6 +15,13 @@ export async function putInPlace(disk: Disk, path: string): Promise<void> {
   await disk.syncFolder('');
 }
 
+/** Syncs the copies that exist. Errors: DiskError. */
+export async function syncCheckpoint(disk: Disk): Promise<void> {
+  for (const name of await disk.list('')) {
+    if (name === CHECKPOINT_FILE || name === CHECKPOINT_COPY) await writeFile(disk, name, false, (file) => file.sync());
+  }
+}
+
 /**
  * Opens a file for `write` and closes it afterwards. A new file is empty then, and is removed if the disk has no room
  * for it. Errors: DiskError, and those of `write`.

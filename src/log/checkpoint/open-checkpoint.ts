@@ -1,6 +1,7 @@
 import type { Disk } from '../disk/disk.ts';
 import { LogError } from '../types.ts';
 import { WAL_FOLDER } from '../wal/wal-slots.ts';
+import { syncCheckpoint } from './checkpoint-files.ts';
 import { readCheckpoint } from './checkpoint-reader.ts';
 import type { CheckpointContent, ProducerFilter } from './checkpoint-types.ts';
 import type { CheckpointWriter } from './checkpoint-writer.ts';
@@ -16,6 +17,8 @@ export async function openCheckpoint(
   keeps: ProducerFilter,
   newSalt: () => Buffer,
 ): Promise<CheckpointContent> {
+  // The last process may have died before its sync, and the WAL files that the checkpoint before needs are reused now.
+  await syncCheckpoint(disk);
   const found = await readCheckpoint(disk, keeps);
   writer.fileNumber = found?.fileNumber ?? 0;
   return found ?? (await createCheckpoint(disk, walDisk, writer, newSalt()));
