@@ -1,7 +1,10 @@
 import { AssertionError, BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
+import type { RecoveryPlan } from '../../src/cluster/index.ts';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
-import type { Partition } from '../../src/replication/index.ts';
+import { EntryKind, MessageType } from '../../src/raft/index.ts';
+import type { Partition, RaftPartition } from '../../src/replication/index.ts';
 import { type Server, StartError, startServer } from '../../src/server/index.ts';
+import type { LogEndings } from '../../src/server/recover/log-endings.ts';
 import { recoverFolders } from '../../src/server/recover/recover-folders.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedListener } from '../cluster/client-listener.ts';
@@ -15,11 +18,20 @@ const SETTINGS = new Map([
   ['default.replication.factor', '3'],
   ['balancer.delay.ms', '2000'],
   ['log.retention.ms', '-1'],
+  ['offsets.topic.num.partitions', '1'],
+  ['transaction.state.log.num.partitions', '1'],
   ['wal.file.bytes', String(1 << 20)],
   ['wal.bytes', String(4 << 20)],
   ['raft.heartbeat.interval.ms', '200'],
   ['raft.election.timeout.ms', '1000'],
 ]);
+
+/** Where a replica stops following its group. */
+export interface Lag {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
 
 /** Three machines without a supervisor, each of which runs a server or a recovery. */
 export class RecoveryCluster {
@@ -62,15 +74,15 @@ export class RecoveryCluster {
   }
 
   /** Starts a recovery on a stopped machine. `onApproved` is called before it changes anything. */
-  recover(id: number, onApproved: () => void, onDone: () => void): void {
+  recover(id: number, onApproved: (plan: RecoveryPlan, endings: LogEndings) => void, onDone: () => void): void {
     this.world.start(id, async (environment) => {
       await recoverFolders({
         ...this.effects(environment),
         folders: [{ disk: environment.disk, isLoop: false }],
         settings: SETTINGS,
         onFatal: this.onFailure,
-        approve: () => {
-          onApproved();
+        approve: (plan, endings) => {
+          onApproved(plan, endings);
           return true;
         },
       });
@@ -88,8 +100,27 @@ export class RecoveryCluster {
     if (this.world.machine(id).isUp) this.world.crash(id);
   }
 
-  replica(id: number, topic: string): Partition | undefined {
-    return this.servers.get(id)?.partitions.get(topic, 0);
+  replica(id: number, topic: string, partition = 0): Partition | undefined {
+    return this.servers.get(id)?.partitions.get(topic, partition);
+  }
+
+  /**
+   * Makes one replica drop all messages of its peers until its node stops: from the moment that its log has reached
+   * `offset`, and the last batch that it has received is one that `mayBeLast` accepts.
+   */
+  deafen(id: number, { topic, partition, offset }: Lag, mayBeLast: (batch: Buffer) => boolean): void {
+    const replica = this.replica(id, topic, partition) as RaftPartition;
+    const step = replica.group.step.bind(replica.group);
+    let mayEnd = true;
+    replica.group.step = (message, release) => {
+      if (mayEnd && replica.status.logEndOffset >= offset) {
+        release?.();
+        return;
+      }
+      const last = message.type === MessageType.Append ? message.entries.at(-1) : undefined;
+      if (last?.kind === EntryKind.Data) mayEnd = mayBeLast(last.data);
+      step(message, release);
+    };
   }
 
   leaderOf(topic: string): number | undefined {

@@ -7,6 +7,7 @@ import { SimClient } from '../restore/sim-client.ts';
 import { Trace } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
 import { NODES, RecoveryCluster } from './recovery-cluster.ts';
+import { makeTransactionsPlan, PAYMENTS, TransactionHistory, type TransactionsPlan } from './transaction-history.ts';
 
 const TOPIC = 'orders';
 const CLIENT_ID = 7;
@@ -27,6 +28,7 @@ export interface RecoveryRunPlan {
   readonly recordsMissed: number;
   /** Losses of power, each this long after an attempt to recover began to write. */
   readonly faults: readonly { readonly atMs: number; readonly kind: 'power' }[];
+  readonly transactions: TransactionsPlan;
 }
 
 export interface RecoveryResult {
@@ -46,7 +48,8 @@ export function makeRecoveryPlan(seed: number): RecoveryRunPlan {
     survivor: random.pick(NODES),
     recordsBefore: random.between(1, 20),
     recordsMissed: random.below(4),
-    faults: Array.from({ length: random.below(4) }, () => ({ atMs: random.below(120) / 10, kind: 'power' as const })),
+    faults: Array.from({ length: random.below(4) }, () => ({ atMs: random.below(200) / 10, kind: 'power' as const })),
+    transactions: makeTransactionsPlan(random),
   };
 }
 
@@ -80,6 +83,7 @@ class RecoveryRun {
   private readonly world: SimWorld;
   private readonly cluster: RecoveryCluster;
   private readonly lost: readonly number[];
+  private readonly transactions: TransactionHistory;
   private writtenCount = 0;
 
   constructor(plan: RecoveryRunPlan, world: SimWorld, cluster: RecoveryCluster) {
@@ -87,15 +91,17 @@ class RecoveryRun {
     this.world = world;
     this.cluster = cluster;
     this.lost = NODES.filter((id) => id !== plan.survivor);
+    this.transactions = new TransactionHistory(plan.transactions);
   }
 
   async run(): Promise<void> {
-    const { plan, cluster, lost } = this;
+    const { plan, cluster, lost, transactions } = this;
     const { survivor } = plan;
     await this.start(NODES);
-    await this.on(survivor, (server) => server.createTopics([{ name: TOPIC, partitions: 1 }]));
+    await this.on(survivor, (server) => server.createTopics([{ name: TOPIC, partitions: 1 }, PAYMENTS]));
     const kept = await this.write(plan.recordsBefore);
     await this.untilReplicated([survivor], kept);
+    await this.transact();
     cluster.crash(survivor);
 
     await this.write(plan.recordsMissed);
@@ -111,6 +117,10 @@ class RecoveryRun {
     check(epoch > seenEpoch + 100, 'leader epochs rise after a recovery', () => `${epoch} after ${seenEpoch}`);
     const producerId = await this.producerId(survivor);
     check(producerId > seenProducerId, 'producer ids are not used again', () => `${producerId}`);
+    await this.asClient([survivor], 'the transactions are checked', async (client) => {
+      await transactions.checkOutcomes(client);
+      await transactions.checkRestarts(client);
+    });
     kept.push(...(await this.write(2)));
     await this.untilReplicated([survivor], kept);
 
@@ -122,6 +132,19 @@ class RecoveryRun {
     await this.untilReplicated(NODES, kept);
   }
 
+  /** Runs the transactions, while the survivor falls behind at another point in each of their partitions. */
+  private async transact(): Promise<void> {
+    const { plan, cluster, lost, transactions } = this;
+    await this.asClient(lost, 'the coordinators have their topics', (client) => transactions.prepare(client));
+    for (const lag of plan.transactions.lags) {
+      const { topic, partition } = lag;
+      const isMember = (id: number): boolean => (cluster.replica(id, topic, partition)?.status.leaderId ?? -1) !== -1;
+      await this.until(() => NODES.every(isMember), `${topic}-${partition} has its replicas`);
+      cluster.deafen(plan.survivor, lag, (batch) => transactions.mayBeLast(topic, batch));
+    }
+    await this.asClient(lost, 'the transactions are written', (client) => transactions.write(client));
+  }
+
   private async recover(): Promise<void> {
     const { plan, cluster, world } = this;
     const { survivor } = plan;
@@ -129,7 +152,10 @@ class RecoveryRun {
       const progress = { isApproved: false, isDone: false };
       cluster.recover(
         survivor,
-        () => Object.assign(progress, { isApproved: true }),
+        (planned, endings) => {
+          this.transactions.planned(planned, endings);
+          progress.isApproved = true;
+        },
         () => Object.assign(progress, { isDone: true }),
       );
       await this.until(() => progress.isApproved, 'the recovery is planned', CRASH_SLICE_US);
@@ -194,27 +220,45 @@ class RecoveryRun {
     await this.world.runFor(200_000);
   }
 
-  private async producerId(nodeId: number): Promise<number> {
-    const found: number[] = [];
-    this.world.start(CLIENT_ID, async (environment) => {
-      const client = new SimClient(environment, [nodeId]);
-      while (found.length === 0) {
+  private producerId(nodeId: number): Promise<number> {
+    return this.asClient([nodeId], 'a producer gets an id', async (client) => {
+      for (;;) {
         const request = { transactionalId: null, transactionTimeoutMs: 0 };
         const { errorCode, producerId } = await client.ask(initProducerIdApi, request);
-        if (errorCode === ErrorCode.NONE) found.push(Number(producerId));
-        else await client.sleep(100);
+        if (errorCode === ErrorCode.NONE) return Number(producerId);
+        await client.sleep(100);
       }
     });
-    await this.until(() => found.length > 0, 'a producer gets an id');
+  }
+
+  /** Runs `work` on the client's machine, with these nodes as bootstrap servers. */
+  private async asClient<Result>(
+    nodeIds: readonly number[],
+    what: string,
+    work: (client: SimClient) => Promise<Result>,
+  ): Promise<Result> {
+    const result = await this.outcomeOf<Result>(what, (watch) =>
+      this.world.start(CLIENT_ID, (environment) => watch(work(new SimClient(environment, nodeIds)))),
+    );
     this.world.kill(CLIENT_ID);
-    return found[0]!;
+    return result;
   }
 
   /** Runs `work` on a node's machine. */
-  private async on<Result>(id: number, work: (server: Server) => Promise<Result>): Promise<Result> {
+  private on<Result>(id: number, work: (server: Server) => Promise<Result>): Promise<Result> {
+    return this.outcomeOf(`n${id} responds`, (watch) =>
+      this.world.machine(id).run(() => watch(work(this.cluster.servers.get(id)!))),
+    );
+  }
+
+  /** Advances the time until the promise that `begin` passes on is settled. */
+  private async outcomeOf<Result>(
+    what: string,
+    begin: (watch: (work: Promise<Result>) => void) => void,
+  ): Promise<Result> {
     const outcomes: (() => Result)[] = [];
-    this.world.machine(id).run(() => {
-      work(this.cluster.servers.get(id)!).then(
+    begin((work) => {
+      work.then(
         (result) => outcomes.push(() => result),
         (error: unknown) =>
           outcomes.push(() => {
@@ -222,7 +266,7 @@ class RecoveryRun {
           }),
       );
     });
-    await this.until(() => outcomes.length > 0, `n${id} responds`);
+    await this.until(() => outcomes.length > 0, what);
     return outcomes[0]!();
   }
 

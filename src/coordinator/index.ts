@@ -7,3 +7,4 @@ export type { CoordinatedGroups, CopiedOffset, GroupOffsets } from './group/offs
 export { type ShareGroupSettings, shareGroupSettings } from './group/share-settings.ts';
 export { StoredProgress } from './stored-progress.ts';
 export { isCoordinatorBusy, type TransactionParticipant } from './transaction/participant/index.ts';
+export { type StoredLog, StoredTransactions, type TransactionOutcome } from './transaction/stored-transactions.ts';

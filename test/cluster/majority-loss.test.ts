@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AUDIT_RESOURCE } from '../../src/audit/index.ts';
-import { OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
+import { SurvivorRecovery } from '../../src/cluster/index.ts';
+import { created, ended, withPartitions } from '../../src/coordinator/transaction/core/transitions.ts';
+import { OPERATIONS_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
+import { recoveryReport } from '../../src/server/recover/recovery-report.ts';
+import { transactionBatch } from '../coordinator/support/transaction-batch.ts';
 import { TestNodes } from './nodes.ts';
 
 const FIVE = [1, 2, 3, 4, 5];
@@ -12,6 +16,7 @@ const OPTIONS = {
   featureLevel: { min: 1, max: OPERATIONS_LEVEL },
   settings: { 'balancer.delay.ms': '500' },
 };
+const APPEND = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
 const REPLICAS = [
   [1, 3],
   [2, 3],
@@ -27,9 +32,8 @@ test('two survivors of five continue with the replicas of both, and restart the 
     const offsets: number[] = [];
     for (const partition of REPLICAS.keys()) {
       await nodes.until(() => leaderOf(partition, ids) !== undefined, `t-${partition} has a leader`);
-      const options = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
       const batch = buildBatch([{ key: null, value: Buffer.from('v') }]);
-      offsets.push((await leaderOf(partition, ids)!.append(batch, options)).baseOffset);
+      offsets.push((await leaderOf(partition, ids)!.append(batch, APPEND)).baseOffset);
     }
     return offsets;
   };
@@ -72,3 +76,79 @@ test('two survivors of five continue with the replicas of both, and restart the 
     await nodes.close();
   }
 });
+
+for (const failsAt of [undefined, 0, 1, 2]) {
+  const course = failsAt === undefined ? 'a recovery' : `a recovery that is repeated after ${failsAt} logs`;
+  test(`${course} commits a decided transaction on all survivors, and aborts an open one`, async (t) => {
+    const nodes = new TestNodes();
+    const three = [1, 2, 3];
+    const options = { ...OPTIONS, members: three, settings: { 'transaction.state.log.num.partitions': '1' } };
+    const leaderOf = async (topic: string): Promise<Partition> => {
+      const find = () =>
+        three.map((id) => nodes.nodes.get(id)!.partition(topic, 0)).find((each) => each?.status.isLeader);
+      await nodes.until(() => find() !== undefined, `${topic} has a leader`);
+      return find()!;
+    };
+    try {
+      const started = await nodes.found(three, options);
+      // The recovery keeps these on nodes 1, 1 and 2.
+      for (const [name, replicas] of Object.entries({ [TRANSACTION_STATE]: [1, 3], a: [1, 2], b: [2, 3] })) {
+        const topic = { name, numPartitions: -1, replicationFactor: -1, configs: new Map() };
+        await started[0]!.controller.createTopic(
+          { ...topic, assignments: new Map([[0, replicas]]) },
+          { validateOnly: false, internal: true },
+        );
+      }
+      const partitions = new Map(['a', 'b'].map((topic) => [topic, new Set([0])]));
+      const [first, second] = [7, 8].map((producerId) =>
+        withPartitions(created(producerId, 60_000, 0), partitions, 1, 0),
+      );
+      const records = [
+        { transactionalId: 'decided', value: ended(first!, true, 0) },
+        { transactionalId: 'open', value: second! },
+      ];
+      await (await leaderOf(TRANSACTION_STATE)).append(transactionBatch(records), { ...APPEND, origin: 'coordinator' });
+      for (const topic of partitions.keys()) {
+        const leader = await leaderOf(topic);
+        for (const producerId of [7, 8]) {
+          const producer = { producerId, producerEpoch: 0, baseSequence: 0 };
+          const guard = leader.guardTransaction({ ...producer, transactionVersion: 1 });
+          const batch = buildBatch([{ key: null, value: Buffer.from('v') }], { ...producer, transactional: true });
+          assert.equal((await leader.append(batch, { ...APPEND, guard })).errorCode, 0);
+          guard.release();
+        }
+      }
+      await nodes.sleep(500);
+      await Promise.all(started.map((node) => node.kill()));
+
+      if (failsAt !== undefined) {
+        const { mock } = t.mock.method(SurvivorRecovery.prototype, 'termFor');
+        mock.mockImplementationOnce(() => assert.fail('interrupted'), failsAt);
+        await assert.rejects(
+          nodes.recover(three, () => true),
+          /interrupted/,
+        );
+      }
+      await nodes.recover(three, (plan, endings) => {
+        if (failsAt !== undefined) return true;
+        const report = recoveryReport(plan, endings);
+        assert.match(
+          report,
+          /They are aborted.*:\n {2}a-0 from 1, producer 8, transactional id "open"\n {2}b-0 from 1,/,
+        );
+        assert.match(report, /They are committed:\n {2}a-0 from 0, producer 7, transactional id "decided"\n/);
+        return true;
+      });
+      const survivors = await Promise.all(three.map((id) => nodes.open(id, options)));
+      await Promise.all(survivors.map((node) => node.start()));
+      for (const topic of partitions.keys()) {
+        const leader = await leaderOf(topic);
+        assert.equal(leader.status.lastStableOffset, 4);
+        assert.deepEqual(await leader.abortedTransactions(0, 4), [{ producerId: 8, firstOffset: 1 }]);
+      }
+      assert.equal((await leaderOf(TRANSACTION_STATE)).status.logEndOffset, 4, 'both ids have one tombstone');
+    } finally {
+      await nodes.close();
+    }
+  });
+}

@@ -1,18 +1,12 @@
 import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
 import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/base/index.ts';
-import {
-  Cluster,
-  type ClusterNode,
-  diskNodeStateStore,
-  NodeState,
-  type RecoveryPlan,
-} from '../../src/cluster/index.ts';
+import { Cluster, type ClusterNode, diskNodeStateStore, NodeState } from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { type Partition, ReplicaManager } from '../../src/replication/index.ts';
-import { recoverFolders } from '../../src/server/recover/recover-folders.ts';
+import { type RecoverOptions, recoverFolders } from '../../src/server/recover/recover-folders.ts';
 import { FakeNetwork, type FakeTransport } from './fake-network.ts';
 
 const SETTINGS: Readonly<Record<string, string>> = {
@@ -268,7 +262,7 @@ export class TestNodes {
   }
 
   /** Makes these stopped nodes the whole cluster, if `approve` returns true. */
-  recover(ids: readonly number[], approve: (plan: RecoveryPlan) => boolean): Promise<void> {
+  recover(ids: readonly number[], approve: RecoverOptions['approve']): Promise<void> {
     const clock = this.#clock;
     return recoverFolders({
       folders: ids.map((id) => ({ disk: this.#disk(id).mount(), isLoop: false })),

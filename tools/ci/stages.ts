@@ -117,8 +117,8 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'sim-recovery',
-    when: [...STORAGE, ...CLUSTER, 'sim/recovery/'],
-    seconds: 25,
+    when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-', 'src/coordinator/transaction/', 'sim/recovery/'],
+    seconds: 70,
     lane: 'background',
     commands: [tests('test/sim/recovery-mutants.long.ts'), seeds('recovery', 40)],
   },
@@ -189,7 +189,13 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'losses',
-    when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-progress.ts', 'compat/cluster/losses'],
+    when: [
+      ...STORAGE,
+      ...CLUSTER,
+      'src/coordinator/stored-',
+      'src/coordinator/transaction/stored-',
+      'compat/cluster/losses',
+    ],
     seconds: 45,
     needs: CLIENTS,
     commands: [scenarios(LOSSES)],

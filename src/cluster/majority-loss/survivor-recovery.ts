@@ -1,10 +1,16 @@
 import type { Clock, Uuid } from '../../base/index.ts';
 import { type LogSettings, logKey, type PartitionLog } from '../../log/index.ts';
-import { encodeEventBatch, METADATA_TOPIC, type MetadataEvent, rememberFactors } from '../../metadata/index.ts';
+import {
+  encodeEventBatch,
+  METADATA_TOPIC,
+  type MetadataEvent,
+  rememberFactors,
+  TRANSACTION_STATE,
+} from '../../metadata/index.ts';
 import { FORCED_TERM_STEP, type Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { forceSoleVoter } from './forced-log.ts';
-import type { PlannedPartition, RecoveryPlan, Survivor } from './recovery-plan.ts';
+import type { PlannedPartition, RecoveryPlan } from './recovery-plan.ts';
 import { REVOKED_FOLDERS, revokedFoldersOf } from './revoked-folders.ts';
 
 /** Skipped producer ids; far more than the lost nodes can have handed out without the survivors. */
@@ -32,9 +38,20 @@ export class SurvivorRecovery {
 
   /** `endings`: batches to append to some logs; `audit`: an event for the metadata. Rejects with LogError or DiskError. */
   async run(endings: Endings, audit: MetadataEvent): Promise<void> {
-    const { survivors, controller } = this.#plan;
+    const { survivors, controller, partitions } = this.#plan;
     await this.#mark(true);
-    for (const survivor of survivors) await this.#rewritePartitions(survivor, endings);
+    // After a crash, the next plan must end the remaining transactions as this one does. So a partition that is not
+    // complete must not come to look so, and what proves a commit goes only when all transactions have their markers.
+    await this.#deleteReplicas(({ condition }) => condition !== 'complete');
+    await this.#rewrite(
+      partitions.filter(({ topic }) => topic !== TRANSACTION_STATE),
+      endings,
+    );
+    await this.#rewrite(
+      partitions.filter(({ topic }) => topic === TRANSACTION_STATE),
+      endings,
+    );
+    await this.#deleteReplicas(({ condition }) => condition === 'complete');
     await this.#rewriteMetadata(audit);
     // Last, so that a crash never leaves only an older copy. These members get the metadata again when they start.
     for (const { logs } of survivors.filter((each) => each !== controller)) await logs.delete(METADATA_ID);
@@ -64,21 +81,34 @@ export class SurvivorRecovery {
     return new Map(known.map(({ directoryId, nodeId }) => [directoryId, String(nodeId)]));
   }
 
-  async #rewritePartitions({ record: { nodeId }, logs }: Survivor, endings: Endings): Promise<void> {
-    const own = this.#plan.partitions.filter((partition) => partition.nodeId === nodeId);
-    const kept = new Set(own.filter(({ condition }) => condition !== 'lost').map((partition) => logKey(partition)));
-    // Older replicas must not return to their groups with the members that they remember.
-    const obsolete = logs.found.filter((id) => id.topic !== METADATA_TOPIC && !kept.has(logKey(id)));
-    await Promise.all(obsolete.map((id) => logs.delete(id)));
-    const readable = own.filter(({ condition }) => condition !== 'damaged');
-    for (const some of slices(readable)) {
-      await Promise.all(
-        some.map(async (planned) => {
-          const { topic, topicId, partition, leaderEpoch } = planned;
-          const log = await logs.open({ topic, topicId, partition }, this.#settings);
-          await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch), endings.get(planned)?.batches);
-        }),
-      );
+  /**
+   * Deletes the replicas that are not kept, of the chosen partitions and of unknown ones. They must not return to their
+   * groups with the members that they remember.
+   */
+  async #deleteReplicas(isChosen: (partition: PlannedPartition) => boolean): Promise<void> {
+    const planned = new Map(this.#plan.partitions.map((partition) => [logKey(partition), partition]));
+    for (const { record, logs } of this.#plan.survivors) {
+      const obsolete = logs.found.filter((id) => {
+        const partition = planned.get(logKey(id));
+        if (partition === undefined) return id.topic !== METADATA_TOPIC;
+        return isChosen(partition) && (partition.nodeId !== record.nodeId || partition.condition === 'lost');
+      });
+      await Promise.all(obsolete.map((id) => logs.delete(id)));
+    }
+  }
+
+  async #rewrite(partitions: readonly PlannedPartition[], endings: Endings): Promise<void> {
+    for (const { record, logs } of this.#plan.survivors) {
+      const own = partitions.filter(({ nodeId, condition }) => nodeId === record.nodeId && condition !== 'damaged');
+      for (const some of slices(own)) {
+        await Promise.all(
+          some.map(async (planned) => {
+            const { topic, topicId, partition, nodeId, leaderEpoch } = planned;
+            const log = await logs.open({ topic, topicId, partition }, this.#settings);
+            await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch), endings.get(planned)?.batches);
+          }),
+        );
+      }
     }
   }
 

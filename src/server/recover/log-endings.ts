@@ -1,18 +1,23 @@
 import { type PlannedPartition, type RecoveryPlan, storedBatches } from '../../cluster/index.ts';
-import { StoredProgress } from '../../coordinator/index.ts';
+import {
+  type StoredLog,
+  StoredProgress,
+  StoredTransactions,
+  type TransactionOutcome,
+} from '../../coordinator/index.ts';
 import type { ActiveProducer, Offset, TimestampMs } from '../../log/index.ts';
-import { coordinatorTopics, LINK_SOURCE } from '../../metadata/index.ts';
+import { coordinatorTopics, LINK_SOURCE, TRANSACTION_STATE } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
 
 /** The most offsets that one batch can take. A group that is further ahead is out of range, and is told so. */
 const SKIPPED_OFFSETS_MAX = 2 ** 31 - 1;
 
-/** What a recovery appends to a log that has less than the coordinators know of. */
+/** What a recovery appends to a log, so that it agrees with logs that end at other moments. */
 export interface LogEnding {
-  /** Producers with an open transaction that no coordinator would end. */
-  readonly aborted: readonly ActiveProducer[];
-  /** The offset of the next record. A group that has committed it would skip new records with lower offsets. */
-  readonly nextOffset: Offset;
+  /** All transactions that are open in the log. */
+  readonly transactions: readonly TransactionOutcome[];
+  /** Set if groups have passed the log's end: the offset of the next record. They would skip lower ones. */
+  readonly continuesAt: Offset | undefined;
   readonly batches: readonly Buffer[];
 }
 
@@ -21,41 +26,60 @@ export type LogEndings = ReadonlyMap<PlannedPartition, LogEnding>;
 
 /** Compares the surviving logs with those of the coordinators. Changes nothing. Rejects with LogError. */
 export async function planEndings({ partitions, state }: RecoveryPlan, nowMs: TimestampMs): Promise<LogEndings> {
-  const progress = new StoredProgress();
-  for (const { topic, log } of partitions) {
-    if (log === undefined || !coordinatorTopics.has(topic)) continue;
-    for await (const { buffers } of storedBatches(log)) for (const buffer of buffers) progress.add(topic, buffer);
-  }
-  const endings = new Map<PlannedPartition, LogEnding>();
-  for (const partition of partitions) {
-    const { configs } = state.topic(partition.topic)!;
+  const own = partitions.filter(({ topic, condition }) => {
+    const { configs } = state.topic(topic)!;
     // Copies get the missing records again from their source, with the same offsets.
     const isCopy = configs.has(LINK_SOURCE) || (configs.get('remote.source') ?? '') !== '';
-    if (isCopy || partition.condition === 'damaged') continue;
-    const ending = endingOf(partition, progress, nowMs);
-    if (ending.batches.length > 0) endings.set(partition, ending);
+    return !isCopy && condition !== 'damaged';
+  });
+  const progress = new StoredProgress();
+  const stored = new StoredTransactions(own.flatMap(openProducers));
+  for (const partition of own) {
+    const { topic, log } = partition;
+    if (log === undefined || !coordinatorTopics.has(topic)) continue;
+    for await (const { buffers } of storedBatches(log)) {
+      for (const buffer of buffers) {
+        if (topic === TRANSACTION_STATE) stored.add(storedLog(partition), log.committedOffset, buffer);
+        else progress.add(topic, buffer);
+      }
+    }
   }
-  return endings;
+  const endings = own.map((partition) => [partition, endingOf(partition, progress, stored, nowMs)] as const);
+  return new Map(endings.filter(([, { batches }]) => batches.length > 0));
 }
 
-function endingOf(partition: PlannedPartition, progress: StoredProgress, timestampMs: TimestampMs): LogEnding {
-  const aborted = (partition.log?.producers.list() ?? []).filter(
-    (producer) => producer.currentTxnStartOffset !== -1 && !progress.isCoordinated(partition, producer),
-  );
-  const batches = aborted.map(({ producerId, producerEpoch, coordinatorEpoch }) =>
+function endingOf(
+  partition: PlannedPartition,
+  progress: StoredProgress,
+  stored: StoredTransactions,
+  timestampMs: TimestampMs,
+): LogEnding {
+  if (partition.topic === TRANSACTION_STATE) {
+    return { transactions: [], continuesAt: undefined, batches: stored.tombstones(partition.partition, timestampMs) };
+  }
+  const transactions = stored.outcomesIn(storedLog(partition), openProducers(partition));
+  const markers = transactions.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, commits }) =>
     buildTransactionMarker({
       // Coordinators assign only safe integers.
       producerId: Number(producerId),
       producerEpoch,
       coordinatorEpoch: Math.max(coordinatorEpoch, 0),
-      committed: false,
+      committed: commits,
       timestampMs,
     }),
   );
-  const endOffset = partition.endOffset + batches.length;
-  const nextOffset = progress.furthestOffset(partition);
-  if (nextOffset <= endOffset || nextOffset - endOffset > SKIPPED_OFFSETS_MAX) {
-    return { aborted, nextOffset: endOffset, batches };
+  const endOffset = partition.endOffset + markers.length;
+  const continuesAt = progress.furthestOffset(partition);
+  if (continuesAt <= endOffset || continuesAt - endOffset > SKIPPED_OFFSETS_MAX) {
+    return { transactions, continuesAt: undefined, batches: markers };
   }
-  return { aborted, nextOffset, batches: [...batches, buildEmptyBatch(endOffset, nextOffset)] };
+  return { transactions, continuesAt, batches: [...markers, buildEmptyBatch(endOffset, continuesAt)] };
+}
+
+function openProducers({ log }: PlannedPartition): readonly ActiveProducer[] {
+  return (log?.producers.list() ?? []).filter(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+}
+
+function storedLog({ topic, topicId, partition, condition }: PlannedPartition): StoredLog {
+  return { topic, topicId, partition, isComplete: condition === 'complete' };
 }

@@ -1,7 +1,7 @@
 import { counted } from '../../base/index.ts';
 import type { RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
 import type { LogId } from '../../log/index.ts';
-import { coordinatorTopics } from '../../metadata/index.ts';
+import { coordinatorTopics, TRANSACTION_STATE } from '../../metadata/index.ts';
 import type { LogEndings } from './log-endings.ts';
 
 /** The worst first. */
@@ -44,16 +44,21 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
     partitions.flatMap((each) => (each.damage === undefined ? [] : [`${nameOf(each)} on ${each.damage}`])),
   );
   section(
-    'No coordinator would end these transactions. They are aborted, even if their producer has committed them:',
-    [...endings].flatMap(([partition, { aborted }]) =>
-      aborted.map((each) => `${nameOf(partition)} from ${each.currentTxnStartOffset}, producer ${each.producerId}`),
-    ),
+    'These transactions are open, and no surviving record proves a commit. They are aborted, even if their producer has committed them:',
+    transactionsOf(endings, false),
   );
   section(
+    'These transactions are open, and their coordinator has stored a commit. They are committed:',
+    transactionsOf(endings, true),
+  );
+  if (partitions.some(({ topic }) => topic === TRANSACTION_STATE)) {
+    lines.push('', 'All transactional ids are deleted. Restart their producers, which then get new producer ids.');
+  }
+  section(
     'Groups have read lost records of these partitions. So that they skip no new ones, the offsets continue later:',
-    [...endings]
-      .filter(([{ endOffset }, { aborted, nextOffset }]) => nextOffset > endOffset + aborted.length)
-      .map(([partition, { nextOffset }]) => `${nameOf(partition)} continues at ${nextOffset}`),
+    [...endings].flatMap(([partition, { continuesAt }]) =>
+      continuesAt === undefined ? [] : [`${nameOf(partition)} continues at ${continuesAt}`],
+    ),
   );
   section(
     'These topics are tiered. Uploads beyond the end of a partition are deleted, so copy them first if you need them:',
@@ -61,6 +66,17 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   );
   section('The metadata does not know these logs. They are deleted:', unknownLogs.map(nameOf));
   return lines.join('\n');
+}
+
+function transactionsOf(endings: LogEndings, areCommitted: boolean): readonly string[] {
+  return [...endings].flatMap(([partition, { transactions }]) =>
+    transactions
+      .filter(({ commits }) => commits === areCommitted)
+      .map(({ producer: { currentTxnStartOffset, producerId }, transactionalId }) => {
+        const id = transactionalId === undefined ? '' : `, transactional id ${JSON.stringify(transactionalId)}`;
+        return `${nameOf(partition)} from ${currentTxnStartOffset}, producer ${producerId}${id}`;
+      }),
+  );
 }
 
 function nameOf({ topic, partition }: LogId): string {
