@@ -4,11 +4,12 @@ import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { Metadata } from '../../metadata/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { ObjectStoreError } from '../../object-store/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
-import { successorsPrefix } from '../format/keys.ts';
 import { ControllerCopies } from './controller-copies.ts';
+import type { SeriesStore } from './copy-series.ts';
 import { OffsetCopies } from './offset-copies.ts';
+import type { OwnedStore } from './owned-store.ts';
 import { serveRetentionDefaults } from './retention-defaults.ts';
 import { SchemaCopies } from './schema-copies.ts';
 import { serveWatermarks } from './watermark-reports.ts';
@@ -17,7 +18,7 @@ import { serveWatermarks } from './watermark-reports.ts';
 const LAST_WRITE_MS = 2_000;
 
 export interface ClusterCopiesOptions {
-  readonly store: ObjectStore;
+  readonly store: OwnedStore;
   readonly metadata: Metadata;
   readonly election: ControllerElection;
   readonly calls: NodeCalls;
@@ -34,6 +35,9 @@ export interface ClusterCopiesOptions {
  */
 export class ClusterCopies {
   readonly #options: ClusterCopiesOptions;
+  /** Adds to `#old` instead of deleting. */
+  readonly #seriesStore: SeriesStore;
+  readonly #old: string[] = [];
   readonly #offsets: OffsetCopies;
   readonly #schemas: SchemaCopies;
   readonly #task: IntervalTask;
@@ -41,13 +45,24 @@ export class ClusterCopies {
   #controller: { readonly term: number; readonly copies: ControllerCopies } | undefined;
   #closed: Promise<void> | undefined;
   #isFailing = false;
-  #isReplaced = false;
 
   constructor(options: ClusterCopiesOptions) {
-    const { calls, partitions, metadata, clock, election, config } = options;
+    const { store, calls, partitions, metadata, clock, election, config } = options;
     this.#options = options;
-    this.#offsets = new OffsetCopies(options);
-    this.#schemas = new SchemaCopies({ ...options, schemaTopic: config.string('kafkastore.topic') });
+    this.#seriesStore = {
+      get: (key) => store.get(key),
+      list: (prefix) => store.list(prefix),
+      put: (key, body, signal) => store.put(key, body, signal),
+      remove: async (keys) => {
+        for (const key of keys) this.#old.push(key);
+      },
+    };
+    this.#offsets = new OffsetCopies({ ...options, store: this.#seriesStore });
+    this.#schemas = new SchemaCopies({
+      ...options,
+      store: this.#seriesStore,
+      schemaTopic: config.string('kafkastore.topic'),
+    });
     serveWatermarks(calls, partitions);
     serveRetentionDefaults(calls, config, metadata);
     const intervalMs = (): number => this.#intervalMs;
@@ -55,11 +70,6 @@ export class ClusterCopies {
     this.#stopListening = election.onChange(() => {
       if (election.isActive && election.epoch !== this.#controller?.term) this.#task.hurry();
     });
-  }
-
-  /** Another cluster was restored from this one and owns its objects, so this one must neither write nor delete any. */
-  get isReplaced(): boolean {
-    return this.#isReplaced;
   }
 
   /**
@@ -95,11 +105,14 @@ export class ClusterCopies {
   async #write(signal: AbortSignal): Promise<void> {
     const { store, logger } = this.#options;
     try {
-      await this.#lookForSuccessor();
-      if (this.#isReplaced) return;
-      await this.#controllerCopies()?.write(signal);
-      await this.#offsets.write(signal);
-      await this.#schemas.write(signal);
+      if ((await store.lookForSuccessor()) !== undefined) return;
+      try {
+        await this.#controllerCopies()?.write(signal);
+        await this.#offsets.write(signal);
+        await this.#schemas.write(signal);
+      } finally {
+        await this.#removeOld();
+      }
       if (this.#isFailing) logger.info({}, 'metadata and offsets are copied to the object store again');
       this.#isFailing = false;
     } catch (error) {
@@ -113,22 +126,16 @@ export class ClusterCopies {
     }
   }
 
-  async #lookForSuccessor(): Promise<void> {
-    const { store, metadata, logger } = this.#options;
-    let found: string | undefined;
-    for await (const { key } of store.list(successorsPrefix(metadata.clusterId))) found = key;
-    if (found !== undefined && !this.#isReplaced) {
-      const text = `this cluster was lost and restored as another one, which owns its object store now: stop this node. If the restore was a mistake, delete ${found} in the store`;
-      logger.error({ store: store.description }, text);
-    }
-    this.#isReplaced = found !== undefined;
+  /** One request deletes the old versions of a whole round. After a failure, their series find them again. */
+  async #removeOld(): Promise<void> {
+    if (this.#old.length > 0) await this.#options.store.remove(this.#old.splice(0));
   }
 
   #controllerCopies(): ControllerCopies | undefined {
     const { election } = this.#options;
     if (!election.isActive) this.#controller = undefined;
     else if (this.#controller?.term !== election.epoch) {
-      const options = { ...this.#options, intervalMs: () => this.#intervalMs };
+      const options = { ...this.#options, store: this.#seriesStore, intervalMs: () => this.#intervalMs };
       this.#controller = { term: election.epoch, copies: new ControllerCopies(options, election.epoch) };
     }
     return this.#controller?.copies;

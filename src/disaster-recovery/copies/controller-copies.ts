@@ -3,19 +3,19 @@ import type { NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RetentionDefaults } from '../../copies/index.ts';
 import type { Metadata, MetadataEvent } from '../../metadata/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { ObjectStoreError } from '../../object-store/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { encodeAlive } from '../format/alive.ts';
 import { type CopyKind, copyPrefix, parseCopyKey } from '../format/keys.ts';
 import { encodeMetadataCopy } from '../format/metadata-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
-import { CopySeries } from './copy-series.ts';
+import { CopySeries, type SeriesStore } from './copy-series.ts';
 import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
 import { askForWatermarks } from './watermark-reports.ts';
 
 export interface ControllerCopiesOptions {
-  readonly store: ObjectStore;
+  readonly store: SeriesStore;
   readonly metadata: Metadata;
   readonly calls: NodeCalls;
   readonly config: LiveConfig;

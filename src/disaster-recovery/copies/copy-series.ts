@@ -1,6 +1,8 @@
 import type { ObjectStore } from '../../object-store/index.ts';
 import { versionName } from '../format/keys.ts';
 
+export type SeriesStore = Pick<ObjectStore, 'get' | 'list' | 'put' | 'remove'>;
+
 /** Old versions are listed again after this many writes, since a delayed write may have arrived late. */
 const RELIST_AFTER_WRITES = 100;
 
@@ -9,13 +11,13 @@ const RELIST_AFTER_WRITES = 100;
  * current. Older versions are deleted once a newer one is stored.
  */
 export class CopySeries {
-  readonly #store: ObjectStore;
+  readonly #store: SeriesStore;
   readonly #prefix: string;
   readonly #term: number;
   #counter = 0;
   #old: string[] = [];
 
-  constructor(store: ObjectStore, prefix: string, term: number) {
+  constructor(store: SeriesStore, prefix: string, term: number) {
     this.#store = store;
     this.#prefix = prefix;
     this.#term = term;

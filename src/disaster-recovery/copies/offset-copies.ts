@@ -1,13 +1,12 @@
 import type { Clock } from '../../base/index.ts';
 import type { CoordinatedGroups, GroupCoordinator } from '../../coordinator/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
 import { copyPrefix } from '../format/keys.ts';
 import { encodeOffsetsCopy } from '../format/offsets-copy.ts';
-import { CopySeries } from './copy-series.ts';
+import { CopySeries, type SeriesStore } from './copy-series.ts';
 
 export interface OffsetCopiesOptions {
-  readonly store: ObjectStore;
+  readonly store: SeriesStore;
   readonly metadata: MetadataView;
   readonly groups: Pick<GroupCoordinator, 'coordinatedGroups'>;
   readonly clock: Clock;

@@ -1,16 +1,15 @@
 import type { Offset } from '../../log/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
 import type { Partition, PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix, schemasNumber } from '../format/keys.ts';
-import { CopySeries } from './copy-series.ts';
+import { CopySeries, type SeriesStore } from './copy-series.ts';
 
 const READ_BYTES = 1_048_576;
 /** Maximum snapshot size; a larger topic needs `remote.storage.enable`. Thousands of schemas take a few megabytes. */
 const COPY_BYTES_MAX = 268_435_456;
 
 export interface SchemaCopiesOptions {
-  readonly store: ObjectStore;
+  readonly store: SeriesStore;
   readonly metadata: MetadataView;
   readonly partitions: Pick<PartitionDirectory, 'get'>;
   /** The topic of the schema registry. */

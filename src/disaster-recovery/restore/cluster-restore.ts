@@ -9,7 +9,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
-import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
+import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
 import { asApiError } from '../source/stored-batches.ts';
 import { findStoredPartitions } from '../source/stored-partitions.ts';
@@ -21,7 +21,7 @@ import { restoreGroup } from './restore-offsets.ts';
 import { type PlannedTopic, planRestore, type RestorePlan } from './restore-plan.ts';
 import { restoreSettings, skipProducerIds } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
-import { type Losses, markSuccessor, readSuccession, type Succession } from './succession.ts';
+import { type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
 import { surveyClusters } from './survey.ts';
 import { topicsToReplace } from './target-check.ts';
 
@@ -51,7 +51,6 @@ export interface ClusterRestoreOptions {
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
   readonly #isSameStore: boolean;
-  readonly #notes: string[] = [];
   /** Ids of the empty topics that restored ones replace, by name. */
   readonly #replaced = new Map<string, Uuid>();
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
@@ -72,10 +71,11 @@ export class ClusterRestore {
     const clusters = await surveyClusters(source, await listClusters(source));
     const cluster = chooseCluster(clusters, ownId, request.clusterId, source.description);
     const earlier = request.dryRun ? undefined : await this.#refuseSecondTime(cluster.clusterId);
-    if (!request.dryRun) yield* this.#refuseLive(cluster);
+    const owners = ownersOf(clusters, cluster.clusterId).filter((id) => id !== ownId);
+    if (!request.dryRun) yield* this.#refuseLive(owners);
     yield this.#step('reading the copies');
-    const lost = await readClusterSource(source, cluster, this.#options.config.string('kafkastore.topic'));
-    const plan = await this.#plan(lost);
+    if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
+    const { lost, plan, notes: planNotes } = await this.#plan(cluster.clusterId);
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
@@ -97,7 +97,7 @@ export class ClusterRestore {
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));
     }
-    const notes = [...this.#notes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
+    const notes = [...planNotes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
     const report = clusterReport(lost, plan, losses(), counts, notes);
     if (this.#failures.length > 0) {
       yield { ...this.#step('not everything is restored'), report };
@@ -107,8 +107,27 @@ export class ClusterRestore {
     yield { message: request.dryRun ? 'nothing was changed' : 'restored', done: 1, total: 1, report };
   }
 
-  async #plan(lost: ClusterSource): Promise<RestorePlan> {
+  /**
+   * Stops the earlier owners of the objects from deleting any, should they come back. Until then they may have, so the
+   * plan that is made here serves only to refuse a restore before it has any effect.
+   */
+  async #takeOver(clusterId: Uuid, owners: readonly Uuid[]): Promise<void> {
+    const { plan } = await this.#plan(clusterId);
+    topicsToReplace(plan, this.#options.metadata, await this.#watermarks(), false);
+    // The mark of the lost cluster comes last, since further attempts take it for all of them.
+    const others = this.#isSameStore ? owners.filter((id) => id !== clusterId) : [];
+    for (const id of [...others, clusterId]) await this.#mark(id, { state: 'begun' });
+  }
+
+  async #plan(clusterId: Uuid): Promise<{ lost: ClusterSource; plan: RestorePlan; notes: readonly string[] }> {
     const { source, config, calls } = this.#options;
+    const schemaTopic = config.string('kafkastore.topic');
+    const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
+    const lost = await readClusterSource(
+      source,
+      listed ?? { clusterId, copies: new Map(), successors: [] },
+      schemaTopic,
+    );
     const { metadata } = lost;
     const unknown = new Set<string>();
     const stored = await findStoredPartitions(source, ({ topic, topicId }) => {
@@ -120,17 +139,17 @@ export class ClusterRestore {
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-    const plan = planRestore({ source: lost, stored, schemaTopic: config.string('kafkastore.topic'), defaults });
-    this.#notes.push(...lost.problems, ...stored.problems);
-    this.#notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
-    if (metadata === undefined) this.#noteMissingMetadata(plan);
-    else if (plan.topics.length === 0) this.#notes.push('The cluster had no topics when its metadata were copied.');
+    const plan = planRestore({ source: lost, stored, schemaTopic, defaults });
+    const notes = [...lost.problems, ...stored.problems];
+    notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
+    if (metadata === undefined) notes.push(this.#missingMetadataNote(plan));
+    else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
     if (unknown.size > 0) {
-      this.#notes.push(
+      notes.push(
         `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
       );
     }
-    return plan;
+    return { lost, plan, notes };
   }
 
   #incomplete(): ApiError {
@@ -142,13 +161,13 @@ export class ClusterRestore {
     );
   }
 
-  /** Refuses a cluster that runs, or whose successor runs: both would write to the same objects. */
-  async *#refuseLive({ clusterId, successors }: ListedCluster): AsyncIterable<RestoreStep> {
+  /** Refuses if one of these clusters runs: both would write to the same objects. */
+  async *#refuseLive(clusterIds: readonly Uuid[]): AsyncIterable<RestoreStep> {
     const { metadata, source, store, clock, signal } = this.#options;
     const ownId = metadata.clusterId;
     const aheadMs = this.#isSameStore ? await clockDifference(store, ownId, clock) : 0;
     const storeMs = (): number => clock.wallMs() + aheadMs;
-    for (const id of [clusterId, ...successors].filter((each) => each !== '' && each !== ownId)) {
+    for (const id of clusterIds.filter((each) => each !== '')) {
       const watch = watchLiveness({ store: source, clusterId: id, storeMs, clock, signal });
       let next = await watch.next();
       while (next.done !== true) {
@@ -217,14 +236,12 @@ export class ClusterRestore {
     }
   }
 
-  #noteMissingMetadata({ topics }: RestorePlan): void {
+  #missingMetadataNote({ topics }: RestorePlan): string {
     const { source } = this.#options;
     if (topics.length === 0) {
       throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
     }
-    this.#notes.push(
-      'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.',
-    );
+    return 'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';
   }
 
   #step(message: string): RestoreStep {

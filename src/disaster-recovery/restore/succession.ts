@@ -2,6 +2,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { RestoreReport } from '../../cluster/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { successorKey } from '../format/keys.ts';
+import type { ListedCluster } from '../source/cluster-listing.ts';
 
 /** Placeholder id for a lost cluster of which only topics remain. */
 const UNKNOWN = 'unknown';
@@ -17,6 +18,13 @@ export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, s
   const losses =
     succession.state === 'begun' && succession.losses !== undefined ? JSON.stringify(succession.losses) : '';
   return store.put(successorKey(lost || UNKNOWN, successor), Buffer.from(`${succession.state}\n${losses}`));
+}
+
+/** A lost cluster and all that were restored from it, directly or not. They have the same topic ids, and so objects. */
+export function ownersOf(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid): Uuid[] {
+  const owners = new Set([lost]);
+  for (const id of owners) for (const successor of clusters.get(id)?.successors ?? []) owners.add(successor);
+  return [...owners];
 }
 
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */

@@ -97,7 +97,7 @@ async function startUploads(
     logger,
   });
   disposers.defer(() => recovery.close());
-  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, isReplaced: () => recovery.isReplaced }));
+  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore: recovery.ownedStore }));
   link.serveAdmin(() => ({ ...cluster.operations, recovery }));
   return recovery;
 }

@@ -2,6 +2,7 @@ import type { Clock, Logger, Random } from '../../base/index.ts';
 import type { ClusterNode, ClusterRecovery } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
+import type { OwnedStore } from '../../disaster-recovery/index.ts';
 import type { NewTopic } from '../../metadata/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
 import type { Tiering } from './tiering.ts';
@@ -21,8 +22,8 @@ export interface NodeRecoveryOptions {
 export interface NodeRecovery extends ClusterRecovery {
   /** See BrokerServices. */
   attachTopic(topic: NewTopic): Promise<NewTopic>;
-  /** See ClusterCopies. */
-  readonly isReplaced: boolean;
+  /** The store for everything that runs in the background and deletes objects. */
+  readonly ownedStore: OwnedStore;
   /** See ClusterCopies.finish. */
   finishCopies(): Promise<void>;
   close(): Promise<void>;
@@ -30,23 +31,24 @@ export interface NodeRecovery extends ClusterRecovery {
 
 /** Starts to upload metadata and offsets to the object store, and to follow attached topics. */
 export async function openRecovery(options: NodeRecoveryOptions): Promise<NodeRecovery> {
-  const { attachTopic, AttachedTopics, ClusterCopies, Recovery } = await import('../../disaster-recovery/index.ts');
-  const { tiering, cluster, partitions } = options;
+  const { attachTopic, AttachedTopics, ClusterCopies, OwnedStore, Recovery } = await import(
+    '../../disaster-recovery/index.ts'
+  );
+  const { tiering, cluster, partitions, config } = options;
   const { store, sources } = tiering;
   const { metadata } = cluster;
   const services = { ...options, ...cluster, store, sources };
   sources.follow(metadata);
   const attach = (topic: NewTopic): Promise<NewTopic> => attachTopic(services, topic);
-  const copies = new ClusterCopies({ ...services, partitions });
-  const attached = new AttachedTopics({ ...services, partitions: () => partitions.all() });
+  const ownedStore = new OwnedStore({ ...services, validMs: () => config.number('recovery.copy.interval.ms') });
+  const copies = new ClusterCopies({ ...services, store: ownedStore, partitions });
+  const attached = new AttachedTopics({ ...services, store: ownedStore, partitions: () => partitions.all() });
   const recovery = new Recovery({ ...services, partitions, attachTopic: attach });
   return {
     attachTopic: attach,
     restoreCluster: (request, signal) => recovery.restoreCluster(request, signal),
     restoreTopic: (request, signal) => recovery.restoreTopic(request, signal),
-    get isReplaced() {
-      return copies.isReplaced;
-    },
+    ownedStore,
     finishCopies: () => copies.finish(),
     async close() {
       await Promise.all([attached.close(), copies.close()]);

@@ -1,7 +1,7 @@
 import type { CopyState } from '../../api/index.ts';
 import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
-import type { AttachedSources } from '../../disaster-recovery/index.ts';
+import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
 import { type Metadata, OBJECT_STORE_LEVEL } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
@@ -29,8 +29,7 @@ export interface TieredNode {
   readonly nodeId: number;
   readonly partitions: ReplicaManager;
   readonly metadata: Metadata;
-  /** Whether another cluster was restored from this one and owns the objects. */
-  readonly isReplaced: () => boolean;
+  readonly ownedStore: OwnedStore;
 }
 
 /** A node's use of an object store. */
@@ -73,10 +72,10 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     families,
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
-    copy({ nodeId, partitions, metadata, isReplaced }) {
-      const mayCopy = (): boolean => metadata.featureLevel >= OBJECT_STORE_LEVEL && !isReplaced();
+    copy({ nodeId, partitions, metadata, ownedStore }) {
+      const mayCopy = (): boolean => metadata.featureLevel >= OBJECT_STORE_LEVEL && !ownedStore.isReplaced;
       const copier = new RemoteCopier({
-        store,
+        store: ownedStore,
         clock,
         random,
         logger,
@@ -90,7 +89,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         }),
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {
-          list: () => (metadata.controllerId === nodeId && !isReplaced() ? deletedTopics(metadata) : []),
+          list: () => (metadata.controllerId === nodeId && !ownedStore.isReplaced ? deletedTopics(metadata) : []),
           forget: (id) => metadata.propose([{ kind: 'topic-objects-deleted', id }]),
         },
         defer: (callback) => void defer(callback),
