@@ -11,10 +11,12 @@ import type { GroupCoordinator } from '../coordinator/index.ts';
 import { ApiError, type Controller, type Metadata, type NewTopic } from '../metadata/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
+import type { PartitionDirectory } from '../replication/index.ts';
 import type { AttachedSources } from './attached/attached-sources.ts';
 import { ClusterRestore } from './restore/cluster-restore.ts';
 import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
 import { serveOffsets } from './restore/restore-offsets.ts';
+import { serveLogEnds } from './restore/target-check.ts';
 import { asApiError } from './source/stored-batches.ts';
 import { copyTopic } from './topics/topic-copy.ts';
 
@@ -26,7 +28,7 @@ export interface RecoveryOptions {
   /** Completes a topic with `remote.source`. */
   readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
   readonly calls: NodeCalls;
-  readonly partitions: RefilledPartitions;
+  readonly partitions: RefilledPartitions & Pick<PartitionDirectory, 'all'>;
   readonly groups: Pick<GroupCoordinator, 'findNode' | 'restoreOffsets'>;
   readonly config: LiveConfig;
   readonly clock: Clock;
@@ -46,6 +48,7 @@ export class Recovery implements ClusterRecovery {
     this.#options = options;
     serveRefill(calls, partitions, clock);
     serveOffsets(calls, groups);
+    serveLogEnds(calls, partitions);
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {

@@ -7,8 +7,6 @@ import { ApiError, type Controller, type Metadata, type NewTopic } from '../../m
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
-import { askForWatermarks } from '../copies/watermark-reports.ts';
-import { Watermarks } from '../format/watermarks-copy.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
 import { asApiError } from '../source/stored-batches.ts';
@@ -51,8 +49,6 @@ export interface ClusterRestoreOptions {
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
   readonly #isSameStore: boolean;
-  /** Ids of the empty topics that restored ones replace, by name. */
-  readonly #replaced = new Map<string, Uuid>();
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
   readonly #unverified = new Map<Uuid, readonly (readonly Transaction[])[]>();
@@ -82,17 +78,16 @@ export class ClusterRestore {
     const losses = (): Losses => lossesOf(plan, this.#unverified, present, earlier?.losses);
     if (!request.dryRun) {
       this.#total = plan.topics.length + plan.groups.length + 1;
-      for (const topic of topicsToReplace(plan, metadata, await this.#watermarks(), earlier !== undefined)) {
-        this.#replaced.set(topic.name, topic.id);
-      }
       await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
       await skipProducerIds(lost.metadata, metadata, controller);
       this.#done++;
-      // Delete first, since deleting a topic also deletes the committed offsets for its name.
-      for (const id of this.#replaced.values()) await controller.deleteTopic(id);
+      // Delete directly after the check, since producers may be running, and before groups are restored, since deleting
+      // a topic also deletes the committed offsets for its name.
+      const replaced = await topicsToReplace(this.#options, plan, earlier !== undefined);
+      await Promise.all(replaced.map(({ id }) => controller.deleteTopic(id)));
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));
@@ -113,7 +108,7 @@ export class ClusterRestore {
    */
   async #takeOver(clusterId: Uuid, owners: readonly Uuid[]): Promise<void> {
     const { plan } = await this.#plan(clusterId);
-    topicsToReplace(plan, this.#options.metadata, await this.#watermarks(), false);
+    await topicsToReplace(this.#options, plan, false);
     // The mark of the lost cluster comes last, since further attempts take it for all of them.
     const others = this.#isSameStore ? owners.filter((id) => id !== clusterId) : [];
     for (const id of [...others, clusterId]) await this.#mark(id, { state: 'begun' });
@@ -197,13 +192,6 @@ export class ClusterRestore {
       ErrorCode.INVALID_REQUEST,
       `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
     );
-  }
-
-  async #watermarks(): Promise<Watermarks> {
-    const { metadata, calls } = this.#options;
-    const watermarks = new Watermarks();
-    for (const nodeId of metadata.brokers.keys()) await askForWatermarks(calls, nodeId, watermarks);
-    return watermarks;
   }
 
   async #restoreTopic(topic: PlannedTopic): Promise<void> {

@@ -1,35 +1,76 @@
 import type { Uuid } from '../../base/index.ts';
+import type { NodeCalls } from '../../cluster/index.ts';
 import { ApiError, type Metadata, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { Watermarks } from '../format/watermarks-copy.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
 import type { RestorePlan } from './restore-plan.ts';
 
 const NAMED_MAX = 5;
+const METHOD = 'recovery.log-ends';
+const TIMEOUT_MS = 5_000;
+
+type LogEnd = readonly [topicId: Uuid, partition: number, logEndOffset: number];
+
+/**
+ * Serves the ends of the logs that this node leads, for some topics. The high watermark would not do: that of a new
+ * leader may be below acknowledged records.
+ */
+export function serveLogEnds(calls: NodeCalls, partitions: Pick<PartitionDirectory, 'all'>): void {
+  calls.serve(METHOD, async (topicIds: readonly Uuid[]): Promise<LogEnd[]> => {
+    const wanted = new Set(topicIds);
+    const led = [...partitions.all()].filter(({ topicId, status }) => wanted.has(topicId) && status.isLeader);
+    const isConfirmed = await Promise.all(led.map((each) => each.confirmLeadership()));
+    return led
+      .filter((_, at) => isConfirmed[at])
+      .map(({ topicId, partition, status }) => [topicId, partition, status.logEndOffset]);
+  });
+}
 
 /**
  * Returns the topics that restored ones replace: empty topics with the same name, such as the schema registry's. Throws
- * ApiError if the cluster has topics of its own. `continues`: an earlier attempt has begun, so only topics whose names
- * conflict are considered.
+ * ApiError if the cluster has topics of its own, or may have. `continues`: an earlier attempt has begun, so only topics
+ * whose names conflict are considered.
  */
-export function topicsToReplace(
+export async function topicsToReplace(
+  { metadata, calls }: { readonly metadata: Metadata; readonly calls: NodeCalls },
   plan: RestorePlan,
-  metadata: Metadata,
-  watermarks: Watermarks,
   continues: boolean,
-): readonly TopicImage[] {
+): Promise<readonly TopicImage[]> {
   const ids = new Set<Uuid>(plan.topics.map(({ id }) => id));
   const names = new Set(plan.topics.map(({ name }) => name));
   const others = metadata.state
     .topics()
     .filter(({ internal, id, name }) => !internal && !ids.has(id) && (!continues || names.has(name)));
-  const isEmpty = ({ id, partitions }: TopicImage): boolean =>
-    partitions.every(({ partition }) => (watermarks.get(id, partition)?.highWatermark ?? 0) === 0);
-  const own = others.filter((topic) => !names.has(topic.name) || !isEmpty(topic));
-  if (own.length === 0) return others;
-  const named = own.slice(0, NAMED_MAX).map(({ name }) => name);
-  const more = own.length > NAMED_MAX ? ` and ${own.length - NAMED_MAX} more` : '';
+  if (others.length === 0) return others;
+  const request = others.map(({ id }) => id);
+  const answers = await Promise.all(
+    [...metadata.brokers.keys()].map((nodeId) =>
+      calls.call<readonly Uuid[], LogEnd[]>(nodeId, METHOD, request, TIMEOUT_MS).catch(() => []),
+    ),
+  );
+  const ends = answers.flat();
+  const written = new Set(ends.filter(([, , end]) => end > 0).map(([id]) => id));
+  const own = others.filter(({ id, name }) => !names.has(name) || written.has(id)).map(({ name }) => name);
+  if (own.length > 0) {
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `This cluster has topics of its own: ${named(own)}. Delete them, or start the nodes with empty data folders. Single topics can be added with "chronik topic restore" and "chronik topic attach".`,
+    );
+  }
+  const reported = new Set(ends.map(([id, partition]) => `${id}/${partition}`));
+  const unknown = others.flatMap(({ id, name, partitions }) =>
+    partitions
+      .filter(({ partition }) => !reported.has(`${id}/${partition}`))
+      .map((each) => `${name}-${each.partition}`),
+  );
+  if (unknown.length === 0) return others;
   throw new ApiError(
     ErrorCode.INVALID_REQUEST,
-    `This cluster has topics of its own: ${named.join(', ')}${more}. Delete them, or start the nodes with empty data folders. Single topics can be added with "chronik topic restore" and "chronik topic attach".`,
+    `The restore would replace topics of this cluster that may have records: no leader answers for ${named(unknown)}. Start all nodes and repeat the command, or delete these topics.`,
   );
+}
+
+function named(names: readonly string[]): string {
+  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
+  return names.slice(0, NAMED_MAX).join(', ') + more;
 }
