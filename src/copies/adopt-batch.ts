@@ -2,8 +2,8 @@ import { batchHeader, buildBatch } from '../protocol/index.ts';
 
 const NONE = -1;
 /**
- * Added to the producer ids of another cluster, again with each further transfer. A cluster allocates its own ids from
- * 0 and never reaches this value.
+ * Added to the producer ids of another cluster, again with each further transfer. The ids that a cluster allocates
+ * itself stay below this value.
  */
 const FOREIGN_PRODUCERS = 2 ** 46;
 

@@ -1,4 +1,4 @@
-import { assert, type KeyedQueue, newUuid, type Random, type Uuid } from '../base/index.ts';
+import { assert, type KeyedQueue, newUuid, type Random, randomBelow, type Uuid } from '../base/index.ts';
 import { type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
@@ -23,6 +23,12 @@ import {
 
 /** Producer ids that are reserved in the log at a time. Those not allocated before a restart are lost, as in Kafka. */
 const PRODUCER_ID_BLOCK = 1_000;
+/**
+ * A cluster with an object store counts its producer ids from a random place in this range. It may be restored from
+ * another one, whose records and running producers keep their ids, and its own producers may start before that. Releases
+ * up to 0.4.0 stay below the range, and ids from 2^46 on are for the records of links and backups.
+ */
+const RANDOM_PRODUCER_IDS = { first: 2 ** 41, count: 2 ** 45 };
 
 interface GuardedReassignOptions extends ReassignOptions {
   /** Called when no other change of the partition is in progress. False refuses the move. */
@@ -171,7 +177,7 @@ export class TopicController implements TopicChanges {
     assert(count >= 1, 'at least one producer id is asked for');
     return this.#queue.run('producer-ids', async () => {
       if (this.#producerIds.next + count > this.#producerIds.end) {
-        const next = this.#metadata.state.nextProducerId;
+        const next = this.#firstFreeProducerId();
         const end = next + Math.max(count, PRODUCER_ID_BLOCK);
         await this.#metadata.propose([{ kind: 'producer-ids-allocated', next: end }]);
         this.#producerIds = { next, end };
@@ -180,6 +186,13 @@ export class TopicController implements TopicChanges {
       this.#producerIds.next += count;
       return { first, count };
     });
+  }
+
+  #firstFreeProducerId(): number {
+    const { nextProducerId } = this.#metadata.state;
+    const { first, count } = RANDOM_PRODUCER_IDS;
+    const jumps = nextProducerId < first && this.#config.boolean('remote.log.storage.system.enable');
+    return jumps ? first + randomBelow(this.#random, count) : nextProducerId;
   }
 
   async reassign(

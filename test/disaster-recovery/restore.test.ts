@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
-import { iterateBatches, readRecords } from '../../src/protocol/index.ts';
+import { ApiKey, type InitProducerIdResponse, iterateBatches, readRecords } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { jsonOf, runInProcess } from '../support/run-command.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { type LostCluster, startCluster } from './lab.ts';
 
 const TIERED = ['--config', 'remote.storage.enable=true', '--config', 'remote.copy.interval.ms=1000'];
@@ -221,4 +222,24 @@ test('a node that stops in order copies the newest high watermarks first', async
   await command(lost, ['produce', 'local'], 'gone\n');
   await lost.stop();
   assert.notEqual(await newestCopy(), first);
+});
+
+test('producers that start before and after a restore get no id of the lost cluster', async (t) => {
+  const producerId = async ({ bootstrapServers }: LostCluster): Promise<number> => {
+    const wire = await WireClient.connect(Number(bootstrapServers.split(':')[1]));
+    const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
+    const response = await wire.request<InitProducerIdResponse>(ApiKey.InitProducerId, 1, request);
+    wire.close();
+    assert.equal(response.errorCode, 0);
+    return response.producerId;
+  };
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  const ids = [await producerId(lost), await producerId(lost)];
+  await lost.stop();
+  const cluster = await startCluster(t, store);
+  ids.push(await producerId(cluster));
+  await command(cluster, ['cluster', 'restore']);
+  ids.push(await producerId(cluster));
+  assert.equal(new Set(ids).size, 4, String(ids));
 });

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApiError, METADATA_TOPIC, METADATA_TOPIC_ID, type NewTopic } from '../../src/metadata/index.ts';
 import { ErrorCode, errorInfo } from '../../src/protocol/index.ts';
-import { TestCluster } from '../cluster/support.ts';
+import type { FakePartition } from '../broker/support/fake-partition.ts';
+import { countingRandom, TestCluster } from '../cluster/support.ts';
 
 async function refusedWith(code: number, work: Promise<unknown>, message = /./): Promise<void> {
   await assert.rejects(work, (error) => {
@@ -225,6 +226,21 @@ describe('producer ids', () => {
     cluster = await cluster.restart();
     await take(3);
     await take(1500);
+  });
+
+  it('with an object store, producer ids continue at a random place below those of other clusters’ records', async () => {
+    const settings = { 'remote.log.storage.system.enable': 'true' };
+    const firstId = async (fraction: number, log?: FakePartition): Promise<[number, FakePartition]> => {
+      const cluster = await TestCluster.start(settings, log, { ...countingRandom(), next: () => fraction });
+      const { first } = await cluster.controller.allocateProducerIds(1);
+      cluster.stop();
+      return [first, cluster.log];
+    };
+    const [lowest, log] = await firstId(0);
+    assert.equal(lowest, 2 ** 41);
+    assert.equal((await firstId(0.5, log))[0], lowest + 1_000, 'the place is chosen once');
+    const [highest] = await firstId(1 - 2 ** -45);
+    assert.ok(highest > 2 ** 45 && highest < 2 ** 46 - 2 ** 44);
   });
 });
 

@@ -17,7 +17,7 @@ import { interrupted } from './fill-log.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
 import { restoreGroup } from './restore-offsets.ts';
 import { type PlannedTopic, planRestore, type RestorePlan } from './restore-plan.ts';
-import { restoreSettings, skipProducerIds } from './restore-settings.ts';
+import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
 import { type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
 import { surveyClusters } from './survey.ts';
@@ -82,7 +82,8 @@ export class ClusterRestore {
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
-      await skipProducerIds(lost.metadata, metadata, controller);
+      // Moves the counter away from the lost cluster's ids now, since a controller of an older release would not.
+      await controller.allocateProducerIds(1);
       this.#done++;
       // Delete directly after the check, since producers may be running, and before groups are restored, since deleting
       // a topic also deletes the committed offsets for its name.

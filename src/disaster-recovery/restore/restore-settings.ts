@@ -10,11 +10,6 @@ import {
 } from '../../metadata/index.ts';
 import { SecurityResource } from '../../security/index.ts';
 
-/** Safety margin, since producer ids are allocated in blocks and the snapshot may predate the last ones. */
-const PRODUCER_IDS_MARGIN = 1_000_000;
-/** A value above all producer ids ever allocated, used if there is no snapshot. */
-const PRODUCER_IDS_UNKNOWN = 2 ** 40;
-
 export interface SettingCounts {
   readonly users: number;
   readonly acls: number;
@@ -59,17 +54,3 @@ const KINDS: ReadonlyMap<number, keyof SettingCounts> = new Map([
   [SecurityResource.ClientQuota, 'quotas'],
   [ResourceType.Broker, 'settings'],
 ]);
-
-/**
- * Skips all producer ids of the lost cluster: the restored records have them, and a new producer with the same id would
- * be mistaken for an old one.
- */
-export async function skipProducerIds(
-  lost: MetadataState | undefined,
-  metadata: Metadata,
-  controller: Controller,
-): Promise<void> {
-  const wanted = lost === undefined ? PRODUCER_IDS_UNKNOWN : lost.nextProducerId + PRODUCER_IDS_MARGIN;
-  const missing = wanted - metadata.state.nextProducerId;
-  if (missing > 0) await controller.allocateProducerIds(missing);
-}
