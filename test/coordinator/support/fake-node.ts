@@ -49,6 +49,13 @@ export class FakeNode {
     return image;
   }
 
+  /** Gives all partitions of a topic another leader. */
+  moveLeaders(name: string, leaderId: number): void {
+    const topic = this.#topics.get(name)!;
+    this.#topics.set(name, { ...topic, partitions: topic.partitions.map((each) => ({ ...each, leaderId })) });
+    for (const { partition } of topic.partitions) this.#tell({ kind: 'leader-changed', topic: name, partition });
+  }
+
   deleteTopic(name: string): void {
     const topic = this.#topics.get(name)!;
     this.#topics.delete(name);

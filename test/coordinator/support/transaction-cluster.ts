@@ -12,6 +12,8 @@ export class TransactionCluster extends FakeNode {
   readonly markers: { readonly nodeId: number; readonly request: WriteTxnMarkersRequestInput }[] = [];
   /** The result of a marker; undefined: the node does not answer. */
   markerError: (topic: string, partition: number) => number | undefined = () => ErrorCode.NONE;
+  /** The responses of these nodes wait for the promise. */
+  readonly silent = new Map<number, Promise<void>>();
   allocate: Controller['allocateProducerIds'];
   /** Called when this node catches up with the controller. */
   news: () => Promise<void> = () => Promise.resolve();
@@ -39,8 +41,11 @@ export class TransactionCluster extends FakeNode {
       controller: { ...controller, allocateProducerIds: (count) => this.allocate(count), catchUp: () => this.news() },
       config: new ServerConfig(new Map(Object.entries(all))),
       nodeRequests: {
-        send: async (nodeId, _api, _version, request) =>
-          this.#answerMarkers(nodeId, request as WriteTxnMarkersRequestInput) as never,
+        send: async (nodeId, _api, _version, request) => {
+          const answer = this.#answerMarkers(nodeId, request as WriteTxnMarkersRequestInput);
+          await this.silent.get(nodeId);
+          return answer as never;
+        },
       },
     });
     this.transactions.start();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AclResource } from '../../../src/api/index.ts';
+import { AclResource, NodeRequestError } from '../../../src/api/index.ts';
 import { RegexEngine } from '../../../src/coordinator/group/regex-engine.ts';
 import { addOffsetsToTxnHandler } from '../../../src/coordinator/transaction/handlers/add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from '../../../src/coordinator/transaction/handlers/add-partitions-to-txn.ts';
@@ -241,6 +241,30 @@ describe('markers', () => {
     await cluster.until(() => errors.length === 0 && cluster.transactions.markers.waiting === 0);
     assert.deepEqual(await next, [0]);
   });
+
+  for (const [protocol, endVersion, waiting] of [
+    [1, 4, 2],
+    [2, 5, 0],
+  ] as const) {
+    const next = waiting === 0 ? 'need not wait' : 'waits';
+    it(`go to a new leader while the former is silent, and with protocol ${protocol} the producer ${next}`, async () => {
+      const { cluster, producer } = await decided();
+      const response = Promise.withResolvers<void>();
+      cluster.silent.set(1, response.promise);
+      await end(cluster, producer, true, endVersion);
+      await cluster.until(() => cluster.markers.length === 1);
+      cluster.moveLeaders('t', 2);
+      await cluster.until(() => cluster.markers.length === 2);
+      assert.equal(cluster.transactions.markers.waiting, waiting);
+      response.reject(new NodeRequestError('no answer', false));
+      await cluster.until(() => cluster.transactions.markers.waiting === 0);
+      await cluster.advance(1_000);
+      assert.deepEqual(
+        cluster.markers.map(({ nodeId }) => nodeId),
+        [1, 2],
+      );
+    });
+  }
 
   it('are dropped for deleted topics, but not for those that this node does not know yet', async () => {
     const { cluster, producer } = await decided();
