@@ -12,6 +12,7 @@ import {
 } from '../api/index.ts';
 import type { Clock, Logger } from '../base/index.ts';
 import { type Controller, type MetadataEvent, type MetadataView, nextEvent } from '../metadata/index.ts';
+import { TOKEN_PREFIX } from './settings.ts';
 
 /**
  * Entries are stored like the settings of resources of this type, one resource for each kind. It is above 127, so no
@@ -19,7 +20,7 @@ import { type Controller, type MetadataEvent, type MetadataView, nextEvent } fro
  */
 export const AUDIT_RESOURCE = 1020;
 
-/** Characters kept of each kind; about 1,500 entries. All nodes have them in memory. */
+/** Characters kept of each kind, and again of delegation tokens; about 1,500 entries. All nodes have them in memory. */
 const KIND_LENGTH_MAX = 512 * 1024;
 /** Characters in one write to the metadata. */
 const BATCH_LENGTH_MAX = 64 * 1024;
@@ -203,14 +204,16 @@ export class AuditLog {
     const { metadata, controller } = this.#services;
     const known = metadata.dynamicConfigs(AUDIT_RESOURCE, kind);
     const changes = new Map<string, string | null>(entries.map(({ id, text }) => [id, text]));
-    let length = entries.reduce((sum, { text }) => sum + text.length, 0);
-    for (const [id, text] of known) if (!changes.has(id)) length += text.length;
     // The map has the order of the writes, which a wrong clock cannot change.
-    for (const [id, text] of known) {
-      if (length <= KIND_LENGTH_MAX) break;
-      if (changes.has(id)) continue;
-      changes.set(id, null);
-      length -= text.length;
+    const older = [...known].filter(([id]) => !changes.has(id));
+    const all = [...older, ...entries.map(({ id, text }) => [id, text] as const)];
+    for (const part of Map.groupBy(all, ([, text]) => isAboutToken(text)).values()) {
+      let length = part.reduce((sum, [, text]) => sum + text.length, 0);
+      for (const [id, text] of part) {
+        if (length <= KIND_LENGTH_MAX) break;
+        changes.set(id, null);
+        length -= text.length;
+      }
     }
     await controller.alterConfigs(AUDIT_RESOURCE, kind, changes, { validateOnly: false });
   }
@@ -233,6 +236,14 @@ export function offlineAuditEvent(change: AuditChange, nodeId: number, timeMs: n
   const entry: AuditEntry = { id: entryId(timeMs, nodeId, 0), timeMs, nodeId, ...nodeActor(nodeId), ...change };
   const changes = { [entry.id]: JSON.stringify(entry) };
   return { kind: 'configs-changed', resourceType: AUDIT_RESOURCE, resourceName: change.kind, changes };
+}
+
+/**
+ * Everyone who can log in may create and renew delegation tokens, so their entries must not displace those of
+ * passwords. Quotes within values are escaped, so no client's text can match.
+ */
+function isAboutToken(text: string): boolean {
+  return text.includes(`"kind":"user","name":"${TOKEN_PREFIX}`);
 }
 
 function nodeActor(nodeId: number): AuditActor {

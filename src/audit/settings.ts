@@ -3,6 +3,9 @@ import { isSecretSetting, ResourceType } from '../config/index.ts';
 import { LINK_RESOURCE } from '../metadata/index.ts';
 import { readAcls, readEntity, SecurityResource } from '../security/index.ts';
 
+/** Begins the name in entries of the kind `user` that are about a delegation token. */
+export const TOKEN_PREFIX = 'token:';
+
 const HIDDEN = '(hidden)';
 /** Catches the secrets among names that the schema of settings does not know. */
 const SECRET_NAME = /password|secret|jaas/i;
@@ -31,7 +34,7 @@ export function settingsChange(type: number, name: string, values: readonly Audi
       // The empty name holds a secret of the cluster.
       return name === '' ? undefined : { kind: 'user', name, action, values: values.map(hidden) };
     case SecurityResource.DelegationToken:
-      return { kind: 'user', name: `token:${name}`, action, values: values.map(hidden) };
+      return { kind: 'user', name: `${TOKEN_PREFIX}${name}`, action, values: values.map(hidden) };
     case SecurityResource.ClientQuota: {
       const parts = Object.entries(readEntity(name)).map(([part, each]) => `${part}=${each ?? '(default)'}`);
       return { kind: 'quota', name: parts.join(','), action, values };

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AuditChange, AuditKind } from '../../src/api/index.ts';
 import { AuditLog } from '../../src/audit/index.ts';
-import { withoutSecret } from '../../src/audit/settings.ts';
+import { settingsChange, withoutSecret } from '../../src/audit/settings.ts';
 import { type Clock, silentLogger } from '../../src/base/index.ts';
+import { SecurityResource } from '../../src/security/index.ts';
 
 const ALL = { kind: '', filter: '', sinceMs: 0, offset: 0, limit: 100_000 };
 
@@ -60,6 +61,17 @@ test('many changes of one kind displace only the oldest of that kind', async () 
   assert.ok([...resources.get('topic')!.values()].join('').length <= 512 * 1024);
   const names = (await audit.read(ALL)).entries.map(({ name }) => name);
   assert.deepEqual([names[0], names.at(-1), names.includes('topic-0')], ['topic-4999', 'kept', false]);
+});
+
+test('changes of delegation tokens displace only each other, and stay entries of the kind user', async () => {
+  const { audit, resources } = setUp();
+  const values = [{ name: 'secret', before: 'old', after: 'new' }];
+  audit.record(settingsChange(SecurityResource.User, 'carol', values)!);
+  for (let at = 0; at < 5_000; at++) audit.record(settingsChange(SecurityResource.DelegationToken, `${at}`, values)!);
+  await audit.stored();
+  assert.deepEqual([...resources.keys()], ['user']);
+  const names = (await audit.read({ ...ALL, kind: 'user' })).entries.map(({ name }) => name);
+  assert.deepEqual([names[0], names.at(-1), names.includes('token:0')], ['token:4999', 'carol', false]);
 });
 
 test('entries wait while the metadata cannot be written, and hold up a response only briefly', async () => {
