@@ -19,6 +19,8 @@ declare module 'fastify' {
     reserveMemory: (bytes: number) => void;
     /** Describes the change for the audit log if URL and parameters do not: names of settings, never values. */
     changeSummary?: string;
+    /** The name that the registry has checked against `schema.registry.users`. */
+    registryUser?: string;
   }
 
   interface FastifyContextConfig {

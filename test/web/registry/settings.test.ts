@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { AuditActor } from '../../../src/api/index.ts';
 import { registryModule } from '../../../src/web/registry/index.ts';
 import { startWeb } from '../host/support/web.ts';
 
@@ -21,6 +22,22 @@ test('with schema.registry.auth.enabled, the registry asks for a user and passwo
   assert.equal((await ask('reader')).status, 401);
   assert.equal((await ask('reader:s3cret')).status, 200);
   assert.equal((await ask('writer:p:w')).status, 200);
+});
+
+test('the audit gets the name of a user of the registry', async () => {
+  const settings = [
+    ['schema.registry.auth.enabled', 'true'],
+    ['schema.registry.users', 'writer:p:w'],
+  ] as const;
+  const principals: string[] = [];
+  const recordChanges = ({ actor }: { readonly actor: AuditActor }) => {
+    principals.push(actor.principal);
+    return null;
+  };
+  await using web = await startWeb([registryModule], {}, { settings }, { recordChanges });
+  const headers = { authorization: `Basic ${Buffer.from('writer:p:w').toString('base64')}` };
+  await web.request('/subjects/orders-value/versions', { method: 'POST', headers, body: { schema: '"string"' } });
+  assert.deepEqual(principals, ['User:writer']);
 });
 
 test('the server decides the level of subjects, and whether there is a registry', async () => {

@@ -107,7 +107,7 @@ function prepare(app: FastifyInstance, { config, facts, logger }: WebHost): void
     void reply.type(isPlain ? 'application/json' : MEDIA_TYPE);
     // A request has only one name and password, so logins of Kafka users replace those of the registry.
     if (facts.login === undefined && config.boolean('schema.registry.auth.enabled'))
-      checkUser(request, reply, config.list('schema.registry.users'));
+      request.registryUser = checkUser(request, reply, config.list('schema.registry.users'));
   });
   app.setErrorHandler((error: Error, request, reply) => {
     // The ACLs of the schemas' topic apply to the registry.
@@ -126,13 +126,13 @@ function prepare(app: FastifyInstance, { config, facts, logger }: WebHost): void
   });
 }
 
-/** Basic authentication, with `name:password` for each user. */
-function checkUser({ headers }: FastifyRequest, reply: FastifyReply, users: readonly string[]): void {
+/** Basic authentication, with `name:password` for each user. Returns the name. */
+function checkUser({ headers }: FastifyRequest, reply: FastifyReply, users: readonly string[]): string {
   const given = Buffer.from(/^Basic (.+)$/i.exec(headers.authorization ?? '')?.[1] ?? '', 'base64');
   const isKnown = users
     .map((user) => Buffer.from(user))
     .filter((user) => user.length === given.length && timingSafeEqual(user, given));
-  if (isKnown.length > 0) return;
+  if (isKnown.length > 0) return given.toString().split(':', 1)[0]!;
   void reply.header('www-authenticate', 'Basic realm="schema registry", charset="UTF-8"');
   throw new RegistryError(401, 'The schema registry needs a user and password');
 }

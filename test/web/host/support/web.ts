@@ -42,7 +42,7 @@ export async function startWeb(
   modules: readonly MakeWebModule[],
   options: ChronikOptions = {},
   facts: Partial<NodeFacts> = {},
-  answers: { readonly [Name in keyof NodeQuestions]?: () => NodeQuestions[Name]['answer'] } = {},
+  answers: { readonly [Name in keyof NodeQuestions]?: (question: never) => NodeQuestions[Name]['answer'] } = {},
 ): Promise<TestWeb> {
   const chronik = await Chronik.start(options);
   const node: LocalNode = {
@@ -56,10 +56,10 @@ export async function startWeb(
       settings: [],
       ...facts,
     },
-    ask: async (name) => {
+    ask: async (name, question) => {
       const answer = ({ linksOfTopics: () => [], icebergTroubles: () => [], ...answers } as typeof answers)[name];
       if (answer === undefined) throw new Error(`a test has no answer to ${name}`);
-      return answer();
+      return answer(question as never);
     },
   };
   const services = createServices(node, silentLogger);
