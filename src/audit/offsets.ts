@@ -93,8 +93,10 @@ export function offsetObservers(services: ObserverServices): Observers {
 function commitObserver(services: ObserverServices): Observer<OffsetCommitRequest, OffsetCommitResponseInput> {
   const recent = new RecentCommits(services.clock);
   const nameOf = (name = '', topicId = ''): string => name || (services.metadata.topicById(topicId)?.name ?? '');
-  return ({ groupId, memberId, topics }, { connection, forwardedFor }) => {
-    if (memberId !== '' || connection === undefined) return undefined;
+  return ({ groupId, memberId, generationIdOrMemberEpoch, topics }, { connection, forwardedFor }) => {
+    // With a negative generation, an empty group accepts any member id.
+    const isMember = memberId !== '' && generationIdOrMemberEpoch >= 0;
+    if (isMember || connection === undefined) return undefined;
     const wanted = topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset }): Offset => {
         return { topic: nameOf(name, topicId), partition: partitionIndex, offset: committedOffset };
