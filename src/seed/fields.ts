@@ -34,6 +34,10 @@ export class Fields {
     const unknown = Object.keys(value).find((name) => !known.includes(name));
     if (unknown === undefined) return;
     const nearest = nearestName(unknown, known);
+    // In braces, the part of a password after a comma becomes the name of a field.
+    if (nearest === undefined && known.includes('password')) {
+      throw this.mistake(`unknown field; ${names}. Put a password in quotes`, unknown);
+    }
     const hint = nearest === undefined ? names : `did you mean ${nearest}?`;
     throw this.mistake(`unknown field "${unknown}"; ${hint}`, unknown);
   }

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import type { ErrorCode } from 'yaml';
 import { InputError, type Path } from './fields.ts';
 import { readText } from './file-text.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
@@ -6,6 +7,15 @@ import { type Environment, type Seed, seedOf } from './seed.ts';
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
 /** YAML's types that JSON does not have. */
 const YAML_ONLY_TAG = /^tag:yaml.org,2002:(binary|set|omap)$/;
+/** For all but the first, the parser's messages quote the source, which may be a password without quotes. */
+const OWN_MESSAGES: Partial<Record<ErrorCode, string>> = {
+  MULTIPLE_DOCS: 'a seed is one YAML document; join the parts',
+  BAD_DIRECTIVE: '% begins a directive, and this one is not valid; remove it, or put text in quotes',
+  BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape, and this one is not valid; use single quotes',
+  BAD_SCALAR_START: 'a value begins with a character that YAML reserves; put text in quotes',
+  TAG_RESOLVE_FAILED: '! begins a tag, and this one is unknown or does not fit its value; put text in quotes',
+  UNEXPECTED_TOKEN: 'YAML does not allow this here; check brackets, commas and indentation, and put text in quotes',
+};
 
 /** Reads a seed in YAML or JSON. Throws InputError. */
 export async function readSeedFile(path: string, environment: Environment): Promise<Seed> {
@@ -26,13 +36,14 @@ export async function parseSeed(text: string, name: string, environment: Environ
   const placeAt = (position: number): string => `${name}:${lineCounter.linePos(position).line}`;
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
-    const message = error.code === 'MULTIPLE_DOCS' ? 'a seed is one YAML document; join the parts' : error.message;
-    throw new InputError(`${placeAt(error.pos[0])}: ${message}`);
+    throw new InputError(`${placeAt(error.pos[0])}: ${OWN_MESSAGES[error.code] ?? error.message}`);
   }
   visit(document, {
     Alias(_, alias) {
       if (alias.resolve(document) === undefined)
-        throw new InputError(`${placeAt(alias.range![0])}: there is no anchor ${alias.source}; put text in quotes`);
+        throw new InputError(
+          `${placeAt(alias.range![0])}: * refers to an anchor that does not exist; put text in quotes`,
+        );
     },
     Value(_, node, parents) {
       const mistake = (message: string): InputError => new InputError(`${placeAt(node.range![0])}: ${message}`);

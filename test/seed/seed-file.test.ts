@@ -14,7 +14,7 @@ test('a mistake in a seed file is reported with file and line', async () => {
     ['topics: []\ntopics: []', /^seed.yaml:2: .*unique/],
     ['topics: [a]\n---\ntopics: [b]', /^seed.yaml:2: a seed is one YAML document/],
     ['\n- orders', /^seed.yaml:2: this must be an object; the fields are settings, topics/],
-    ['acls:\n  - principal: User:a\n    topics: [*a]', /^seed.yaml:3: there is no anchor a/],
+    ['acls:\n  - principal: User:a\n    topics: [*a]', /^seed.yaml:3: \* refers to an anchor that does not exist/],
     ['acls:\n  - {principal: "User:a", operations: [read], topics: [a]}', /^seed.yaml:2: unknown operation "read"/],
     [
       'acls:\n  - {principal: "User:a", preset: consumer, topics: [a]}',
@@ -24,6 +24,29 @@ test('a mistake in a seed file is reported with file and line', async () => {
     ['schemas:\n  - subject: a\n    file: missing.avsc', /^seed.yaml:3: cannot read the schema/],
   ] as const)
     await assert.rejects(parseSeed(text, 'seed.yaml', {}), { name: 'InputError', message });
+});
+
+test('a mistake in a password is reported with its line, and without the password', async () => {
+  const passwords = [
+    '*Zebra',
+    '!Zebra',
+    '!Zebra!x',
+    '!!Zebra',
+    '!<Zebra',
+    '|Zebra',
+    '>Zebra',
+    '"x"Zebra',
+    ']Zebra',
+    '"\\UZebra123"',
+  ];
+  const users = [...passwords.map((each) => `name: a\n    password: ${each}`), '{name: a,\n    password: x,Zebra}'];
+  for (const user of users) {
+    await assert.rejects(
+      parseSeed(`users:\n  - ${user}`, 'seed.yaml', {}),
+      { message: /^seed.yaml:3: (?!.*Zebra)/s },
+      user,
+    );
+  }
 });
 
 test('numbers in records and settings keep their digits', async () => {
