@@ -141,3 +141,9 @@ describe('changes of the cluster', () => {
     assert.equal((await chronik('status', 'host')).code, 2, 'a Raft address has a port');
   });
 });
+
+it('cluster restart-partition of __transaction_state says what stays open, and how to repair it', async () => {
+  const restart = (topic: string) => chronik(`restart-partition ${topic} 0 --accept-data-loss --offset 9`);
+  assert.match((await restart('__transaction_state')).stderr, /stay open.*find-hanging.*transaction abort/s);
+  assert.equal((await restart('orders')).stderr, 'orders-0 continues empty at offset 9, with one replica\n');
+});
