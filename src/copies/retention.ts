@@ -22,9 +22,14 @@ export interface KeptRetention {
 
 /**
  * Returns the settings that a restored topic needs so that the `present` defaults delete nothing that the `former` ones
- * kept. Present limits that keep more stay in force.
+ * kept. Present limits that keep more stay in force. `sizeBytes`: the size of the largest partition.
  */
-export function keptRetention(own: Settings, former: RetentionDefaults, present: RetentionDefaults): KeptRetention {
+export function keptRetention(
+  own: Settings,
+  former: RetentionDefaults,
+  present: RetentionDefaults,
+  sizeBytes = Number.POSITIVE_INFINITY,
+): KeptRetention {
   const known: Record<string, string> = {};
   const unknown: Record<string, string> = {};
   const policy = own[POLICY] ?? former[POLICY];
@@ -39,7 +44,7 @@ export function keptRetention(own: Settings, former: RetentionDefaults, present:
   if (policy === undefined) {
     // The former policy may have ignored the limits. An empty policy neither deletes nor compacts.
     const all = { ...present, ...known, ...unknown, ...own };
-    const isLimited = LIMITS.some((name) => extentOf(all[name]) < Number.POSITIVE_INFINITY);
+    const isLimited = Number.isFinite(extentOf(all['retention.ms'])) || extentOf(all['retention.bytes']) < sizeBytes;
     if (isLimited || present[POLICY]?.includes('compact') !== false) unknown[POLICY] = '';
   } else if (!(POLICY in own) && policy !== present[POLICY]) known[POLICY] = policy;
   return { known, unknown };
@@ -68,7 +73,7 @@ export function retentionNotes(topics: readonly (readonly [name: string, KeptRet
     ...notes('known', ', as by the former defaults of the servers'),
     ...notes(
       'unknown',
-      ', since the former defaults of the servers are not known. No record expires, so storage grows',
+      ', since the former defaults of the servers are not known. This keeps the records, so storage may grow',
     ),
   ];
 }

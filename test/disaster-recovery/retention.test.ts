@@ -57,6 +57,11 @@ test('unknown defaults delete nothing', () => {
   ] as const) {
     assert.deepEqual(keptRetention(own, {}, { ...DEFAULTS, ...present }), { known: {}, unknown });
   }
+  const bySize = { ...unlimited, 'retention.bytes': '100' };
+  assert.deepEqual(
+    [100, 101].map((bytes) => keptRetention(bySize, {}, DEFAULTS, bytes).unknown),
+    [{}, noPolicy],
+  );
 });
 
 test('a restored cluster keeps the static defaults in its topics, and the dynamic ones as defaults', async (t) => {
@@ -94,9 +99,12 @@ test('the defaults of every old and every new node count', async (t) => {
 
 test('topics keep their records if the store has no static defaults, until the user decides', async (t) => {
   const store = memoryStore();
-  const lost = await startCluster(t, store);
-  await done(lost, 'config set broker: log.retention.bytes=9000000');
+  const lost = await startCluster(t, store, { settings: { 'log.cleanup.policy': 'compact' } });
+  await done(lost, 'config set broker: log.retention.bytes=10');
   await done(lost, `topic create events --config ${TIERED}=true`);
+  await done(lost, 'topic create empty');
+  await done(lost, 'produce events --key k', 'one\n');
+  await eventually(() => lost.servers[0]!.partitions.get('events', 0)!.status.remoteHead?.endOffset === 1, 'the copy');
   await lost.stop();
   for (const key of await metadataKeys(store)) {
     const { state } = decodeMetadataCopy(await store.get(key));
@@ -105,7 +113,9 @@ test('topics keep their records if the store has no static defaults, until the u
   const cluster = await startCluster(t, store);
   const { stdout, stderr } = await run(cluster, 'cluster restore');
   assert.deepEqual(await ownSettings(cluster, 'events'), { 'retention.ms': '-1', 'cleanup.policy': '' });
-  const [, advice] = /are not known.*"chronik (.*)" applies/.exec(stdout + stderr)!;
+  assert.deepEqual(await ownSettings(cluster, 'empty'), { 'retention.ms': '-1' });
+  assert.match(stdout + stderr, /default of cleanup.policy is not known/);
+  const [, advice] = /events gets .*are not known.*"chronik (.*)" applies/.exec(stdout + stderr)!;
   await done(cluster, advice!);
   assert.deepEqual(await ownSettings(cluster, 'events'), {});
 });

@@ -26,6 +26,8 @@ import { topicsToReplace } from './target-check.ts';
 /** Number of topics or groups restored concurrently. */
 const AT_ONCE = 8;
 const NAMED_MAX = 10;
+const UNKNOWN_POLICY =
+  'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
 
 export interface ClusterRestoreOptions {
   /** This cluster's store. */
@@ -138,6 +140,8 @@ export class ClusterRestore {
     const plan = planRestore({ source: lost, stored, schemaTopic, defaults });
     const notes = [...lost.problems, ...stored.problems];
     notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
+    const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
+    if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
     if (metadata === undefined) notes.push(this.#missingMetadataNote(plan));
     else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
     if (unknown.size > 0) {

@@ -84,7 +84,12 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
     // The records of an attached topic expire at its source.
     const retention = topic.configs.has('remote.source')
       ? { known: {}, unknown: {} }
-      : keptRetention(Object.fromEntries(topic.configs), source.retentionDefaults, defaults);
+      : keptRetention(
+          Object.fromEntries(topic.configs),
+          source.retentionDefaults,
+          defaults,
+          largestBytes(partitionsOf.get(id) ?? []),
+        );
     const configs = new Map([...topic.configs, ...Object.entries({ ...retention.known, ...retention.unknown })]);
     const isCompacted = (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
@@ -105,6 +110,11 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
     return { name, id, replicationFactor, configs, retention, partitions };
   });
   return { topics, groups };
+}
+
+function largestBytes(partitions: readonly StoredPartition[]): number {
+  const sizes = partitions.map(({ manifest }) => manifest.segments.reduce((sum, each) => sum + each.recordsBytes, 0));
+  return sizes.reduce((largest, size) => Math.max(largest, size), 0);
 }
 
 function planPartition(
