@@ -40,6 +40,7 @@ import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
 import { WalFolder } from './wal-folder/wal-folder.ts';
+import { takeWalGivenUp } from './wal-folder/wal-placement.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
@@ -299,6 +300,7 @@ class NodeLogManager implements LogManager {
     const { disk, clock, random, logger, defaultSettings } = this.#options;
     const startedMs = clock.monotonicMs();
     await this.#checkpoints.checkFormat();
+    const isWalGivenUp = await takeWalGivenUp(disk, this.#checkpoints);
     await this.#walFolder.open(this.#checkpoints);
     const walDisk = this.#slots.disk;
     // The last process may have renamed or created files without syncing the folders. Do that before relying on them.
@@ -313,16 +315,19 @@ class NodeLogManager implements LogManager {
       (facts) => !isExpired(facts, seenAfterMs),
       () => random.bytes(SALT_BYTES),
     );
-    const { head } = checkpoint;
+    const forgetsStop = isWalGivenUp && (checkpoint.head.closedAtSequence ?? 0) > checkpoint.head.firstSequence;
+    const head = forgetsStop ? { ...checkpoint.head, closedAtSequence: null } : checkpoint.head;
     const found = new FoundFolders(await disk.list(''), this.#logs);
     const recovery = new Recovery(this.#context, defaultSettings, this.#logs, found);
-    const end = await recovery.replay(checkpoint, this.#slots);
+    const end = await recovery.replay({ ...checkpoint, head }, this.#slots);
     await this.#slots.finishRecovery();
     this.#slots.prepareFirst();
     const salt = Buffer.from(head.salt, 'hex');
     this.#queue = this.#startWal(salt, end);
-    this.#flusher = this.#startFlusher(salt);
+    this.#flusher = this.#startFlusher(salt, head.closedAtSequence);
     await recovery.finish();
+    // Otherwise the next start would miss the given-up commits again.
+    if (forgetsStop) await this.checkpoint();
     // If a newer log has the same name, it found the folder free, so everything in there is its own.
     for (const log of recovery.removed) {
       if (this.#logs.inFolder(log.segments.folder) === undefined) await this.#folders.setAside(log);
@@ -344,7 +349,7 @@ class NodeLogManager implements LogManager {
 
   #startVolatile(): void {
     this.#queue = new VolatileQueue(this.#context.defer);
-    this.#flusher = this.#startFlusher(Buffer.alloc(SALT_BYTES));
+    this.#flusher = this.#startFlusher(Buffer.alloc(SALT_BYTES), null);
   }
 
   #startWal(salt: Buffer, end: ReplayEnd): WriteAheadLog {
@@ -405,7 +410,7 @@ class NodeLogManager implements LogManager {
     return new SmallBatchPolicy({ clock, heavyCommitBytes: this.#directBytesMin / 2, onChanged });
   }
 
-  #startFlusher(salt: Buffer): Flusher {
+  #startFlusher(salt: Buffer, closedAtSequence: number | null): Flusher {
     const { disk, clock, logger } = this.#options;
     const walBytesMax = this.#options.walBytesMax ?? LOG_DEFAULTS.walBytesMax;
     const slotBytes = this.#options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes;
@@ -419,6 +424,7 @@ class NodeLogManager implements LogManager {
       slots: this.#slots,
       checkpoints: this.#checkpoints,
       salt,
+      closedAtSequence,
       logs: this.#logs.byNumber,
       flushLogBytes: this.#flushLogBytes,
       slotsPerCheckpoint: Math.max(1, Math.floor(walBytesMax / slotBytes / 4)),

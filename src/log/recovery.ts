@@ -11,7 +11,7 @@ import type { SegmentSwap } from './segment/segment-set.ts';
 import { decodeWithProducers } from './snapshot/producers-json.ts';
 import type { InstallImage } from './snapshot/snapshot-manifest.ts';
 import { emptyLogImage, type LogImage } from './state/log-image.ts';
-import type { LogId, LogSettings } from './types.ts';
+import { LogError, type LogId, type LogSettings } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
 import { FLAG_CACHING, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
 import { type ReplayEnd, type ReplayTarget, replayWal } from './wal/wal-recovery.ts';
@@ -139,6 +139,10 @@ export class Recovery implements ReplayTarget {
 
   onDamagedFrame(frame: Frame, where: string): void {
     const entryLog = this.#logs.byNumber.get(frame.logNumber)?.entryLog;
+    if (frame.type === FrameType.Create && entryLog === undefined && frame.logNumber >= this.#firstNewNumber) {
+      const what = `the name of a new partition cannot be read in ${where}`;
+      throw new LogError('damaged', `the write-ahead log is damaged: ${what}; restore the folder from a copy`);
+    }
     entryLog?.failForGood(`${entryLog.name}: entry ${frame.index} is damaged in ${where}`);
   }
 

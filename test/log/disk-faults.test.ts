@@ -9,10 +9,11 @@ import {
   type LogManager,
   type LogManagerOptions,
 } from '../../src/log/index.ts';
+import { batch, dataEntry } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
-import { MEMBERS, receive, send } from './snapshot-parts.ts';
+import { MEMBERS, receive, send, settle } from './snapshot-parts.ts';
 
 const LIMITS = { tailBytesMax: 64_000, walBytesMax: 4 << 16, walSlotBytes: 1 << 16 };
 
@@ -322,6 +323,72 @@ test('an unreadable commit within the write-ahead log stops the start, with file
   disk.kill();
   disk.rot('wal/0001.wal', Math.ceil(secondAt / 8) * 8 + 20);
   await assert.rejects(open(disk), /write-ahead log is damaged: commit \d+ is in wal\/0001\.wal at position \d+/);
+});
+
+/** Stops a server in order whose last commit has an entry of each of two logs, which is in no segment. */
+async function stoppedWithEntries(options: Partial<LogManagerOptions> = {}): Promise<SimulatedDisk> {
+  const disk = newDisk();
+  const manager = await open(disk, options);
+  const logs = await Promise.all(['bad', 'good'].map((topic) => manager.open(logId(topic), DEFAULT_LOG_SETTINGS)));
+  await logs[0]!.resume();
+  for (const log of logs) log.append([dataEntry(1, batch({ baseOffset: 0, values: [`${log.id.topic} record`] }))]);
+  await manager.close();
+  return disk;
+}
+
+for (const sync of [true, false]) {
+  test(`after an orderly stop with sync ${sync}, damage in the last commit takes its partition offline`, async () => {
+    const disk = await stoppedWithEntries({ sync });
+    disk.rot('wal/0001.wal', disk.contents('wal/0001.wal').indexOf('bad record'));
+    for (let start = 0; start < 2; start++) {
+      const manager = await open(disk, { sync });
+      assert.equal((await manager.open(logId('bad'), DEFAULT_LOG_SETTINGS)).failure?.reason, 'damaged');
+      assert.equal((await manager.open(logId('good'), DEFAULT_LOG_SETTINGS)).logEndOffset, 1);
+      await manager.checkpoint();
+      disk.kill();
+    }
+  });
+}
+
+test('after an orderly stop, a start without the write-ahead log is refused until its files are back', async () => {
+  const disk = await stoppedWithEntries();
+  await disk.mount().rename('wal/0001.wal', 'aside');
+  await assert.rejects(open(disk), /write-ahead log is damaged: it had commits up to \d+ .* commit 1 cannot be read/);
+  await disk.mount().rename('aside', 'wal/0001.wal');
+  assert.equal((await (await open(disk)).open(logId('good'), DEFAULT_LOG_SETTINGS)).logEndOffset, 1);
+});
+
+test('a lost write-ahead log can be given up, for one start', async () => {
+  const disk = await stoppedWithEntries();
+  const removeWal = (): Promise<void> => disk.mount().removeFolder('wal');
+  await removeWal();
+  await disk.mount().open('wal-given-up', { create: true });
+  await open(disk);
+  disk.crash();
+  const manager = await open(disk);
+  await (await Writer.open(manager, logId('good'))).append();
+  await manager.close();
+  await removeWal();
+  await assert.rejects(open(disk), /write-ahead log is damaged/);
+});
+
+test('a checkpoint before the first commit leads replay to that commit', async () => {
+  const disk = newDisk();
+  const manager = await open(disk);
+  await settle();
+  await manager.checkpoint();
+  await (await Writer.open(manager)).append();
+  disk.kill();
+  assert.equal((await Writer.open(await open(disk))).log.logEndOffset, 1);
+});
+
+test('a damaged creation of a log stops the start, with file and position', async () => {
+  const disk = newDisk();
+  const manager = await open(disk);
+  await fill(manager, await Writer.open(manager, logId('needle')), 2);
+  disk.kill();
+  disk.rot('wal/0001.wal', disk.contents('wal/0001.wal').indexOf('needle'));
+  await assert.rejects(open(disk), /name of a new partition cannot be read in wal\/\d+\.wal at position \d+/);
 });
 
 test('a damaged checkpoint is replaced by its copy, and the start fails if both are damaged', async () => {

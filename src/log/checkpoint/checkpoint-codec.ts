@@ -21,7 +21,7 @@ export interface CheckpointHead {
   readonly generation: number;
   readonly firstSequence: number;
   readonly nextLogNumber: number;
-  /** Sequence number of the next WAL commit when the server was stopped in order; null if it was still running. */
+  /** Sequence number of the next WAL commit at the last orderly stop, which replay must reach; null if unknown. */
   readonly closedAtSequence: number | null;
   readonly logCount: number;
 }

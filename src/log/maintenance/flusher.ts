@@ -41,6 +41,8 @@ export interface FlusherOptions {
   readonly slots: WalSlots;
   readonly checkpoints: CheckpointWriter;
   readonly salt: Buffer;
+  /** That of the checkpoint that the start found. Checkpoints repeat it until the next orderly stop. */
+  readonly closedAtSequence: number | null;
   readonly logs: ReadonlyMap<number, MaintainedLog>;
   /**
    * A log with this many unflushed bytes is flushed, in writes that are as large as possible. With half of them, it is
@@ -313,7 +315,7 @@ export class Flusher {
           generation: firstSequence === undefined ? generation + 1 : generation,
           firstSequence: firstSequence ?? nextSequence,
           nextLogNumber: nextLogNumber(),
-          closedAtSequence: state === 'closing' ? walSequence() : null,
+          closedAtSequence: state === 'closing' ? walSequence() : this.#options.closedAtSequence,
           logCount,
         };
         // The checkpoint depends on frames written before it, such as the entry of an applied membership.

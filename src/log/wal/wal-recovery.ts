@@ -25,6 +25,8 @@ export interface ReplayStart {
   readonly salt: Buffer;
   readonly generation: number;
   readonly firstSequence: number;
+  /** All commits before this one were synced by an orderly stop; null if none is known. */
+  readonly closedAtSequence: number | null;
 }
 
 export interface ReplayTarget {
@@ -55,9 +57,9 @@ interface FoundSlot {
  * Replays the write-ahead log from `start` to its end.
  *
  * An incomplete commit ends the log if no valid one follows: the node died while writing it, and it was never
- * acknowledged. If one follows, the commit had been synced, so it is damaged. That concerns single logs if its frames
- * can be read, else the node: then it throws LogError('damaged'). Without sync, a power loss can take any commit: the
- * first incomplete one ends the log, and those behind it are erased.
+ * acknowledged. If one follows, or an orderly stop did, the commit had been synced, so it is damaged. That concerns
+ * single logs if its frames can be read, else the node: then it throws LogError('damaged'). Without sync, a power loss
+ * can take any commit since that stop: the first incomplete one ends the log, and those behind it are erased.
  */
 export async function replayWal(
   disk: Disk,
@@ -119,10 +121,11 @@ class Replay {
       const content = await this.#read(found);
       const header = this.#headerAt(found, content, 0);
       if (header === undefined) continue;
-      if (this.#isWhole(content, 0, header) || (await this.#hasSuccessor(found, content, 0, header))) {
+      if (this.#isWhole(content, 0, header) || (await this.#wasSynced(found, content, 0, header))) {
         return { found, content };
       }
     }
+    this.#assertStopIsReached();
     await this.#assertNothingFollows(generation);
     return undefined;
   }
@@ -133,7 +136,7 @@ class Replay {
       const header = this.#headerAt(found, content, at);
       if (header === undefined || header.generation !== found.generation || header.sequence !== this.#sequence) break;
       const isWhole = this.#isWhole(content, at, header);
-      if (!isWhole && !(await this.#hasSuccessor(found, content, at, header))) break;
+      if (!isWhole && !(await this.#wasSynced(found, content, at, header))) break;
       await this.#deliver(found, content, at, header, isWhole);
       this.#sequence++;
       last = { position: at, end: at + commitBytes(header) };
@@ -204,20 +207,35 @@ class Replay {
     return readStart(this.#disk, found.slot, this.#content.subarray(0, found.slot.sizeBytes));
   }
 
-  /** Whether the next commit exists, which proves that this one had been synced. */
-  async #hasSuccessor(found: FoundSlot, content: Buffer, at: number, header: CommitHeader): Promise<boolean> {
-    if (!this.#slots.syncsWrites) return false;
-    const next = this.#headerAt(found, content, at + commitBytes(header));
-    if (next?.generation === found.generation && next.sequence === header.sequence + 1) return next.isSynced;
+  /** Whether an orderly stop, or the next commit, proves that this one had been synced. */
+  async #wasSynced(found: FoundSlot, content: Buffer, at: number, header: CommitHeader): Promise<boolean> {
+    const end = at + commitBytes(header);
+    const next = this.#slots.syncsWrites ? this.#headerAt(found, content, end) : undefined;
+    const isFollowed = next?.generation === found.generation && next.sequence === header.sequence + 1;
+    if (isFollowed && next.isSynced) return true;
     const younger = this.#found.filter(({ generation }) => generation > found.generation);
     // A later start wrote another commit with this number: so this one was incomplete, and has no successor.
     if (younger.some(({ sequence }) => sequence === header.sequence)) return false;
+    if (header.sequence < (this.#start.closedAtSequence ?? 0)) return end <= content.length;
+    if (!this.#slots.syncsWrites || isFollowed) return false;
     for (const other of younger) {
       if (other.sequence !== header.sequence + 1) continue;
       const start = await readStart(this.#disk, other.slot, Buffer.allocUnsafeSlow(other.slot.sizeBytes));
       if (this.#headerAt(other, start, 0)?.isSynced === true) return true;
     }
     return false;
+  }
+
+  #assertStopIsReached(): void {
+    const last = (this.#start.closedAtSequence ?? 0) - 1;
+    // Releases up to 0.4.0 begin replay at 0 after a stop without any commit.
+    if (Math.max(1, this.#sequence) > last) return;
+    throw new LogError(
+      'damaged',
+      `the write-ahead log is damaged: it had commits up to ${last} when the server was stopped, but commit ` +
+        `${this.#sequence} cannot be read in ${this.#disk.description}/${WAL_FOLDER}. ` +
+        'Put back files that were removed there, or see "The write-ahead log is refused" in the runbook',
+    );
   }
 
   /**

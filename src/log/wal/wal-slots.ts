@@ -198,6 +198,8 @@ export class WalSlots {
 
   /** Sequence number of the first commit in the slot with `generation`; undefined if there is no such slot. */
   firstSequenceOf(generation: number): number | undefined {
+    // Before the first commit, the generation is that of free slots.
+    if (generation === FREE) return undefined;
     return this.#slots.find((slot) => slot.generation === generation)?.firstSequence;
   }
 
