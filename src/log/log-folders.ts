@@ -2,14 +2,13 @@ import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { LogRegistry } from './log-registry.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
+import { PARTITION_FOLDER, SEGMENT_FILE } from './segment/segment-folders.ts';
 import type { SegmentWriter } from './segment/segment-writer.ts';
 import { logKey } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
 import type { WalSlots } from './wal/wal-slots.ts';
 
 const REMOVED_SUFFIX = '.delete';
-const PARTITION_FOLDER = /-\d+(\.\d+)?$/;
-const SEGMENT_FILE = /^\d{20}\./;
 
 export interface LogFoldersOptions {
   readonly disk: Disk;

@@ -404,6 +404,18 @@ test('a damaged checkpoint is replaced by its copy, and the start fails if both 
   await assert.rejects(open(disk), /checkpoint and its copy are both damaged/);
 });
 
+test('a start beside segments without checkpoint and write-ahead log is refused, and changes no file', async () => {
+  const disk = newDisk();
+  const manager = await open(disk);
+  await fill(manager, await Writer.open(manager), 3);
+  await manager.close();
+  await disk.mount().removeFolder('wal');
+  for (const name of ['checkpoint', 'checkpoint.copy']) await disk.mount().remove(name);
+  const paths = disk.paths();
+  await assert.rejects(open(disk), /holds segments, as in orders-0, but no checkpoint/);
+  assert.deepEqual(disk.paths(), paths);
+});
+
 test('damage of the same record in both copies of the checkpoint takes only its partition offline', async () => {
   const disk = newDisk();
   let manager = await open(disk);

@@ -1,4 +1,5 @@
 import type { Disk } from '../disk/disk.ts';
+import { findSegmentFolder } from '../segment/segment-folders.ts';
 import { LogError } from '../types.ts';
 import { WAL_FOLDER } from '../wal/wal-slots.ts';
 import { syncCheckpoint } from './checkpoint-files.ts';
@@ -8,7 +9,7 @@ import type { CheckpointWriter } from './checkpoint-writer.ts';
 
 /**
  * Reads the newest checkpoint, with the producers that `keeps` accepts. Writes the first one on a new disk, with
- * `newSalt`. Errors: DiskError; LogError('damaged') if the disk has a write-ahead log but no checkpoint.
+ * `newSalt`. Errors: DiskError; LogError('damaged') if the disk has a write-ahead log or segments, but no checkpoint.
  */
 export async function openCheckpoint(
   disk: Disk,
@@ -32,6 +33,15 @@ async function createCheckpoint(
 ): Promise<CheckpointContent> {
   if ((await walDisk.list(WAL_FOLDER)).length > 0) {
     throw new LogError('damaged', `${disk.description} holds a write-ahead log but no checkpoint; restore the folder`);
+  }
+  // An empty checkpoint would make them strays, which the start removes.
+  const folder = await findSegmentFolder(disk);
+  if (folder !== undefined) {
+    throw new LogError(
+      'damaged',
+      `${disk.description} holds segments, as in ${folder}, but no checkpoint; ` +
+        'put back checkpoint, checkpoint.copy and the write-ahead log, restore the folder, or start with an empty one',
+    );
   }
   const head = {
     salt: salt.toString('hex'),
