@@ -1,9 +1,17 @@
 import type { PartitionLog } from '../../log/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
-import { type Entry, EntryKind, type Message, MessageType, type RaftNode, type Term } from '../../raft/index.ts';
+import {
+  type Entry,
+  EntryKind,
+  type Index,
+  type Message,
+  MessageType,
+  type RaftNode,
+  type Term,
+} from '../../raft/index.ts';
 import type { GroupContext } from './group-types.ts';
 
-const FROM_LEADER: ReadonlySet<number> = new Set([MessageType.Append, MessageType.Heartbeat]);
+const FROM_LEADER: ReadonlySet<number> = new Set([MessageType.Append, MessageType.Heartbeat, MessageType.Snapshot]);
 
 interface Records {
   readonly areCommitted: boolean;
@@ -30,6 +38,10 @@ export class FollowerChecks {
       this.#onEntriesMissing(message.term, node);
       return undefined;
     }
+    if (message.term >= node.term && this.#contradictsCommitted(message)) {
+      this.#onDiverged(message);
+      return undefined;
+    }
     if (message.type !== MessageType.Append || message.entries.length === 0) return message;
     const bytes = message.entries.reduce((sum, { data }) => sum + data.length, 0);
     const records = { areCommitted: message.prevIndex < message.commit, bytes };
@@ -51,6 +63,30 @@ export class FollowerChecks {
 
   #refuses({ membership }: RaftNode, { areCommitted, bytes }: Records): boolean {
     return this.#context.disks.refusesAsFollower(this.#log.id.topic, membership.voters, areCommitted, bytes);
+  }
+
+  /** Whether the message has another term than this log for an index that is committed here. */
+  #contradictsCommitted(message: Message): boolean {
+    const { commitIndex } = this.#log;
+    const differs = (index: Index, term: Term): boolean =>
+      index <= commitIndex && (this.#log.termAt(index) ?? term) !== term;
+    if (message.type === MessageType.Snapshot) return differs(message.snapshot.index, message.snapshot.term);
+    if (message.type !== MessageType.Append) return false;
+    const { prevIndex, prevTerm, entries } = message;
+    return (
+      differs(prevIndex, prevTerm) ||
+      (prevIndex < commitIndex && entries.some((each) => differs(each.index, each.term)))
+    );
+  }
+
+  /** The log is not rebuilt, because it may have the only copy of acknowledged records. */
+  #onDiverged({ from, term }: Message): void {
+    this.#ignoredTerm = term;
+    const { topic, partition } = this.#log.id;
+    this.#context.logger.error(
+      { topic, partition, term, leader: from },
+      `${topic}-${partition} has other committed records here than on its leader, node ${from}. This replica keeps its files and does not follow. Copy its folder, then move the replica to another node`,
+    );
   }
 
   /** The commit index of a heartbeat is never beyond what this node has acknowledged, so the log has lost entries. */
