@@ -19,10 +19,12 @@ type Part = ConfChange['changes'][number];
 export class Administrator {
   private readonly random: SeededRandom;
   private readonly nodeIds: readonly NodeId[];
+  private readonly hasLog: (id: NodeId) => boolean;
 
-  constructor(random: SeededRandom, nodeIds: readonly NodeId[]) {
+  constructor(random: SeededRandom, nodeIds: readonly NodeId[], hasLog: (id: NodeId) => boolean) {
     this.random = random;
     this.nodeIds = nodeIds;
+    this.hasLog = hasLog;
   }
 
   /** `broken`: nodes with lost disks. While there are any, only {@link Administrator.removeBroken} changes the members. */
@@ -33,7 +35,11 @@ export class Administrator {
       return;
     }
     if (broken.length > 0) return;
-    const parts = this.partsFor(change, membership, leader.id);
+    // As in a server, an empty replica begins as a learner: it grants no votes.
+    const parts = this.partsFor(change, membership, leader.id).map(({ op, id }) => ({
+      op: op === ConfChangeOp.AddVoter && !this.hasLog(id) ? ConfChangeOp.AddLearner : op,
+      id,
+    }));
     const survivors = membership.voters.filter(
       (id) => !parts.some((part) => part.id === id && part.op !== ConfChangeOp.AddVoter),
     );

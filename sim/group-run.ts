@@ -162,6 +162,7 @@ class GroupRun {
     this.administrator = new Administrator(
       random(Stream.administrator),
       replicas.map(({ id }) => id),
+      (id) => durableOf(id).lastIndex > 0,
     );
     this.chaos = new Chaos(scheduler, trace, this.network, replicas, this.administrator, this.load);
   }

@@ -1,7 +1,7 @@
 import type { TopicSettings } from '../config/index.ts';
-import type { LogId, RemoteHead } from '../log/index.ts';
+import type { LogId } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import type { Partition } from '../replication/index.ts';
+import type { OpenDetails, Partition } from '../replication/index.ts';
 
 /** Opens and deletes the replicas of this node; implemented by the replica manager. */
 export interface ReplicaOpener {
@@ -11,8 +11,7 @@ export interface ReplicaOpener {
     settings: TopicSettings,
     replicas: readonly NodeId[],
     initialVoters: readonly NodeId[],
-    replicationFactor?: number,
-    firstHead?: RemoteHead,
+    details?: OpenDetails,
   ): Promise<Partition>;
   /**
    * Sets the members that the group should have; its leader makes the changes. `learners` never become voters. Without

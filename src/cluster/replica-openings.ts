@@ -2,7 +2,7 @@ import type { Clock, Logger, Timer, Uuid } from '../base/index.ts';
 import type { TopicSettings } from '../config/index.ts';
 import { type LogId, logKey } from '../log/index.ts';
 import type { TopicImage } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, Term } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { ReplicaTarget } from './local-replica.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
@@ -14,6 +14,8 @@ export interface ReplicaToOpen extends ReplicaTarget {
   readonly partition: number;
   /** The first voters of the group, if this replica may start it. */
   readonly initialVoters: readonly NodeId[];
+  /** See OpenDetails. */
+  readonly leaderEpoch: Term;
 }
 
 export interface ReplicaOpeningsOptions {
@@ -64,10 +66,10 @@ export class ReplicaOpenings {
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
     const { opener, logger } = this.#options;
-    const { partition, members, initialVoters, replicationFactor, firstHead } = replica;
+    const { partition, members, initialVoters } = replica;
     const id: LogId = { topic, topicId, partition };
     try {
-      const opened = await opener.open(id, settings, members, initialVoters, replicationFactor, firstHead);
+      const opened = await opener.open(id, settings, members, initialVoters, replica);
       if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];
     } catch (error) {

@@ -253,6 +253,7 @@ export class ReplicaReconciler {
   }
 
   #toOpen(topicId: Uuid, partition: number, assignment: Assignment): ReplicaToOpen {
+    const { state } = this.#options.metadata;
     const initialVoters = this.#initialVotersOf(assignment);
     return {
       partition,
@@ -260,7 +261,9 @@ export class ReplicaReconciler {
       replicationFactor: replicationFactorOf(assignment),
       initialVoters,
       mayStartGroup: initialVoters.length > 0,
-      firstHead: this.#options.metadata.state.firstHead(topicId, partition),
+      firstHead: state.firstHead(topicId, partition),
+      // Before the metadata is current, an empty log may still get its initial voters, which need the first term.
+      leaderEpoch: this.#isUpToDate ? (state.topicById(topicId)?.partitions[partition]?.leaderEpoch ?? 0) : 0,
     };
   }
 

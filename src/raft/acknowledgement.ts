@@ -11,7 +11,8 @@ import type { Index } from './types.ts';
 export function onAppendResponse(core: Core, peer: Progress, message: AppendResponseMessage): void {
   peer.recentlyActive = true;
   if (message.reject) onRefusal(core, peer, message);
-  else onAccepted(core, peer, message.index);
+  // An index beyond this log comes from a follower whose committed entries are not the leader's.
+  else if (message.index <= core.log.lastIndex) onAccepted(core, peer, message.index);
 }
 
 /** The follower's log did not reach or match where the message began. */

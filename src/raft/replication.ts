@@ -72,6 +72,7 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   const lastIndex = log.lastIndex;
   const prevTerm = log.term(prevIndex);
   if (prevTerm === undefined || (peer.next <= lastIndex && peer.next < log.firstIndex)) return sendSnapshot(core, peer);
+  if (core.rules.beginsWithSnapshot(peer.next, log.committed)) return sendSnapshot(core, peer);
   if (peer.isLearner && peer.next <= peer.formerVoterIndex) return sendSnapshot(core, peer);
 
   let entries = NO_ENTRIES;
@@ -90,9 +91,9 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
 }
 
 /**
- * Whether `entries` make a learner a voter although they are applied: it was a voter before it lost its log. They must
- * not be sent. It would follow the old membership until it has caught up, and could be elected alone or by other such
- * learners, without the newer entries. A snapshot has the current membership.
+ * Whether `entries` make a learner a voter although they are applied: it was a voter before it lost its log, and could
+ * be elected under that old membership. Concerns only learners that a leader of release 0.4 or earlier has begun to fill
+ * with entries; see `beginsWithSnapshot`.
  */
 function findFormerVoter(core: Core, peer: Progress, entries: readonly Entry[]): boolean {
   if (!peer.isLearner) return false;

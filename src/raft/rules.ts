@@ -22,6 +22,14 @@ export const protocolRules = {
   },
 
   /**
+   * A replica that knows no members grants no vote. It may replace a deleted replica of the same node, which a candidate
+   * with an outdated membership still counts as a voter. Not in the paper, where a member never loses its log.
+   */
+  isAbleToVote(memberCount: number): boolean {
+    return memberCount > 0;
+  },
+
+  /**
    * A candidate can only win if its log is at least as up to date: a later last term, or the same one and no shorter
    * log (paper, 5.4.1).
    */
@@ -183,6 +191,14 @@ export const protocolRules = {
   /** One change at a time: the next waits until the last one is applied (dissertation, 4.1). */
   isConfChangePending(pendingIndex: Index, applied: Index): boolean {
     return pendingIndex > applied;
+  },
+
+  /**
+   * An empty replica begins with a snapshot. With entries it would pass through earlier memberships, and vote in them
+   * without the entries that an earlier replica of its node has acknowledged. Not in the paper.
+   */
+  beginsWithSnapshot(next: Index, committed: Index): boolean {
+    return next === 1 && committed > 0;
   },
 
   // --- Reads ---

@@ -1,5 +1,5 @@
 import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
-import type { LogId, LogManager, RemoteHead } from '../log/index.ts';
+import type { LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
@@ -14,7 +14,7 @@ import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
-import { ReplicaOpener } from './replica-opener.ts';
+import { type OpenDetails, ReplicaOpener } from './replica-opener.ts';
 import { Scrubber } from './scrubber.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from './settings.ts';
 import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
@@ -173,25 +173,23 @@ export class ReplicaManager implements PartitionDirectory {
    * - `replicas`: those that the metadata wants, preferred leader first.
    * - `initialVoters`: the first voters, if the partition may never have had a leader. A new log starts with these
    *   members, and the first of `replicas` campaigns at once. Empty: a new log waits for its leader.
-   * - `replicationFactor`: larger than the number of `replicas` while one that lost its data is left out.
-   * - `firstHead`: what an object store has of the partition before a new log begins; see RemoteHead.beginAt.
    */
   async open(
     id: LogId,
     settings: PartitionSettings,
     replicas: readonly NodeId[] = [this.#options.nodeId],
     initialVoters: readonly NodeId[] = replicas,
-    replicationFactor = replicas.length,
-    firstHead?: RemoteHead,
+    details: OpenDetails = {},
   ): Promise<Partition> {
     const present = this.#directory.get(id.topic, id.partition);
     if (present !== undefined && present.topicId === id.topicId) return present;
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
+      const { replicationFactor = replicas.length } = details;
       const target = { voters: replicas, learners: NO_ITEMS, replicationFactor };
       opening = this.#opener
-        .open(id, settings, target, initialVoters, firstHead)
+        .open(id, settings, target, initialVoters, details)
         .finally(() => this.#opening.delete(key));
       this.#opening.set(key, opening);
     }
@@ -200,7 +198,7 @@ export class ReplicaManager implements PartitionDirectory {
 
   /**
    * Sets the replicas that the metadata wants, preferred leader first, and the learners, which never vote. The leader
-   * changes the membership accordingly. For `replicationFactor`, see `open`.
+   * changes the membership accordingly. For `replicationFactor`, see `OpenDetails`.
    */
   setTarget(
     topic: string,

@@ -7,7 +7,7 @@ import {
   type PartitionLog,
   type RemoteHead,
 } from '../log/index.ts';
-import { type Entry, EntryKind, type HardState, initialLog, NO_NODE, type NodeId } from '../raft/index.ts';
+import { type Entry, EntryKind, type HardState, initialLog, NO_NODE, type NodeId, type Term } from '../raft/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
@@ -35,6 +35,19 @@ export interface ReplicaOpenerOptions {
   readonly defer: (callback: () => void) => void;
 }
 
+/** What the metadata knows of a partition besides its replicas. */
+export interface OpenDetails {
+  /** Larger than the number of replicas while one that lost its data is left out. */
+  readonly replicationFactor?: number;
+  /** What an object store has of the partition before a new log begins; see RemoteHead.beginAt. */
+  readonly firstHead?: RemoteHead | undefined;
+  /**
+   * The term with which an empty log waits for its leader. The node may have deleted an earlier log, and a deposed
+   * leader may still count it as a voter.
+   */
+  readonly leaderEpoch?: Term;
+}
+
 /** Opens the replicas of a node: their logs, and their Raft groups. */
 export class ReplicaOpener {
   readonly #options: ReplicaOpenerOptions;
@@ -52,7 +65,7 @@ export class ReplicaOpener {
     settings: PartitionSettings,
     target: MembershipTarget,
     initialVoters: readonly NodeId[],
-    firstHead?: RemoteHead,
+    { firstHead, leaderEpoch = 0 }: OpenDetails,
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
@@ -66,6 +79,9 @@ export class ReplicaOpener {
     // durable.
     if (log.failure === undefined && !isDurable(log)) await log.resume();
     if (initialVoters.length > 0) await writeInitialVoters(log, initialVoters, firstHead);
+    else if (log.failure === undefined && log.lastIndex === 0 && log.hardState.term < leaderEpoch) {
+      await appendDurably(log, [], { term: leaderEpoch, vote: 0, commit: 0 });
+    }
     if (this.#closed) throw new LogError('closed', 'the node is stopping');
     const partition = new RaftPartition({
       log,

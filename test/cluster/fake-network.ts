@@ -11,8 +11,8 @@ import {
   type PeerStatus,
   RpcError,
   type Transport,
-  type TransportMetrics,
 } from '../../src/transport/index.ts';
+import { TransportMetrics } from '../../src/transport/metrics.ts';
 
 interface Identified {
   readonly identity: () => NodeIdentity;
@@ -93,8 +93,7 @@ function link(a: number, b: number): string {
 
 /** The transport of one node in a {@link FakeNetwork}. */
 export class FakeTransport implements Transport {
-  /** Not used by these tests. */
-  readonly metrics = undefined as unknown as TransportMetrics;
+  readonly metrics = new TransportMetrics();
   readonly nodeId: number;
   readonly identified: Identified;
   readonly #network: FakeNetwork;

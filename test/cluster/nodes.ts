@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
 import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/base/index.ts';
@@ -5,6 +6,7 @@ import { Cluster, type ClusterNode, diskNodeStateStore, NodeState } from '../../
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import { type Partition, ReplicaManager } from '../../src/replication/index.ts';
 import { type RecoverOptions, recoverFolders } from '../../src/server/recover/recover-folders.ts';
 import { FakeNetwork, type FakeTransport } from './fake-network.ts';
@@ -197,6 +199,8 @@ export class TestNodes {
       onFatal,
       defer,
       defaultSettings: config.topicSettings(new Map()),
+      tailBytesMax: config.number('memory.tail.bytes'),
+      maintenance: () => ({ retentionCheckMs: config.number('log.retention.check.interval.ms') }),
       walBytesMax: config.number('wal.bytes'),
       reserveBytes: () => config.number('disk.reserve.bytes'),
       walSlotBytes: config.number('wal.file.bytes'),
@@ -332,6 +336,36 @@ export class TestNodes {
     const flip = (): void => disk.rot(path, position, 1);
     flip();
     return flip;
+  }
+
+  /** Creates a topic with one partition, and waits for its preferred leader. Returns the topic's id. */
+  async createTopic(name: string, replicas: readonly number[], configs: Record<string, string> = {}): Promise<string> {
+    const placement = { numPartitions: -1, replicationFactor: -1, assignments: new Map([[0, replicas]]) };
+    const topic = { name, ...placement, configs: new Map(Object.entries(configs)) };
+    const { id } = await this.controller().controller.createTopic(topic, { validateOnly: false });
+    await this.until(() => this.leader(name)?.status.leaderId === replicas[0], `node ${replicas[0]} leads ${name}`);
+    return id;
+  }
+
+  /** The replica that leads partition 0 of the topic. */
+  leader(topic: string): Partition | undefined {
+    const replicas = [...this.nodes.values()].map((node) => node.partition(topic, 0));
+    return replicas.find((replica) => replica?.status.isLeader === true);
+  }
+
+  /** Writes records to partition 0, each in a batch of its own. Fails unless all are acknowledged. */
+  async write(topic: string, count: number, sizeBytes: number, timestamp = this.#clock.wallMs()): Promise<void> {
+    for (let at = 0; at < count; at++) {
+      await this.until(() => this.leader(topic) !== undefined, `${topic} has a leader`);
+      const batch = buildBatch([{ key: null, value: Buffer.alloc(sizeBytes), timestamp }]);
+      const options = { acks: -1, origin: 'client', timeoutMs: 2_000, apiVersion: 9 } as const;
+      assert.equal((await this.leader(topic)!.append(batch, options)).errorCode, ErrorCode.NONE);
+    }
+  }
+
+  /** Whether the node has logged such a line since its last start. */
+  said(nodeId: number, pattern: RegExp): boolean {
+    return this.nodes.get(nodeId)!.lines.some((line) => pattern.test(line));
   }
 
   /** Returns the node that leads `__meta`. */
