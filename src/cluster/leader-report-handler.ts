@@ -11,6 +11,7 @@ import {
   type PartitionImage,
   sameOrder,
   sameSet,
+  standInsOf,
   wantedMembers,
   without,
 } from '../metadata/index.ts';
@@ -205,8 +206,9 @@ function nextStep(id: Uuid, partition: number, assignment: Assignment, group: Kn
   const { target, lost } = assignment;
   if ((target === undefined && lost.length === 0) || group.joint || group.learners.length > 0) return undefined;
   const wanted = wantedMembers(assignment);
-  if (wanted === undefined || !sameSet(wanted, group.voters) || !sameSet(wanted, group.target ?? wanted))
-    return undefined;
+  if (wanted === undefined || !sameSet(wanted, group.target ?? wanted)) return undefined;
+  const standIns = without(standInsOf(assignment), wanted);
+  if (!sameSet(wanted, without(group.voters, standIns))) return undefined;
   if (lost.length > 0) return { kind: 'lost-replicas-left', id, partition, nodes: lost };
   return { kind: 'reassignment-completed', id, partition, replicas: target! };
 }

@@ -5,6 +5,7 @@ import {
   type Metadata,
   replicationFactorOf,
   sameOrder,
+  standInsOf,
   wantedMembers,
 } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
@@ -31,6 +32,7 @@ export interface LocalReplicaEvents {
 export interface ReplicaTarget {
   /** The members that its group should have. */
   readonly members: readonly NodeId[];
+  readonly standIns: readonly NodeId[];
   readonly replicationFactor: number;
   /** Whether the replica has initial voters, so that it may start its group. */
   readonly mayStartGroup: boolean;
@@ -47,6 +49,7 @@ export class LocalReplica {
   readonly #events: LocalReplicaEvents;
   readonly #stopWatching: () => void;
   #members: readonly NodeId[];
+  #standIns: readonly NodeId[];
   #replicationFactor: number;
   /** `reported`: the controller is being told. `released`: the group has given up this replica. */
   #damage: 'none' | 'reported' | 'released' = 'none';
@@ -56,6 +59,7 @@ export class LocalReplica {
     this.mayStartGroup = target.mayStartGroup;
     this.formerEpoch = epochBefore(target.firstHead);
     this.#members = target.members;
+    this.#standIns = target.standIns;
     this.#replicationFactor = target.replicationFactor;
     this.#events = events;
     this.#stopWatching = this.#watch();
@@ -71,12 +75,15 @@ export class LocalReplica {
   retarget(assignment: Assignment, opener: ReplicaOpener): void {
     const members = wantedMembers(assignment);
     const replicationFactor = replicationFactorOf(assignment);
+    const standIns = standInsOf(assignment);
     if (members === undefined) return;
-    if (sameOrder(members, this.#members) && replicationFactor === this.#replicationFactor) return;
+    const isSame = sameOrder(members, this.#members) && sameOrder(standIns, this.#standIns);
+    if (isSame && replicationFactor === this.#replicationFactor) return;
     this.#members = members;
+    this.#standIns = standIns;
     this.#replicationFactor = replicationFactor;
     const { topic, partition } = this.partition;
-    opener.setTarget(topic, partition, members, [], replicationFactor);
+    opener.setTarget(topic, partition, { voters: members, learners: [], replicationFactor, standIns });
   }
 
   close(): void {

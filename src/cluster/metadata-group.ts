@@ -44,6 +44,6 @@ export class MetadataGroup implements ControllerTask {
   #set(voters: readonly NodeId[], learners: readonly NodeId[]): void {
     if (sameOrder(voters, this.#last[0]) && sameOrder(learners, this.#last[1])) return;
     this.#last = [voters, learners];
-    this.#opener.setTarget(METADATA_TOPIC, 0, voters, learners);
+    this.#opener.setTarget(METADATA_TOPIC, 0, { voters, learners, replicationFactor: voters.length });
   }
 }

@@ -1,7 +1,7 @@
 import type { TopicSettings } from '../config/index.ts';
 import type { LogId } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import type { OpenDetails, Partition } from '../replication/index.ts';
+import type { MembershipTarget, OpenDetails, Partition } from '../replication/index.ts';
 
 /** Opens and deletes the replicas of this node; implemented by the replica manager. */
 export interface ReplicaOpener {
@@ -13,17 +13,8 @@ export interface ReplicaOpener {
     initialVoters: readonly NodeId[],
     details?: OpenDetails,
   ): Promise<Partition>;
-  /**
-   * Sets the members that the group should have; its leader makes the changes. `learners` never become voters. Without
-   * `replicas`, the group keeps its members.
-   */
-  setTarget(
-    topic: string,
-    partition: number,
-    replicas: readonly NodeId[],
-    learners?: readonly NodeId[],
-    replicationFactor?: number,
-  ): void;
+  /** Sets the members that the group should have; its leader makes the changes. Without voters, it keeps its members. */
+  setTarget(topic: string, partition: number, target: MembershipTarget): void;
   /** Stops taking part in the group at once. The log stays. */
   retire(id: LogId): void;
   /** Like `retire`, and replaces the damaged log with an empty one. See ReplicaManager.rebuild. */

@@ -9,6 +9,7 @@ import {
   type Metadata,
   type MetadataChange,
   replicationFactorOf,
+  standInsOf,
   type TopicImage,
   wantedMembers,
 } from '../metadata/index.ts';
@@ -258,6 +259,7 @@ export class ReplicaReconciler {
     return {
       partition,
       members: wantedMembers(assignment) ?? assignment.replicas,
+      standIns: standInsOf(assignment),
       replicationFactor: replicationFactorOf(assignment),
       initialVoters,
       mayStartGroup: initialVoters.length > 0,

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 
 /**
@@ -37,6 +38,14 @@ export function wantedMembers({ replicas, target, lost }: Assignment): readonly 
   const wanted = target ?? replicas;
   if (lost.length === 0) return wanted;
   return [wanted, replicas].map((nodes) => without(nodes, lost)).find((whole) => whole.length > 0);
+}
+
+/**
+ * Returns the replicas that are to leave, but keep voting for now because a replica of the target is lost. Otherwise the
+ * group would have too few voters during the whole copy.
+ */
+export function standInsOf({ target, holders, lost }: Assignment): readonly NodeId[] {
+  return target?.some((node) => lost.includes(node)) === true ? without(holders, [...target, ...lost]) : NO_ITEMS;
 }
 
 /**

@@ -8,6 +8,7 @@ export {
   replicationFactorOf,
   sameOrder,
   sameSet,
+  standInsOf,
   visibleReplicas,
   wantedMembers,
   without,

@@ -1,3 +1,4 @@
+export type { MembershipTarget } from './members/membership-plan.ts';
 export { logPartitionMetrics, raftPartitionMetrics, replicationFamilies } from './metric-families.ts';
 export {
   type AnyPartitionMetric,

@@ -8,6 +8,7 @@ import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
 import { groupNodeFactory } from './group/open-node.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
+import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
@@ -186,8 +187,8 @@ export class ReplicaManager implements PartitionDirectory {
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
-      const { replicationFactor = replicas.length } = details;
-      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor };
+      const { replicationFactor = replicas.length, standIns = NO_ITEMS } = details;
+      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns };
       opening = this.#opener
         .open(id, settings, target, initialVoters, details)
         .finally(() => this.#opening.delete(key));
@@ -196,18 +197,9 @@ export class ReplicaManager implements PartitionDirectory {
     return await opening;
   }
 
-  /**
-   * Sets the replicas that the metadata wants, preferred leader first, and the learners, which never vote. The leader
-   * changes the membership accordingly. For `replicationFactor`, see `OpenDetails`.
-   */
-  setTarget(
-    topic: string,
-    partition: number,
-    replicas: readonly NodeId[],
-    learners: readonly NodeId[] = [],
-    replicationFactor = replicas.length,
-  ): void {
-    this.#directory.get(topic, partition)?.setTarget({ voters: replicas, learners, replicationFactor });
+  /** Sets the members that the metadata wants. The leader changes the membership accordingly. */
+  setTarget(topic: string, partition: number, target: MembershipTarget): void {
+    this.#directory.get(topic, partition)?.setTarget(target);
   }
 
   /** Whether a peer has announced that it is about to stop. */

@@ -39,6 +39,8 @@ export interface ReplicaOpenerOptions {
 export interface OpenDetails {
   /** Larger than the number of replicas while one that lost its data is left out. */
   readonly replicationFactor?: number;
+  /** See MembershipTarget. */
+  readonly standIns?: readonly NodeId[];
   /** What an object store has of the partition before a new log begins; see RemoteHead.beginAt. */
   readonly firstHead?: RemoteHead | undefined;
   /**

@@ -34,4 +34,25 @@ describe('a reassignment', () => {
     await nodes.until(() => assignment().target === undefined, `the end of the move: ${JSON.stringify(assignment())}`);
     assert.deepEqual(assignment().replicas, [2]);
   });
+
+  for (const lost of [2, 4]) {
+    it(`keeps the replica that is to leave while node ${lost} of the target is rebuilt`, async () => {
+      const options = { members: [1, 2, 3, 4], settings: { 'replica.move.max.bytes.per.second': '1048576' } };
+      const [one] = await nodes.found(options.members, options);
+      const id = await nodes.createTopic('t', [1, 2, 3]);
+      await nodes.write('t', 40, 100_000);
+      const leader = nodes.leader('t')!;
+      let votersMin = 3;
+      leader.onStateChange(() => {
+        votersMin = Math.min(votersMin, leader.status.membership.voters.length);
+      });
+      await one!.controller.reassign([{ topic: 't', partition: 0, replicas: [1, 2, 4] }]);
+      await nodes.until(() => nodes.said(4, /fetching a snapshot/), 'the copy has begun');
+      await nodes.wipe(lost);
+      await nodes.restart(lost, options);
+      await nodes.until(() => one!.metadata.state.assignment(id, 0)!.target === undefined, 'the move has ended');
+      assert.deepEqual(leader.status.membership.voters, [1, 2, 4]);
+      assert.equal(votersMin, 3);
+    });
+  }
 });

@@ -7,7 +7,7 @@ import { followDynamicConfigs } from '../../src/metadata/dynamic-configs.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID, TRANSACTIONS_LEVEL } from '../../src/metadata/index.ts';
 import { Metadata } from '../../src/metadata/metadata.ts';
 import { TopicController } from '../../src/metadata/topic-controller.ts';
-import type { Partition } from '../../src/replication/index.ts';
+import type { MembershipTarget, Partition } from '../../src/replication/index.ts';
 import { FakePartition } from '../broker/support/fake-partition.ts';
 
 /** Deterministic random numbers; UUIDs count up. */
@@ -61,8 +61,8 @@ export class FakeOpener implements ReplicaOpener {
     this.opened.delete(`${id.topic}-${id.partition}`);
   }
 
-  setTarget(topic: string, partition: number, replicas: readonly number[]): void {
-    this.targets.set(`${topic}-${partition}`, replicas);
+  setTarget(topic: string, partition: number, { voters }: MembershipTarget): void {
+    this.targets.set(`${topic}-${partition}`, voters);
   }
 
   isAtReserve(): boolean {

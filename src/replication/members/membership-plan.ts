@@ -20,6 +20,17 @@ export interface MembershipTarget {
   readonly learners: readonly NodeId[];
   /** Also counts replicas that are excluded for now because they lost their data. Caps min.insync.replicas. */
   readonly replicationFactor: number;
+  /** Nodes that are not added, but stay if they are voters. */
+  readonly standIns?: readonly NodeId[];
+}
+
+/** The voters that a group should have, given its present ones. */
+export function wantedVoters(
+  { voters: wanted, standIns }: MembershipTarget,
+  present: readonly NodeId[],
+): readonly NodeId[] {
+  if (standIns === undefined || standIns.length === 0) return wanted;
+  return [...wanted, ...standIns.filter((id) => present.includes(id) && !wanted.includes(id))];
 }
 
 /**
@@ -39,8 +50,9 @@ export function nextMembershipStep(
   if (votersOutgoing.length > 0 || target.voters.length === 0 || voters.length === 0) return undefined;
   const newcomer = [...target.voters, ...target.learners].find((id) => !voters.includes(id) && !learners.includes(id));
   if (newcomer !== undefined) return change([{ op: ConfChangeOp.AddLearner, id: newcomer }]);
-  const staysLeader = target.voters.includes(self);
-  const wanted = staysLeader ? target.voters : [...target.voters, self];
+  const staying = wantedVoters(target, voters);
+  const staysLeader = staying.includes(self);
+  const wanted = staysLeader ? staying : [...staying, self];
   const promoted = wanted.filter((id) => !voters.includes(id));
   if (!promoted.every(isCaughtUp)) return undefined;
   const leaving = [...voters, ...learners].filter((id) => !wanted.includes(id));

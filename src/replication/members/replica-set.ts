@@ -5,7 +5,7 @@ import type { RaftGroup } from '../group/raft-group.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { FollowerState } from '../types.ts';
 import { IsrTracker } from './isr-tracker.ts';
-import { type MembershipStep, type MembershipTarget, nextMembershipStep } from './membership-plan.ts';
+import { type MembershipStep, type MembershipTarget, nextMembershipStep, wantedVoters } from './membership-plan.ts';
 
 export interface ReplicaSetOptions {
   readonly group: RaftGroup;
@@ -69,7 +69,7 @@ export class ReplicaSet implements StateListener {
   /** Whether the members are those that the metadata wants. */
   get isAsWanted(): boolean {
     const { voters, votersOutgoing, learners } = this.#group.membership;
-    const wanted = this.#target.voters;
+    const wanted = wantedVoters(this.#target, voters);
     const isEqual = voters.length === wanted.length && wanted.every((id) => voters.includes(id));
     return isEqual && votersOutgoing.length === 0 && learners.length === this.#target.learners.length;
   }

@@ -128,7 +128,7 @@ export class TestCluster {
     const { topic, partition } = ORDERS;
     this.target = replicas;
     for (const { replicas: manager } of this.nodes.values())
-      manager.setTarget(topic, partition, replicas, [], replicationFactor);
+      manager.setTarget(topic, partition, { voters: replicas, learners: [], replicationFactor });
   }
 
   async runFor(ms: number): Promise<void> {
