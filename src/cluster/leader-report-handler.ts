@@ -139,12 +139,13 @@ export class LeaderReportHandler implements ControllerTask {
     const assignment = state.assignment(id, partition);
     if (assignment === undefined || !holds(assignment, nodeId)) return;
     if (state.featureLevel < DAMAGED_REPLICAS_LEVEL) throw damagedReplicasUnsupported();
-    const voters = this.#groups.get(groupKey(id, partition))?.voters ?? [];
-    if (isMajority(without(voters, [...assignment.lost, nodeId]), voters)) {
+    const { voters = [], isr = [] } = this.#groups.get(groupKey(id, partition)) ?? {};
+    const serving = isr.filter((node) => state.brokers.has(node));
+    if (isMajority(without(serving, [...assignment.lost, nodeId]), voters)) {
       await this.#metadata.propose([{ kind: 'replica-damaged', id, partition, nodeId }]);
     }
     if (state.assignment(id, partition)?.lost.includes(nodeId) === false) {
-      const message = 'Its group has no leader with a majority of the replicas without this one.';
+      const message = 'Its group has no leader with a majority of replicas in sync without this one.';
       throw new ApiError(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
     }
   }

@@ -380,9 +380,12 @@ export class LogReader {
     const isOver = (): boolean => this.#entryLog.removed || segment.nextOffset <= this.#segments.startOffset;
     if (!segment.isDamaged && !isOver()) {
       segment.isDamaged = true;
-      damage.found(id, 'unrepaired', failure.message, () => isOver() || !this.#segments.all.includes(segment));
+      const isGone = (): boolean => isOver() || !segment.isDamaged || !this.#segments.all.includes(segment);
+      damage.found(id, 'unrepaired', failure.message, isGone);
       const outcome =
-        start === undefined ? 'No majority of other replicas can replace it' : 'The object store replaces it';
+        start === undefined
+          ? 'The replica stays in use until a majority of other replicas can replace it'
+          : 'The object store replaces it';
       logger.error({ topic: id.topic, partition: id.partition }, `${failure.message}. ${outcome}`);
     }
     if (start === undefined) return failure;

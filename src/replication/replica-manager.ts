@@ -1,7 +1,8 @@
 import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
-import type { LogId, LogManager } from '../log/index.ts';
+import type { DamageReport, LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
+import { DamagedReplicas } from './damaged-replicas.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
@@ -127,7 +128,11 @@ export class ReplicaManager implements PartitionDirectory {
       });
     }
     const intervalMs = (): number => this.#replication().scrubIntervalMs;
-    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, after });
+    const reports = (): readonly DamageReport[] => logs.damage.list();
+    const damaged =
+      transport && new DamagedReplicas({ nodeId, transport, directory: this.#directory, reports, clock, after });
+    const onChecked = (): void => void damaged?.handOver();
+    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, onChecked, clock, after });
     scrubber.start(transport === undefined ? 'alone' : 'member');
     this.#opener = new ReplicaOpener({
       logs,

@@ -14,6 +14,8 @@ export interface ScrubberOptions {
   readonly partitions: () => Iterable<RaftPartition>;
   /** See ReplicationSettings.scrubIntervalMs. */
   readonly intervalMs: () => number;
+  /** Called when a partition has no more to check in this round, or has shown damage. */
+  readonly onChecked: () => void;
   readonly clock: Clock;
   /** Runs a callback after a delay, unless the node was closed. */
   readonly after: (delayMs: number, callback: () => void) => void;
@@ -21,7 +23,7 @@ export interface ScrubberOptions {
 
 /**
  * Reads all segments at a low rate, after each start and then periodically, so that damage is found while other
- * replicas still have the data. Damage takes a replica offline only if the others are a majority without it.
+ * replicas still have the data. The replica keeps serving; see DamagedReplicas.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions;
@@ -55,23 +57,16 @@ export class Scrubber {
         return;
       }
       this.#round.pop();
+      this.#options.onChecked();
     }
     this.#startRoundAfter(ROUND_PAUSE_MS);
   }
 }
 
-/**
- * Whether the other replicas are a majority without this one, as far as this node knows: followers assume that all are
- * in sync.
- */
-function isDispensable({ isr, replicas }: RaftPartition): boolean {
-  return 2 * (isr.length - 1) > replicas.length;
-}
-
 /** Returns the number of bytes checked; 0 if nothing is left to check or the log can no longer be read. */
 async function checkPiece(partition: RaftPartition, dueBeforeMs: number): Promise<number> {
   try {
-    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs, isDispensable(partition));
+    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs, false);
   } catch (error) {
     // The log has reported the damage.
     if (error instanceof LogError) return 0;

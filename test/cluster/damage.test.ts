@@ -118,30 +118,45 @@ describe('a replica whose log is damaged', () => {
     await assertServed(node);
   });
 
-  it('a damaged replica that its group needs stays offline, and is rebuilt once a majority exists without it', async () => {
-    await Promise.all(started.map((node) => node.kill()));
-    const mends = new Map([
-      [2, nodes.rot(2, SEGMENT)],
-      [3, nodes.rot(3, SEGMENT)],
-    ]);
-    const two = await Promise.all([2, 3].map((id) => nodes.open(id, MEMBERS)));
-    await Promise.all(two.map((node) => node.start()));
-    const isGivenUp = (node: TestNode): boolean => said(node, /the replica of t-0 is rebuilt/);
-    await nodes.until(() => two.some(isGivenUp), 'the damage of one replica is found');
-    const other = two.find(isGivenUp)!;
-    const refused = two.find((node) => node !== other)!;
-    await assert.rejects(readAll(refused), { reason: 'damaged' });
+  it('scrubbing leaves a damaged replica in its group while another node is down', async () => {
+    await nodes.wipe(3);
+    await started[1]!.kill();
+    nodes.rot(2, SEGMENT);
+    const node = await nodes.restart(2, MEMBERS);
+    await nodes.until(() => said(node, /is damaged at position .* stays in use/), 'the damage is found');
+    await nodes.sleep(5_000);
+    await write(1);
+
+    await nodes.restart(3, MEMBERS);
+    await nodes.until(() => node.replicas.metrics.rebuilds === 1 && isWhole(), 'three replicas are in sync');
+    for (const each of nodes.nodes.values()) await assertServed(each);
+  });
+
+  it('two damaged followers are rebuilt one after the other', async () => {
+    const followers = THREE.filter((id) => id !== leader()!.status.leaderId);
+    await Promise.all(followers.map((id) => nodes.nodes.get(id)!.kill()));
+    for (const id of followers) nodes.rot(id, SEGMENT);
+    const two = await Promise.all(followers.map((id) => nodes.restart(id, MEMBERS)));
+    await nodes.until(() => two.every((node) => node.replicas.metrics.rebuilds === 1) && isWhole(), 'both are rebuilt');
+    for (const node of two) await assertServed(node);
+  });
+
+  it('a damaged replica that its group needs stays offline, and serves again when its file is restored', async () => {
+    await started[0]!.kill();
+    await started[2]!.kill();
+    const mend = nodes.rot(3, SEGMENT);
+    const node = await nodes.restart(3, MEMBERS);
+    await write(1);
+    await assert.rejects(readAll(node), { reason: 'damaged' });
     const why = /t-0 stays offline on this node: .* is damaged at position .* cannot be rebuilt/;
-    await nodes.until(() => said(refused, why), 'the log says why');
+    await nodes.until(() => said(node, why), 'the log says why');
     assert.equal(leader(), undefined);
-    assert.ok(two.every((node) => node.replicas.metrics.rebuilds === 0));
-    const { nodeId } = refused;
-    await nodes.nodes.get(nodeId)!.kill();
-    mends.get(nodeId)!();
-    const first = await nodes.open(1, MEMBERS);
-    await Promise.all([first.start(), nodes.restart(nodeId, MEMBERS)]);
-    await nodes.until(() => other.replicas.metrics.rebuilds === 1 && isWhole(), 'three replicas are in sync');
-    for (const node of nodes.nodes.values()) await assertServed(node);
+    await node.kill();
+    mend();
+    const mended = await nodes.restart(3, MEMBERS);
+    await write(1);
+    await assertServed(mended);
+    assert.equal(mended.replicas.metrics.rebuilds, 0);
   });
 
   it('a recovery keeps the intact replica, and says so if there is none', async () => {
