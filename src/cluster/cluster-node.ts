@@ -12,6 +12,7 @@ import type { ClusterOptions } from './cluster-options.ts';
 import { ControllerChannel } from './controller-channel.ts';
 import { ControllerClient } from './controller-client.ts';
 import { ControllerElection } from './controller-election.ts';
+import { CurrentSettings } from './current-settings.ts';
 import { DamageReporter } from './damage-reporter.ts';
 import { LeaderElections } from './leader-elections.ts';
 import { LeaderReporter } from './leader-reporter.ts';
@@ -82,6 +83,8 @@ export function createComponents(
           onDamaged: (replica) => damageReporter.report(replica),
         }),
   });
+  const settings = new CurrentSettings({ node, metadata, partition, config, calls });
+  logs.setCurrentSettings(() => settings.confirm());
   const partitionsReady = reconciler.ready.bind(reconciler);
   const replicaOf = reconciler.get.bind(reconciler);
   const surveyor = new Surveyor({ metadata, calls, replicaOf, space: logs.space, clock });
@@ -132,7 +135,7 @@ export function createComponents(
     disposers.defer(() => watch.close());
   }
   election.start();
-  for (const component of [election, channel, reconciler, leaderReporter, damageReporter, registrar]) {
+  for (const component of [election, channel, reconciler, leaderReporter, damageReporter, registrar, settings]) {
     disposers.defer(() => component.close());
   }
   const admin = new Administration({

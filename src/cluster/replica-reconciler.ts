@@ -314,11 +314,10 @@ export class ReplicaReconciler {
     // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
     await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
     for (const { partition } of toOpen) this.#strayLogs.remove({ topic: topic.name, topicId: topic.id, partition });
-    const { configs } = topic;
-    const opened = await this.#openings.open(topic, toOpen, config.topicSettings(configs));
+    const opened = await this.#openings.open(topic, toOpen, config.topicSettings(topic.configs));
     if (this.#closed) return;
-    // A change of the settings has not reached replicas that were being opened.
-    if (metadata.topic(topic.name)?.configs !== configs) this.#updateSettings(topic.name);
+    // A change of the topic's or the brokers' settings has not reached replicas that were being opened.
+    this.#updateSettings(topic.name);
     for (const [partition, target] of opened) {
       replicas.set(partition.partition, new LocalReplica(partition, target, this.#events));
     }

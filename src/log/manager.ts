@@ -19,7 +19,7 @@ import { Retention } from './maintenance/retention.ts';
 import { SegmentRemoval } from './maintenance/segment-removal.ts';
 import { type LogMetrics, newLogMetrics } from './metrics.ts';
 import { DEFAULT_MAINTENANCE, LOG_DEFAULTS, type LogManagerOptions, type MaintenanceSettings } from './options.ts';
-import type { LogManager, PartitionLog } from './partition-log.ts';
+import type { LogManager, PartitionLog, SettingsOf } from './partition-log.ts';
 import { PeriodicTasks } from './periodic-tasks.ts';
 import { Recovery } from './recovery.ts';
 import { DirectSegmentWriter } from './segment/direct-segment-writer.ts';
@@ -80,6 +80,8 @@ class NodeLogManager implements LogManager {
   #flusher!: Flusher;
   /** Undefined until recovery is done. */
   #periodicTasks: PeriodicTasks | undefined;
+  readonly #ownSettings = async (): Promise<SettingsOf> => (id) => this.#opened.get(logKey(id))?.segments.settings;
+  #currentSettings: () => Promise<SettingsOf | undefined> = this.#ownSettings;
   #closed = false;
   #fatal: LogError | undefined;
 
@@ -256,6 +258,10 @@ class NodeLogManager implements LogManager {
     return this.#context.budget.waitForRoom();
   }
 
+  setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void {
+    this.#currentSettings = current;
+  }
+
   async runPeriodicTasks(): Promise<void> {
     await this.#periodicTasks?.retainAll();
     await this.#periodicTasks?.compactAll();
@@ -266,8 +272,8 @@ class NodeLogManager implements LogManager {
     const seal = (log: UnifiedLog): Promise<void> => writer.flush(log).then(() => writer.roll(log));
     for (const log of [...this.#opened.values()])
       await this.#periodicTasks?.guard(log, 'sealing', () => this.#flusher.queue.run(() => seal(log)));
-    await this.#periodicTasks?.retainAll();
-    await this.#periodicTasks?.compactAll(true);
+    await this.#periodicTasks?.retainAll(this.#ownSettings);
+    await this.#periodicTasks?.compactAll(this.#ownSettings, true);
   }
 
   async close(): Promise<void> {
@@ -459,6 +465,8 @@ class NodeLogManager implements LogManager {
       newCompactor: (guard) =>
         new Compactor({ disk, files, writer, slots, flusher, removal, space, clock, random, settings, defer, guard }),
       logs: this.#logs.byNumber,
+      isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
+      currentSettings: () => this.#currentSettings(),
       settings,
       defer,
       onFatal: (error) => this.#onFatal(error),

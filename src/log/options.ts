@@ -18,7 +18,7 @@ export interface LogManagerOptions {
    * Called once, after a failed write or sync that leaves the disk in an unknown state: the owner must stop the node.
    */
   readonly onFatal: (error: LogError) => void;
-  /** Settings of logs found on disk until their owner opens them. */
+  /** Settings of logs found on disk until their owner opens them. Retention and compaction do not apply. */
   readonly defaultSettings: LogSettings;
   /**
    * False: acknowledge what the operating system has, without waiting for the disk. For comparison only. Default true.

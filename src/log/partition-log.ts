@@ -65,6 +65,9 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   updateSettings(settings: LogSettings): void;
 }
 
+/** Returns the settings that are in force for a log; undefined if nothing may be deleted from it. */
+export type SettingsOf = (id: LogId) => LogSettings | undefined;
+
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {
   /** Opens the log, which was recovered at the start, or creates it. The same LogId returns the same object. */
@@ -90,9 +93,15 @@ export interface LogManager {
   readonly walSequence: number | undefined;
   /** Writes a checkpoint now. Rejects with DiskError. */
   checkpoint(): Promise<void>;
+  /**
+   * Sets the function that is called before each round of retention or compaction. It resolves with undefined if the
+   * settings may be outdated; the round then deletes no record. By default, a log has the settings that it was given.
+   * Logs that are not opened are never cleaned.
+   */
+  setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void;
   /** Applies retention and compaction to all logs now, without waiting for their timers. */
   runPeriodicTasks(): Promise<void>;
-  /** Like `runPeriodicTasks`, but seals the open segments first, and compacts however little is dirty. */
+  /** Like `runPeriodicTasks`, but with the settings that the logs have. Seals the open segments first, and compacts however little is dirty. */
   cleanUp(): Promise<void>;
   /** Flushes, writes a checkpoint and closes all files. */
   close(): Promise<void>;

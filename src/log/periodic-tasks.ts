@@ -6,6 +6,7 @@ import { isFatal, toLogError } from './errors.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
 import type { MaintenanceSettings } from './options.ts';
+import type { SettingsOf } from './partition-log.ts';
 import { LogError } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
 
@@ -26,6 +27,9 @@ export interface PeriodicTasksOptions {
   /** `guard`: see CompactorOptions. */
   readonly newCompactor: (guard: PeriodicTasks['guard']) => Compactor;
   readonly logs: ReadonlyMap<number, UnifiedLog>;
+  readonly isOpened: (log: UnifiedLog) => boolean;
+  /** See LogManager.setCurrentSettings. */
+  readonly currentSettings: () => Promise<SettingsOf | undefined>;
   readonly settings: () => MaintenanceSettings;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
@@ -71,16 +75,18 @@ export class PeriodicTasks {
   }
 
   /** Applies retention to every log now, after a run that is in progress. */
-  retainAll(): Promise<void> {
-    this.#retaining = this.#retaining.then(() => this.#retainAll());
+  retainAll(currentSettings = this.#options.currentSettings): Promise<void> {
+    this.#retaining = this.#retaining.then(async () => this.#retainAll(await currentSettings()));
     return this.#retaining;
   }
 
   /** Compacts the logs that need it now, after a run that is in progress. */
-  compactAll(ignoresRatio = false): Promise<void> {
-    this.#compacting = this.#compacting.then(() =>
-      this.#compactor.compactAll([...this.#options.logs.values()], ignoresRatio),
-    );
+  compactAll(currentSettings = this.#options.currentSettings, ignoresRatio = false): Promise<void> {
+    this.#compacting = this.#compacting.then(async () => {
+      const settingsOf = await currentSettings();
+      const logs = [...this.#options.logs.values()].filter((log) => this.#takeSettings(log, settingsOf));
+      await this.#compactor.compactAll(logs, ignoresRatio);
+    });
     return this.#compacting;
   }
 
@@ -98,14 +104,21 @@ export class PeriodicTasks {
     this.#freeAgainMs = clock.monotonicMs() + SHORT_RETENTION_MS;
   }
 
-  async #retainAll(): Promise<void> {
+  async #retainAll(settingsOf: SettingsOf | undefined): Promise<void> {
     const { clock, defer, logs, retention } = this.#options;
     const steps = new Steps(clock, defer);
     for (const log of [...logs.values()]) {
       if (steps.isOver) await steps.next();
       if (this.#isStopped || log.failure !== undefined) continue;
-      await this.guard(log, 'retention', () => retention.apply(log));
+      await this.guard(log, 'retention', () => retention.apply(log, this.#takeSettings(log, settingsOf)));
     }
+  }
+
+  /** Gives the log its current settings. Returns false if they are unknown. */
+  #takeSettings(log: UnifiedLog, settingsOf: SettingsOf | undefined): boolean {
+    const settings = this.#options.isOpened(log) ? settingsOf?.(log.id) : undefined;
+    if (settings !== undefined) log.updateSettings(settings);
+    return settings !== undefined;
   }
 
   async #expireProducers(): Promise<void> {

@@ -136,7 +136,11 @@ describe('a replica whose log is damaged', () => {
     const followers = THREE.filter((id) => id !== leader()!.status.leaderId);
     await Promise.all(followers.map((id) => nodes.nodes.get(id)!.kill()));
     for (const id of followers) nodes.rot(id, SEGMENT);
+    nodes.network.lostMethods.add('controller.replica-damaged');
     const two = await Promise.all(followers.map((id) => nodes.restart(id, MEMBERS)));
+    await nodes.sleep(5_000);
+    await write(1);
+    nodes.network.lostMethods.clear();
     await nodes.until(() => two.every((node) => node.replicas.metrics.rebuilds === 1) && isWhole(), 'both are rebuilt');
     for (const node of two) await assertServed(node);
   });

@@ -183,6 +183,11 @@ export class FakeTransport implements Transport {
     this.#handlers.set(method, handler);
   }
 
+  /** Makes this node behave like a release that does not know the method. */
+  stopServing(method: string): void {
+    this.#handlers.delete(method);
+  }
+
   peer(id: number): PeerStatus {
     const { state, reason, node } = this.#network.between(this.nodeId, id);
     if (state === 'up') this.#heardMs.set(id, this.#network.clock.monotonicMs());

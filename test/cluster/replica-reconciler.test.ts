@@ -81,6 +81,21 @@ test('a replica gets the settings that have changed while it was being opened', 
   cluster.stop();
 });
 
+test('a replica gets the default that has changed while it was being opened', async () => {
+  const cluster = await TestCluster.start();
+  const id = await cluster.topic('t');
+  const opening = Promise.withResolvers<void>();
+  cluster.opener.gate = opening.promise;
+  await cluster.metadata.propose([{ kind: 'partitions-added', id, replicas: [[1]] }]);
+  await settled();
+  const change = { resourceType: ResourceType.Broker, resourceName: '', changes: { 'log.retention.ms': '-1' } };
+  await cluster.metadata.propose([{ kind: 'configs-changed', ...change }]);
+  opening.resolve();
+  await settled();
+  assert.equal(cluster.opener.settings.get('t')?.retentionMs, -1);
+  cluster.stop();
+});
+
 test('a change of all partitions of a topic is reconciled once or twice, not once for each partition', async () => {
   const partitions = 200;
   const cluster = await TestCluster.start();

@@ -29,22 +29,16 @@ export class Retention {
     this.#options = options;
   }
 
-  /** Errors: DiskError, LogError. */
-  async apply(log: UnifiedLog): Promise<void> {
-    const { writer, clock, disk, flusher, removal, removals, space } = this.#options;
+  /** Unless `mayExpire`, removes only files without readable records. Errors: DiskError, LogError. */
+  async apply(log: UnifiedLog, mayExpire: boolean): Promise<void> {
+    const { writer, disk, flusher, removal, removals, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
     if (segments.mayHaveStrays) {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
-    const { start, isFinal } = await queue.run(() => decideStart(log, writer, clock.wallMs(), space.isShort));
-    // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
-    // may need for it.
-    if (start > segments.startOffset) {
-      if (isFinal) await log.deleteRecordsBefore(start);
-      await log.expireBefore(start);
-    }
+    if (mayExpire) await this.#expire(log);
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
@@ -56,6 +50,17 @@ export class Retention {
     // If this has freed enough, the next logs keep their local copies.
     await removals.hurry();
     await space.measure();
+  }
+
+  async #expire(log: UnifiedLog): Promise<void> {
+    const { writer, clock, flusher, space } = this.#options;
+    const { start, isFinal } = await flusher.queue.run(() => decideStart(log, writer, clock.wallMs(), space.isShort));
+    // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
+    // may need for it.
+    if (start > log.segments.startOffset) {
+      if (isFinal) await log.deleteRecordsBefore(start);
+      await log.expireBefore(start);
+    }
   }
 }
 

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { ResourceType } from '../../src/config/index.ts';
+import { TestNodes } from './nodes.ts';
+
+const THREE = [1, 2, 3];
+const CHECK_OFTEN = { 'log.retention.check.interval.ms': '200' };
+const OPTIONS = { members: THREE, settings: CHECK_OFTEN };
+/** A timestamp that every finite retention has passed. */
+const LONG_AGO = 1;
+
+describe('retention on a node', () => {
+  let nodes: TestNodes;
+  beforeEach(() => {
+    nodes = new TestNodes();
+  });
+  afterEach(() => nodes.close());
+
+  const startOn = (id: number): number => nodes.nodes.get(id)!.partition('t', 0)!.status.logStartOffset;
+  const keepForever = (id: number) =>
+    nodes.nodes
+      .get(id)!
+      .controller.alterConfigs(ResourceType.Topic, 't', new Map([['retention.ms', '-1']]), { validateOnly: false });
+  const withRecords = async (): Promise<void> => {
+    await nodes.found(THREE, OPTIONS);
+    await nodes.createTopic('t', THREE, { 'retention.ms': '5000' });
+    await nodes.write('t', 20, 100);
+    await nodes.sleep(500);
+  };
+
+  it('does not apply the default to a log that is not opened yet', async () => {
+    const options = { alone: true, settings: CHECK_OFTEN };
+    await nodes.found([1], options);
+    await nodes.createTopic('t', [1], { 'retention.ms': '-1' });
+    await nodes.write('t', 20, 100, LONG_AGO);
+    await nodes.nodes.get(1)!.kill();
+    const node = await nodes.open(1, options);
+    await nodes.sleep(1_000);
+    await node.start();
+    assert.equal(startOn(1), 0);
+  });
+
+  it('waits for a change that it missed while it was down', async () => {
+    await withRecords();
+    await nodes.nodes.get(3)!.kill();
+    await keepForever(1);
+    for (const id of [1, 2]) await nodes.nodes.get(id)!.kill();
+    const started = nodes.restart(3, OPTIONS);
+    await nodes.sleep(10_000);
+    await Promise.all([started, nodes.restart(1, OPTIONS)]);
+    await nodes.sleep(1_000);
+    assert.equal(startOn(3), 0);
+  });
+
+  it('waits while it is cut off', async () => {
+    await withRecords();
+    nodes.network.isolate(3);
+    await nodes.sleep(500);
+    await keepForever(1);
+    await nodes.sleep(10_000);
+    assert.equal(startOn(3), 0);
+  });
+
+  it('waits while a full disk keeps it from storing a change', async () => {
+    await withRecords();
+    const free = nodes.refuseWrites(3);
+    await keepForever(1);
+    await nodes.sleep(10_000);
+    free();
+    await nodes.sleep(3_000);
+    assert.equal(startOn(3), 0);
+  });
+
+  it('goes on without another node, and beside a release that does not tell its settings', async () => {
+    await withRecords();
+    await nodes.nodes.get(2)!.kill();
+    nodes.nodes.get(1)!.transport!.stopServing('cluster.settings-end');
+    await nodes.until(() => startOn(3) === 20, 'the records have expired');
+  });
+});
