@@ -192,6 +192,8 @@ export interface RaftLogStorage {
    * LogError('busy') before the first commit, and while `setMembership` has not been called for a committed ConfChange.
    */
   exportSnapshot(): Promise<LogSnapshot>;
+  /** Keeps retention and compaction from the entries from `from` on, until the returned function is called once. */
+  keepEntries(from: Index): () => void;
   /**
    * Begins to replace the whole log by another node's snapshot; one at a time. Rejects with LogError('damaged') if the
    * manifest is invalid.

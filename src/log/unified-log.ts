@@ -182,6 +182,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.snapshots.export();
   }
 
+  keepEntries(from: Index): () => void {
+    return this.snapshots.keepEntries(from);
+  }
+
   installSnapshot(manifest: Buffer): Promise<SnapshotInstall> {
     return this.snapshots.install(manifest);
   }

@@ -296,7 +296,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   followerState(): readonly FollowerState[] {
-    return this.isLeader ? this.#replicas.followerState() : [];
+    if (!this.isLeader) return [];
+    return this.#replicas.followerState().map((state) => {
+      const { nodeId, lagEntries } = state;
+      return { ...state, lagEntries: this.#snapshots?.entriesLeft(this.group, nodeId, lagEntries) ?? lagEntries };
+    });
   }
 
   onAdvance(listener: () => void, readCommitted = false): () => void {

@@ -4,7 +4,6 @@ import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotSegment } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
-import type { SegmentSet } from '../segment/segment-set.ts';
 import type { SnapshotManifest } from './snapshot-manifest.ts';
 
 /** A snapshot of a log for another node. Its files are kept until it is released. */
@@ -15,21 +14,21 @@ export class LogExport implements LogSnapshot {
   readonly manifest: Buffer;
   readonly segments: readonly SnapshotSegment[];
   readonly #reader: LogReader;
-  readonly #all: SegmentSet;
+  readonly #unpin: () => void;
   readonly #files: readonly Segment[];
   readonly #verifiers = new Map<number, (position: number) => Promise<unknown>>();
   #isReleased = false;
 
-  /** `all`: pinned by the caller. `files`: the segments of the manifest, in its order. `encoded`: the manifest. */
+  /** `files`: the segments of the manifest, in its order, pinned until `unpin`. `encoded`: the manifest. */
   constructor(
     reader: LogReader,
-    all: SegmentSet,
+    unpin: () => void,
     manifest: SnapshotManifest,
     files: readonly Segment[],
     encoded: Buffer,
   ) {
     this.#reader = reader;
-    this.#all = all;
+    this.#unpin = unpin;
     this.#files = files;
     this.index = manifest.index;
     this.term = manifest.term;
@@ -62,6 +61,6 @@ export class LogExport implements LogSnapshot {
   release(): void {
     assert(!this.#isReleased, 'a snapshot is released once');
     this.#isReleased = true;
-    this.#all.unpin();
+    this.#unpin();
   }
 }

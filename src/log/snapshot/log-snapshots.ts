@@ -1,5 +1,5 @@
 import { Steps } from '../../base/index.ts';
-import type { HardState } from '../../raft/index.ts';
+import type { HardState, Index } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { NoteItem } from '../entries/log-items.ts';
@@ -66,11 +66,27 @@ export class LogSnapshots {
     try {
       await segments.swapping;
       const { manifest, files } = await this.#context.maintain(() => this.#describe());
-      return new LogExport(reader, segments, manifest, files, await encodeManifest(manifest, this.#newSteps()));
+      const encoded = await encodeManifest(manifest, this.#newSteps());
+      // Otherwise one snapshot after another would keep expired segments for good.
+      const unpin = this.#pin(files[0]?.baseOffset ?? manifest.endOffset);
+      return new LogExport(reader, unpin, manifest, files, encoded);
     } catch (error) {
-      segments.unpin();
       throw toLogError(error, entryLog.name);
+    } finally {
+      segments.unpin();
     }
+  }
+
+  /** See RaftLogStorage.keepEntries. */
+  keepEntries(from: Index): () => void {
+    const { entryLog, segments } = this.#log;
+    return this.#pin(segments.all.find(({ lastIndex }) => lastIndex >= from)?.baseOffset ?? entryLog.flushedOffset);
+  }
+
+  #pin(from: Offset): () => void {
+    const { segments } = this.#log;
+    segments.pin(from);
+    return () => segments.unpin(from);
   }
 
   /** Returns the state of the log as far as it is flushed, and its segments. */

@@ -9,6 +9,7 @@ import { Pace } from '../pace.ts';
 import {
   DONE_METHOD,
   type DoneRequest,
+  GROWTH_METHOD,
   READ_METHOD,
   type ReadRequest,
   type SnapshotHandle,
@@ -17,7 +18,9 @@ import {
 import type { SnapshotGroup } from './snapshot-types.ts';
 
 const FETCHES_AT_ONCE = 4;
+/** For this long, a snapshot that did not fit is not fetched again. */
 const NO_ROOM_PAUSE_MS = 3_000;
+const GROWTH_ASKED_EVERY_MS = 250;
 const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 const PIECE_ATTEMPTS = 3;
@@ -29,6 +32,8 @@ interface Fetch {
   readonly id: number;
   /** Whether the limit for moves applies. */
   readonly isMove: boolean;
+  /** Bytes that producers have added since the snapshot, when the leader was last asked, and those fetched in exchange. */
+  readonly growth: { bytes: number; askedMs: number; usedBytes: number };
   isCancelled: boolean;
 }
 
@@ -68,7 +73,8 @@ export class SnapshotFetches {
     if (present !== undefined) present.isCancelled = true;
     const isVoter = message.snapshot.membership.voters.includes(message.to);
     const isMove = !isVoter && this.#options.moves.appliesTo(group.log.id.topic);
-    const fetch: Fetch = { leader: message.from, id, isMove, isCancelled: false };
+    const growth = { bytes: 0, askedMs: Number.NEGATIVE_INFINITY, usedBytes: 0 };
+    const fetch: Fetch = { leader: message.from, id, isMove, growth, isCancelled: false };
     this.#fetches.set(group, fetch);
     void this.#running.run(() => this.#run(group, message, fetch, manifestBytes));
   }
@@ -91,6 +97,7 @@ export class SnapshotFetches {
       if (lacksRoom) throw new Error(`the disk has no room for ${bytes} more bytes`);
     };
     try {
+      if (fetch.isCancelled) return;
       if (manifestBytes > MANIFEST_BYTES_MAX) throw new Error(`a manifest of ${manifestBytes} bytes is too large`);
       logger.info({ topic, partition, index, leader: fetch.leader }, 'fetching a snapshot of a partition');
       const manifest: Buffer[] = [];
@@ -123,11 +130,13 @@ export class SnapshotFetches {
         logger.warn({ topic, partition, index, leader: fetch.leader }, `a snapshot could not be fetched: ${reason}`);
       }
     } finally {
-      if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
+      const end = (): void => {
+        if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
+      };
+      if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
+      else end();
       await install?.abort().catch(() => {});
-      // The leader offers the snapshot again as soon as it knows.
-      if (lacksRoom) after(NO_ROOM_PAUSE_MS, () => void this.#tell(fetch, false));
-      else await this.#tell(fetch, succeeded);
+      await this.#tell(fetch, succeeded);
     }
   }
 
@@ -158,7 +167,11 @@ export class SnapshotFetches {
 
   async #read(fetch: Fetch, request: ReadRequest): Promise<Buffer> {
     const { transport, metrics, moves } = this.#options;
-    await (fetch.isMove ? moves.fetch(request.length) : this.#pace.take(request.length));
+    if (!fetch.isMove) await this.#pace.take(request.length);
+    else {
+      const counted = request.length - (request.segment === -1 ? 0 : await this.#takeGrowth(fetch, request.length));
+      if (counted > 0) await moves.fetch(counted);
+    }
     for (let attempt = 1; ; attempt++) {
       if (fetch.isCancelled) throw new Error('given up');
       try {
@@ -172,6 +185,26 @@ export class SnapshotFetches {
         if (!isPassing || attempt === PIECE_ATTEMPTS) throw error;
       }
     }
+  }
+
+  /**
+   * Returns how many of `bytes` the limit for moves does not count, because producers have added as many. The leader
+   * keeps its segments during the copy, so a copy that is slower than the producers would fill its disk.
+   */
+  async #takeGrowth({ leader, id, growth }: Fetch, bytes: number): Promise<number> {
+    const { transport, clock } = this.#options;
+    if (growth.bytes - growth.usedBytes < bytes && clock.monotonicMs() - growth.askedMs >= GROWTH_ASKED_EVERY_MS) {
+      growth.askedMs = clock.monotonicMs();
+      const payload = Buffer.from(JSON.stringify({ id }));
+      // Release 0.4 and earlier do not answer.
+      const answer = await transport
+        .call(leader, GROWTH_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS })
+        .catch(() => 0);
+      growth.bytes = Math.max(growth.bytes, Number(answer.toString()) || 0);
+    }
+    const taken = Math.min(bytes, growth.bytes - growth.usedBytes);
+    growth.usedBytes += taken;
+    return taken;
   }
 
   async #tell(fetch: Fetch, succeeded: boolean): Promise<void> {

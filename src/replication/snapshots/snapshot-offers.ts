@@ -3,6 +3,7 @@ import type { LogSnapshot } from '../../log/index.ts';
 import type { NodeId, Snapshot } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
+import type { CatchUps } from './catch-ups.ts';
 import type { SnapshotGroup } from './snapshot-types.ts';
 
 /**
@@ -14,10 +15,17 @@ const OFFERS_MAX = 32;
  * Milliseconds.
  */
 const IDLE_MS_MAX = 10_000;
+/**
+ * Pause before a group offers another snapshot after a follower has failed, as for lack of room. It doubles with each
+ * failure, so that compaction finds time between the offers.
+ */
+const PAUSE_MS = { first: 500, max: 16_000 };
 /** Maximum size of one response. */
 const PIECE_BYTES_MAX = 1 << 20;
 
 export const READ_METHOD = 'replication.snapshot-read';
+/** Takes `{ id }`, and returns the bytes by which the log has grown since the snapshot. */
+export const GROWTH_METHOD = 'replication.snapshot-growth';
 export const DONE_METHOD = 'replication.snapshot-done';
 
 /** The data of a Snapshot message: what a follower needs to fetch the snapshot. */
@@ -44,8 +52,10 @@ interface Offer {
   readonly id: number;
   readonly content: LogSnapshot;
   readonly forRaft: Snapshot;
-  /** Followers that fetch it, with the times of their last requests. */
-  readonly readers: Map<NodeId, number>;
+  /** Size of the log when the snapshot was made. */
+  readonly logBytes: number;
+  /** Followers that fetch it: the time of the last request, and the bytes of segments requested so far. */
+  readonly readers: Map<NodeId, { readonly askedMs: number; readonly bytes: number }>;
   usedMs: number;
 }
 
@@ -54,6 +64,7 @@ export interface SnapshotOffersOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: ReplicationMetrics;
+  readonly catchUps: CatchUps;
 }
 
 /** Provides snapshots on leaders: one for each group that needs it, kept while followers fetch it in pieces. */
@@ -61,6 +72,7 @@ export class SnapshotOffers {
   readonly #options: SnapshotOffersOptions;
   readonly #offers = new Map<SnapshotGroup, Offer>();
   readonly #making = new Set<SnapshotGroup>();
+  readonly #pauses = new WeakMap<SnapshotGroup, { readonly forMs: number; readonly untilMs: number }>();
   #nextId: number;
 
   constructor(options: SnapshotOffersOptions) {
@@ -69,6 +81,10 @@ export class SnapshotOffers {
     this.#nextId = Math.floor(options.clock.wallMs()) * 1_000;
     const { transport } = options;
     transport.serve(READ_METHOD, async (from, payload) => await this.#read(from, parse<ReadRequest>(payload)));
+    transport.serve(GROWTH_METHOD, (_from, payload) => {
+      const { group, logBytes } = this.#find(parse<{ readonly id: number }>(payload).id);
+      return Buffer.from(JSON.stringify(Math.max(0, group.log.sizeBytes - logBytes)));
+    });
     transport.serve(DONE_METHOD, (from, payload) => {
       const { id, succeeded } = parse<DoneRequest>(payload);
       this.#done(from, id, succeeded);
@@ -85,13 +101,26 @@ export class SnapshotOffers {
       if (offer.content.index >= log.firstIndex - 1 && offer.content.index >= log.membershipIndex) return offer.forRaft;
       this.forget(group);
     }
-    if (!this.#making.has(group) && this.#offers.size + this.#making.size < OFFERS_MAX) void this.#make(group);
+    const isPaused = this.#options.clock.monotonicMs() < (this.#pauses.get(group)?.untilMs ?? Number.NEGATIVE_INFINITY);
+    if (!isPaused && !this.#making.has(group) && this.#offers.size + this.#making.size < OFFERS_MAX)
+      void this.#make(group);
     return undefined;
   }
 
   sent(group: SnapshotGroup, to: NodeId): void {
-    const nowMs = this.#options.clock.monotonicMs();
-    this.#offers.get(group)?.readers.set(to, nowMs);
+    const offer = this.#offers.get(group);
+    // The offer can expire between the Raft node's request and its message. Raft would wait for a report for good.
+    if (offer === undefined) group.reportSnapshot(to, false);
+    else offer.readers.set(to, { askedMs: this.#options.clock.monotonicMs(), bytes: 0 });
+  }
+
+  /** See SnapshotSource.entriesLeft. */
+  entriesLeft(group: SnapshotGroup, peer: NodeId, lagEntries: number): number {
+    const offer = this.#offers.get(group);
+    const bytes = offer?.readers.get(peer)?.bytes ?? 0;
+    if (offer === undefined || bytes === 0) return lagEntries;
+    const inSnapshot = lagEntries - (group.log.lastIndex - offer.content.index);
+    return lagEntries - Math.max(0, Math.floor((inSnapshot - 1) * Math.min(1, bytes / totalBytes(offer.content))));
   }
 
   peerGone(peer: NodeId): void {
@@ -112,7 +141,7 @@ export class SnapshotOffers {
   expire(): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const [group, offer] of this.#offers) {
-      for (const [peer, askedMs] of offer.readers) {
+      for (const [peer, { askedMs }] of offer.readers) {
         if (nowMs - askedMs <= IDLE_MS_MAX) continue;
         offer.readers.delete(peer);
         group.reportSnapshot(peer, false);
@@ -137,7 +166,15 @@ export class SnapshotOffers {
       const forRaft = { index, term, membership, data: Buffer.from(JSON.stringify(handle)) };
       group.metrics.noteSnapshot(index, totalBytes(content));
       const usedMs = clock.monotonicMs();
-      this.#offers.set(group, { group, id: handle.id, content, forRaft, readers: new Map(), usedMs });
+      this.#offers.set(group, {
+        group,
+        id: handle.id,
+        content,
+        forRaft,
+        logBytes: group.log.sizeBytes,
+        readers: new Map(),
+        usedMs,
+      });
     } catch (error) {
       // The Raft node asks again when it next hears from the follower.
       const { topic, partition } = group.log.id;
@@ -153,7 +190,8 @@ export class SnapshotOffers {
   async #read(from: NodeId, { id, segment, position, length }: ReadRequest): Promise<Buffer> {
     const offer = this.#find(id);
     offer.usedMs = this.#options.clock.monotonicMs();
-    offer.readers.set(from, offer.usedMs);
+    const bytes = segment === -1 ? 0 : (offer.readers.get(from)?.bytes ?? 0) + length;
+    offer.readers.set(from, { askedMs: offer.usedMs, bytes });
     const { content } = offer;
     const sizeBytes = segment === -1 ? content.manifest.length : content.segments[segment]?.sizeBytes;
     const isWithin = sizeBytes !== undefined && position >= 0 && length > 0 && position + length <= sizeBytes;
@@ -164,10 +202,19 @@ export class SnapshotOffers {
   }
 
   #done(from: NodeId, id: number, succeeded: boolean): void {
-    for (const offer of this.#offers.values()) {
-      if (offer.id !== id || !offer.readers.delete(from)) continue;
-      offer.group.reportSnapshot(from, succeeded);
+    const { catchUps, clock } = this.#options;
+    const offer = [...this.#offers.values()].find((each) => each.id === id);
+    if (offer === undefined || !offer.readers.delete(from)) return;
+    const { group, content, readers } = offer;
+    if (succeeded) {
+      this.#pauses.delete(group);
+      catchUps.begin(group, from, content.index);
+    } else {
+      const forMs = Math.min(PAUSE_MS.max, 2 * (this.#pauses.get(group)?.forMs ?? 0) || PAUSE_MS.first);
+      this.#pauses.set(group, { forMs, untilMs: clock.monotonicMs() + forMs });
     }
+    if (readers.size === 0) this.forget(group);
+    group.reportSnapshot(from, succeeded);
   }
 
   #find(id: number): Offer {

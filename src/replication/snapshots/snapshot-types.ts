@@ -1,5 +1,5 @@
 import type { PartitionLog } from '../../log/index.ts';
-import type { HardState, Index, NodeId, Snapshot, SnapshotMessage } from '../../raft/index.ts';
+import type { HardState, Index, NodeId, PeerView, Snapshot, SnapshotMessage } from '../../raft/index.ts';
 import type { GroupMetrics } from '../metrics.ts';
 
 /** A snapshot that is complete and verified on this node's disk, but has not replaced the log yet. */
@@ -15,6 +15,8 @@ export interface SnapshotGroup {
   readonly log: PartitionLog;
   readonly metrics: GroupMetrics;
   readonly isLeader: boolean;
+  /** Empty unless this node leads. */
+  readonly members: readonly PeerView[];
   /** The snapshot for `peer` has arrived there, or it failed. */
   reportSnapshot(peer: NodeId, succeeded: boolean): void;
   /** A snapshot was received completely: it replaces the log if the Raft node accepts `message`. */
@@ -27,6 +29,8 @@ export interface SnapshotSource {
   offer(group: SnapshotGroup): Snapshot | undefined;
   /** The Snapshot message is on its way to a follower, which will request the rest. */
   sent(group: SnapshotGroup, to: NodeId): void;
+  /** Of the `lagEntries` that a follower lacks, those that its snapshot has not brought yet, estimated by their size. */
+  entriesLeft(group: SnapshotGroup, peer: NodeId, lagEntries: number): number;
   /** Fetches the snapshot that a leader has offered, then calls `group.install`. */
   fetch(group: SnapshotGroup, message: SnapshotMessage): void;
   /** Stops the transfers of a group that is closed on this node. */
