@@ -22,7 +22,7 @@ import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-fol
 import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
-import { distrustOldReplicas } from './old-copy.ts';
+import { distrustOldReplicas, rejoinIfAwaited } from './old-copy.ts';
 
 const STARTING = 'the node is starting';
 /** How long a starting node waits until a peer accepts it, unless all peers are dead. */
@@ -153,10 +153,9 @@ export class Cluster {
     disposers.defer(saveClusterId(metadata, node, onFatal));
     disposers.defer(saveRevokedFolders(metadata, node, onFatal));
     const { reconciler, channel } = components;
-    if (isOldCopy) {
-      await this.#catchUp(channel);
-      await distrustOldReplicas(this.#options, metadata);
-    }
+    // The folder may be an earlier one of this node. Only current metadata says which of its replicas count as lost.
+    if (opened.isRebuilt === true) await this.#catchUp(channel);
+    if (isOldCopy) await distrustOldReplicas(this.#options, metadata);
     folderCheck?.start();
     const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {
@@ -164,6 +163,7 @@ export class Cluster {
       await this.#catchUp(channel);
     }
     await replicasOpen;
+    await rejoinIfAwaited(this.#options, metadata);
     await reconciler.upToDate();
     return components;
   }

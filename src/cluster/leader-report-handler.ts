@@ -6,6 +6,7 @@ import {
   assignmentKey,
   DAMAGED_REPLICAS_LEVEL,
   damagedReplicasUnsupported,
+  forgetFolder,
   holds,
   isMajority,
   type PartitionImage,
@@ -142,7 +143,8 @@ export class LeaderReportHandler implements ControllerTask {
     const { voters = [], isr = [] } = this.#groups.get(groupKey(id, partition)) ?? {};
     const serving = isr.filter((node) => state.brokers.has(node));
     if (isMajority(without(serving, [...assignment.lost, nodeId]), voters)) {
-      await this.#metadata.propose([{ kind: 'replica-damaged', id, partition, nodeId }]);
+      const damaged = { kind: 'replica-damaged', id, partition, nodeId } as const;
+      await this.#metadata.propose([...forgetFolder(state, nodeId, id, partition), damaged]);
     }
     if (state.assignment(id, partition)?.lost.includes(nodeId) === false) {
       const message = 'Its group has no leader with a majority of replicas in sync without this one.';

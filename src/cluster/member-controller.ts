@@ -2,8 +2,10 @@ import { type Clock, formatAddress, KeyedQueue, type Logger } from '../base/inde
 import type { Member, Metadata, MetadataEvent } from '../metadata/index.ts';
 import {
   ApiError,
+  changeFolder,
   DAMAGED_REPLICAS_LEVEL,
   damagedReplicasUnsupported,
+  isFolderAwaited,
   METADATA_TOPIC_ID,
   nextEvent,
   unsupportedLevel,
@@ -229,20 +231,21 @@ export class MemberController {
         `Two nodes have the id ${nodeId}: another one, with a different data folder, serves clients already.`,
       );
     }
-    logger.warn(
-      { nodeId, directoryId },
-      `node ${nodeId} came back without its data: its replicas are rebuilt from the others`,
-    );
+    const outcome = isFolderAwaited(metadata.state, nodeId, directoryId)
+      ? 'with its former data folder: the partitions that waited for it continue'
+      : 'without its data: its replicas are rebuilt from the others';
+    logger.warn({ nodeId, directoryId }, `node ${nodeId} came back ${outcome}`);
     const { host, port, rack } = member;
     await metadata.propose([
       { kind: 'broker-registered', nodeId, host, port, rack, raftHost, raftPort, fenced: true },
       { kind: 'broker-replaced', nodeId, directoryId },
+      ...changeFolder(metadata.state, nodeId, directoryId),
     ]);
     const lost = lostPartitions(metadata.state);
     if (lost.length === 0) return;
     logger.error(
       { nodeId },
-      `all replicas of ${lost.length} partition(s) are lost, among them ${lost.slice(0, 5).join(', ')}. They stay offline until you run: chronik cluster restart-partition`,
+      `all replicas of ${lost.length} partition(s) are lost, among them ${lost.slice(0, 5).join(', ')}. They stay offline until you restart the node with its former data folder, or give up their records with: chronik cluster restart-partition`,
     );
   }
 

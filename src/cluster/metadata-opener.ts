@@ -38,6 +38,8 @@ export interface OpenMetadata {
   /** `__meta`-0. */
   readonly partition: Partition;
   readonly metadata: Metadata;
+  /** The log was replaced by an empty one. */
+  readonly isRebuilt?: boolean;
 }
 
 /**
@@ -60,7 +62,7 @@ export async function openMetadata(options: MetadataOpenerOptions): Promise<Open
   await options.onOldCopyAccepted?.();
   const settings = metadataTopicSettings(config);
   await replicas.rebuild(METADATA_ID, settings);
-  return readMetadata(await replicas.open(METADATA_ID, settings, [], []), options);
+  return { ...(await readMetadata(await replicas.open(METADATA_ID, settings, [], []), options)), isRebuilt: true };
 }
 
 async function openLog(options: MetadataOpenerOptions): Promise<Partition> {

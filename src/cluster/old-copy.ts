@@ -1,6 +1,8 @@
 import { listed } from '../base/index.ts';
-import { METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
+import { logKey } from '../log/index.ts';
+import { ClusterError, isFolderAwaited, METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { METADATA_ID } from './metadata-opener.ts';
 
 /**
  * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
@@ -32,4 +34,17 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
   await node.update({ isOldCopy: false });
   if (single.length === 0) return;
   logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
+}
+
+/**
+ * Throws ClusterError if the node has had another folder meanwhile, but partitions wait for this one. Its next start then
+ * joins as an old copy does, and the controller takes the folder back. `metadata` must be current.
+ */
+export async function rejoinIfAwaited({ node, logs }: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { nodeId, directoryId } = node.record;
+  if (!isFolderAwaited(metadata.state, nodeId, directoryId)) return;
+  const message = `Node ${nodeId} ran with another data folder meanwhile`;
+  logs.logs.get(logKey(METADATA_ID))!.distrust(message);
+  await logs.checkpoint();
+  throw new ClusterError(`${message}. The next start takes this one back.`, { needsOperator: false });
 }

@@ -96,14 +96,16 @@ export function withLost(from: Assignment, node: NodeId): Assignment {
 }
 
 /**
- * Marks a damaged replica as lost if a majority of the replicas, present and target, still have their data. Otherwise
- * keeps the assignment, since repairing the disk may be the only way to recover the data.
+ * Marks a damaged replica as lost if its group can do without it. Otherwise keeps the assignment, since repairing the
+ * disk may be the only way to recover the data.
  */
 export function withDamaged(from: Assignment, node: NodeId): Assignment {
-  const { replicas, target, lost } = from;
-  const gone = [...lost, node];
-  const isSpared = (nodes: readonly NodeId[]): boolean => isMajority(without(nodes, gone), nodes);
-  return isSpared(replicas) && isSpared(target ?? replicas) ? withLost(from, node) : from;
+  return isSpared(from, node) ? withLost(from, node) : from;
+}
+
+/** Whether a majority of the replicas, present and target, have their data without that of `node`. */
+export function isSpared({ replicas, target, lost }: Assignment, node: NodeId): boolean {
+  return [replicas, target ?? replicas].every((nodes) => isMajority(without(nodes, [...lost, node]), nodes));
 }
 
 export function withoutLost(from: Assignment, nodes: readonly NodeId[]): Assignment {

@@ -34,6 +34,7 @@ export {
   unsupportedLevel,
 } from './feature-level.ts';
 export { FORMER_FACTOR_RESOURCE, factorToRegain, rememberFactors } from './former-factors.ts';
+export { changeFolder, FORMER_FOLDER_RESOURCE, forgetFolder, isFolderAwaited } from './former-folders.ts';
 export { ICEBERG_RESOURCE } from './iceberg-resource.ts';
 export {
   consumerOffsetsTopic,

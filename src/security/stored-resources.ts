@@ -7,6 +7,6 @@ export const SecurityResource = {
   User: 1002,
   ClientQuota: 1003,
   DelegationToken: 1004,
-  // 1005 is the resource type of links; 1020 to 1023 are taken too.
+  // 1005 is the resource type of links; 1019 to 1023 are taken too.
   ConsoleSession: 1006,
 } as const;

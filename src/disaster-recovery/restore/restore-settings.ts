@@ -3,6 +3,7 @@ import { ResourceType } from '../../config/index.ts';
 import {
   type Controller,
   FORMER_FACTOR_RESOURCE,
+  FORMER_FOLDER_RESOURCE,
   LINK_RESOURCE,
   type Metadata,
   type MetadataState,
@@ -34,7 +35,7 @@ export async function restoreSettings(
     // A link could not resume restored mirrors: their logs end with markers that the source does not have.
     if (resourceType === LINK_RESOURCE) continue;
     // Restored partitions are placed anew.
-    if (resourceType === PLACED_RESOURCE || resourceType === FORMER_FACTOR_RESOURCE) continue;
+    if ([PLACED_RESOURCE, FORMER_FACTOR_RESOURCE, FORMER_FOLDER_RESOURCE].includes(resourceType)) continue;
     // The user may have signed out after the snapshot.
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';

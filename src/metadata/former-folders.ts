@@ -1,0 +1,74 @@
+import type { Uuid } from '../base/index.ts';
+import type { NodeId } from '../raft/index.ts';
+import { holds, isSpared } from './assignment.ts';
+import type { MetadataEvent } from './events.ts';
+import type { MetadataState } from './state.ts';
+
+/**
+ * When a node comes back with another data folder, the groups that cannot go on without it wait for the former one. Its
+ * id is stored like a setting of a resource of this type, which is named by the node's id and has a setting for each
+ * such partition. No other folder gets a log of the partition while the replica counts as lost.
+ */
+export const FORMER_FOLDER_RESOURCE = 1019;
+
+interface Waiting {
+  readonly id: Uuid;
+  readonly partition: number;
+  readonly directoryId: Uuid;
+}
+
+/**
+ * Returns the events that follow `broker-replaced`: they remember the node's present folder, and give the node back the
+ * replicas that wait for `directoryId`.
+ */
+export function changeFolder(state: MetadataState, nodeId: NodeId, directoryId: Uuid): MetadataEvent[] {
+  const waiting = waitingReplicas(state, nodeId);
+  const changes = new Map<string, string | null>([...recorded(state, nodeId).keys()].map((key) => [key, null]));
+  for (const each of waiting) if (each.directoryId !== directoryId) changes.delete(keyOf(each.id, each.partition));
+  for (const { id, partitions } of state.topics()) {
+    for (const { partition, leaderEpoch } of partitions) {
+      const assignment = state.assignment(id, partition)!;
+      // A partition that never had a leader may have no log in the folder.
+      if (holds(assignment, nodeId) && leaderEpoch > 0 && !isSpared(assignment, nodeId))
+        changes.set(keyOf(id, partition), state.members.get(nodeId)!.directoryId);
+    }
+  }
+  if (changes.size === 0) return [];
+  return [
+    changed(nodeId, Object.fromEntries(changes)),
+    ...waiting
+      .filter((each) => each.directoryId === directoryId)
+      .map(({ id, partition }) => ({ kind: 'lost-replicas-left', id, partition, nodes: [nodeId] }) as const),
+  ];
+}
+
+/** The events that precede `replica-damaged`: the damaged log is newer than that of any former folder. */
+export function forgetFolder(state: MetadataState, nodeId: NodeId, id: Uuid, partition: number): MetadataEvent[] {
+  const key = keyOf(id, partition);
+  return recorded(state, nodeId).has(key) ? [changed(nodeId, { [key]: null })] : [];
+}
+
+/** Whether a partition waits for this former folder of the node. */
+export function isFolderAwaited(state: MetadataState, nodeId: NodeId, directoryId: Uuid): boolean {
+  return waitingReplicas(state, nodeId).some((each) => each.directoryId === directoryId);
+}
+
+function waitingReplicas(state: MetadataState, nodeId: NodeId): readonly Waiting[] {
+  return [...recorded(state, nodeId)].flatMap(([key, directoryId]) => {
+    const [id = '', number] = key.split(' ');
+    const partition = Number(number);
+    return state.assignment(id, partition)?.lost.includes(nodeId) === true ? [{ id, partition, directoryId }] : [];
+  });
+}
+
+function recorded(state: MetadataState, nodeId: NodeId): ReadonlyMap<string, string> {
+  return state.dynamicConfigs(FORMER_FOLDER_RESOURCE, String(nodeId));
+}
+
+function changed(nodeId: NodeId, changes: Readonly<Record<string, string | null>>): MetadataEvent {
+  return { kind: 'configs-changed', resourceType: FORMER_FOLDER_RESOURCE, resourceName: String(nodeId), changes };
+}
+
+function keyOf(id: Uuid, partition: number): string {
+  return `${id} ${partition}`;
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { TestNodes } from './nodes.ts';
+
+const OPTIONS = { members: [1, 2, 3], featureLevel: { min: 1, max: 7 } };
+const TOPICS = { one: [3], two: [3, 1], three: [3, 1, 2] };
+
+describe('a node that has started with an empty folder by mistake', () => {
+  let nodes: TestNodes;
+  beforeEach(async () => {
+    nodes = new TestNodes();
+    await nodes.found(OPTIONS.members, OPTIONS);
+    for (const [name, replicas] of Object.entries(TOPICS)) {
+      await nodes.createTopic(name, replicas);
+      await nodes.write(name, 20, 10);
+    }
+    await nodes.sleep(500);
+    await startWithFolder(4);
+    await nodes.write('three', 1, 10);
+  });
+  afterEach(() => nodes.close());
+
+  /** Starts node 3 with the disk of that machine, and again if it announces that the next start repairs it. */
+  async function startWithFolder(machine: number): Promise<void> {
+    await nodes.nodes.get(3)!.kill();
+    await nodes.sleep(100);
+    nodes.lendFolder(machine, 3);
+    for (let starts = 1; ; starts++) {
+      const node = await nodes.open(3, OPTIONS);
+      void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
+      const endMs = nodes.nowMs + 3_000;
+      await nodes.until(() => node.fatal.length > 0 || nodes.nowMs > endMs, 'the node has settled');
+      if (node.fatal.length === 0) return;
+      assert.match(node.fatal[0]!.message, /The next start/);
+      assert.equal(starts, 1);
+      await node.kill();
+    }
+  }
+
+  async function assertWhole(ends: Record<string, number>): Promise<void> {
+    const { state } = nodes.controller().metadata;
+    for (const [name, end] of Object.entries(ends)) {
+      const size = TOPICS[name as keyof typeof TOPICS].length;
+      await nodes.until(() => nodes.leader(name)?.status.isr.length === size, `${name} is in sync`);
+      assert.deepEqual(state.assignment(state.topic(name)!.id, 0)!.lost, []);
+      await nodes.until(
+        () => nodes.nodes.get(3)!.partition(name, 0)!.status.highWatermark === end,
+        `node 3 has ${name}`,
+      );
+    }
+  }
+
+  it('gets its partitions back with the right folder, also after a restart', async () => {
+    assert.equal(nodes.leader('one'), undefined);
+    await startWithFolder(3);
+    await nodes.write('one', 1, 10);
+    await startWithFolder(3);
+    await assertWhole({ one: 21, two: 20, three: 21 });
+  });
+
+  it('gets them back after a second wrong folder', async () => {
+    await startWithFolder(5);
+    await startWithFolder(3);
+    await assertWhole({ one: 20, two: 20, three: 21 });
+  });
+
+  it('gets them back if the other nodes were restarted too', async () => {
+    for (const node of nodes.nodes.values()) await node.kill();
+    await Promise.all([1, 2].map((id) => nodes.restart(id, OPTIONS)));
+    await startWithFolder(3);
+    await assertWhole({ one: 20, two: 20, three: 21 });
+  });
+
+  it('does not serve the old records of a partition that was restarted empty meanwhile', async () => {
+    await nodes.controller().running.admin.restartPartition({ topic: 'one', partition: 0 }, 100);
+    await nodes.write('one', 1, 10);
+    await nodes.sleep(500);
+    await startWithFolder(3);
+    assert.equal(nodes.leader('one'), undefined);
+    await startWithFolder(4);
+    await assertWhole({ one: 101 });
+  });
+});
