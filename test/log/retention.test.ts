@@ -222,3 +222,14 @@ test('a deleted log stays deleted after a crash, and its name can be used immedi
   assert.equal((await readAll((await Writer.open(again, namesake.log.id, SEGMENTS)).log)).length, 60);
   await again.close();
 });
+
+test('a log without a cleanup policy keeps its records when its uploads are switched off', async () => {
+  const clock = new ManualClock();
+  const settings = { retentionMs: 1_000, cleanupDelete: false, remoteEnabled: true, remoteCopyDisabled: true };
+  const { manager, writer } = await filled(newDisk(), clock, settings);
+  await fill(manager, writer, 50, clock.nowMs);
+  clock.advance(60_000);
+  await manager.runPeriodicTasks();
+  assert.equal(writer.log.logStartOffset, 0);
+  await manager.close();
+});

@@ -133,7 +133,10 @@ interface Limits {
 function limitsOf({ segments, remoteHead }: UnifiedLog): Limits {
   const { settings } = segments;
   const { retentionMs, retentionBytes, localRetentionMs, localRetentionBytes } = settings;
-  if (!movesToStore(settings)) return { retentionMs, retentionBytes, removableTo: Number.POSITIVE_INFINITY };
+  if (!movesToStore(settings)) {
+    const removableTo = settings.cleanupDelete ? Number.POSITIVE_INFINITY : 0;
+    return { retentionMs, retentionBytes, removableTo };
+  }
   return {
     retentionMs: localRetentionMs,
     retentionBytes: localRetentionBytes,
