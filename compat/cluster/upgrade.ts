@@ -22,6 +22,7 @@ interface Release {
 const RELEASE_1: Release = { version: '0.1.0', level: 3, hasTransactions: false };
 const RELEASE_2: Release = { version: '0.2.0', level: 5, hasTransactions: true };
 const RELEASE_3: Release = { version: '0.3.0', level: 6, hasTransactions: true };
+const RELEASE_4: Release = { version: '0.4.0', level: 7, hasTransactions: true };
 
 /** An older release refuses the format or the feature level, whichever it finds raised first. */
 const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
@@ -117,6 +118,15 @@ function chronik(cluster: Cluster, parameters: readonly string[], input = ''): P
   return runProgram(join(repositoryRoot, 'bin', 'chronik'), [...parameters, '-b', cluster.bootstrap], { input });
 }
 
+/** Returns a function that runs a line of `chronik`, expects success, and returns the output. */
+function succeeding(cluster: Cluster): (line: string, input?: string) => Promise<string> {
+  return async (line, input = '') => {
+    const { code, output } = await chronik(cluster, line.split(' '), input);
+    equal(code, 0, `exit code of ${line} (${output})`);
+    return output;
+  };
+}
+
 /** Release 0.3.0 could not change any setting of a broker or topic that has one which it does not know. */
 async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string): Promise<void> {
   const known = new Set(olderSettings.split(/\s+/));
@@ -149,11 +159,7 @@ function heldUpgrade(nodes: number): Scenario {
         if (nodes === 1) node.launchAlone();
         else node.launch();
       };
-      const run = async (line: string, input = ''): Promise<string> => {
-        const { code, output } = await chronik(cluster, line.split(' '), input);
-        equal(code, 0, `exit code of ${line} (${output})`);
-        return output;
-      };
+      const run = succeeding(cluster);
       const written: string[] = [];
       const write = async (value: string): Promise<void> => {
         await run('produce kept', `${value}\n`);
@@ -199,10 +205,35 @@ function heldUpgrade(nodes: number): Scenario {
   };
 }
 
+const mixedReleases: Scenario = {
+  shows: 'beside two nodes of 0.4.0, a node of this release sends and receives replicas, and applies retention',
+  chronikOnly: true,
+  run: async (stage) => {
+    const older = unpackRelease(RELEASE_4.version, join(stage.directory, RELEASE_4.version));
+    const cluster = await stage.plan();
+    for (const id of [2, 3]) cluster.node(id).program = older;
+    cluster.node(1).settings = { 'log.retention.check.interval.ms': '500' };
+    await cluster.launch();
+    const run = succeeding(cluster);
+    await run('topic create moved --partitions 1 --replication-factor 1');
+    const written: string[] = [];
+    for (const id of [1, 2, 1]) {
+      written.push(`before-move-${written.length}`);
+      await run('produce moved', `${written.at(-1)}\n`);
+      await run(`cluster reassign moved:0=${id}`);
+      contains(await run('consume moved'), written);
+    }
+    await run('config set topic:moved retention.ms=1');
+    await until(20_000, 'the records have expired', async () => !(await run('consume moved')).includes('before-move'));
+  },
+};
+
 export const upgrades: Readonly<Record<string, Scenario>> = {
-  'rolling-upgrade': rollingUpgrade(RELEASE_3),
+  'rolling-upgrade': rollingUpgrade(RELEASE_4),
+  'mixed-releases': mixedReleases,
   'held-upgrade': heldUpgrade(3),
   'held-upgrade-standalone': heldUpgrade(1),
+  'upgrade-0.3-to-0.4': { ...rollingUpgrade(RELEASE_3, RELEASE_4), isExtra: true },
   'upgrade-0.2-to-0.3': { ...rollingUpgrade(RELEASE_2, RELEASE_3), isExtra: true },
   'upgrade-from-0.1': { ...rollingUpgrade(RELEASE_1), isExtra: true },
 };

@@ -40,7 +40,7 @@ function seeds(layer: string, count: number, skip = 0): string {
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
 const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
-const WAY_BACK = 'held-upgrade,held-upgrade-standalone';
+const WAY_BACK = 'held-upgrade,held-upgrade-standalone,mixed-releases';
 
 export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },

@@ -4,7 +4,7 @@ description: A cluster of Chronik, a streaming server that speaks the Kafka prot
 type: application
 # Of the chart itself; that of the software is appVersion.
 version: 0.3.0
-appVersion: "0.4.0"
+appVersion: "0.5.0"
 kubeVersion: ">=1.28.0-0"
 home: https://github.com/chronik-stream/chronik
 keywords: [kafka, streaming, raft]
