@@ -83,7 +83,7 @@ export function createComponents(
           onDamaged: (replica) => damageReporter.report(replica),
         }),
   });
-  const settings = new CurrentSettings({ node, metadata, partition, config, calls });
+  const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, logger });
   logs.setCurrentSettings(() => settings.confirm());
   const partitionsReady = reconciler.ready.bind(reconciler);
   const replicaOf = reconciler.get.bind(reconciler);

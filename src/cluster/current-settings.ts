@@ -1,6 +1,7 @@
-import { type LiveConfig, ResourceType, type TopicSettings } from '../config/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
+import type { LiveConfig, TopicSettings } from '../config/index.ts';
 import type { LogId, Offset, SettingsOf } from '../log/index.ts';
-import { ApiError, isMajority, type Metadata, type MetadataChange } from '../metadata/index.ts';
+import { ApiError, type Metadata } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { RpcError } from '../transport/index.ts';
@@ -9,6 +10,16 @@ import type { NodeState } from './node-state.ts';
 
 const METHOD = 'cluster.settings-end';
 const TIMEOUT_MS = 1_000;
+/** A pause of retention and compaction is logged when it has lasted this long, and then at this interval. */
+const WARN_EVERY_MS = 60_000;
+
+/** Offsets in the metadata log of a voter. */
+interface Ends {
+  /** After the last change of settings that it has applied. */
+  readonly applied: Offset;
+  /** The same, or after the events that it has not applied, which may be changes too. */
+  readonly possible: Offset;
+}
 
 export interface CurrentSettingsOptions {
   readonly node: NodeState;
@@ -17,6 +28,8 @@ export interface CurrentSettingsOptions {
   readonly partition: Partition;
   readonly config: LiveConfig;
   readonly calls: NodeCalls;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /**
@@ -28,71 +41,77 @@ export interface CurrentSettingsOptions {
  */
 export class CurrentSettings {
   readonly #options: CurrentSettingsOptions;
-  readonly #listeners: readonly (() => void)[];
-  /** No event that was applied here changes a setting at or after this offset. */
-  #changedEnd: Offset;
+  readonly close: () => void;
   /** By the topic's own settings, since all partitions of a topic ask in each round. */
   #resolved = new WeakMap<ReadonlyMap<string, string>, TopicSettings>();
+  /** Undefined while the settings are confirmed. */
+  #warnAtMs: number | undefined;
 
   constructor(options: CurrentSettingsOptions) {
-    const { metadata, config, calls } = options;
     this.#options = options;
-    this.#changedEnd = metadata.appliedEnd;
-    calls.serve(METHOD, () => this.#settingsEnd());
-    this.#listeners = [
-      metadata.onChange((change) => {
-        if (changesSettings(change)) this.#changedEnd = metadata.appliedEnd + 1;
-      }),
-      config.onChange(() => {
-        this.#resolved = new WeakMap();
-      }),
-    ];
+    options.calls.serve(METHOD, () => this.#ownEnds());
+    this.close = options.config.onChange(() => {
+      this.#resolved = new WeakMap();
+    });
   }
 
   /** See LogManager.setCurrentSettings. */
   async confirm(): Promise<SettingsOf | undefined> {
+    const { clock, logger } = this.#options;
+    const obstacle = await this.#findObstacle();
+    if (obstacle === undefined) {
+      this.#warnAtMs = undefined;
+      return (id) => this.#settingsOf(id);
+    }
+    const nowMs = clock.monotonicMs();
+    this.#warnAtMs ??= nowMs + WARN_EVERY_MS;
+    if (nowMs >= this.#warnAtMs) {
+      this.#warnAtMs = nowMs + WARN_EVERY_MS;
+      logger.warn({}, `retention and compaction are paused on this node: ${obstacle}`);
+    }
+    return undefined;
+  }
+
+  async #findObstacle(): Promise<string | undefined> {
     const { metadata, partition } = this.#options;
     const { voters, votersOutgoing } = partition.status.membership;
-    const ends = new Map<NodeId, Offset>();
-    await Promise.allSettled(
-      [...new Set([...voters, ...votersOutgoing])].map(async (id) => ends.set(id, await this.#ask(id))),
+    const ends = new Map<NodeId, Ends>();
+    const asked = [...new Set([...voters, ...votersOutgoing])];
+    await Promise.allSettled(asked.map(async (id) => ends.set(id, await this.#ask(id))));
+    const end = Math.max(
+      // This node may not know the current voters.
+      ...[...ends.values()].map(({ applied }) => applied),
+      endOfMajority(voters, ends),
+      votersOutgoing.length > 0 ? endOfMajority(votersOutgoing, ends) : 0,
     );
-    const hasAnswered = (half: readonly NodeId[]): boolean =>
-      isMajority(
-        half.filter((id) => ends.has(id)),
-        half,
-      );
-    if (!hasAnswered(voters) || (votersOutgoing.length > 0 && !hasAnswered(votersOutgoing))) return undefined;
+    if (end === Number.POSITIVE_INFINITY)
+      return 'no majority of the nodes confirms its settings. Start or reconnect them';
     try {
-      await metadata.waitUntilApplied(Math.max(...ends.values()), TIMEOUT_MS);
+      await metadata.waitUntilApplied(end, TIMEOUT_MS);
+      return undefined;
     } catch (error) {
-      if (error instanceof ApiError) return undefined;
+      if (error instanceof ApiError) return 'it lacks the latest settings. If its disk is full, free some space';
       throw error;
     }
-    return (id) => this.#settingsOf(id);
   }
 
-  close(): void {
-    for (const stop of this.#listeners) stop();
-  }
-
-  /** The offset after the last event in this node's log that may change a setting. */
-  #settingsEnd(): Offset {
-    const { appliedEnd } = this.#options.metadata;
+  #ownEnds(): Ends {
+    const { appliedEnd, settingsEnd } = this.#options.metadata;
     const { logEndOffset } = this.#options.partition.status;
-    return appliedEnd < logEndOffset ? logEndOffset : Math.min(this.#changedEnd, appliedEnd);
+    return { applied: settingsEnd, possible: appliedEnd < logEndOffset ? logEndOffset : settingsEnd };
   }
 
-  async #ask(voter: NodeId): Promise<Offset> {
+  async #ask(voter: NodeId): Promise<Ends> {
     const { calls, node } = this.#options;
     try {
-      return await calls.call<null, Offset>(voter, METHOD, null, TIMEOUT_MS);
+      return await calls.call<null, Ends>(voter, METHOD, null, TIMEOUT_MS);
     } catch (error) {
       if (!(error instanceof RpcError) || error.code !== 'refused') throw error;
       // Release 0.4 and earlier tell only how much they have applied.
       const { nodeId, directoryId } = node.record;
       const request = { nodeId, directoryId };
-      return (await calls.call<unknown, { end: Offset }>(voter, 'cluster.membership', request, TIMEOUT_MS)).end;
+      const { end } = await calls.call<unknown, { end: Offset }>(voter, 'cluster.membership', request, TIMEOUT_MS);
+      return { applied: end, possible: end };
     }
   }
 
@@ -106,7 +125,11 @@ export class CurrentSettings {
   }
 }
 
-function changesSettings(change: MetadataChange): boolean {
-  if (change.kind !== 'configs-changed') return change.kind === 'replaced';
-  return change.resourceType === ResourceType.Topic || change.resourceType === ResourceType.Broker;
+/**
+ * The smallest offset that covers the answers of a majority; infinite without a majority. Not the largest answer, since a
+ * deposed controller may have events that are never committed.
+ */
+function endOfMajority(voters: readonly NodeId[], ends: ReadonlyMap<NodeId, Ends>): Offset {
+  const answers = voters.flatMap((id) => ends.get(id)?.possible ?? []).sort((a, b) => a - b);
+  return answers[Math.floor(voters.length / 2)] ?? Number.POSITIVE_INFINITY;
 }

@@ -1,5 +1,5 @@
 import { assert, type Clock, type Logger, newUuid, type Random, type Uuid } from '../base/index.ts';
-import type { LiveConfig } from '../config/index.ts';
+import { type LiveConfig, ResourceType } from '../config/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { ClusterError } from './cluster-error.ts';
@@ -10,6 +10,8 @@ import { MetadataState } from './state.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from './topic-names.ts';
 import { type LeaderState, TopicViews } from './topic-views.ts';
 import type { BrokerImage, FeatureLevels, MetadataChange, MetadataView, TopicImage } from './types.ts';
+
+const WITH_SETTINGS: readonly number[] = [ResourceType.Topic, ResourceType.Broker];
 
 export interface MetadataOptions {
   /** `__meta`-0, open. */
@@ -39,6 +41,7 @@ export class Metadata implements MetadataView {
   #views: TopicViews;
   /** The new state during a rebuild; readers keep the old one until it is complete. */
   #rebuilt: MetadataState | undefined;
+  #settingsEnd: number;
   readonly #listeners = new Set<(change: MetadataChange) => void>();
 
   private constructor(options: MetadataOptions) {
@@ -46,6 +49,7 @@ export class Metadata implements MetadataView {
     this.nodeId = options.nodeId;
     this.featureLevelsKnown = options.featureLevels;
     this.#views = new TopicViews(this.#state, options.nodeId);
+    this.#settingsEnd = options.partition.status.logStartOffset;
     this.#log = new MetadataLog({
       partition: options.partition,
       clock: options.clock,
@@ -99,6 +103,11 @@ export class Metadata implements MetadataView {
   /** See {@link MetadataLog.appliedEnd}. */
   get appliedEnd(): number {
     return this.#log.appliedEnd;
+  }
+
+  /** No event that was applied here at or after this offset has changed a setting of a topic or broker. */
+  get settingsEnd(): number {
+    return this.#settingsEnd;
   }
 
   /** Calls the listener after more events were applied. */
@@ -164,6 +173,8 @@ export class Metadata implements MetadataView {
     const changes = (this.#rebuilt ?? this.#state).apply(event);
     this.#checkFeatureLevel(this.#rebuilt ?? this.#state);
     if (this.#rebuilt !== undefined) return;
+    if (event.kind === 'configs-changed' && WITH_SETTINGS.includes(event.resourceType))
+      this.#settingsEnd = this.appliedEnd + 1;
     if (changes.some(({ kind }) => kind === 'brokers-changed')) this.#views.refresh();
     for (const change of changes) if (change.kind === 'topic-deleted') this.#views.forgetTopic(change.topic.id);
     this.#notify(changes);
@@ -183,6 +194,7 @@ export class Metadata implements MetadataView {
     assert(this.#rebuilt !== undefined, 'a state was being built');
     this.#state = this.#rebuilt;
     this.#rebuilt = undefined;
+    this.#settingsEnd = this.appliedEnd;
     this.#views = new TopicViews(this.#state, this.nodeId, this.#views);
     this.#notify([{ kind: 'replaced' }]);
   }

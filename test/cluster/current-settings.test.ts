@@ -58,6 +58,7 @@ describe('retention on a node', () => {
     await nodes.sleep(500);
     await keepForever(1);
     await nodes.sleep(10_000);
+    await nodes.until(() => nodes.said(3, /retention and compaction are paused .* no majority/), 'it says so');
     assert.equal(startOn(3), 0);
   });
 
@@ -69,6 +70,37 @@ describe('retention on a node', () => {
     free();
     await nodes.sleep(3_000);
     assert.equal(startOn(3), 0);
+  });
+
+  it('goes on beside a former controller whose events are never committed', async () => {
+    await withRecords();
+    const { nodeId, metadata } = nodes.controller();
+    nodes.network.isolate(nodeId);
+    for (let count = 0; count < 20; count++) metadata.propose([{ kind: 'confirmed' }]).catch(() => {});
+    await nodes.sleep(2_000);
+    nodes.refuseWrites(nodeId);
+    nodes.network.heal();
+    await nodes.until(() => THREE.every((id) => id === nodeId || startOn(id) === 20), 'the records have expired');
+  });
+
+  it('frees a full disk although the node cannot store other changes of the metadata', async () => {
+    await nodes.found(THREE, OPTIONS);
+    await nodes.createTopic('t', THREE, {
+      'retention.ms': '20000',
+      'segment.bytes': '1048576',
+      'file.delete.delay.ms': '0',
+    });
+    await nodes.write('t', 100, 50_000);
+    nodes.leaveFree(3, 0);
+    for (let count = 0; count < 300; count++) {
+      nodes
+        .controller()
+        .metadata.propose([{ kind: 'confirmed' }])
+        .catch(() => {});
+      await nodes.sleep(20);
+    }
+    await Promise.all([1, 2].map((id) => nodes.restart(id, OPTIONS)));
+    await nodes.until(() => startOn(3) > 0, 'records have expired');
   });
 
   it('goes on without another node, and beside a release that does not tell its settings', async () => {

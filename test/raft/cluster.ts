@@ -109,9 +109,7 @@ export class Cluster {
     const storage = new MemoryStorage();
     storage.membership = membership;
     const defaults = { electionTicks: 10, heartbeatTicks: 1, random: () => (id % 10) / 10 };
-    // A node that is given its members gets entries, since these tests take no snapshots by themselves.
-    const rules = membership.voters.length === 0 ? {} : { beginsWithSnapshot: () => false };
-    const member = new Member({ ...defaults, ...options, rules: { ...rules, ...options.rules }, id, storage });
+    const member = new Member({ ...defaults, ...options, id, storage });
     this.members.push(member);
     return member;
   }
