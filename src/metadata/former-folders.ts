@@ -1,13 +1,13 @@
 import type { Uuid } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import { holds, isSpared } from './assignment.ts';
+import { holds } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
 import type { MetadataState } from './state.ts';
 
 /**
  * When a node comes back with another data folder, the groups that cannot go on without it wait for the former one. Its
  * id is stored like a setting of a resource of this type, which is named by the node's id and has a setting for each
- * such partition. No other folder gets a log of the partition while the replica counts as lost.
+ * of its partitions, since the metadata does not show which groups have a majority. No other folder gets a log of the partition while the replica counts as lost.
  */
 export const FORMER_FOLDER_RESOURCE = 1019;
 
@@ -27,9 +27,8 @@ export function changeFolder(state: MetadataState, nodeId: NodeId, directoryId: 
   for (const each of waiting) if (each.directoryId !== directoryId) changes.delete(keyOf(each.id, each.partition));
   for (const { id, partitions } of state.topics()) {
     for (const { partition, leaderEpoch } of partitions) {
-      const assignment = state.assignment(id, partition)!;
       // A partition that never had a leader may have no log in the folder.
-      if (holds(assignment, nodeId) && leaderEpoch > 0 && !isSpared(assignment, nodeId))
+      if (leaderEpoch > 0 && holds(state.assignment(id, partition)!, nodeId))
         changes.set(keyOf(id, partition), state.members.get(nodeId)!.directoryId);
     }
   }

@@ -81,3 +81,27 @@ describe('a node that has started with an empty folder by mistake', () => {
     await assertWhole({ one: 101 });
   });
 });
+
+it('a partition gets its folder back that the metadata took for spare, since another replica was still being rebuilt', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const options = { ...OPTIONS, settings: { 'replica.move.max.bytes.per.second': '1048576' } };
+  await nodes.found(options.members, options);
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 20, 500_000);
+  await nodes.wipe(2);
+  await nodes.restart(2, options);
+  await nodes.until(
+    () => nodes.said(2, /fetching a snapshot/) && nodes.nodes.get(2)!.partition('t', 0) !== undefined,
+    'node 2 is being filled',
+  );
+  await nodes.sleep(500);
+  for (const machine of [5, 3]) {
+    await nodes.nodes.get(3)!.kill();
+    await nodes.sleep(100);
+    nodes.lendFolder(machine, 3);
+    await nodes.restart(3, options);
+    await nodes.sleep(1_000);
+  }
+  await nodes.write('t', 1, 10);
+});
