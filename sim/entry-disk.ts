@@ -121,6 +121,7 @@ class EntryStorage implements ReplicaStorage {
         if (from <= seen.lastIndex - plan.entriesAtHand) return undefined;
         return seen.entries(from, to, bytesMax);
       },
+      confChangeHistory: () => this.handedOut.confChanges(),
       snapshot: () => this.newestSnapshot(seen),
     };
   }

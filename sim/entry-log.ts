@@ -1,5 +1,14 @@
 import { assert } from '../src/base/index.ts';
-import type { AppendWork, Entry, HardState, Index, MembershipConfig, Snapshot, Term } from '../src/raft/index.ts';
+import {
+  type AppendWork,
+  type Entry,
+  EntryKind,
+  type HardState,
+  type Index,
+  type MembershipConfig,
+  type Snapshot,
+  type Term,
+} from '../src/raft/index.ts';
 
 const NOTHING_STORED: HardState = { term: 0, vote: 0, commit: 0 };
 const NO_MEMBERS: MembershipConfig = {
@@ -53,6 +62,10 @@ export class EntryLog {
       found.push(entry);
     }
     return found;
+  }
+
+  confChanges(): Entry[] {
+    return this.entriesHeld.filter(({ kind }) => kind === EntryKind.ConfChange);
   }
 
   /** Stores an append work of the core. */

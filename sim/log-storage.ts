@@ -343,6 +343,7 @@ function coreStorage(
       if (entries !== undefined) log.hold(entries);
       return entries;
     },
+    confChangeHistory: () => log.confChangeHistory(),
     snapshot: newestSnapshot,
   };
 }

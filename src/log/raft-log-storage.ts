@@ -187,6 +187,8 @@ export interface RaftLogStorage {
    * below membershipIndex. Always in memory.
    */
   confChangesAfter(index: Index): readonly Entry[];
+  /** Copies of all ConfChange entries from firstIndex on, oldest first. Needs no read from the disk. */
+  confChangeHistory(): readonly Entry[];
   /**
    * Exports the log for another node, up to some index at or above firstIndex - 1 and membershipIndex. Rejects with
    * LogError('busy') before the first commit, and while `setMembership` has not been called for a committed ConfChange.

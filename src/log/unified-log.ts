@@ -1,5 +1,5 @@
 import { assert, NO_ITEMS } from '../base/index.ts';
-import type { Entry, HardState, Index, MembershipConfig, Term } from '../raft/index.ts';
+import { type Entry, EntryKind, type HardState, type Index, type MembershipConfig, type Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
 import { EntryLog, type EntryLogEvents, flushedEnd } from './entries/entry-log.ts';
@@ -157,6 +157,15 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   confChangesAfter(index: Index): readonly Entry[] {
     return this.entryLog.state.members.after(index);
+  }
+
+  confChangeHistory(): readonly Entry[] {
+    const stored = this.segments.all.flatMap(({ ownEntries }) => ownEntries);
+    return [...stored, ...this.entryLog.unflushed()]
+      .filter(({ index, kind }) => kind === EntryKind.ConfChange && index >= this.firstIndex)
+      .map(({ index, term, kind, data }) => {
+        return { index, term, kind, data: typeof data === 'string' ? Buffer.from(data, 'base64') : Buffer.from(data) };
+      });
   }
 
   termAt(index: Index): Term | undefined {

@@ -20,8 +20,8 @@ export interface Assignment {
   /** Replicas that lost their data. They must leave the group before they join it again as new replicas. */
   readonly lost: readonly NodeId[];
   /**
-   * True until a reassignment completes or a lost replica has left the group. While it is true, a node of `replicas`
-   * that has no log and is not in `lost` has never had one, so it creates the log with `replicas` as initial voters.
+   * True until a move to other nodes completes or a lost replica has left the group. While it is true, a node of
+   * `replicas` that has no log and is not in `lost` has never had one, so it creates the log with `replicas` as initial voters.
    */
   readonly hasInitialVoters: boolean;
 }
@@ -85,8 +85,9 @@ export function isOvertaken({ target, lost }: Assignment, replicas: readonly Nod
   return target === undefined || !sameOrder(target, replicas) || lost.length > 0;
 }
 
-export function completed(replicas: readonly NodeId[]): Assignment {
-  return { replicas, target: undefined, holders: replicas, lost: [], hasInitialVoters: false };
+export function completed(from: Assignment, replicas: readonly NodeId[]): Assignment {
+  const hasInitialVoters = from.hasInitialVoters && from.lost.length === 0 && sameSet(from.replicas, replicas);
+  return { replicas, target: undefined, holders: replicas, lost: [], hasInitialVoters };
 }
 
 /** Marks the replica of a node as lost. */
@@ -96,16 +97,14 @@ export function withLost(from: Assignment, node: NodeId): Assignment {
 }
 
 /**
- * Marks a damaged replica as lost if its group can do without it. Otherwise keeps the assignment, since repairing the
- * disk may be the only way to recover the data.
+ * Marks a damaged replica as lost if a majority of the replicas, present and target, still have their data. Otherwise
+ * keeps the assignment, since repairing the disk may be the only way to recover the data.
  */
 export function withDamaged(from: Assignment, node: NodeId): Assignment {
-  return isSpared(from, node) ? withLost(from, node) : from;
-}
-
-/** Whether a majority of the replicas, present and target, have their data without that of `node`. */
-export function isSpared({ replicas, target, lost }: Assignment, node: NodeId): boolean {
-  return [replicas, target ?? replicas].every((nodes) => isMajority(without(nodes, [...lost, node]), nodes));
+  const { replicas, target, lost } = from;
+  const gone = [...lost, node];
+  const isSpared = (nodes: readonly NodeId[]): boolean => isMajority(without(nodes, gone), nodes);
+  return isSpared(replicas) && isSpared(target ?? replicas) ? withLost(from, node) : from;
 }
 
 export function withoutLost(from: Assignment, nodes: readonly NodeId[]): Assignment {

@@ -179,7 +179,9 @@ export class MetadataState {
       case 'reassignment-completed':
         return this.#topics.assign(event.id, [event.partition], (assignment) => {
           const mayIgnore = this.#featureLevel >= OVERTAKEN_MOVES_LEVEL;
-          return mayIgnore && isOvertaken(assignment, event.replicas) ? assignment : completed(event.replicas);
+          return mayIgnore && isOvertaken(assignment, event.replicas)
+            ? assignment
+            : completed(assignment, event.replicas);
         });
       case 'lost-replicas-left':
         return this.#topics.assign(event.id, [event.partition], (assignment) => withoutLost(assignment, event.nodes));

@@ -6,7 +6,7 @@ import { type Entry, EntryKind, type HardState, type NodeId, type Term } from '.
 /**
  * The log that each initial member of a group stores before its node is created for the first time, with an empty
  * membership: the same entries of one term, one for each added member, all committed. So the log itself contains the
- * members from its first entry on, and a node that joins later starts empty and learns them from a snapshot.
+ * members from its first entry on, and a node that joins later starts empty and learns them from the log or a snapshot.
  */
 export function initialLog(
   voters: readonly NodeId[],

@@ -76,7 +76,7 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
   const isPreVote = message.type === MessageType.PreVote;
   const responseType = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   const granted =
-    rules.isAbleToVote(core.tracker.peers.length) &&
+    rules.isAbleToVote(log.lastIndex === 0 && core.tracker.peers.length === 0) &&
     rules.mayVote(from, core.vote, core.leader, isPreVote && term > core.term) &&
     rules.isUpToDate(lastTerm, lastIndex, log.lastTerm, log.lastIndex);
   if (granted && !isPreVote) {

@@ -16,8 +16,8 @@ export class Progress {
   next: Index;
   state: ReplicationState = 'probe';
   pendingSnapshot: Index = 0;
-  /** An entry that made the peer a voter in an earlier membership; 0 if none is known. See `findFormerVoter`. */
-  formerVoterIndex: Index = 0;
+  /** The last entry that removed an earlier replica of the peer; 0 if there is none. Undefined until it is needed. */
+  removalIndex: Index | undefined;
   /** The leader has heard from it since the last check of the quorum. */
   recentlyActive = false;
   /** Nothing more is sent until a response arrives: a probe is in flight, or the window is full. */
@@ -51,6 +51,7 @@ export class Progress {
     this.ackedTick = 0;
     this.ackedReadId = 0;
     this.vote = undefined;
+    this.removalIndex = undefined;
     this.#enter('probe');
   }
 

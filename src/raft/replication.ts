@@ -7,7 +7,7 @@ import { MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { releasePostponedReads } from './reads.ts';
 import { matchOf } from './tracker.ts';
-import { type Entry, EntryKind } from './types.ts';
+import { type Entry, EntryKind, type Index, type NodeId } from './types.ts';
 import { mayCache } from './write-caching.ts';
 
 // The leader's sending side of log replication (paper, 5.3), pipelined and flow-controlled (dissertation, 10.2).
@@ -72,8 +72,11 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   const lastIndex = log.lastIndex;
   const prevTerm = log.term(prevIndex);
   if (prevTerm === undefined || (peer.next <= lastIndex && peer.next < log.firstIndex)) return sendSnapshot(core, peer);
-  if (core.rules.beginsWithSnapshot(peer.next, log.committed)) return sendSnapshot(core, peer);
-  if (peer.isLearner && peer.next <= peer.formerVoterIndex) return sendSnapshot(core, peer);
+  // An empty voter may have been removed by an entry that this leader has not applied yet.
+  if (peer.isLearner || peer.next === 1) {
+    peer.removalIndex ??= lastRemovalOf(core, peer.id);
+    if (core.rules.skipsEarlierMemberships(peer.next, peer.removalIndex)) return sendSnapshot(core, peer);
+  }
 
   let entries = NO_ENTRIES;
   // With a full window, an empty message is still sent from time to time: if everything in flight was lost, its
@@ -82,7 +85,6 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
     const slice = log.slice(peer.next, lastIndex + 1, core.settings.appendBytesMax);
     // Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces.
     if (slice === undefined) return requestLoad(core, peer, Math.min(lastIndex, log.durableIndex) + 1);
-    if (findFormerVoter(core, peer, slice)) return sendSnapshot(core, peer);
     entries = slice;
   }
   if (entries.length === 0 && !evenIfEmpty) return false;
@@ -90,21 +92,11 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   return true;
 }
 
-/**
- * Whether `entries` make a learner a voter although they are applied: it was a voter before it lost its log, and could
- * be elected under that old membership. Concerns only learners that a leader of release 0.4 or earlier has begun to fill
- * with entries; see `beginsWithSnapshot`.
- */
-function findFormerVoter(core: Core, peer: Progress, entries: readonly Entry[]): boolean {
-  if (!peer.isLearner) return false;
-  const found = entries.find(
-    ({ index, kind, data }) =>
-      kind === EntryKind.ConfChange &&
-      index <= core.log.applied &&
-      decodeConfChange(data).changes.some(({ op, id }) => op === ConfChangeOp.AddVoter && id === peer.id),
-  );
-  if (found !== undefined) peer.formerVoterIndex = found.index;
-  return found !== undefined;
+/** The index of the last entry in the log that removes the node; 0 if there is none. */
+function lastRemovalOf({ storage }: Core, node: NodeId): Index {
+  const removes = ({ data }: Entry): boolean =>
+    decodeConfChange(data).changes.some(({ op, id }) => op === ConfChangeOp.Remove && id === node);
+  return storage.confChangeHistory().findLast(removes)?.index ?? 0;
 }
 
 function sendEntries(core: Core, peer: Progress, prevTerm: number, entries: readonly Entry[]): void {
@@ -145,8 +137,7 @@ export function sendLoaded(core: Core, peer: Progress, from: number, entries: re
   assert(entries.length > 0 && entries[0]!.index === from, 'loaded entries begin where they were asked for');
   const prevTerm = core.log.term(from - 1);
   const isStillNext = peer.next === from && !peer.paused && !(peer.state === 'replicate' && peer.inflights.full);
-  if (findFormerVoter(core, peer, entries)) sendAppend(core, peer, false);
-  else if (isStillNext && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
+  if (isStillNext && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
   resumeAppends(core, peer);
 }
 

@@ -22,11 +22,11 @@ export const protocolRules = {
   },
 
   /**
-   * A replica that knows no members grants no vote. It may replace a deleted replica of the same node, which a candidate
-   * with an outdated membership still counts as a voter. Not in the paper, where a member never loses its log.
+   * An empty replica grants no vote. It may replace a deleted replica of the same node, which a candidate with an
+   * outdated membership still counts as a voter. Not in the paper, where a member never loses its log.
    */
-  isAbleToVote(memberCount: number): boolean {
-    return memberCount > 0;
+  isAbleToVote(isEmpty: boolean): boolean {
+    return !isEmpty;
   },
 
   /**
@@ -194,11 +194,11 @@ export const protocolRules = {
   },
 
   /**
-   * An empty replica begins with a snapshot. With entries it would pass through earlier memberships, and vote in them
-   * without the entries that an earlier replica of its node has acknowledged. Not in the paper.
+   * A node that was removed before gets a snapshot instead of the entries up to its removal. With them it would pass
+   * through its earlier memberships, and vote in them without what its earlier replica has acknowledged. Not in the paper.
    */
-  beginsWithSnapshot(next: Index, committed: Index): boolean {
-    return next === 1 && committed > 0;
+  skipsEarlierMemberships(next: Index, removalIndex: Index): boolean {
+    return next <= removalIndex;
   },
 
   // --- Reads ---

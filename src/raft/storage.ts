@@ -33,6 +33,8 @@ export interface Storage {
    * durable entries.
    */
   confChanges?(from: Index, to: Index): readonly Entry[];
+  /** All ConfChange entries from firstIndex on, oldest first, even if they are on disk. Called rarely. */
+  confChangeHistory(): readonly Entry[];
   /**
    * The newest snapshot, at or after firstIndex - 1; undefined if there is none at the moment (the core asks again
    * later).

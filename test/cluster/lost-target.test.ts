@@ -37,7 +37,8 @@ describe('a reassignment', () => {
 
   for (const lost of [2, 4]) {
     it(`keeps the replica that is to leave while node ${lost} of the target is rebuilt`, async () => {
-      const options = { members: [1, 2, 3, 4], settings: { 'replica.move.max.bytes.per.second': '1048576' } };
+      const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '1048576' };
+      const options = { members: [1, 2, 3, 4], settings };
       const [one] = await nodes.found(options.members, options);
       const id = await nodes.createTopic('t', [1, 2, 3]);
       await nodes.write('t', 40, 100_000);
@@ -47,7 +48,7 @@ describe('a reassignment', () => {
         votersMin = Math.min(votersMin, leader.status.membership.voters.length);
       });
       await one!.controller.reassign([{ topic: 't', partition: 0, replicas: [1, 2, 4] }]);
-      await nodes.until(() => nodes.said(4, /fetching a snapshot/), 'the copy has begun');
+      await nodes.until(() => leader.status.membership.learners.includes(4), 'the copy has begun');
       await nodes.wipe(lost);
       await nodes.restart(lost, options);
       await nodes.until(() => one!.metadata.state.assignment(id, 0)!.target === undefined, 'the move has ended');

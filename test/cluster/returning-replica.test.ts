@@ -3,6 +3,20 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { MessageType } from '../../src/raft/index.ts';
 import { TestNodes } from './nodes.ts';
 
+it('a first voter that was down since the creation of its partition votes after the replicas were reordered', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const [one, , three] = await nodes.found([1, 2, 3]);
+  await three!.kill();
+  const id = await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 1, 10);
+  await one!.controller.reassign([{ topic: 't', partition: 0, replicas: [1, 3, 2] }]);
+  await nodes.until(() => one!.metadata.state.assignment(id, 0)!.target === undefined, 'the order has changed');
+  await one!.kill();
+  await nodes.restart(3, { members: [1, 2, 3] });
+  await nodes.write('t', 1, 10);
+});
+
 describe('a replica that returns to a partition', () => {
   let nodes: TestNodes;
   beforeEach(() => {

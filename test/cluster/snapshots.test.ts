@@ -59,12 +59,31 @@ describe('a snapshot for a follower', () => {
 
   it('counts as progress of a move while it is copied', async () => {
     await nodes.found([1, 2], { settings: SETTINGS });
-    await nodes.createTopic('t', [1], retaining(-1));
-    await nodes.write('t', 40, 200_000);
+    await nodes.createTopic('t', [1], retaining(7 * MB));
+    await nodes.write('t', 50, 200_000);
+    await nodes.sleep(1_000);
     await moveTo(1, 2);
     const lag = (): number => nodes.leader('t')!.followerState()[1]?.lagEntries ?? Number.POSITIVE_INFINITY;
     await nodes.until(() => lag() < 20, 'half of the entries are copied');
     assert.equal(nodes.nodes.get(2)!.partition('t', 0)!.status.logEndOffset, 0);
+  });
+
+  it('that is a voter does not wait for moves', async () => {
+    await nodes.found([1, 2, 3], { settings: SETTINGS });
+    const moved = ['a', 'b', 'c', 'd'];
+    for (const name of moved) {
+      await nodes.createTopic(name, [1], retaining(3 * MB));
+      await nodes.write(name, 6, 900_000);
+    }
+    await nodes.createTopic('t', [2, 1, 3], retaining(MB));
+    nodes.network.cut(2, 3);
+    await nodes.write('t', 20, 200_000);
+    await nodes.sleep(1_000);
+    await nodes.controller().controller.reassign(moved.map((topic) => ({ topic, partition: 0, replicas: [1, 3] })));
+    await nodes.sleep(1_000);
+    nodes.network.heal();
+    await nodes.sleep(2_000);
+    assert.equal(nodes.nodes.get(3)!.partition('t', 0)!.status.logEndOffset, 20);
   });
 
   it('that has no room on the follower does not stop the retention of the leader', async () => {

@@ -8,7 +8,8 @@ function foundedBy(voters: number[], learners: number[] = []): Cluster {
   const cluster = new Cluster(0);
   const { entries, hardState } = initialLog(voters, learners);
   for (const id of [...voters, ...learners]) {
-    const member = cluster.add(id, EMPTY_MEMBERSHIP);
+    // With one entry in a message, a replica could stop anywhere in the log.
+    const member = cluster.add(id, EMPTY_MEMBERSHIP, { appendBytesMax: 1 });
     member.storage.append(entries);
     member.storage.hardState = hardState;
     member.restart();
@@ -46,19 +47,26 @@ test('initial voters that store the same first entries form a group', () => {
   assert.deepEqual(appliedData(cluster.member(3)), ['a']);
 });
 
-test('a joining node gets no entries before a snapshot has told it the current members', () => {
+test('a joining node learns the members from the log', () => {
   const cluster = foundedBy([1, 2], [3]);
+  cluster.node(1).propose(bytes('a'));
   cluster.add(4, EMPTY_MEMBERSHIP);
-  change(cluster, ConfChangeOp.AddLearner, 4);
+  change(cluster, ConfChangeOp.AddVoter, 4);
   cluster.tick(2);
-  assert.equal(cluster.node(4).lastIndex, 0);
+  assert.deepEqual(cluster.node(4).membership, { ...EMPTY_MEMBERSHIP, voters: [1, 2, 4], learners: [3] });
+  assert.deepEqual(appliedData(cluster.member(4)), ['a']);
+});
+
+test('a node that was removed before gets no entries until a snapshot has told it the current members', () => {
+  const cluster = withEmptiedReplica();
+  assert.equal(cluster.node(2).lastIndex, 0);
 
   const { commitIndex: index, term, membership } = cluster.node(1);
   cluster.member(1).storage.newestSnapshot = { index, term, membership, data: Buffer.alloc(0) };
-  cluster.node(1).propose(bytes('a'));
-  cluster.tick(2);
-  assert.deepEqual(cluster.node(4).membership, { ...EMPTY_MEMBERSHIP, voters: [1, 2], learners: [3, 4] });
-  assert.deepEqual(appliedData(cluster.member(4)), ['a']);
+  cluster.node(1).propose(bytes('b'));
+  cluster.tick(2, [1]);
+  assert.deepEqual(cluster.node(2).membership, { ...EMPTY_MEMBERSHIP, voters: [1], learners: [2] });
+  assert.deepEqual(appliedData(cluster.member(2)), ['b']);
 });
 
 test('an emptied replica does not elect a former member that still counts it as a voter', () => {

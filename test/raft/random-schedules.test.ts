@@ -5,6 +5,8 @@ import { fc } from '../support/fast-check.ts';
 import { Cluster, type Member } from './cluster.ts';
 import { SafetyWatch } from './safety.ts';
 
+/** These members take no snapshots, and never delete their logs. */
+const rules = { skipsEarlierMemberships: () => false };
 const VOTERS = 3;
 const JOINERS = 2;
 
@@ -111,9 +113,9 @@ for (const [name, options] of [
         };
         // Ids from 0 and from 1 are equally good.
         const firstId = seed & 1;
-        const cluster = new Cluster(VOTERS, { ...options, random }, 0, firstId);
+        const cluster = new Cluster(VOTERS, { ...options, random, rules }, 0, firstId);
         const { membership } = cluster.node(firstId);
-        for (let i = 0; i < JOINERS; i++) cluster.add(firstId + VOTERS + i, membership, { ...options, random });
+        for (let i = 0; i < JOINERS; i++) cluster.add(firstId + VOTERS + i, membership, { ...options, random, rules });
         const watch = new SafetyWatch(cluster);
         for (const each of schedule) {
           run(cluster, each);

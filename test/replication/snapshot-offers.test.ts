@@ -35,7 +35,15 @@ test('a snapshot that expires before its message leaves is reported as failed', 
   const clock = new ManualClock();
   const transport = { serve: () => {} } as unknown as Transport;
   const metrics = new ReplicationMetrics();
-  const offers = new SnapshotOffers({ transport, clock, logger: silentLogger, metrics, catchUps: new CatchUps(clock) });
+  const moves = { appliesTo: () => true };
+  const offers = new SnapshotOffers({
+    transport,
+    clock,
+    logger: silentLogger,
+    metrics,
+    moves,
+    catchUps: new CatchUps(clock),
+  });
   const { group, reports } = leader();
   offers.offer(group);
   await new Promise(setImmediate);

@@ -1,6 +1,15 @@
 import { assert } from '../../src/base/index.ts';
 import { entrySizeBytes } from '../../src/raft/entry-ring.ts';
-import type { Entry, HardState, Index, MembershipConfig, Snapshot, Storage, Term } from '../../src/raft/index.ts';
+import {
+  type Entry,
+  EntryKind,
+  type HardState,
+  type Index,
+  type MembershipConfig,
+  type Snapshot,
+  type Storage,
+  type Term,
+} from '../../src/raft/index.ts';
 
 const NO_MEMBERS: MembershipConfig = {
   voters: [],
@@ -48,6 +57,10 @@ export class MemoryStorage implements Storage {
       end++;
     }
     return this.#entries.slice(start, end);
+  }
+
+  confChangeHistory(): readonly Entry[] {
+    return this.#entries.filter(({ kind }) => kind === EntryKind.ConfChange);
   }
 
   snapshot(): Snapshot | undefined {

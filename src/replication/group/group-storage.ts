@@ -49,6 +49,10 @@ export class GroupStorage implements Storage {
     return entries;
   }
 
+  confChangeHistory(): readonly Entry[] {
+    return this.#log.confChangeHistory();
+  }
+
   confChanges(from: Index, to: Index): readonly Entry[] {
     const changes = this.#log.confChangesAfter(from - 1);
     return changes.length === 0 ? NO_ENTRIES : changes.filter(({ index }) => index < to);

@@ -57,7 +57,8 @@ export interface SnapshotFetchesOptions {
 export class SnapshotFetches {
   readonly #options: SnapshotFetchesOptions;
   readonly #fetches = new Map<SnapshotGroup, Fetch>();
-  readonly #running = new Limiter(FETCHES_AT_ONCE);
+  /** Apart, since moves hold their places for long, and acknowledgements may wait for a voter. */
+  readonly #running = { moves: new Limiter(FETCHES_AT_ONCE), others: new Limiter(FETCHES_AT_ONCE) };
   readonly #pace: Pace;
 
   constructor(options: SnapshotFetchesOptions) {
@@ -76,7 +77,7 @@ export class SnapshotFetches {
     const growth = { bytes: 0, askedMs: Number.NEGATIVE_INFINITY, usedBytes: 0 };
     const fetch: Fetch = { leader: message.from, id, isMove, growth, isCancelled: false };
     this.#fetches.set(group, fetch);
-    void this.#running.run(() => this.#run(group, message, fetch, manifestBytes));
+    void this.#running[isMove ? 'moves' : 'others'].run(() => this.#run(group, message, fetch, manifestBytes));
   }
 
   forget(group: SnapshotGroup): void {

@@ -3,6 +3,7 @@ import type { LogSnapshot } from '../../log/index.ts';
 import type { NodeId, Snapshot } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
+import type { MoveThrottle } from '../move-throttle.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { SnapshotGroup } from './snapshot-types.ts';
 
@@ -64,6 +65,7 @@ export interface SnapshotOffersOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: ReplicationMetrics;
+  readonly moves: Pick<MoveThrottle, 'appliesTo'>;
   readonly catchUps: CatchUps;
 }
 
@@ -102,8 +104,9 @@ export class SnapshotOffers {
       this.forget(group);
     }
     const isPaused = this.#options.clock.monotonicMs() < (this.#pauses.get(group)?.untilMs ?? Number.NEGATIVE_INFINITY);
-    if (!isPaused && !this.#making.has(group) && this.#offers.size + this.#making.size < OFFERS_MAX)
-      void this.#make(group);
+    // A node that joins waits for the metadata, which must not wait for moves.
+    const hasPlace = this.#offers.size + this.#making.size < OFFERS_MAX || !this.#options.moves.appliesTo(log.id.topic);
+    if (hasPlace && !isPaused && !this.#making.has(group)) void this.#make(group);
     return undefined;
   }
 
