@@ -39,8 +39,8 @@ import { SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
+import { GIVEN_UP_FILE, isWalGivenUp, removeGivenUpFile } from './wal-folder/given-up.ts';
 import { WalFolder } from './wal-folder/wal-folder.ts';
-import { takeWalGivenUp } from './wal-folder/wal-placement.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
@@ -306,7 +306,6 @@ class NodeLogManager implements LogManager {
     const { disk, clock, random, logger, defaultSettings } = this.#options;
     const startedMs = clock.monotonicMs();
     await this.#checkpoints.checkFormat();
-    const isWalGivenUp = await takeWalGivenUp(disk, this.#checkpoints);
     await this.#walFolder.open(this.#checkpoints);
     const walDisk = this.#slots.disk;
     // The last process may have renamed or created files without syncing the folders. Do that before relying on them.
@@ -321,19 +320,27 @@ class NodeLogManager implements LogManager {
       (facts) => !isExpired(facts, seenAfterMs),
       () => random.bytes(SALT_BYTES),
     );
-    const forgetsStop = isWalGivenUp && (checkpoint.head.closedAtSequence ?? 0) > checkpoint.head.firstSequence;
-    const head = forgetsStop ? { ...checkpoint.head, closedAtSequence: null } : checkpoint.head;
+    const salt = Buffer.from(checkpoint.head.salt, 'hex');
+    const isGivenUp = await isWalGivenUp(disk, walDisk, salt);
+    if (isGivenUp) {
+      logger.warn(
+        {},
+        `the write-ahead log of ${disk.description} is given up, as the file ${GIVEN_UP_FILE} asks: ` +
+          'records and topics that were not in segments yet are lost',
+      );
+    }
+    const head = isGivenUp ? { ...checkpoint.head, closedAtSequence: null } : checkpoint.head;
     const found = new FoundFolders(await disk.list(''), this.#logs);
     const recovery = new Recovery(this.#context, defaultSettings, this.#logs, found);
     const end = await recovery.replay({ ...checkpoint, head }, this.#slots);
     await this.#slots.finishRecovery();
     this.#slots.prepareFirst();
-    const salt = Buffer.from(head.salt, 'hex');
     this.#queue = this.#startWal(salt, end);
     this.#flusher = this.#startFlusher(salt, head.closedAtSequence);
     await recovery.finish();
     // Otherwise the next start would miss the given-up commits again.
-    if (forgetsStop) await this.checkpoint();
+    if (isGivenUp) await this.checkpoint();
+    await removeGivenUpFile(disk);
     // If a newer log has the same name, it found the folder free, so everything in there is its own.
     for (const log of recovery.removed) {
       if (this.#logs.inFolder(log.segments.folder) === undefined) await this.#folders.setAside(log);

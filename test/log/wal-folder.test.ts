@@ -144,6 +144,7 @@ test('a data folder whose log was given up opens with what its segments have', a
   await format.write(Buffer.from('chronik-log 2\n'), 0, 14, 0);
   await assert.rejects(machine.open('/a'), /\/data does not expect the write-ahead log in \/a/);
   machine.disks.delete('/a');
+  await machine.mount('/data').open('wal-given-up', { create: true });
   await machine.write('/a', 'new');
   assert.deepEqual(await machine.read('/a'), ['flushed', 'new']);
 });

@@ -24,7 +24,6 @@ import { copyWalFiles, removeWalFiles, walFiles } from './wal-files.ts';
 const ID_BYTES = 16;
 /** Added to the count when the log leaves the data folder, so that no copy from an earlier move passes for current. */
 const COUNT_STEP = 4;
-const GIVEN_UP_FILE = 'wal-given-up';
 
 /** The note in the data folder's format that says whether the write-ahead log is elsewhere. */
 export interface WalNote {
@@ -67,18 +66,6 @@ export async function placeWal(placement: Placement): Promise<number> {
   }
   await moveFrom(await checkRecordedWal(data, own, await find(own.other)), placement, own);
   return own.count;
-}
-
-/**
- * Whether an operator has given up a lost write-ahead log in one of the runbook's two ways: by removing `wal.dir` from
- * the format, or with a file that counts for one start. Call this before `placeWal`. Errors: DiskError.
- */
-export async function takeWalGivenUp(data: Disk, note: WalNote): Promise<boolean> {
-  if (note.isWalOutside || (await walFiles(data)).length > 0) return false;
-  const names = await data.list('');
-  if (!names.includes(GIVEN_UP_FILE)) return names.includes(IN_DATA_FOLDER);
-  await data.remove(GIVEN_UP_FILE);
-  return true;
 }
 
 async function moveOut({ data, note, random, logger }: Placement, wal: Disk): Promise<number> {
