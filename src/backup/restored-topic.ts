@@ -10,7 +10,13 @@ import {
   SOURCE_TOPIC,
   topicRefusal,
 } from '../client/index.ts';
-import { keptRetention, RETENTION_SETTINGS, type RetentionDefaults, retentionNotes } from '../copies/index.ts';
+import {
+  type KeptRetention,
+  keptRetention,
+  RETENTION_SETTINGS,
+  type RetentionDefaults,
+  retentionNotes,
+} from '../copies/index.ts';
 import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
@@ -57,13 +63,14 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   });
   const present = (setting: string): string | undefined =>
     own.find((each) => each.name === setting)?.value ?? undefined;
-  const isRestoring = Object.entries(WHILE_RESTORING).every(([setting, value]) =>
-    own.some((each) => each.name === setting && each.configSource === SOURCE_TOPIC && each.value === value),
-  );
+  const defaults = defaultsOf(own);
+  const kept = retentionFor(note, chosen, defaults, given);
+  const needed = { ...kept.known, ...kept.unknown };
+  const isRestoring = existing === undefined || isLeftByRestore(own, saved, { ...chosen, ...needed });
   // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
-  const defaults = defaultsOf(own);
-  const added = isRestoring ? retentionFor(note, chosen, defaults, target) : {};
+  const added = isRestoring ? needed : {};
+  if (isRestoring) for (const text of retentionNotes([[name, kept]])) onNote(text);
   const settings = { ...chosen, ...added };
   // Compaction may begin with the first record.
   const urgent = Object.entries(added).filter(([setting]) => !temporary.includes(setting));
@@ -88,19 +95,29 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   };
 }
 
-/** Returns and reports the settings that keep this cluster's defaults from deleting what the saved topic kept. */
+/**
+ * Whether a topic has the retention of an interrupted restore: no limits, and otherwise what is `saved` or `planned`.
+ * The limits alone prove nothing, since an owner may have chosen them.
+ */
+function isLeftByRestore(settings: readonly Setting[], saved: Settings, planned: Settings): boolean {
+  const temporary: Settings = WHILE_RESTORING;
+  return RETENTION_SETTINGS.every((name) => {
+    const value = settings.find((each) => each.name === name && each.configSource === SOURCE_TOPIC)?.value;
+    return name in temporary ? value === temporary[name] : value === saved[name] || value === planned[name];
+  });
+}
+
+/** Returns the settings that keep this cluster's defaults from deleting what the saved topic kept. */
 function retentionFor(
   { retentionDefaults = {} }: TopicNote,
   settings: Settings,
   defaults: RetentionDefaults,
-  { name, given, onNote }: TopicTarget,
-): Settings {
+  given: Settings,
+): KeptRetention {
   // A limit from the user is meant to apply, also if the former policy is unknown.
   const isLimited = Object.keys(WHILE_RESTORING).some((limit) => Number(given[limit]) >= 0);
   const former = isLimited ? { 'cleanup.policy': 'delete', ...retentionDefaults } : retentionDefaults;
-  const kept = keptRetention(settings, former, defaults);
-  for (const text of retentionNotes([[name, kept]])) onNote(text);
-  return { ...kept.known, ...kept.unknown };
+  return keptRetention(settings, former, defaults);
 }
 
 function checkExisting(existing: MetadataResponseTopic, { partitions }: TopicNote, target: TopicTarget): void {

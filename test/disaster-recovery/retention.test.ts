@@ -153,3 +153,27 @@ test('a topic from a backup keeps the defaults under which it was saved', (t) =>
       'min.compaction.lag.ms': '5000',
     });
   }));
+
+test('a restore leaves the settings of a topic that its owner created without limits', (t) =>
+  withFolder(async (folder) => {
+    const settings = { 'log.cleanup.policy': 'compact', 'log.cleaner.min.compaction.lag.ms': 5_000 };
+    const saved = await startCluster(t, memoryStore(), { settings });
+    await done(saved, 'topic create events');
+    await done(saved, `backup events --to ${folder}`);
+    const cluster = await startCluster(t, memoryStore());
+    const restoreInto = async (topic: string, own: Record<string, string>): Promise<Record<string, string>> => {
+      const flags = Object.entries(own).map(([name, value]) => `--config ${name}=${value}`);
+      await done(cluster, `topic create ${topic} ${flags.join(' ')}`);
+      await done(cluster, `restore events --from ${folder} --as ${topic}`);
+      return ownSettings(cluster, topic);
+    };
+    const unlimited = { 'retention.ms': '-1', 'retention.bytes': '-1' };
+    for (const [topic, own] of [
+      ['policy', { ...unlimited, 'cleanup.policy': 'delete' }],
+      ['delay', { ...unlimited, 'min.compaction.lag.ms': '9000' }],
+    ] as const) {
+      assert.deepEqual(await restoreInto(topic, own), own);
+    }
+    const kept = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '5000' };
+    assert.deepEqual(await restoreInto('interrupted', { ...unlimited, ...kept }), kept);
+  }));
