@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { successorKey, successorsPrefix } from '../../src/disaster-recovery/format/keys.ts';
+import { successorKey } from '../../src/disaster-recovery/format/keys.ts';
 import { OwnedStore } from '../../src/disaster-recovery/index.ts';
 import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
-import { memoryStore, type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
+import { memoryStore, type ObjectStore, ObjectStoreError, successorsPrefix } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { done, type LostCluster, startCluster } from './lab.ts';
 

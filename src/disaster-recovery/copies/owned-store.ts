@@ -1,6 +1,11 @@
 import type { Clock, Logger, Uuid } from '../../base/index.ts';
-import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from '../../object-store/index.ts';
-import { successorsPrefix } from '../format/keys.ts';
+import {
+  type ByteRange,
+  type ObjectStore,
+  ObjectStoreError,
+  type StoredObject,
+  successorsPrefix,
+} from '../../object-store/index.ts';
 
 export interface OwnedStoreOptions {
   readonly store: ObjectStore;

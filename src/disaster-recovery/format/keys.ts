@@ -1,4 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
+import { successorsPrefix } from '../../object-store/index.ts';
 
 /*
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
@@ -30,11 +31,6 @@ export function copyPrefix(clusterId: Uuid, kind: CopyKind, partition?: number):
  */
 export function schemasNumber(topicId: Uuid): number {
   return Buffer.from(topicId, 'base64url').readUIntBE(0, 6);
-}
-
-/** The folder that names the clusters restored from this one. */
-export function successorsPrefix(clusterId: Uuid): string {
-  return `${CLUSTERS}${clusterId}/${SUCCESSORS}/`;
 }
 
 /** Shows that the cluster `successorId` was restored from `clusterId`. */

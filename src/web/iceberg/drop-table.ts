@@ -14,7 +14,7 @@ export async function dropTable(store: ObjectStore | undefined, table: IcebergTa
   const marked = { ...pointer, isDropped: true };
   // The mark comes first, so that no writer commits to a table whose files are gone.
   if (!pointer.isDropped && !(await swap(pointer, marked))) return false;
-  if (ownsFiles(store, table)) await new TableFolder(store!, pointer.location).sweep(() => true);
+  if (ownsFiles(store, table)) await new TableFolder(store!, pointer.location).sweep(table.id, () => true);
   return swap(marked, null);
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { successorKey } from '../../../src/disaster-recovery/format/keys.ts';
 import { memoryStore } from '../../../src/object-store/index.ts';
 import { dropTable } from '../../../src/web/iceberg/drop-table.ts';
 import { withNames } from '../../../src/web/iceberg/named-tables.ts';
@@ -191,6 +192,19 @@ test('a dropped table loses its files, unless they belong to another cluster, an
   assert.ok(!keys.some((key) => key.includes(first.uuid)));
   assert.ok(await dropTable(table.store, { ...table.table, isForeign: true }, table.swap));
   assert.deepEqual([table.pointer, await table.keys()], [null, keys]);
+});
+
+test('a cluster that was replaced deletes no files of its tables', async () => {
+  const table = newTable({ snapshotRetentionMs: 1_000 });
+  await table.append('{"a":1}');
+  await table.store.put(successorKey('c', 'new'), Buffer.from('{}'));
+  await table.folder.put(table.folder.newFile(1, 'parquet'), Buffer.from('unused'));
+  const before = await table.keys();
+  table.send('{"a":2}');
+  assert.match(`${(await table.write()).error}`, /restored as another one/);
+  await assert.rejects(dropTable(table.store, table.table, table.swap), /restored as another one/);
+  const after = await table.keys();
+  assert.ok(before.every((key) => after.includes(key)));
 });
 
 test('the newest table of a topic name has that name', async () => {

@@ -261,7 +261,7 @@ export class TableWriter {
     const { snapshotRetentionMs } = this.#settings;
     if (expiredCount(this.#version!.metadata, clock.wallMs() - snapshotRetentionMs) > 0)
       await this.#publish(new Commit(this.#version!, this.#folder));
-    await removeUnusedFiles(this.#version!, this.#folder);
+    await removeUnusedFiles(this.#table.id, this.#version!, this.#folder);
     this.#isTidy = this.#version!.metadata.snapshots.length <= 1;
     this.#tidiedMs = clock.monotonicMs();
   }

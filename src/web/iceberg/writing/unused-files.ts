@@ -7,7 +7,11 @@ import type { TableVersion } from './commit.ts';
  * Deletes the files of expired snapshots and of failed commits. This needs no clock, and is safe beside other writers
  * and with an outdated version: a file can enter the table only with the commit of the version in its name.
  */
-export async function removeUnusedFiles({ pointer, metadata }: TableVersion, folder: TableFolder): Promise<void> {
+export async function removeUnusedFiles(
+  tableId: string,
+  { pointer, metadata }: TableVersion,
+  folder: TableFolder,
+): Promise<void> {
   const used = new Set([pointer.metadata!, ...metadata['metadata-log'].map((each) => each['metadata-file'])]);
   for (const { 'manifest-list': list } of metadata.snapshots) {
     used.add(list);
@@ -18,5 +22,5 @@ export async function removeUnusedFiles({ pointer, metadata }: TableVersion, fol
         if (status !== Status.Deleted) used.add(data_file.file_path);
     }
   }
-  await folder.sweep((url, version) => version <= pointer.version && !used.has(url));
+  await folder.sweep(tableId, (url, version) => version <= pointer.version && !used.has(url));
 }
