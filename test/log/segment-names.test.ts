@@ -80,6 +80,14 @@ test('a new file is read correctly under the name of one that was removed', asyn
   }
 });
 
+test('a segment whose log file is gone already loses its other files', async () => {
+  const { disk, files } = await busyFolder();
+  await write(files, segment(0).filePath('.index'), 'old');
+  await disk.remove(FINAL);
+  assert.deepEqual(await setSegmentAside(disk, files, segment(0)), []);
+  assert.deepEqual(await disk.list(FOLDER), []);
+});
+
 function remove(disk: Disk, files: FileCache, gone: Segment): Promise<void> {
   return removeReplaced(disk, files, { folder: FOLDER, all: [] }, [gone]);
 }

@@ -1,4 +1,4 @@
-import type { Disk } from '../disk/disk.ts';
+import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { SEGMENT_SUFFIXES, type Segment } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
@@ -55,11 +55,22 @@ export async function setSegmentAside(disk: Disk, files: FileCache, segment: Seg
   const aside: string[] = [];
   for (const suffix of SEGMENT_SUFFIXES) {
     const path = segment.filePath(suffix);
-    if (suffix === '.log') {
+    // A segment from compaction or a snapshot may have taken the name, and been removed since.
+    if (suffix === '.log' && (await exists(disk, path))) {
       await disk.rename(path, path + REMOVED_SUFFIX);
       aside.push(path + REMOVED_SUFFIX);
     } else await disk.remove(path);
     await files.forget(path);
   }
   return aside;
+}
+
+async function exists(disk: Disk, path: string): Promise<boolean> {
+  try {
+    await (await disk.open(path, {})).close();
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError && error.code === 'ENOENT') return false;
+    throw error;
+  }
 }
