@@ -87,6 +87,7 @@ test("a log without records keeps a limited number of Raft's own entries", async
   for (let at = 0; at < 20; at++) {
     await fixture.appendOwn(1);
     await fixture.flush();
+    await fixture.manager.runPeriodicTasks();
     assert.ok((await allEntries(fixture.log)).length <= OWN_ENTRIES_MAX);
     if (at === 4) await fixture.manager.checkpoint();
   }
@@ -96,6 +97,21 @@ test("a log without records keeps a limited number of Raft's own entries", async
   await fixture.restart();
   assert.equal((await allEntries(fixture.log)).at(-1)!.index, 21);
   assert.equal((await readAll(fixture.log)).length, 1);
+});
+
+test("Raft's own entries stay readable through flushes, and through retention while a reader keeps them", async () => {
+  const fixture = await new Fixture().open();
+  await fixture.appendOwn(2 * OWN_ENTRIES_MAX);
+  await fixture.flush();
+  await fixture.appendOwn(1);
+  await fixture.flush();
+  assert.equal(fixture.log.firstIndex, 1);
+  const release = fixture.log.keepEntries(1);
+  await fixture.manager.runPeriodicTasks();
+  assert.equal(fixture.log.firstIndex, 1);
+  release();
+  await fixture.manager.runPeriodicTasks();
+  assert.equal(fixture.log.firstIndex, fixture.log.lastIndex);
 });
 
 for (const [before, after] of [

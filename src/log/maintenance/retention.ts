@@ -39,6 +39,7 @@ export class Retention {
       await queue.run(() => removeStrays(disk, log));
     }
     if (mayExpire) await this.#expire(log);
+    await this.#forgetOwnEntries(log);
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
@@ -50,6 +51,14 @@ export class Retention {
     // If this has freed enough, the next logs keep their local copies.
     await removals.hurry();
     await space.measure();
+  }
+
+  async #forgetOwnEntries({ segments }: UnifiedLog): Promise<void> {
+    const { writer, flusher, space } = this.#options;
+    // This frees no space, so the extra runs for a full disk leave the entries to their readers.
+    if (space.isShort || flusher.diskFull !== undefined) return;
+    if (segments.open === undefined || !writer.rollPolicy.isFullOfOwnEntries(segments.open)) return;
+    await flusher.queue.run(async () => segments.forgetEntriesIfEmpty());
   }
 
   async #expire(log: UnifiedLog): Promise<void> {

@@ -165,13 +165,15 @@ export class SegmentSet {
   }
 
   /**
-   * Removes Raft's own entries from a log whose only segment has no records, which retention never removes. The file
-   * stays as it is, so a crash only brings these entries back.
+   * Removes Raft's own entries, except the last, from a log whose only segment has no records and so never expires. The
+   * file stays as it is, so a crash only brings these entries back.
    */
   forgetEntriesIfEmpty(): void {
     const { open } = this;
     if (open === undefined || this.#all.length > 1 || open.sizeBytes > 0 || open.directTo > 0) return;
-    this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex + 1, ownEntries: NO_ITEMS })]);
+    if (this.directWrite !== undefined || this.#pins.length > 0) return;
+    const ownEntries = open.ownEntries.slice(-1);
+    this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex, ownEntries })]);
   }
 
   // --- log start ---

@@ -197,8 +197,6 @@ export class SegmentWriter {
 
   async #segmentFor(log: FlushableLog, entry: TailEntry, extent: FlushExtent): Promise<Segment> {
     const { segments } = log;
-    if (entry.kind !== EntryKind.Data && segments.open && this.rollPolicy.isFullOfOwnEntries(segments.open))
-      segments.forgetEntriesIfEmpty();
     const { open, folder } = segments;
     if (open !== undefined) {
       const continues = entry.kind !== EntryKind.Data || open.nextOffset >= log.entryLog.flushedOffset;
