@@ -48,7 +48,12 @@ test('producers wait for a follower that falls behind the entries in memory, but
     for (let at = 0; at < 50 && logs.waitForRoom() === undefined; at++) await append();
   };
   await append();
-  await cluster.until(() => log.peerNextIndex === 0, 1_000, 'all to have it');
+  const hasAll = (): boolean =>
+    cluster
+      .partition(1)!
+      .followerState()
+      .every(({ lagEntries }) => lagEntries === 0);
+  await cluster.until(hasAll, 1_000, 'all to have it');
 
   peer.pause();
   await fillMemory();
