@@ -41,7 +41,7 @@ export interface FlusherOptions {
   readonly slots: WalSlots;
   readonly checkpoints: CheckpointWriter;
   readonly salt: Buffer;
-  /** That of the checkpoint that the start found. Checkpoints repeat it until the next orderly stop. */
+  /** The `closedAtSequence` of the checkpoint that the start found. Checkpoints repeat it until the next orderly stop. */
   readonly closedAtSequence: number | null;
   readonly logs: ReadonlyMap<number, MaintainedLog>;
   /**

@@ -29,7 +29,7 @@ export interface SnapshotSource {
   offer(group: SnapshotGroup): Snapshot | undefined;
   /** The Snapshot message is on its way to a follower, which will request the rest. */
   sent(group: SnapshotGroup, to: NodeId): void;
-  /** Of the `lagEntries` that a follower lacks, those that its snapshot has not brought yet, estimated by their size. */
+  /** Returns a follower's `lagEntries` less the part of its snapshot that it has fetched, estimated by size. */
   entriesLeft(group: SnapshotGroup, peer: NodeId, lagEntries: number): number;
   /** Fetches the snapshot that a leader has offered, then calls `group.install`. */
   fetch(group: SnapshotGroup, message: SnapshotMessage): void;
