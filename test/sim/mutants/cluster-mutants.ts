@@ -96,10 +96,11 @@ export const clusterMutants: readonly ClusterMutant[] = [
     name: 'ignore min.insync.replicas',
     bug: 'records are acknowledged with fewer replicas than required',
     seedsMax: 200,
+    needs: ({ nodes }) => nodes.minInsyncReplicas > 1,
     sabotage: () =>
-      patch(ReplicaManager.prototype, 'open', ({ value: open }) => ({
-        value(this: ReplicaManager, ...[id, settings, ...rest]: Parameters<ReplicaManager['open']>) {
-          return open.call(this, id, { ...settings, minInsyncReplicas: 1 }, ...rest);
+      patch(RaftPartition.prototype, 'settings', ({ get }) => ({
+        get(this: RaftPartition) {
+          return { ...get!.call(this), minInsyncReplicas: 1 };
         },
       })),
   },
