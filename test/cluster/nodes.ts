@@ -5,6 +5,7 @@ import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/bas
 import { Cluster, type ClusterNode, diskNodeStateStore, NodeState } from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
+import { DEFAULT_MAINTENANCE, LOG_DEFAULTS } from '../../src/log/options.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import { type Partition, ReplicaManager } from '../../src/replication/index.ts';
@@ -177,7 +178,8 @@ export class TestNodes {
     this.#time ??= this.#advance();
     const { members = [nodeId], alone = false, foundAlone = alone, rack = null } = options;
     const { featureLevel = { min: 1, max: 1 } } = options;
-    const config = new ServerConfig(new Map(Object.entries({ ...SETTINGS, ...options.settings })));
+    const given = { ...SETTINGS, ...options.settings };
+    const config = new ServerConfig(new Map(Object.entries(given)));
     const clock = this.#clock;
     const { random } = this.#world.machine(nodeId);
     const defer = (callback: () => void): void => void clock.setTimer(0, callback);
@@ -199,8 +201,10 @@ export class TestNodes {
       onFatal,
       defer,
       defaultSettings: config.topicSettings(new Map()),
-      tailBytesMax: config.number('memory.tail.bytes'),
-      maintenance: () => ({ retentionCheckMs: config.number('log.retention.check.interval.ms') }),
+      tailBytesMax: Number(given['memory.tail.bytes'] ?? LOG_DEFAULTS.tailBytesMax),
+      maintenance: () => ({
+        retentionCheckMs: Number(given['log.retention.check.interval.ms'] ?? DEFAULT_MAINTENANCE.retentionCheckMs),
+      }),
       walBytesMax: config.number('wal.bytes'),
       reserveBytes: () => config.number('disk.reserve.bytes'),
       walSlotBytes: config.number('wal.file.bytes'),
