@@ -16,13 +16,15 @@ test('a quiesced partition elects another leader when its leader has no disk spa
     await cluster.append([`${at}-${LARGE}`], { timeoutMs: 1_000 });
   }
   await cluster.until(() => ![undefined, 1].includes(cluster.leader(ORDERS)), 10_000, 'another leader');
-  for (let answer: number = NONE, at = 0; answer === NONE; at++) {
+  const { metrics } = cluster.nodes.get(1)!.replicas.get(QUIET.topic, QUIET.partition)!;
+  await cluster.runFor(5_000);
+  for (let at = 0; at === 0 || metrics.storageFailures === 0; at++) {
     assert.ok(at < 100, 'the disk never was full');
-    await cluster.runFor(5_000);
     assert.equal(cluster.leader(QUIET), 1);
-    answer = await appendToQuiet(cluster, `${at}-${LARGE}`);
-    // The followers may have the records that the leader could not write.
+    const answer = await appendToQuiet(cluster, `${at}-${LARGE}`);
+    // The followers may have the records that the leader could not write, and may have committed them first.
     if (answer !== NONE) assert.equal(answer, ErrorCode.REQUEST_TIMED_OUT);
+    await cluster.runFor(5_000);
   }
   await cluster.until(() => ![undefined, 1].includes(cluster.leader(QUIET)), 10_000, 'another leader');
 });

@@ -75,7 +75,7 @@ test('all replicas can be moved to other nodes under load without losing a recor
 
 test('a partition with one replica gets three without an interruption', async () => {
   const cluster = new TestCluster(6, { nodes: [1, 2, 3], replicas: [1] });
-  await cluster.until(() => cluster.leader() === 1);
+  await cluster.until(() => cluster.leader() === 1 && cluster.nodes.size === 3);
   assert.equal((await cluster.append(['a'])).errorCode, NONE);
   cluster.setTarget([1, 2, 3]);
   cluster.join(2);
