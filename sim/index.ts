@@ -5,6 +5,7 @@ export { type HostEnvironment, type Program, SimWorld } from './host.ts';
 export { groupSimplifications, minimize, type Simplifications } from './minimize.ts';
 export { simHost, simNetwork } from './node-network.ts';
 export type { Layer, Plan } from './plan.ts';
+export { RARE_STATES, type RareState } from './rare-states.ts';
 export { describeFailure, describePlan } from './report.ts';
 export type { Accept, SimStream, StreamEnd, StreamEvents } from './streams.ts';
 export { makePlan } from './swarm.ts';

@@ -1,3 +1,4 @@
+import type { RareState } from './rare-states.ts';
 import type { TimeUs } from './scheduler.ts';
 
 /** Maximum number of lines kept for a failure report. */
@@ -12,6 +13,8 @@ export const WORLD = -1;
  */
 export class Trace {
   readonly keepsLines: boolean;
+  /** How often the run has reached each rare state. */
+  readonly reached = new Map<RareState, number>();
   private readonly lines: string[] = [];
   private readonly kindHashes = new Map<string, number>();
   private low = 0x243f6a88;
@@ -37,6 +40,10 @@ export class Trace {
     const what = describe === undefined ? `${a} ${b} ${c}` : describe();
     this.lines.push(`${(atUs / 1000).toFixed(3).padStart(11)} ms ${who} ${kind} ${what}`);
     if (this.lines.length > LINES_MAX) this.lines.splice(0, LINES_MAX / 2);
+  }
+
+  reach(state: RareState): void {
+    this.reached.set(state, (this.reached.get(state) ?? 0) + 1);
   }
 
   /** Returns 16 hexadecimal digits that cover all events so far. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
-import { describeFailure, describePlan, Trace } from '../sim/index.ts';
+import { describeFailure, describePlan, RARE_STATES, type RareState, Trace } from '../sim/index.ts';
 import { commitSeed } from './commit-seed.ts';
 import { type AnyPlan, LAYER_NAMES, type LayerName, layerOf, type Outcome, type SimLayer } from './sim-layers.ts';
 
@@ -17,6 +17,7 @@ interface Options {
   readonly trace?: true;
   readonly minimize?: true;
   readonly keepGoing?: true;
+  readonly requireStates?: true;
 }
 
 function parseSeed(text: string): number {
@@ -88,8 +89,11 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   let virtualMs = 0;
   let passed = 0;
   const failedSeeds: number[] = [];
+  const runsOfState = new Map<RareState, number>(RARE_STATES[options.layer].map((state) => [state, 0]));
   for (let seed = first; seed <= last; seed++) {
-    const result = await layer.run(layer.makePlan(seed));
+    const trace = new Trace();
+    const result = await layer.run(layer.makePlan(seed), trace);
+    for (const state of trace.reached.keys()) runsOfState.set(state, (runsOfState.get(state) ?? 0) + 1);
     virtualMs += result.virtualMs;
     if (result.failure === undefined) {
       passed++;
@@ -112,8 +116,12 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
     `${hours.toFixed(1)} simulated hours in ${wallSeconds.toFixed(1)} s: ${(hours / cpuMinutes).toFixed(1)} simulated hours per CPU minute`,
   );
   for (const seed of failedSeeds) console.log(`repeat with: npm run sim -- --layer ${options.layer} --seed ${seed}`);
-  console.log(`${passed} passed, ${failedSeeds.length} failed`);
-  return failedSeeds.length === 0;
+  for (const [state, runs] of runsOfState) console.log(`${String(runs).padStart(7)} runs in which ${state}`);
+  const unreached = options.requireStates ? [...runsOfState].filter(([, runs]) => runs === 0) : [];
+  for (const [state] of unreached) console.log(`FAILED: there was no run in which ${state}`);
+  const failed = failedSeeds.length + unreached.length;
+  console.log(`${passed} passed, ${failed} failed`);
+  return failed === 0;
 }
 
 function savedPlan(file: string): AnyPlan {
@@ -139,6 +147,7 @@ const command = new Command('sim')
   .option('--trace', 'with --seed: print the plan and every event')
   .option('--minimize', 'cut the schedule of a failing run down before it is shown')
   .option('--keep-going', `do not stop after ${FAILURES_SHOWN_MAX} failures`)
+  .option('--require-states', 'with --seeds: fail if no run reaches one of the rare states of the layer')
   .parse();
 const options = command.opts<Options>();
 const saved = options.plan === undefined ? undefined : savedPlan(options.plan);

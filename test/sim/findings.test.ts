@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { applyEdits } from './findings/finding.ts';
+import { findings } from './findings/index.ts';
+
+test('the edits of each former defect fit the sources', () => {
+  for (const { edits } of findings) {
+    for (const { file } of edits) {
+      const source = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+      assert.notEqual(applyEdits(file, source, edits), source);
+    }
+  }
+});
