@@ -109,7 +109,8 @@ export class LinkAdmin {
     await this.#store.update(name, (link, topics) => {
       chosen = chosenTopics(link, topics, request.topics);
       const quietMs = action === 'promote' ? quietMsOf(link, topics, chosen, request.quietMs) : link.quietMs;
-      const next = validate({ ...withGaps(changed(link, request), request, chosen), quietMs });
+      const actions = (link.actions ?? 0) + 1;
+      const next = validate({ ...withGaps(changed(link, request), request, chosen), quietMs, actions });
       return transition(action, next, chosen, request.topics === null);
     });
     this.#services.logger.info({ link: name, action, topics: request.topics?.join(',') }, `changed the link ${name}`);

@@ -123,7 +123,9 @@ export class Promoter {
     if (reason !== undefined || signal.aborted) return reason;
     await store.update(link.name, (current, all) => {
       const promoting = all.filter(({ state }) => state === 'promoting');
-      if (current.ending !== link.ending || shapeOf(promoting) !== shapeOf(topics)) return {};
+      // After a cancellation, the source may have changed behind the checks above, even if the link looks the same again.
+      const isSame = current.actions === link.actions && current.ending === link.ending;
+      if (!isSame || shapeOf(promoting) !== shapeOf(topics)) return {};
       if (current.ending === 'promoting') return { link: { ...current, ending: 'ended' } };
       return { topics: promoting.map((topic) => ({ ...topic, state: 'stopping' })) };
     });

@@ -57,6 +57,8 @@ export interface Link extends SourceAddress {
   readonly isFailover: boolean;
   /** How long the source must have received no records before the pending promotion. */
   readonly quietMs: number;
+  /** Counts the operator's actions, so that a repeated promotion differs from a cancelled one. Missing before the first. */
+  readonly actions?: number;
 }
 
 /** `promoting` waits for the source to be quiet, and `stopping` for the fences in the logs. */

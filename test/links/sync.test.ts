@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import {
+  alterLink,
   deleteTopics,
+  describeLinks,
   describeSettings,
   KafkaError,
   listAcls,
@@ -12,11 +14,12 @@ import {
 import { reasonOf } from '../../src/links/reason.ts';
 import { openSource } from '../../src/links/source/open-source.ts';
 import { aclText } from '../../src/links/source/source-access.ts';
+import { LinkStore } from '../../src/links/store.ts';
 import { ValueSync } from '../../src/links/sync/access-sync.ts';
 import type { LinkServices } from '../../src/links/types.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { eventually } from '../support/patience.ts';
+import { eventually, within } from '../support/patience.ts';
 import { runInProcess } from '../support/run-command.ts';
 import { linkedPair, type Side } from './linked-pair.ts';
 
@@ -63,6 +66,28 @@ test('new topics that match and new partitions are copied; a name that is taken 
   await source.done('topic alter shop.b --partitions 2');
   await here.done('link promote move --quiet-seconds 0');
   assert.equal(await partitionCounts(here), 'shop.a:3 shop.b:2 shop.taken:1');
+});
+
+test('what was checked for a cancelled promotion does not complete the next one', async (t) => {
+  for (const topics of [undefined, ['orders']]) {
+    await using pair = await linkedPair();
+    const { client } = pair.here;
+    await pair.source.topic('orders');
+    await pair.create();
+    // The first change is that of the command, the second the decision that follows the checks.
+    const { update } = LinkStore.prototype;
+    const updates = t.mock.method(LinkStore.prototype, 'update');
+    const decided = Promise.withResolvers<void>();
+    updates.mock.mockImplementationOnce(async function (this: LinkStore, ...decision) {
+      await alterLink(client, 'move', 'cancel', { topics });
+      await alterLink(client, 'move', 'promote', { topics, quietMs: 600_000 });
+      decided.resolve(update.apply(this, decision));
+    }, 1);
+    await alterLink(client, 'move', 'promote', { topics, quietMs: 0 });
+    await within(decided.promise, 'the decision');
+    assert.equal((await describeLinks(client, ['move']))[0]!.topics[0]!.state, 'promoting');
+    updates.mock.restore();
+  }
 });
 
 test('a link is not created or widened for a name that is taken, and not promoted without topics', async () => {
