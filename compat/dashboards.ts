@@ -5,9 +5,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaClient, sendRecords } from '../src/client/index.ts';
+import { freePort } from '../test/support/free-port.ts';
 import { Cluster } from '../test/support/system/cluster.ts';
 import { repositoryRoot } from '../test/support/system/paths.ts';
-import { freePort } from '../test/support/system/ports.ts';
 import { startS3 } from '../test/support/system/s3-server.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { createExampleData } from './console/example-data.ts';
@@ -72,7 +72,7 @@ async function produce(port: number, signal: AbortSignal): Promise<void> {
 }
 
 async function startPrometheus(folder: string, targets: readonly string[]) {
-  const port = await freePort([]);
+  const port = await freePort();
   const config = join(folder, 'prometheus.yaml');
   const job = { job_name: 'chronik', scrape_interval: `${SCRAPE_SECONDS}s`, static_configs: [{ targets }] };
   // JSON is YAML.

@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { changePasswords, KafkaClient } from '../src/client/index.ts';
+import { freePort } from '../test/support/free-port.ts';
 import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
-import { freePort } from '../test/support/system/ports.ts';
 import { settingsOf } from '../test/support/system/settings.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java } from './checks.ts';
@@ -16,7 +16,7 @@ const run = promisify(execFile);
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
 
 const directory = temporaryDirectory('delegation-tokens');
-const port = await freePort([1, 2, 1_000, 2_000]);
+const port = await freePort(3);
 const listeners = [`OPEN://127.0.0.1:${port}`, `LOGIN://127.0.0.1:${port + 2}`];
 const broker = await Broker.start({
   kind,

@@ -6,9 +6,9 @@ import { parseArgs } from 'node:util';
 import { changePasswords, KafkaClient } from '../src/client/index.ts';
 import { createTopicsApi } from '../src/protocol/generated/create-topics.ts';
 import { secureNode } from '../src/security/index.ts';
+import { freePort } from '../test/support/free-port.ts';
 import { Broker, type BrokerKind } from '../test/support/system/broker.ts';
 import { cacheRoot, repositoryRoot } from '../test/support/system/paths.ts';
-import { freePort } from '../test/support/system/ports.ts';
 import { settingsOf } from '../test/support/system/settings.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { java, python } from './checks.ts';
@@ -64,7 +64,7 @@ async function run(): Promise<number> {
   const secure = join(directory.path, 'secure');
   await secureNode(secure, secure, ['localhost', '127.0.0.1']);
   const names = ['OPEN', 'LOGIN', 'SECURE', 'CERTIFICATE'] as const;
-  const port = await freePort([1, 2, 3, 4, 5, 1_000, 2_000]);
+  const port = await freePort(6);
   // Kafka's controller has the port after the first.
   const ports = [port, port + 2, port + 3, port + 4];
   const listeners = names.map((name, at) => `${name}://localhost:${ports[at]}`);

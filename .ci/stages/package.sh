@@ -28,8 +28,12 @@ fi
 cd "$work"
 printf '{ "private": true, "type": "module" }\n' > package.json
 npm install --silent --no-audit --no-fund "$tarball"
-port=$("$root/node_modules/.bin/node" -e "
-  const server = require('net').createServer().listen(0, '127.0.0.1', () => { console.log(server.address().port % 10000 + 20000); server.close(); });")
+# The port stays reserved while this process runs, which is until the script closes its input.
+coproc "$root/node_modules/.bin/node" --input-type=module -e "
+  import { freePort } from '$root/test/support/free-port.ts';
+  console.log(String(await freePort()));
+  process.stdin.resume();"
+read -r port <&"${COPROC[0]}"
 node_modules/.bin/chronik-server --kafka-port "$port" --data-dir data --advertised-addr localhost standalone > server.log 2>&1 &
 server=$!
 chronik() { node_modules/.bin/chronik -b "localhost:$port" "$@"; }

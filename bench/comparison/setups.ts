@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { secureNode } from '../../src/security/index.ts';
+import { freePort } from '../../test/support/free-port.ts';
 import { Broker, type BrokerKind } from '../../test/support/system/broker.ts';
 import { Cluster } from '../../test/support/system/cluster.ts';
-import { freePort } from '../../test/support/system/ports.ts';
 import { settingsOf } from '../../test/support/system/settings.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { mountLimitedDisk, verifyLimit } from './limited-disk.ts';
@@ -107,7 +107,7 @@ export class Setup {
   async #nodeWithTls(kind: BrokerKind, directory: string, changes: Changes): Promise<Subject> {
     const secure = join(directory, 'secure');
     await secureNode(secure, secure, ['localhost', '127.0.0.1']);
-    const port = await freePort([1, TLS_DISTANCE, 1_000, 2_000]);
+    const port = await freePort(TLS_DISTANCE + 1);
     const tls = { bootstrap: `127.0.0.1:${port + TLS_DISTANCE}`, authority: join(secure, 'authority.pem') };
     const listeners = [`OPEN://127.0.0.1:${port}`, `SECURE://${tls.bootstrap}`];
     const settings = {

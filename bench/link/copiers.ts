@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createLink, deleteLink, KafkaClient } from '../../src/client/index.ts';
+import { freePort } from '../../test/support/free-port.ts';
 import { until } from '../../test/support/system/expect.ts';
 import { cacheRoot } from '../../test/support/system/paths.ts';
-import { freePort } from '../../test/support/system/ports.ts';
 import { ServerProcess } from '../../test/support/system/server-process.ts';
 import { clientJars, type Driver } from '../comparison/driver.ts';
 import type { Subject } from '../comparison/setups.ts';
@@ -73,7 +73,7 @@ export class MirrorMaker implements Copier {
   /** `settings`: of the worker, each as NAME=VALUE. */
   async launch(settings: readonly string[]): Promise<void> {
     const { bootstrap, directory } = this.subject;
-    this.#url = `http://127.0.0.1:${await freePort([])}`;
+    this.#url = `http://127.0.0.1:${await freePort()}`;
     const file = join(directory, 'worker.properties');
     const lines = [
       `bootstrap.servers=${bootstrap}`,

@@ -15,8 +15,8 @@ import { createDelegationTokenApi } from '../../src/protocol/generated/create-de
 import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { AclPermission, PatternType } from '../../src/security/index.ts';
+import { freePort } from '../../test/support/free-port.ts';
 import { Broker, type BrokerKind } from '../../test/support/system/broker.ts';
-import { freePort } from '../../test/support/system/ports.ts';
 import type { Attempt, Settings, Setup, SetupGroup } from './setup.ts';
 
 /** By setup and client: the principal, `refused`, or for ACLs `allowed` or `denied`. */
@@ -31,13 +31,12 @@ const KAFKA_SETTLES_MS = 3_000;
 export async function outcomesOf(kind: BrokerKind, group: SetupGroup, directory: string): Promise<Outcomes> {
   const listenerOf = (setup: Setup, host = HOST): string =>
     `${setup.listener ?? `L${group.setups.indexOf(setup)}`}${host === HOST ? '' : '_V6'}`;
-  const port = await freePort([1]);
+  const port = await freePort(2);
   const listeners = new Map<string, Listener>();
   for (const setup of group.setups) {
     for (const { host = HOST } of Object.values(setup.clients)) {
-      const taken = [port, port + 1, ...[...listeners.values()].map((each) => each.port)];
       const name = listenerOf(setup, host);
-      if (!listeners.has(name)) listeners.set(name, { host, port: await anotherPort(taken), setup });
+      if (!listeners.has(name)) listeners.set(name, { host, port: await freePort(), setup });
     }
   }
   const broker = await start(kind, directory, port, settingsOf(group, port, listeners), group.properties ?? {});
@@ -62,11 +61,6 @@ interface Listener {
   readonly host: string;
   readonly port: number;
   readonly setup: Setup;
-}
-
-async function anotherPort(taken: readonly number[]): Promise<number> {
-  const port = await freePort([]);
-  return taken.includes(port) ? anotherPort(taken) : port;
 }
 
 function settingsOf(group: SetupGroup, port: number, listeners: ReadonlyMap<string, Listener>): Settings {

@@ -1,7 +1,7 @@
+import { freePort } from '../../test/support/free-port.ts';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
 import { contains, equal, expect, until } from '../../test/support/system/expect.ts';
 import { clusterload } from '../../test/support/system/load.ts';
-import { freePort } from '../../test/support/system/ports.ts';
 import { chronikCluster, kafkaTool, runProgram } from '../../test/support/system/tools.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
 

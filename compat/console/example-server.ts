@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { freePort } from '../../test/support/free-port.ts';
 import { Broker } from '../../test/support/system/broker.ts';
-import { freePort } from '../../test/support/system/ports.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { createExampleData } from './example-data.ts';
 
@@ -18,7 +18,7 @@ const CONSOLE_DISTANCE = 2_000;
 
 export async function startExampleServer(isEmpty = false): Promise<ExampleServer> {
   const folder = temporaryDirectory('console');
-  const port = await freePort([1, 1_000, CONSOLE_DISTANCE]);
+  const port = await freePort(2);
   const broker = await Broker.start({
     kind: 'chronik',
     directory: folder.path,

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { Chronik } from '../../../src/server/index.ts';
-import { freePort } from '../../../test/support/system/ports.ts';
+import { freePort } from '../../../test/support/free-port.ts';
 import { temporaryDirectory } from '../../../test/support/system/temporary.ts';
 import { View } from '../browser.ts';
 import { type Check, PATIENCE_MS, savePicture } from '../check.ts';
@@ -44,7 +44,7 @@ export const connect: Check = {
   async run({ browser, pictures }) {
     await using stack = new AsyncDisposableStack();
     const folder = stack.adopt(temporaryDirectory('connect'), (each) => each.remove()).path;
-    const port = await freePort([]);
+    const port = await freePort();
     const chronik = stack.use(
       await Chronik.start({
         topics: [{ name: 'orders', partitions: 1 }],

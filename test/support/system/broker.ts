@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freePort } from '../free-port.ts';
+import { waitForMetadata } from './first-answer.ts';
 import { cacheRoot, kafkaJars, repositoryRoot } from './paths.ts';
-import { freePort, waitForMetadata } from './ports.ts';
 import { type ServerCommand, ServerProcess } from './server-process.ts';
 
 export type BrokerKind = 'chronik' | 'kafka';
@@ -52,7 +53,7 @@ export class Broker {
 
   static async start(options: BrokerOptions): Promise<Broker> {
     mkdirSync(options.directory, { recursive: true });
-    const broker = new Broker(options, options.port ?? (await freePort()));
+    const broker = new Broker(options, options.port ?? (await freePort(2)));
     await broker.launch();
     return broker;
   }

@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { freePort } from '../free-port.ts';
 import type { BrokerKind } from './broker.ts';
 import {
   type ClusterForm,
@@ -10,7 +11,6 @@ import {
   standaloneCommand,
 } from './cluster-commands.ts';
 import { type Description, describe } from './describe.ts';
-import { freePort } from './ports.ts';
 import { type ServerCommand, ServerProcess } from './server-process.ts';
 
 /** The broker ids of further event loops begin here. */
@@ -139,9 +139,9 @@ export class Cluster {
     const founders = options.places?.length ?? options.nodes ?? 3;
     const count = founders + (options.joiners ?? 0);
     const places = options.places ?? Array.from({ length: count }, () => ({ host: '127.0.0.1' }));
-    const base = options.places === undefined ? await freeBase(count) : undefined;
+    const ports = await Promise.all(places.map(() => (options.places === undefined ? freePort(2) : 9092)));
     const members = places.map(({ host }, position): NodeAddress => {
-      const kafkaPort = base === undefined ? 9092 : base + position * nodeDistance;
+      const kafkaPort = ports[position]!;
       return { id: position + 1, host, kafkaPort, raftPort: kafkaPort + 1 };
     });
     mkdirSync(directory, { recursive: true });
@@ -196,7 +196,7 @@ export class Cluster {
   /** Prepares a Chronik node with a wrong configuration, without starting it. */
   async odd({ id, told, dataOf, inPlace, raftPort }: OddOptions): Promise<ClusterNode> {
     const members = this.#nodes.map(({ address }) => address);
-    const free = await freePort();
+    const free = await freePort(2);
     const ports = inPlace ? this.node(id).address : { kafkaPort: free, raftPort: raftPort ?? free + 1 };
     const address = { ...ports, id, host: '127.0.0.1' };
     const beside = dirname(this.node(id).logFile);
@@ -312,14 +312,4 @@ function enter(place: NodePlace, command: ServerCommand): ServerCommand {
   const [program, ...parameters] = place.enter ?? [];
   if (program === undefined) return { ...command, environment };
   return { program, parameters: [...parameters, command.program, ...command.parameters], environment };
-}
-
-const nodeDistance = 100;
-
-/** Returns a Kafka port for the first node such that the ports of all nodes, including derived ones, are free. */
-function freeBase(count: number): Promise<number> {
-  const distances = Array.from({ length: count }, (_, node) =>
-    [0, 1, 1000, 2000].map((distance) => node * nodeDistance + distance),
-  ).flat();
-  return freePort(distances.slice(1));
 }

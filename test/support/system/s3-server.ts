@@ -3,8 +3,8 @@ import { connect } from 'node:net';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../free-port.ts';
 import { cacheRoot } from './paths.ts';
-import { freePort } from './ports.ts';
 import { S3Proxy } from './s3-proxy.ts';
 import { ServerProcess } from './server-process.ts';
 import { temporaryDirectory } from './temporary.ts';
@@ -22,7 +22,7 @@ export interface S3ServerOptions {
 
 /** Starts a real S3 server (versitygw, which `compat/setup.sh s3` installs) with an empty bucket, on 127.0.0.1. */
 export async function startS3(options: S3ServerOptions = {}): Promise<S3Server> {
-  const server = new S3Server(await freePort([]), options);
+  const server = new S3Server(await freePort(), options);
   await server.launch();
   return server;
 }

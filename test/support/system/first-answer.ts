@@ -1,28 +1,6 @@
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 
 const host = '127.0.0.1';
-
-/**
- * Finds a port that is currently free, as are the ports at the given distances (a broker derives its metrics and HTTP
- * ports from the Kafka port). Uses ports below the kernel's ephemeral range, so that no outgoing connection takes one
- * before the broker binds it.
- */
-export async function freePort(distances: readonly number[] = [1, 1000, 2000]): Promise<number> {
-  for (let attempt = 0; attempt < 200; attempt++) {
-    const port = 15_000 + Math.floor(Math.random() * 14_000);
-    const free = await Promise.all([port, ...distances.map((distance) => port + distance)].map(isFree));
-    if (free.every(Boolean)) return port;
-  }
-  throw new Error('no free port found in 200 attempts');
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, host, () => server.close(() => resolve(true)));
-  });
-}
 
 /** Waits until the port answers a Kafka Metadata request (version 1, all topics). Returns the milliseconds it took. */
 export async function waitForMetadata(port: number, timeoutMs: number, alive: () => boolean): Promise<number> {
