@@ -48,6 +48,22 @@ test('each deletion needs a look for a successor, and a write a recent one', asy
   assert.deepEqual([await keysOf(store, 'topics/'), owned.isReplaced], [['topics/b'], false]);
 });
 
+test('a look for a successor is repeated if its answer has waited for a paused process', async (t) => {
+  const store = memoryStore();
+  let nowMs = 0;
+  const clock = { ...systemClock, monotonicMs: () => nowMs };
+  const metadata = { clusterId: 'old' };
+  const owned = new OwnedStore({ store, metadata, validMs: () => 10, clock, logger: silentLogger });
+  await store.put('topics/a', BODY);
+  t.mock.method(store, 'list').mock.mockImplementationOnce(async function* () {
+    yield* [];
+    await markSuccessor(store, 'old', 'new', { state: 'begun' });
+    nowMs = 11;
+  });
+  await assert.rejects(owned.remove(['topics/a']), /restored as another one/);
+  assert.deepEqual(await keysOf(store, 'topics/'), ['topics/a']);
+});
+
 for (const [objects, act] of [
   ['an outdated manifest', (cluster: LostCluster) => done(cluster, 'produce events', 'two\n')],
   ['a deleted topic', (cluster: LostCluster) => done(cluster, 'topic delete events')],

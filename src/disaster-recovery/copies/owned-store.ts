@@ -57,8 +57,7 @@ export class OwnedStore implements ObjectStore {
   }
 
   async put(key: string, body: Buffer, signal?: AbortSignal): Promise<void> {
-    const { clock, validMs } = this.#options;
-    if (clock.monotonicMs() - this.#confirmedMs > validMs()) await this.#confirm();
+    if (this.#isLookOld) await this.#confirm();
     await this.#store.put(key, body, signal);
   }
 
@@ -82,8 +81,15 @@ export class OwnedStore implements ObjectStore {
     return this.#store.close();
   }
 
+  get #isLookOld(): boolean {
+    const { clock, validMs } = this.#options;
+    return clock.monotonicMs() - this.#confirmedMs > validMs();
+  }
+
   async #confirm(): Promise<void> {
-    const found = await this.lookForSuccessor();
+    let found = await this.lookForSuccessor();
+    // The answer may have waited for a paused process. Only one more look, so that a slow store stays usable.
+    if (found === undefined && this.#isLookOld) found = await this.lookForSuccessor();
     if (found !== undefined) throw new ObjectStoreError('denied', `Nothing is changed, since ${replacedText(found)}.`);
   }
 }
