@@ -48,7 +48,7 @@ export class Recovery implements ClusterRecovery {
     this.#options = options;
     serveRefill(calls, partitions, clock);
     serveOffsets(calls, groups);
-    serveLogEnds(calls, partitions);
+    serveLogEnds(calls, partitions, clock);
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {

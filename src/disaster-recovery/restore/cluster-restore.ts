@@ -21,7 +21,7 @@ import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
 import { type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
 import { surveyClusters } from './survey.ts';
-import { topicsToReplace } from './target-check.ts';
+import { deleteReplaced, topicsToReplace } from './target-check.ts';
 
 /** Number of topics or groups restored concurrently. */
 const AT_ONCE = 8;
@@ -87,10 +87,8 @@ export class ClusterRestore {
       // Moves the counter away from the lost cluster's ids now, since a controller of an older release would not.
       await controller.allocateProducerIds(1);
       this.#done++;
-      // Delete directly after the check, since producers may be running, and before groups are restored, since deleting
-      // a topic also deletes the committed offsets for its name.
-      const replaced = await topicsToReplace(this.#options, plan, earlier !== undefined);
-      await Promise.all(replaced.map(({ id }) => controller.deleteTopic(id)));
+      // Delete before groups are restored, since deleting a topic also deletes the committed offsets for its name.
+      await deleteReplaced(this.#options, await topicsToReplace(this.#options, plan, earlier !== undefined));
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));

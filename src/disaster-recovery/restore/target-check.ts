@@ -1,24 +1,43 @@
-import type { Uuid } from '../../base/index.ts';
+import type { Clock, Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
-import { ApiError, type Metadata, type TopicImage } from '../../metadata/index.ts';
+import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import type { RestorePlan } from './restore-plan.ts';
+import { closeTopic, openTopic } from './restore-topic.ts';
 
 const NAMED_MAX = 5;
 const METHOD = 'recovery.log-ends';
 const TIMEOUT_MS = 5_000;
+const POLL_MS = 20;
+
+interface LogEndsRequest {
+  readonly topicIds: readonly Uuid[];
+  /** The metadata closes these topics to producers. The node answers once all its replicas of them know that. */
+  readonly areClosed: boolean;
+}
 
 type LogEnd = readonly [topicId: Uuid, partition: number, logEndOffset: number];
+
+interface Target {
+  readonly metadata: Metadata;
+  readonly calls: NodeCalls;
+}
 
 /**
  * Serves the ends of the logs that this node leads, for some topics. The high watermark would not do: that of a new
  * leader may be below acknowledged records.
  */
-export function serveLogEnds(calls: NodeCalls, partitions: Pick<PartitionDirectory, 'all'>): void {
-  calls.serve(METHOD, async (topicIds: readonly Uuid[]): Promise<LogEnd[]> => {
+export function serveLogEnds(calls: NodeCalls, partitions: Pick<PartitionDirectory, 'all'>, clock: Clock): void {
+  calls.serve(METHOD, async ({ topicIds, areClosed }: LogEndsRequest): Promise<LogEnd[]> => {
     const wanted = new Set(topicIds);
-    const led = [...partitions.all()].filter(({ topicId, status }) => wanted.has(topicId) && status.isLeader);
+    const replicas = () => [...partitions.all()].filter(({ topicId }) => wanted.has(topicId));
+    const deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
+    while (areClosed && replicas().some(({ settings }) => settings.remoteSource === '')) {
+      if (clock.monotonicMs() > deadlineMs) return [];
+      await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    }
+    const led = replicas().filter(({ status }) => status.isLeader);
     const isConfirmed = await Promise.all(led.map((each) => each.confirmLeadership()));
     return led
       .filter((_, at) => isConfirmed[at])
@@ -32,20 +51,51 @@ export function serveLogEnds(calls: NodeCalls, partitions: Pick<PartitionDirecto
  * whose names conflict are considered.
  */
 export async function topicsToReplace(
-  { metadata, calls }: { readonly metadata: Metadata; readonly calls: NodeCalls },
+  target: Target,
   plan: RestorePlan,
   continues: boolean,
 ): Promise<readonly TopicImage[]> {
   const ids = new Set<Uuid>(plan.topics.map(({ id }) => id));
   const names = new Set(plan.topics.map(({ name }) => name));
-  const others = metadata.state
+  const others = target.metadata.state
     .topics()
     .filter(({ internal, id, name }) => !internal && !ids.has(id) && (!continues || names.has(name)));
-  if (others.length === 0) return others;
-  const request = others.map(({ id }) => id);
+  await checkEmpty(target, others, names, false);
+  return others;
+}
+
+/**
+ * Deletes topics that {@link topicsToReplace} has returned. Producers may be running, so the topics are closed to them
+ * and checked again. Throws ApiError, and opens them again, if one is not empty any more.
+ */
+export async function deleteReplaced(
+  target: Target & { readonly controller: Controller },
+  topics: readonly TopicImage[],
+): Promise<void> {
+  const { controller } = target;
+  const open = topics.filter(({ configs }) => !configs.has('remote.source'));
+  try {
+    for (const { name } of open) await closeTopic(controller, name);
+    await checkEmpty(target, topics, new Set(topics.map(({ name }) => name)), true);
+  } catch (error) {
+    await Promise.allSettled(open.map(({ name }) => openTopic(controller, name)));
+    throw error;
+  }
+  await Promise.all(topics.map(({ id }) => controller.deleteTopic(id)));
+}
+
+/** Throws ApiError unless each topic has one of the `names`, and its leaders report it as empty. */
+async function checkEmpty(
+  { metadata, calls }: Target,
+  others: readonly TopicImage[],
+  names: ReadonlySet<string>,
+  areClosed: boolean,
+): Promise<void> {
+  if (others.length === 0) return;
+  const request = { topicIds: others.map(({ id }) => id), areClosed };
   const answers = await Promise.all(
     [...metadata.brokers.keys()].map((nodeId) =>
-      calls.call<readonly Uuid[], LogEnd[]>(nodeId, METHOD, request, TIMEOUT_MS).catch(() => []),
+      calls.call<LogEndsRequest, LogEnd[]>(nodeId, METHOD, request, TIMEOUT_MS).catch(() => []),
     ),
   );
   const ends = answers.flat();
@@ -63,7 +113,7 @@ export async function topicsToReplace(
       .filter(({ partition }) => !reported.has(`${id}/${partition}`))
       .map((each) => `${name}-${each.partition}`),
   );
-  if (unknown.length === 0) return others;
+  if (unknown.length === 0) return;
   throw new ApiError(
     ErrorCode.INVALID_REQUEST,
     `The restore would replace topics of this cluster that may have records: no leader answers for ${named(unknown)}. Start all nodes and repeat the command, or delete these topics.`,
