@@ -6,7 +6,21 @@ const CLUSTER = [] as const;
 
 const TIERED = [] as const;
 
-const RESTORE = [] as const;
+const RESTORE = [
+  'an upload takes seconds',
+  'a read of the store takes seconds',
+  'a read of a local segment takes seconds',
+  'weeks pass',
+  'a restored topic keeps a default of the old cluster',
+  'the old cluster returns during the restore',
+  'the old cluster returns after the restore',
+  'a restore is refused because of an early topic',
+  'a restore is refused because a topic has no leader',
+  'a producer writes to a topic while the restore checks that it is empty',
+  'a producer writes with an id from before the end of the restore',
+  'a producer of the old cluster goes on with its id',
+  'a producer of the old cluster has to start again',
+] as const;
 
 const RECOVERY = [] as const;
 

@@ -72,6 +72,7 @@ export type Invariant =
   | 'a backup has what the topic had'
   | 'the store has what was promised'
   | 'a restore can be completed'
+  | 'a replaced cluster deletes nothing'
   | 'a recovery keeps what the survivor had'
   | 'a recovery commits only what was committed'
   | 'a recovery leaves no transaction open'

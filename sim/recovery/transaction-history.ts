@@ -11,9 +11,9 @@ import { FENCED } from '../client/transactions/transaction-session.ts';
 import type { SeededRandom } from '../random.ts';
 import type { SimClient } from '../restore/sim-client.ts';
 import { boundsOf, readCommitted } from '../restore/sim-consumer.ts';
+import { SimProducer } from '../restore/sim-producer.ts';
 import { check } from '../violation.ts';
 import type { Lag } from './recovery-cluster.ts';
-import { TransactionalProducer } from './transactional-producer.ts';
 
 export const PAYMENTS = { name: 'payments', partitions: 2 } as const;
 const PARTITIONS = [0, 1];
@@ -92,7 +92,7 @@ export class TransactionHistory {
   async write(client: SimClient): Promise<void> {
     await Promise.all(
       this.plan.producers.map(async ({ protocol, ends }, at) => {
-        const producer = new TransactionalProducer(client, idOf(at), protocol);
+        const producer = new SimProducer(client, idOf(at), protocol);
         await producer.start();
         for (const end of ends) {
           const { failure } = await this.transact(producer, end);
@@ -133,7 +133,7 @@ export class TransactionHistory {
   /** Each producer commits a transaction at its first start. */
   async checkRestarts(client: SimClient): Promise<void> {
     for (const [at, { protocol }] of this.plan.producers.entries()) {
-      const producer = new TransactionalProducer(client, idOf(at), protocol);
+      const producer = new SimProducer(client, idOf(at), protocol);
       await producer.start();
       const { number, failure } = await this.transact(producer, 'commit');
       check(failure === undefined, 'a restarted producer can write', () => `${idOf(at)}: ${failure}`);
@@ -146,13 +146,15 @@ export class TransactionHistory {
     }
   }
 
-  private async transact(producer: TransactionalProducer, end: 'commit' | 'abort' | 'open'): Promise<Written> {
+  private async transact(producer: SimProducer, end: 'commit' | 'abort' | 'open'): Promise<Written> {
     const { transactionalId, producerId } = producer.identity;
     const number = ++this.count;
+    const records = [{ key: null, value: Buffer.from(String(number)) }];
     const offsets: number[] = [];
     let failure: KafkaError | undefined;
     try {
-      for (const partition of PARTITIONS) offsets.push(await producer.send(PAYMENTS.name, partition, String(number)));
+      for (const partition of PARTITIONS)
+        offsets.push(await producer.send({ topic: PAYMENTS.name, partition }, records));
       await producer.sendOffset(PAYMENTS.name, number);
       if (end !== 'open') await producer.end(end === 'commit');
     } catch (error) {

@@ -1,4 +1,3 @@
-import type { KafkaConnection } from '../../src/client/index.ts';
 import {
   changeSettings,
   commitOffsets,
@@ -10,45 +9,41 @@ import {
   ResourceType,
   topicRefusal,
 } from '../../src/client/index.ts';
-import { addPartitionsToTxnApi } from '../../src/protocol/generated/add-partitions-to-txn.ts';
-import { endTxnApi } from '../../src/protocol/generated/end-txn.ts';
-import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import type { Bounds, ModelPartition, ModelTopic, ModelTransaction } from './model.ts';
-import { type Action, PRODUCERS, type RestorePlan } from './restore-plan.ts';
+import { type Action, IDEMPOTENT, type RestorePlan } from './restore-plan.ts';
 import type { SimClient } from './sim-client.ts';
 import { boundsOf, produce } from './sim-consumer.ts';
+import { SimProducer } from './sim-producer.ts';
+import type { Stalls } from './stalls.ts';
 
 export const GROUP = 'readers';
-const TRANSACTION_KEY = 1;
+export const COPY_INTERVAL_MS = 1_000;
 /** Until all event loops know of a change of the metadata. */
 const SPREAD_MS = 300;
 const CHURN_ROUNDS = 6;
 
 type Step<Kind> = Extract<Action, { readonly kind: Kind }>;
 
-interface Producer {
-  readonly transactionalId: string;
-  producerId: number;
-  producerEpoch: number;
-  readonly sequences: Map<ModelPartition, number>;
-  open: ModelTransaction | undefined;
-}
-
 /** Writes a history to the source cluster, one step at a time, and to the model. */
 export class History {
   /** The present generation of each topic. */
   readonly topics = new Map<string, ModelTopic>();
+  readonly producers: readonly SimProducer[];
+  /** The producers that have started, and not stopped since. */
+  readonly running = new Set<SimProducer>();
   private readonly client: SimClient;
   private readonly plan: RestorePlan;
-  private readonly producers: Producer[];
+  private readonly stalls: Stalls;
+  private readonly open = new Map<SimProducer, ModelTransaction>();
   private written = 0;
 
-  constructor(client: SimClient, plan: RestorePlan) {
+  constructor(client: SimClient, plan: RestorePlan, stalls: Stalls) {
     this.client = client;
     this.plan = plan;
-    this.producers = Array.from({ length: PRODUCERS }, (_, at) => {
-      return { transactionalId: `t${at}`, producerId: -1, producerEpoch: -1, sequences: new Map(), open: undefined };
+    this.stalls = stalls;
+    this.producers = Array.from({ length: IDEMPOTENT + 1 }, (_, at) => {
+      return new SimProducer(client, at === IDEMPOTENT ? '' : `t${at}`, plan.transactionProtocol);
     });
   }
 
@@ -57,16 +52,16 @@ export class History {
   }
 
   async create(name: string): Promise<void> {
-    const { partitions, policies, copiesBy } = this.plan;
+    const { partitions, policies, copiesBy, defaults } = this.plan;
     const policy = policies[name]!;
     const settings = {
       'remote.storage.enable': true,
-      'cleanup.policy': policy,
+      ...(policy === defaults.source['log.cleanup.policy'] ? {} : { 'cleanup.policy': policy }),
       'local.retention.bytes': 1,
       'file.delete.delay.ms': 1_000,
       'delete.retention.ms': 200,
       'min.cleanable.dirty.ratio': 0.01,
-      ...(copiesBy === 'interval' ? { 'remote.copy.interval.ms': 1_000 } : {}),
+      ...(copiesBy === 'interval' ? { 'remote.copy.interval.ms': COPY_INTERVAL_MS } : {}),
       ...(copiesBy === 'age' ? { 'segment.ms': 1_000 } : {}),
     };
     const entries = Object.entries(settings).map(([setting, value]) => [setting, String(value)] as const);
@@ -83,9 +78,16 @@ export class History {
 
   async recreate(name: string): Promise<void> {
     // A coordinator writes its markers to the topic that has the name.
-    for (const producer of this.producers.keys()) await this.end({ kind: 'end', producer, commits: true });
+    await this.commitAll();
     await deleteTopics(this.client, [name]);
+    for (const producer of this.producers) producer.forget(name);
     await this.create(name);
+  }
+
+  /** Before a time in which transactions would time out and their ids expire. The idempotent producer keeps running. */
+  async stopTransactions(): Promise<void> {
+    await this.commitAll();
+    for (const producer of this.running) if (producer.isTransactional) this.running.delete(producer);
   }
 
   async write(step: Step<'write'>): Promise<void> {
@@ -99,18 +101,12 @@ export class History {
       return { key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp: timestampMs };
     });
     const producer = this.producers[step.producer];
-    let baseOffset: number;
-    if (producer === undefined) baseOffset = await produce(this.client, place, buildBatch(records));
-    else {
-      await this.join(producer, partition);
-      const { transactionalId, producerId, producerEpoch, sequences } = producer;
-      const baseSequence = sequences.get(partition) ?? 0;
-      sequences.set(partition, baseSequence + records.length);
-      const batch = buildBatch(records, { producerId, producerEpoch, baseSequence, transactional: true });
-      const version = this.plan.transactionProtocol === 2 ? 12 : 11;
-      baseOffset = await produce(this.client, place, batch, { transactionalId, version });
+    if (producer !== undefined && !this.running.has(producer)) {
+      await producer.start();
+      this.running.add(producer);
     }
-    const transaction = producer?.open;
+    const baseOffset = await (producer?.send(place, records) ?? produce(this.client, place, buildBatch(records)));
+    const transaction = producer?.isTransactional === true ? this.join(producer, partition) : undefined;
     for (const [at, text] of texts.entries()) {
       partition.records.push({ ...text, offset: baseOffset + at, timestampMs, transaction });
       transaction?.parts.get(partition)?.offsets.push(baseOffset + at);
@@ -120,16 +116,11 @@ export class History {
   /** Returns when all markers are written. */
   async end(step: Step<'end'>): Promise<void> {
     const producer = this.producers[step.producer]!;
-    const { open, transactionalId, producerId, producerEpoch } = producer;
+    const open = this.open.get(producer);
     if (open === undefined) return;
-    const request = { transactionalId, producerId, producerEpoch, committed: step.commits };
-    const isNewer = this.plan.transactionProtocol === 2;
-    const answer = await this.coordinate(producer, (broker) => broker.ask(endTxnApi, request, isNewer ? 5 : 4));
-    if (isNewer) {
-      producer.producerEpoch = answer.producerEpoch;
-      producer.sequences.clear();
-    }
-    producer.open = undefined;
+    const { producerId } = open;
+    await producer.end(step.commits);
+    this.open.delete(producer);
     open.outcome = step.commits ? 'committed' : 'aborted';
     for (const [partition, part] of open.parts) {
       const place = { topic: partition.topic.name, partition: partition.partition };
@@ -167,12 +158,37 @@ export class History {
     }
   }
 
+  /** `skip`: lets the copy interval pass. */
+  async trickle(
+    { topic, partition, producer, rounds, stallMs }: Step<'trickle'>,
+    skip: () => Promise<void>,
+  ): Promise<void> {
+    const write = (by: number, bytes: number): Promise<void> =>
+      this.write({ kind: 'write', topic, partition, producer: by, keys: [1], bytes });
+    const large = this.plan.segmentBytes / 2;
+    await this.commitAll();
+    await write(-1, large);
+    await skip();
+    // One object gets the end of a segment and the start of the next, so that the small ones begin within a segment.
+    await write(-1, 0);
+    await write(-1, large);
+    await skip();
+    for (let round = 0; round < rounds; round++) {
+      await write(producer, 0);
+      await this.end({ kind: 'end', producer, commits: round % 3 === 2 });
+      await skip();
+    }
+    await write(-1, large);
+    this.stalls.expect({ of: 'segment-read', skips: 0, forMs: stallMs });
+    await skip();
+  }
+
   async expire(topic: string): Promise<void> {
     await this.set(topic, 'retention.ms', '1500');
     await this.client.sleep(700);
-    await this.set(topic, 'retention.ms', '-1');
+    await this.set(topic, 'retention.ms', undefined);
     // A copy of the metadata with the short retention would make a restored cluster delete records.
-    await this.client.sleep(600);
+    await this.client.sleep(this.stalls.end() + 600);
   }
 
   async setPolicy({ topic, policy }: Step<'policy'>): Promise<void> {
@@ -188,50 +204,28 @@ export class History {
     model.wasCompacted ||= policy !== 'delete';
   }
 
-  private async set(resourceName: string, name: string, value: string): Promise<void> {
-    await changeSettings(this.client, { resourceType: ResourceType.Topic, resourceName }, [[name, value]], []);
+  private async commitAll(): Promise<void> {
+    for (const producer of this.producers.keys()) await this.end({ kind: 'end', producer, commits: true });
+  }
+
+  /** Makes the partition a part of the producer's transaction. */
+  private join(producer: SimProducer, partition: ModelPartition): ModelTransaction {
+    const { producerId } = producer.identity;
+    const open = this.open.get(producer) ?? { producerId, outcome: 'open', parts: new Map() };
+    this.open.set(producer, open);
+    if (!open.parts.has(partition)) open.parts.set(partition, { offsets: [], markerOffset: Number.POSITIVE_INFINITY });
+    return open;
+  }
+
+  private async set(resourceName: string, name: string, value: string | undefined): Promise<void> {
+    const resource = { resourceType: ResourceType.Topic, resourceName };
+    if (value === undefined) await changeSettings(this.client, resource, [], [name]);
+    else await changeSettings(this.client, resource, [[name, value]], []);
     await this.client.sleep(SPREAD_MS);
   }
 
   private partitionOf({ topic, partition }: { readonly topic: string; readonly partition: number }): ModelPartition {
     const { partitions } = this.topics.get(topic)!;
     return partitions[partition % partitions.length]!;
-  }
-
-  /** Makes the partition a part of the producer's transaction. */
-  private async join(producer: Producer, partition: ModelPartition): Promise<void> {
-    const { transactionalId } = producer;
-    if (producer.producerId === -1) {
-      const request = { transactionalId, transactionTimeoutMs: 900_000 };
-      const answer = await this.coordinate(producer, (broker) => broker.ask(initProducerIdApi, request, 4));
-      producer.producerId = answer.producerId;
-      producer.producerEpoch = answer.producerEpoch;
-    }
-    producer.open ??= { producerId: producer.producerId, outcome: 'open', parts: new Map() };
-    if (producer.open.parts.has(partition)) return;
-    producer.open.parts.set(partition, { offsets: [], markerOffset: Number.POSITIVE_INFINITY });
-    if (this.plan.transactionProtocol === 2) return;
-    const request = {
-      v3AndBelowTransactionalId: transactionalId,
-      v3AndBelowProducerId: producer.producerId,
-      v3AndBelowProducerEpoch: producer.producerEpoch,
-      v3AndBelowTopics: [{ name: partition.topic.name, partitions: [partition.partition] }],
-    };
-    await this.coordinate(producer, async (broker) => {
-      const { resultsByTopicV3AndBelow: results } = await broker.ask(addPartitionsToTxnApi, request, 3);
-      return { errorCode: results[0]!.resultsByPartition[0]!.partitionErrorCode };
-    });
-  }
-
-  private coordinate<Answer extends { readonly errorCode: number }>(
-    { transactionalId }: Producer,
-    ask: (coordinator: KafkaConnection) => Promise<Answer>,
-  ): Promise<Answer> {
-    return this.client.retry(async () => {
-      const answer = await ask(await this.client.coordinator(transactionalId, TRANSACTION_KEY));
-      if (answer.errorCode === ErrorCode.NONE) return answer;
-      const mustWait = answer.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS;
-      throw new KafkaError(mustWait ? ErrorCode.COORDINATOR_NOT_AVAILABLE : answer.errorCode);
-    });
   }
 }

@@ -5,13 +5,18 @@ import { SeededRandom } from '../random.ts';
 import { Trace, WORLD } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
 import { Backups } from './backups.ts';
+import { ClusterRestore } from './cluster-restore.ts';
+import { CrossingProducers } from './crossing-producers.ts';
 import { FaultyStore } from './faulty-store.ts';
-import { History } from './history.ts';
+import { COPY_INTERVAL_MS, History } from './history.ts';
 import type { Bounds, ModelPartition, ModelTopic } from './model.ts';
-import { type RestorePlan, TOPICS } from './restore-plan.ts';
+import { OldCluster } from './old-cluster.ts';
+import { DAY_MS, type RestorePlan, TOPICS } from './restore-plan.ts';
+import { checkRestoredCluster } from './restored-cluster.ts';
 import { SimClient } from './sim-client.ts';
-import { machinesOf, SimCluster } from './sim-cluster.ts';
-import { Attached, checkClusterRestore, checkTopicRestore, SETTLE_MS, type Side } from './store-copies.ts';
+import { machinesOf, type Side, SimCluster, type Surroundings } from './sim-cluster.ts';
+import { Stalls } from './stalls.ts';
+import { Attached, checkTopicRestore, SETTLE_MS } from './store-copies.ts';
 
 const SOURCE_ID = 1;
 const TARGET_ID = 4;
@@ -19,6 +24,8 @@ const CLIENT_ID = 7;
 /** All API keys of Kafka are below this. */
 const API_KEYS_MAX = 100;
 const RESTORE_RECORDS = 250;
+/** Retention and compaction have looked at each partition after this time. */
+const CLEANUP_MS = 600;
 const SLICE_US = 200_000;
 const RUN_US_MAX = 600_000_000;
 
@@ -78,7 +85,8 @@ export async function runRestores(plan: RestorePlan, trace = new Trace()): Promi
 class RestoreRun {
   private readonly plan: RestorePlan;
   private readonly note: (what: string) => void;
-  private readonly store: FaultyStore;
+  private readonly surroundings: Surroundings;
+  private readonly stores: { readonly source: FaultyStore; readonly target: FaultyStore };
   private readonly source: Side;
   private readonly target: Side;
   private readonly history: History;
@@ -94,29 +102,34 @@ class RestoreRun {
     onFailure: (error: unknown) => void,
   ) {
     let stream = 100;
-    const newStore = (name: string): FaultyStore =>
-      new FaultyStore(new SimulatedStore(world.scheduler, new SeededRandom(plan.seed, stream++), new Trace()), name);
+    const stalls = new Stalls(world.scheduler, trace);
+    const surroundings = { world, trace, stalls, onFailure, segmentBytes: plan.segmentBytes };
+    const newStore = (name: string): FaultyStore => {
+      const random = new SeededRandom(plan.seed, stream++);
+      return new FaultyStore(new SimulatedStore(world.scheduler, random, new Trace()), name, stalls);
+    };
     const store = newStore('source');
-    const side = (firstId: number, shape: RestorePlan['source'], own: FaultyStore): Side => {
-      const cluster = new SimCluster({ world, trace, onFailure, segmentBytes: plan.segmentBytes }, firstId, shape, {
+    const side = (firstId: number, name: 'source' | 'target', own: FaultyStore): Side => {
+      const cluster = new SimCluster(surroundings, firstId, plan[name], plan.defaults[name], {
         own: (machine) => own.connect(machine),
         other: (machine) => store.connect(machine),
       });
       return { cluster, client: new SimClient(environment, cluster.nodeIds) };
     };
     this.plan = plan;
+    this.surroundings = surroundings;
     this.note = (what) => trace.event(world.scheduler.nowUs, 'step', WORLD, 0, 0, 0, () => what);
-    this.store = store;
-    this.source = side(SOURCE_ID, plan.source, store);
-    this.target = side(TARGET_ID, plan.target, plan.isSameStore ? store : newStore('target'));
-    this.history = new History(this.source.client, plan);
+    this.stores = { source: store, target: plan.isSameStore ? store : newStore('target') };
+    this.source = side(SOURCE_ID, 'source', store);
+    this.target = side(TARGET_ID, 'target', this.stores.target);
+    this.history = new History(this.source.client, plan, stalls);
     this.attached = new Attached(plan);
     const faults = newStore('backup');
     this.backups = new Backups(plan, { faults, store: faults.connect(world.machine(CLIENT_ID)) });
   }
 
   async run(): Promise<void> {
-    const { plan, history, source, target } = this;
+    const { plan, history, source, target, stores, surroundings, earlier } = this;
     await source.cluster.start();
     for (const topic of TOPICS) await history.create(topic);
     // So that the store has a copy of the metadata with the topics.
@@ -125,19 +138,47 @@ class RestoreRun {
       this.note(JSON.stringify(step));
       await this.take(step);
     }
-    if (plan.endsQuietly) await source.client.sleep(SETTLE_MS);
+    if (plan.endsQuietly) await this.settle();
     const topics = [...history.topics.values()];
     const bounds = new Map<ModelPartition, Bounds>();
     for (const partition of topics.flatMap((each) => each.partitions))
       bounds.set(partition, await history.bounds(partition));
+    const old = new OldCluster(plan.loss, source, stores.source, surroundings);
+    await old.lose();
     this.note('the cluster is lost');
-    source.cluster.lose();
+    this.idle(plan.idleDays.before);
     if (!target.cluster.isStarted) await target.cluster.start();
     await this.attached.detach(target.client);
     this.note('restore the backup');
     await this.backups.check(connector(target));
+
     this.note('restore the cluster');
-    await checkClusterRestore(plan, target, this.store, { topics, bounds, earlier: this.earlier });
+    const producers = new CrossingProducers(plan, target.client, surroundings.trace);
+    const report = await new ClusterRestore({ plan, target, stores, old, producers, surroundings }).run();
+    this.note('the cluster is restored');
+    this.idle(plan.idleDays.after);
+    await target.client.sleep(CLEANUP_MS);
+    const mayHaveGrown = old.hasReturned && plan.idleDays.before > 0;
+    const restored = await checkRestoredCluster(plan, target.client, report, { topics, bounds, earlier, mayHaveGrown });
+    const [first] = restored;
+    if (first !== undefined) await producers.check(history, { topic: first.topic, partition: first.model.partition });
+  }
+
+  /** Waits until the store has all that the settings promise. */
+  private settle(): Promise<void> {
+    return this.source.client.sleep(this.surroundings.stalls.end() + SETTLE_MS);
+  }
+
+  private idle(days: number): void {
+    if (days === 0) return;
+    this.surroundings.trace.reach('weeks pass');
+    this.advanceWallClocks(days * DAY_MS);
+  }
+
+  /** Far cheaper than waiting: no timer runs. */
+  private advanceWallClocks(byMs: number): void {
+    const machines = [...this.source.cluster.machineIds, ...this.target.cluster.machineIds, CLIENT_ID];
+    for (const id of machines) this.surroundings.world.machine(id).jumpWallClock(byMs);
   }
 
   private async take(step: RestorePlan['faults'][number]): Promise<void> {
@@ -162,15 +203,29 @@ class RestoreRun {
         return history.recreate(step.topic);
       case 'quiet':
         return source.client.sleep(step.forMs);
-      case 'kill':
-        await source.cluster.restart(step.node);
+      case 'trickle':
+        return history.trickle(step, () => {
+          this.advanceWallClocks(COPY_INTERVAL_MS);
+          return source.client.sleep(300);
+        });
+      case 'stall':
+        return this.surroundings.stalls.expect(step);
+      case 'idle':
+        await history.stopTransactions();
+        this.idle(step.days);
+        return source.client.sleep(CLEANUP_MS);
+      case 'kill': {
+        const nodeId = source.cluster.nodeIds[step.node % plan.source.nodes]!;
+        source.cluster.kill(nodeId);
+        await source.cluster.revive(nodeId);
         return source.client.sleep(SETTLE_MS);
+      }
       case 'backup':
         return this.backups.backUp(connector(source), history, step);
       case 'restore-topic':
         return checkTopicRestore(plan, source, history, step);
       case 'attach':
-        await Promise.all([source.client.sleep(SETTLE_MS), target.cluster.isStarted || target.cluster.start()]);
+        await Promise.all([this.settle(), target.cluster.isStarted || target.cluster.start()]);
         return this.attached.check(target.client, history, history.topics.get(step.topic)!);
     }
   }

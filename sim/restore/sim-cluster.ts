@@ -3,6 +3,7 @@ import type { ClusterRecovery } from '../../src/cluster/index.ts';
 import { parseServerOptions } from '../../src/config/index.ts';
 import { loopId } from '../../src/metadata/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
+import type { Partition } from '../../src/replication/index.ts';
 import { type Server, startServer } from '../../src/server/index.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedListener } from '../cluster/client-listener.ts';
@@ -10,7 +11,9 @@ import { hostOf, simulatedNetwork } from '../cluster/sim-network.ts';
 import type { HostEnvironment, SimWorld } from '../host.ts';
 import type { Machine } from '../machine.ts';
 import type { Trace } from '../trace.ts';
-import type { Shape } from './restore-plan.ts';
+import type { Defaults, Shape } from './restore-plan.ts';
+import type { SimClient } from './sim-client.ts';
+import type { Stalls } from './stalls.ts';
 
 const RAFT_PORT = 9192;
 
@@ -20,7 +23,6 @@ const SETTINGS = {
   'transaction.state.log.num.partitions': 1,
   'wal.file.bytes': 1 << 20,
   'wal.bytes': 4 << 20,
-  'log.retention.ms': -1,
   'log.retention.check.interval.ms': 250,
   'log.cleaner.backoff.ms': 250,
   'remote.log.storage.system.enable': true,
@@ -34,6 +36,7 @@ const SETTINGS = {
 export interface Surroundings {
   readonly world: SimWorld;
   readonly trace: Trace;
+  readonly stalls: Stalls;
   /** Less than users may set. */
   readonly segmentBytes: number;
   readonly onFailure: (error: unknown) => void;
@@ -45,6 +48,11 @@ export interface Stores {
   other(machine: Machine): ObjectStore;
 }
 
+export interface Side {
+  readonly cluster: SimCluster;
+  readonly client: SimClient;
+}
+
 /** The ids of the nodes, followed by those of their further event loops. */
 export function machinesOf(firstId: number, { nodes, loops }: Shape): number[] {
   return Array.from({ length: nodes * loops }, (_, at) => loopId(firstId + (at % nodes), 1 + Math.floor(at / nodes)));
@@ -53,12 +61,14 @@ export function machinesOf(firstId: number, { nodes, loops }: Shape): number[] {
 /** A cluster with an object store. Its machines have no faults but those that are asked for. */
 export class SimCluster {
   readonly nodeIds: readonly number[];
-  private readonly machineIds: readonly number[];
+  readonly machineIds: readonly number[];
+  private readonly defaults: Defaults;
   private readonly surroundings: Surroundings;
   private readonly stores: Stores;
   private readonly servers = new Map<number, Server>();
 
-  constructor(surroundings: Surroundings, firstId: number, shape: Shape, stores: Stores) {
+  constructor(surroundings: Surroundings, firstId: number, shape: Shape, defaults: Defaults, stores: Stores) {
+    this.defaults = defaults;
     this.machineIds = machinesOf(firstId, shape);
     this.nodeIds = this.machineIds.slice(0, shape.nodes);
     this.surroundings = surroundings;
@@ -74,11 +84,16 @@ export class SimCluster {
     await Promise.all(this.machineIds.slice(this.nodeIds.length).map((id) => this.boot(id)));
   }
 
-  /** kill -9 of one node, and a restart. */
-  async restart(number: number): Promise<void> {
-    const ids = this.machineIds.filter((_, at) => at % this.nodeIds.length === number % this.nodeIds.length);
-    for (const id of ids) this.surroundings.world.kill(id);
-    await Promise.all(ids.map((id) => this.boot(id)));
+  /** kill -9 of one node. */
+  kill(nodeId: number): void {
+    for (const id of this.loopsOf(nodeId)) {
+      this.servers.delete(id);
+      this.surroundings.world.kill(id);
+    }
+  }
+
+  async revive(nodeId: number): Promise<void> {
+    await Promise.all(this.loopsOf(nodeId).map((id) => this.boot(id)));
   }
 
   lose(): void {
@@ -87,7 +102,17 @@ export class SimCluster {
 
   /** Of each event loop; the controller's restores a cluster. */
   get recoveries(): readonly ClusterRecovery[] {
-    return this.machineIds.map((id) => this.servers.get(id)!.recovery!);
+    return this.machineIds.flatMap((id) => this.servers.get(id)?.recovery ?? []);
+  }
+
+  /** A replica of the topic on a node that runs. */
+  replica(topicId: string): Partition | undefined {
+    const all = [...this.servers.values()].flatMap(({ partitions }) => [...partitions.all()]);
+    return all.find((each) => each.topicId === topicId);
+  }
+
+  private loopsOf(nodeId: number): readonly number[] {
+    return this.machineIds.filter((_, at) => this.nodeIds[at % this.nodeIds.length] === nodeId);
   }
 
   private boot(id: number): Promise<void> {
@@ -120,11 +145,12 @@ export class SimCluster {
     ];
     const settings = new Map([
       ...command.options.settings,
-      ...Object.entries(SETTINGS).map(([name, value]) => [name, String(value)] as const),
+      ...Object.entries({ ...SETTINGS, ...this.defaults }).map(([name, value]) => [name, String(value)] as const),
       ['log.segment.bytes', String(this.surroundings.segmentBytes)],
       ...replicas.map((name) => [name, String(nodeIds.length)] as const),
     ]);
     const machine = this.surroundings.world.machine(id);
+    this.surroundings.stalls.watch(disk, machine);
     return startServer(
       { ...command.options, settings, ...(id === owner ? {} : { owner }) },
       {

@@ -6,8 +6,8 @@ import { check } from '../violation.ts';
 import type { Bounds } from './model.ts';
 import type { SimClient } from './sim-client.ts';
 
-/** Empty answers in a row after which a consumer counts as stuck. */
-const EMPTY_MAX = 20;
+/** Empty answers in a row after which a consumer counts as stuck. They take longer than two stalled reads. */
+const EMPTY_MAX = 80;
 
 export interface SeenRecord {
   readonly offset: number;

@@ -1,49 +1,38 @@
-import { committedOffsets, createTopics, deleteTopics, topicRefusal } from '../../src/client/index.ts';
+import { createTopics, deleteTopics, topicRefusal } from '../../src/client/index.ts';
 import type { RestorePoint, RestoreReport, RestoreStep } from '../../src/cluster/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { check } from '../violation.ts';
 import { compare, type Restored } from './compare.ts';
-import type { FaultyStore } from './faulty-store.ts';
-import { GROUP, type History } from './history.ts';
-import { type Bounds, isCommitted, type ModelPartition, type ModelTopic } from './model.ts';
+import type { History } from './history.ts';
+import type { Bounds, ModelTopic } from './model.ts';
 import type { Action, RestorePlan } from './restore-plan.ts';
 import type { SimClient } from './sim-client.ts';
-import type { SimCluster } from './sim-cluster.ts';
+import type { Side } from './sim-cluster.ts';
 import { boundsOf, checkWritable, readCommitted } from './sim-consumer.ts';
 
-// The three ways to get records back from the object store of a cluster.
+// The two ways to get single topics back from the object store of a cluster.
 
 /** After this time without writes, the store has all that the settings promise. */
 export const SETTLE_MS = 3_000;
 export const SOURCE_ADDRESS = 'sim://source';
 const { signal } = new AbortController();
 
-export interface Side {
-  readonly cluster: SimCluster;
-  readonly client: SimClient;
-}
-
-async function reportOf(steps: AsyncIterable<RestoreStep>): Promise<RestoreReport> {
+export async function reportOf(
+  steps: AsyncIterable<RestoreStep>,
+  onStep?: (message: string) => void,
+): Promise<RestoreReport> {
   let last: RestoreReport | undefined;
-  for await (const { report } of steps) last = report;
+  for await (const { message, report } of steps) {
+    onStep?.(message);
+    last = report;
+  }
   return last!;
 }
 
 /** The end that the store must have reached after a quiet time. */
-function promisedEnd({ copiesBy }: RestorePlan, { stableOffset, highWatermark }: Bounds): number {
+export function promisedEnd({ copiesBy }: RestorePlan, { stableOffset, highWatermark }: Bounds): number {
   return copiesBy === 'interval' || (copiesBy === 'age' && stableOffset === highWatermark) ? stableOffset : 0;
-}
-
-/**
- * Whether compaction may have left nothing between the end of a copy and an open transaction: all there is aborted, or
- * belongs to keys that are deleted on both sides. The store cannot reach further then.
- */
-function isRestCompacted({ model, endOffset, seen }: Restored, { stableOffset, highWatermark }: Bounds): boolean {
-  if (!model.topic.wasCompacted || stableOffset === highWatermark) return false;
-  const rest = model.records.filter((each) => each.offset >= endOffset && each.offset < stableOffset);
-  const newest = new Map(rest.filter(isCommitted).map(({ key, value }) => [key, value]));
-  return [...newest].every(([key, value]) => value === null && !seen.some((each) => each.key === key));
 }
 
 /** `chronik topic restore` */
@@ -136,81 +125,4 @@ export class Attached {
         [...this.topics].map(({ id }) => `attached-${id}`),
       );
   }
-}
-
-/** The source cluster when it was lost. */
-export interface Lost {
-  readonly topics: readonly ModelTopic[];
-  readonly bounds: ReadonlyMap<ModelPartition, Bounds>;
-  /** Generations that the copy of the metadata may still have. */
-  readonly earlier: readonly ModelTopic[];
-}
-
-/** `chronik cluster restore` */
-export async function checkClusterRestore(
-  plan: RestorePlan,
-  target: Side,
-  store: FaultyStore,
-  lost: Lost,
-): Promise<void> {
-  const { client } = target;
-  store.failingRead = plan.failingRead;
-  let report = await restoreCluster(plan, target).catch((error: unknown) => {
-    if (!(error instanceof ApiError) || plan.failingRead === 0) throw error;
-    return undefined;
-  });
-  store.failingRead = 0;
-  report ??= await restoreCluster(plan, target);
-  await client.sleep(300);
-  const present = (await client.metadata(null)).topics;
-  const offsets = await committedOffsets(client, GROUP);
-  const restored: Restored[] = [];
-  for (const { name: topic, id } of lost.topics) {
-    const topicId = present.find(({ name }) => name === topic)?.topicId;
-    const generation = [...lost.topics, ...lost.earlier].find((each) => each.id === topicId);
-    check(
-      topicId === id || !plan.endsQuietly,
-      'a lost cluster is restored',
-      () => `${topic} is missing: ${report.notes}`,
-    );
-    for (const model of generation?.partitions ?? []) {
-      const { partition } = model;
-      const reported = report.partitions.find((each) => each.topic === topic && each.partition === partition)!;
-      const { startOffset, endOffset, lastKnownEnd } = reported;
-      const seen = await readCommitted(client, { topic, partition }, plan.fetchBytes);
-      restored.push({ model, topic, startOffset, endOffset, seen });
-      if (!plan.endsQuietly) continue;
-      const bounds = lost.bounds.get(model)!;
-      const explain = (): string => `${JSON.stringify(reported)} for ${JSON.stringify(bounds)}`;
-      check(startOffset >= bounds.startOffset, 'deleted records stay deleted', explain);
-      check(startOffset === bounds.startOffset, 'the report says what is missing', explain);
-      check(lastKnownEnd === bounds.highWatermark, 'the report says what is missing', explain);
-      const isComplete = endOffset >= promisedEnd(plan, bounds) || isRestCompacted(restored.at(-1)!, bounds);
-      check(isComplete, 'the store has what was promised', explain);
-      const found = offsets.find((each) => each.topic === topic && each.partition === partition)?.committed;
-      check(
-        found === model.committed,
-        'committed offsets are kept',
-        () => `the group is at ${found} in ${topic}-${partition}`,
-      );
-    }
-  }
-  compare(restored, report.transactions);
-  for (const { topic, model, endOffset } of restored) {
-    const from = plan.endsQuietly ? lost.bounds.get(model)!.highWatermark : endOffset;
-    await checkWritable(client, { topic, partition: model.partition }, from);
-  }
-}
-
-/** Asks one node after the other, as the command does that looks for the controller. */
-async function restoreCluster({ isSameStore }: RestorePlan, { cluster }: Side): Promise<RestoreReport> {
-  const request = { from: isSameStore ? '' : SOURCE_ADDRESS, clusterId: '', dryRun: false };
-  for (const recovery of cluster.recoveries) {
-    try {
-      return await reportOf(recovery.restoreCluster(request, signal));
-    } catch (error) {
-      if (!(error instanceof ApiError) || error.code !== ErrorCode.NOT_CONTROLLER) throw error;
-    }
-  }
-  throw new Error('no node is the controller');
 }

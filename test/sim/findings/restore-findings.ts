@@ -1,3 +1,82 @@
 import type { Finding } from './finding.ts';
 
-export const restoreFindings: readonly Finding[] = [];
+const RESTORE = 'src/disaster-recovery/restore';
+const OWNED_STORE = 'src/disaster-recovery/copies/owned-store.ts';
+
+export const restoreFindings: readonly Finding[] = [
+  {
+    name: 'a restore applies the default retention of the new cluster (511)',
+    bug: 'The only copy of the records is deleted, and the report names no loss.',
+    isCritical: true,
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [
+      {
+        file: `${RESTORE}/restore-plan.ts`,
+        from: 'new Map([...topic.configs, ...Object.entries({ ...retention.known, ...retention.unknown })])',
+        to: 'topic.configs',
+      },
+    ],
+  },
+  {
+    name: 'a replaced cluster deletes without a look for its successor (512)',
+    bug: 'Restored records become unreadable when the old cluster returns.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [
+      {
+        file: OWNED_STORE,
+        from: 'await this.#confirm();\n    await this.#store.remove',
+        to: 'await this.#store.remove',
+      },
+    ],
+  },
+  {
+    name: 'a replaced cluster trusts a look from before its pause (512)',
+    bug: 'A paused cluster deletes objects of its successor when it continues.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [{ file: OWNED_STORE, from: 'found === undefined && this.#isLookOld', to: 'false' }],
+  },
+  {
+    name: 'a restore takes a topic without a leader for empty (515)',
+    bug: 'A topic with acknowledged records is deleted.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [{ file: `${RESTORE}/target-check.ts`, from: 'if (unknown.length === 0) return;', to: 'return;' }],
+  },
+  {
+    name: 'a restore deletes a topic that producers can still write to (515)',
+    bug: 'Records that are acknowledged after the check are deleted with the topic.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [
+      {
+        file: `${RESTORE}/target-check.ts`,
+        from: 'for (const { name } of open) await closeTopic(controller, name);',
+        to: '',
+      },
+      { file: `${RESTORE}/target-check.ts`, from: 'await checkEmpty(target, topics,', to: 'void (target, topics,' },
+    ],
+  },
+  {
+    name: 'a new cluster gives out the producer ids of the lost one (473)',
+    bug: 'New records are acknowledged, and dropped as duplicates of restored ones.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [{ file: 'src/metadata/topic-controller.ts', from: 'return jumps ?', to: 'return false ?' }],
+  },
+  {
+    name: 'a merged object forgets aborted transactions (456)',
+    bug: 'Consumers of committed records get aborted ones from the store.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [
+      {
+        file: 'src/log/snapshot/log-snapshots.ts',
+        from: 'new CopiedSegment(reader, segment, start, end, aborted)',
+        to: 'new CopiedSegment(reader, segment, start, end, entryLog.state.transactions.abortedRanges(start.offset, end.offset))',
+      },
+    ],
+  },
+];
