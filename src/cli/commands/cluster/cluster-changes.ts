@@ -1,17 +1,15 @@
 import type { AdminClient } from '../../../admin/index.ts';
 import { formatAddress } from '../../../base/index.ts';
 import type { Progress, RebalancePlan } from '../../../cluster/index.ts';
-import { type PartitionMove, TRANSACTION_STATE } from '../../../metadata/index.ts';
+import type { PartitionMove } from '../../../metadata/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError, InterruptedError, UsageError } from '../../failure.ts';
 import { note, printJson, printLine, printTable, report } from '../../output/output.ts';
 import { StepProgress } from '../../output/progress.ts';
+import { adviceAfterRestart } from './restart-advice.ts';
 
 /** Interval for polling the progress of a reassignment. */
 const POLL_MS = 500;
-const HANGING_TRANSACTIONS = `The transactions that this partition coordinated stay open, even if their producers restart. They block read_committed consumers, and groups whose offsets they hold.
-List them with: chronik transaction find-hanging --older-than 0s
-Abort each with: chronik transaction abort --topic TOPIC --partition PARTITION --start-offset START`;
 
 export interface TimeoutOptions extends ClusterOptions {
   /** Timeout in seconds. */
@@ -66,7 +64,8 @@ export async function restartPartition(
   await withCluster(options, (client) => client.restartPartition({ topic, partition }, offset));
   const text = `${topic}-${partition} continues empty at offset ${offset}, with one replica`;
   report(options.output, { topic, partition, offset }, text);
-  if (topic === TRANSACTION_STATE) note(HANGING_TRANSACTIONS);
+  const advice = adviceAfterRestart(topic);
+  if (advice !== undefined) note(advice);
 }
 
 export interface RebalanceCommandOptions extends ClusterOptions {

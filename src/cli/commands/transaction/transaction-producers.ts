@@ -43,24 +43,30 @@ export async function findHanging(options: HangingOptions): Promise<void> {
     const names = options.topic === undefined ? await allTopics(client) : [options.topic];
     const producers = await openProducers(client, await partitionsOf(client, names));
     const old = producers.filter(({ lastWriteMs }) => Date.now() - lastWriteMs > options.olderThan);
-    const { transactions, silent } =
-      old.length === 0 ? { transactions: [], silent: [] } : await allTransactions(client);
-    if (silent.length > 0) {
-      throw new CommandError(
-        `no answer from ${silent.join(', ')}: their transactions could look as if they were hanging`,
-      );
-    }
-    const ids = new Map(transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
-    const hanging: ReturnType<typeof row>[] = [];
-    for (const producer of old) {
-      const id = ids.get(producer.producerId);
-      if (id === undefined || !(await isCoordinated(client, id, producer))) hanging.push(row(producer, id));
-    }
+    const hanging = (await hangingAmong(client, old)).map(({ producer, id }) => row(producer, id));
     printRecords(options.output, hanging, COLUMNS);
     if (options.output === 'table' && hanging.length > 0) {
       note('abort one with chronik transaction abort --topic TOPIC --partition PARTITION --start-offset START');
     }
   });
+}
+
+/** The open transactions that no coordinator will end, with their transactional ids if one knows them. */
+export async function hangingAmong(client: KafkaClient, producers: readonly OpenProducer[]) {
+  if (producers.length === 0) return [];
+  const { transactions, silent } = await allTransactions(client);
+  if (silent.length > 0) {
+    throw new CommandError(
+      `no answer from ${silent.join(', ')}: their transactions could look as if they were hanging`,
+    );
+  }
+  const ids = new Map(transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
+  const hanging: { readonly producer: OpenProducer; readonly id: string | undefined }[] = [];
+  for (const producer of producers) {
+    const id = ids.get(producer.producerId);
+    if (id === undefined || !(await isCoordinated(client, id, producer))) hanging.push({ producer, id });
+  }
+  return hanging;
 }
 
 const COLUMNS = [

@@ -1,0 +1,10 @@
+import { TRANSACTION_STATE } from '../../../metadata/index.ts';
+
+const HANGING_TRANSACTIONS = `The transactions that this partition coordinated stay open, even if their producers restart. They block read_committed consumers, and groups whose offsets they hold.
+List them with: chronik transaction find-hanging --older-than 0s
+Abort each with: chronik transaction abort --topic TOPIC --partition PARTITION --start-offset START`;
+
+/** What is left for the operator to do after `restart-partition` of this topic, if anything. */
+export function adviceAfterRestart(topic: string): string | undefined {
+  return topic === TRANSACTION_STATE ? HANGING_TRANSACTIONS : undefined;
+}
