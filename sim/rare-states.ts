@@ -22,7 +22,17 @@ const RESTORE = [
   'a producer of the old cluster has to start again',
 ] as const;
 
-const RECOVERY = [] as const;
+const RECOVERY = [
+  'a loss of power interrupts a recovery',
+  'a recovery commits an open transaction',
+  'a recovery aborts an open transaction',
+  'a recovery hides a committed transaction',
+  'a partition of a user topic is restarted',
+  'a partition of __consumer_offsets is restarted',
+  'a partition of __transaction_state is restarted',
+  'an operator aborts a transaction that has lost its coordinator',
+  'a node returns with the log of a restarted partition',
+] as const;
 
 /**
  * The states in which defects hide, by the layer that must reach them. Runs report them to their `Trace`. A generator

@@ -80,6 +80,8 @@ export type Invariant =
   | 'leader epochs rise after a recovery'
   | 'producer ids are not used again'
   | 'lost nodes stay away'
+  | 'only a lost partition is restarted'
+  | 'a restart gives up only its partition'
   | 'a copy is a prefix of its source'
   | 'a copied transaction keeps its outcome'
   | 'no copied transaction stays open'

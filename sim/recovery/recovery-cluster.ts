@@ -111,7 +111,7 @@ export class RecoveryCluster {
   deafen(id: number, { topic, partition, offset }: Lag, mayBeLast: (batch: Buffer) => boolean): void {
     const replica = this.replica(id, topic, partition) as RaftPartition;
     const step = replica.group.step.bind(replica.group);
-    let mayEnd = true;
+    let mayEnd = false;
     replica.group.step = (message, release) => {
       if (mayEnd && replica.status.logEndOffset >= offset) {
         release?.();
@@ -128,8 +128,16 @@ export class RecoveryCluster {
   }
 
   private effects({ nodeId, clock, random }: HostEnvironment) {
-    const log = ({ err }: LogFields, message: string): void => {
-      this.trace.event(this.world.scheduler.nowUs, 'log', nodeId, 0, 0, 0, () => `${message} ${err ?? ''}`);
+    const log = ({ err, ...fields }: LogFields, message: string): void => {
+      this.trace.event(
+        this.world.scheduler.nowUs,
+        'log',
+        nodeId,
+        0,
+        0,
+        0,
+        () => `${message} ${err ?? ''} ${JSON.stringify(fields)}`,
+      );
       if (err instanceof AssertionError) this.onFailure(err);
     };
     const logger: Logger = { debug: () => {}, info: log, warn: log, error: log, fatal: log };

@@ -3,20 +3,19 @@ import { buildBatch, ErrorCode, iterateBatches, loadApi, readRecords } from '../
 import type { Server } from '../../src/server/index.ts';
 import { SimWorld } from '../host.ts';
 import { SeededRandom } from '../random.ts';
-import { SimClient } from '../restore/sim-client.ts';
 import { Trace } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
+import { CLIENT_ID, Driver, WAIT_US_MAX } from './driver.ts';
+import { makeRestartPlan, PartitionRestart, type RestartPlan } from './partition-restart.ts';
+import { PAYMENTS } from './payments.ts';
 import { NODES, RecoveryCluster } from './recovery-cluster.ts';
-import { makeTransactionsPlan, PAYMENTS, TransactionHistory, type TransactionsPlan } from './transaction-history.ts';
+import { makeTransactionsPlan, TransactionHistory, type TransactionsPlan } from './transaction-history.ts';
 
 const TOPIC = 'orders';
-const CLIENT_ID = 7;
 /** All API keys of Kafka are below this. */
 const API_KEYS_MAX = 100;
-const SLICE_US = 20_000;
 /** Short enough to interrupt a recovery between any two of its writes. */
 const CRASH_SLICE_US = 100;
-const WAIT_US_MAX = 60_000_000;
 const APPEND = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
 
 export interface RecoveryRunPlan {
@@ -29,6 +28,8 @@ export interface RecoveryRunPlan {
   /** Losses of power, each this long after an attempt to recover began to write. */
   readonly faults: readonly { readonly atMs: number; readonly kind: 'power' }[];
   readonly transactions: TransactionsPlan;
+  /** What happens once the cluster is whole again. */
+  readonly restart: RestartPlan | null;
 }
 
 export interface RecoveryResult {
@@ -50,10 +51,11 @@ export function makeRecoveryPlan(seed: number): RecoveryRunPlan {
     recordsMissed: random.below(4),
     faults: Array.from({ length: random.below(4) }, () => ({ atMs: random.below(200) / 10, kind: 'power' as const })),
     transactions: makeTransactionsPlan(random),
+    restart: random.permille(600) ? makeRestartPlan(random) : null,
   };
 }
 
-/** Loses two of three nodes, recovers the third, lets the lost ones return, and replaces them. */
+/** Loses two of three nodes, recovers the third, lets the lost ones return, and replaces them. Then restarts partitions. */
 export async function runRecovery(plan: RecoveryRunPlan, trace = new Trace()): Promise<RecoveryResult> {
   // Loaded before virtual time starts, because no promise within a run may wait for a file.
   for (let key = 0; key < API_KEYS_MAX; key++) await loadApi(key);
@@ -67,7 +69,9 @@ export async function runRecovery(plan: RecoveryRunPlan, trace = new Trace()): P
   };
   process.on('unhandledRejection', fail);
   try {
-    await new RecoveryRun(plan, world, new RecoveryCluster(world, trace, fail)).run();
+    const driver = new Driver(world, new RecoveryCluster(world, trace, fail));
+    await new RecoveryRun(plan, driver, trace).run();
+    if (plan.restart !== null) await new PartitionRestart(plan.restart, driver, trace).run();
   } catch (error) {
     fail(error);
   } finally {
@@ -80,25 +84,29 @@ export async function runRecovery(plan: RecoveryRunPlan, trace = new Trace()): P
 
 class RecoveryRun {
   private readonly plan: RecoveryRunPlan;
+  private readonly driver: Driver;
+  private readonly trace: Trace;
   private readonly world: SimWorld;
   private readonly cluster: RecoveryCluster;
   private readonly lost: readonly number[];
   private readonly transactions: TransactionHistory;
   private writtenCount = 0;
 
-  constructor(plan: RecoveryRunPlan, world: SimWorld, cluster: RecoveryCluster) {
+  constructor(plan: RecoveryRunPlan, driver: Driver, trace: Trace) {
     this.plan = plan;
-    this.world = world;
-    this.cluster = cluster;
+    this.driver = driver;
+    this.trace = trace;
+    this.world = driver.world;
+    this.cluster = driver.cluster;
     this.lost = NODES.filter((id) => id !== plan.survivor);
-    this.transactions = new TransactionHistory(plan.transactions);
+    this.transactions = new TransactionHistory(plan.transactions, trace);
   }
 
   async run(): Promise<void> {
     const { plan, cluster, lost, transactions } = this;
     const { survivor } = plan;
-    await this.start(NODES);
-    await this.on(survivor, (server) => server.createTopics([{ name: TOPIC, partitions: 1 }, PAYMENTS]));
+    await this.driver.start(NODES);
+    await this.driver.on(survivor, (server) => server.createTopics([{ name: TOPIC, partitions: 1 }, PAYMENTS]));
     const kept = await this.write(plan.recordsBefore);
     await this.untilReplicated([survivor], kept);
     await this.transact();
@@ -110,14 +118,14 @@ class RecoveryRun {
     for (const id of lost) cluster.crash(id);
 
     await this.recover();
-    await this.start([survivor]);
+    await this.driver.start([survivor]);
     await this.leader();
     const epoch = cluster.replica(survivor, TOPIC)!.status.leaderEpoch;
     // Without the step, the survivor's own election can reach the epoch of one that it missed, but not many.
     check(epoch > seenEpoch + 100, 'leader epochs rise after a recovery', () => `${epoch} after ${seenEpoch}`);
     const producerId = await this.producerId(survivor);
     check(producerId > seenProducerId, 'producer ids are not used again', () => `${producerId}`);
-    await this.asClient([survivor], 'the transactions are checked', async (client) => {
+    await this.driver.asClient([survivor], 'the transactions are checked', async (client) => {
       await transactions.checkOutcomes(client);
       await transactions.checkRestarts(client);
     });
@@ -126,7 +134,7 @@ class RecoveryRun {
 
     await this.checkLostStayAway();
     for (const id of lost) this.world.replaceDisk(id);
-    await this.start(lost);
+    await this.driver.start(lost);
     // The balancer adds the replicas.
     kept.push(...(await this.write(2)));
     await this.untilReplicated(NODES, kept);
@@ -135,14 +143,14 @@ class RecoveryRun {
   /** Runs the transactions, while the survivor falls behind at another point in each of their partitions. */
   private async transact(): Promise<void> {
     const { plan, cluster, lost, transactions } = this;
-    await this.asClient(lost, 'the coordinators have their topics', (client) => transactions.prepare(client));
+    await this.driver.asClient(lost, 'the coordinators have their topics', (client) => transactions.prepare(client));
     for (const lag of plan.transactions.lags) {
       const { topic, partition } = lag;
       const isMember = (id: number): boolean => (cluster.replica(id, topic, partition)?.status.leaderId ?? -1) !== -1;
-      await this.until(() => NODES.every(isMember), `${topic}-${partition} has its replicas`);
-      cluster.deafen(plan.survivor, lag, (batch) => transactions.mayBeLast(topic, batch));
+      await this.driver.until(() => NODES.every(isMember), `${topic}-${partition} has its replicas`);
+      cluster.deafen(plan.survivor, lag, (batch) => transactions.mayBeLast(lag, batch));
     }
-    await this.asClient(lost, 'the transactions are written', (client) => transactions.write(client));
+    await this.driver.asClient(lost, 'the transactions are written', (client) => transactions.write(client));
   }
 
   private async recover(): Promise<void> {
@@ -158,9 +166,10 @@ class RecoveryRun {
         },
         () => Object.assign(progress, { isDone: true }),
       );
-      await this.until(() => progress.isApproved, 'the recovery is planned', CRASH_SLICE_US);
-      if (fault === undefined) await this.until(() => progress.isDone, 'the recovery ends');
+      await this.driver.until(() => progress.isApproved, 'the recovery is planned', CRASH_SLICE_US);
+      if (fault === undefined) await this.driver.until(() => progress.isDone, 'the recovery ends');
       else await world.runFor(Math.round(fault.atMs * 1000));
+      if (!progress.isDone) this.trace.reach('a loss of power interrupts a recovery');
       cluster.crash(survivor);
     }
   }
@@ -177,16 +186,11 @@ class RecoveryRun {
         check(exit.includes('was recovered without'), 'lost nodes stay away', () => `n${id}: ${exit}`);
       }
     }
-    await this.start([plan.survivor]);
-  }
-
-  private async start(ids: readonly number[]): Promise<void> {
-    for (const id of ids) this.cluster.start(id);
-    await this.until(() => ids.every((id) => this.cluster.servers.has(id)), `nodes ${ids.join(', ')} serve`);
+    await this.driver.start([plan.survivor]);
   }
 
   private async leader(): Promise<number> {
-    await this.until(() => this.cluster.leaderOf(TOPIC) !== undefined, 'the partition has a leader');
+    await this.driver.until(() => this.cluster.leaderOf(TOPIC) !== undefined, 'the partition has a leader');
     return this.cluster.leaderOf(TOPIC)!;
   }
 
@@ -198,7 +202,7 @@ class RecoveryRun {
       check(this.world.scheduler.nowUs < untilUs, 'service after healing', () => 'no record is acknowledged');
       const value = `record ${this.writtenCount++}`;
       const batch = buildBatch([{ key: null, value: Buffer.from(value) }]);
-      const { errorCode } = await this.on(await this.leader(), ({ partitions }) =>
+      const { errorCode } = await this.driver.on(await this.leader(), ({ partitions }) =>
         partitions.get(TOPIC, 0)!.append(batch, APPEND),
       );
       if (errorCode === ErrorCode.NONE) values.push(value);
@@ -211,8 +215,11 @@ class RecoveryRun {
     const { cluster } = this;
     const end = cluster.replica(await this.leader(), TOPIC)!.status.logEndOffset;
     for (const id of ids) {
-      await this.until(() => (cluster.replica(id, TOPIC)?.status.highWatermark ?? -1) >= end, `n${id} has all records`);
-      const found = await this.on(id, (server) => readAll(server, end));
+      await this.driver.until(
+        () => (cluster.replica(id, TOPIC)?.status.highWatermark ?? -1) >= end,
+        `n${id} has all records`,
+      );
+      const found = await this.driver.on(id, (server) => readAll(server, end));
       const isKept = found.filter((value) => values.includes(value)).join() === values.join();
       check(isKept, 'a recovery keeps what the survivor had', () => `n${id} has ${found.join()}`);
     }
@@ -221,7 +228,7 @@ class RecoveryRun {
   }
 
   private producerId(nodeId: number): Promise<number> {
-    return this.asClient([nodeId], 'a producer gets an id', async (client) => {
+    return this.driver.asClient([nodeId], 'a producer gets an id', async (client) => {
       for (;;) {
         const request = { transactionalId: null, transactionTimeoutMs: 0 };
         const { errorCode, producerId } = await client.ask(initProducerIdApi, request);
@@ -229,55 +236,6 @@ class RecoveryRun {
         await client.sleep(100);
       }
     });
-  }
-
-  /** Runs `work` on the client's machine, with these nodes as bootstrap servers. */
-  private async asClient<Result>(
-    nodeIds: readonly number[],
-    what: string,
-    work: (client: SimClient) => Promise<Result>,
-  ): Promise<Result> {
-    const result = await this.outcomeOf<Result>(what, (watch) =>
-      this.world.start(CLIENT_ID, (environment) => watch(work(new SimClient(environment, nodeIds)))),
-    );
-    this.world.kill(CLIENT_ID);
-    return result;
-  }
-
-  /** Runs `work` on a node's machine. */
-  private on<Result>(id: number, work: (server: Server) => Promise<Result>): Promise<Result> {
-    return this.outcomeOf(`n${id} responds`, (watch) =>
-      this.world.machine(id).run(() => watch(work(this.cluster.servers.get(id)!))),
-    );
-  }
-
-  /** Advances the time until the promise that `begin` passes on is settled. */
-  private async outcomeOf<Result>(
-    what: string,
-    begin: (watch: (work: Promise<Result>) => void) => void,
-  ): Promise<Result> {
-    const outcomes: (() => Result)[] = [];
-    begin((work) => {
-      work.then(
-        (result) => outcomes.push(() => result),
-        (error: unknown) =>
-          outcomes.push(() => {
-            throw error;
-          }),
-      );
-    });
-    await this.until(() => outcomes.length > 0, what);
-    return outcomes[0]!();
-  }
-
-  private async until(isTrue: () => boolean, what: string, sliceUs = SLICE_US): Promise<void> {
-    const { world, cluster } = this;
-    const untilUs = world.scheduler.nowUs + WAIT_US_MAX;
-    while (!isTrue()) {
-      const explain = (): string => `waited until ${what}; ended: ${JSON.stringify([...cluster.exits])}`;
-      check(world.scheduler.nowUs < untilUs, 'service after healing', explain);
-      await world.runFor(sliceUs);
-    }
   }
 }
 

@@ -4,27 +4,30 @@ import { eachStoredRecord } from '../../src/coordinator/stored-records.ts';
 import { isEnding } from '../../src/coordinator/transaction/core/model.ts';
 import { transactionCodec } from '../../src/coordinator/transaction/record-codec.ts';
 import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../../src/metadata/index.ts';
-import { offsetFetchApi } from '../../src/protocol/generated/offset-fetch.ts';
-import { ErrorCode } from '../../src/protocol/index.ts';
+import { batchHeader } from '../../src/protocol/index.ts';
 import type { LogEndings } from '../../src/server/recover/log-endings.ts';
 import { FENCED } from '../client/transactions/transaction-session.ts';
 import type { SeededRandom } from '../random.ts';
 import type { SimClient } from '../restore/sim-client.ts';
-import { boundsOf, readCommitted } from '../restore/sim-consumer.ts';
 import { SimProducer } from '../restore/sim-producer.ts';
+import type { Trace } from '../trace.ts';
 import { check } from '../violation.ts';
+import { PARTITIONS, PAYMENTS, pay, stableOffsetOf, visibleIn } from './payments.ts';
 import type { Lag } from './recovery-cluster.ts';
-
-export const PAYMENTS = { name: 'payments', partitions: 2 } as const;
-const PARTITIONS = [0, 1];
 
 export interface TransactionsPlan {
   /** Each transaction writes to all partitions and commits an offset. Only the last one can stay open. */
   readonly producers: readonly { readonly protocol: 1 | 2; readonly ends: readonly ('commit' | 'abort' | 'open')[] }[];
   /** The survivor's lag in each partition of the transactions. */
-  readonly lags: readonly Lag[];
-  /** Its log of the coordinator ends with a decision, which a random offset rarely does. */
-  readonly endsWithDecision: boolean;
+  readonly lags: readonly AimedLag[];
+}
+
+interface AimedLag extends Lag {
+  /**
+   * The log ends with the record or decision of this transaction of the first producer, counted from 0. Random offsets
+   * rarely leave neighbouring transactions of one producer unfinished in two logs.
+   */
+  readonly round?: number;
 }
 
 export function makeTransactionsPlan(random: SeededRandom): TransactionsPlan {
@@ -40,11 +43,19 @@ export function makeTransactionsPlan(random: SeededRandom): TransactionsPlan {
   const lag = (topic: string, partition: number, offsets: number) => {
     return { topic, partition, offset: random.between(1, Math.ceil(1.2 * offsets * count * producers.length)) };
   };
-  const lags = PARTITIONS.map((partition) => lag(PAYMENTS.name, partition, 2));
+  const offsetsLag = lag(CONSUMER_OFFSETS, 0, 2);
+  if (random.permille(250)) {
+    const lags = PARTITIONS.map((partition) => lag(PAYMENTS.name, partition, 2));
+    return { producers, lags: [...lags, offsetsLag, lag(TRANSACTION_STATE, 0, 5)] };
+  }
+  const decided = random.below(Math.ceil(count / 2));
+  const lags = PARTITIONS.map((partition) => {
+    const round = random.pick([decided - 1, decided - 1, decided, decided + 1, decided + 1, count - 1]);
+    return { topic: PAYMENTS.name, partition, offset: 0, round };
+  });
   return {
     producers,
-    lags: [...lags, lag(CONSUMER_OFFSETS, 0, 2), lag(TRANSACTION_STATE, 0, 5)],
-    endsWithDecision: random.below(3) > 0,
+    lags: [...lags, offsetsLag, { topic: TRANSACTION_STATE, partition: 0, offset: 0, round: decided }],
   };
 }
 
@@ -62,14 +73,17 @@ interface Written {
 /** Runs the transactions of a plan, and checks what a recovery has made of them. */
 export class TransactionHistory {
   private readonly plan: TransactionsPlan;
+  private readonly trace: Trace;
   private readonly written: Written[] = [];
   /** The endings of each attempt to recover. */
   private readonly reports: LogEndings[] = [];
   /** Where the survivor's logs ended, by partition. */
   private endOffsets: readonly number[] | undefined;
+  private first: SimProducer | undefined;
   private count = 0;
 
-  constructor(plan: TransactionsPlan) {
+  constructor(plan: TransactionsPlan, trace: Trace) {
+    this.trace = trace;
     this.plan = plan;
   }
 
@@ -78,13 +92,18 @@ export class TransactionHistory {
     for (const keyType of [0, 1]) await client.retry(() => client.coordinator('any', keyType));
   }
 
-  /** Whether the survivor's log of a topic may end with this batch. */
-  mayBeLast(topic: string, batch: Buffer): boolean {
-    if (topic !== TRANSACTION_STATE || !this.plan.endsWithDecision) return true;
+  /** Whether the survivor's log may end with this batch. */
+  mayBeLast({ topic, round }: AimedLag, batch: Buffer): boolean {
+    if (round === undefined) return true;
+    if (this.first === undefined) return false;
+    const { transactionalId, producerId } = this.first.identity;
+    if (this.written.filter((each) => each.transactionalId === transactionalId).length < round) return false;
+    if (topic !== TRANSACTION_STATE)
+      return !batchHeader.isControl(batch, 0) && batchHeader.producerId(batch, 0) === producerId;
     let hasDecision = false;
     eachStoredRecord(batch, (key, bytes) => {
       const transaction = transactionCodec.decode(key, bytes)?.value;
-      if (transaction && isEnding(transaction)) hasDecision = true;
+      if (transaction?.producerId === producerId && isEnding(transaction)) hasDecision = true;
     });
     return hasDecision;
   }
@@ -93,6 +112,7 @@ export class TransactionHistory {
     await Promise.all(
       this.plan.producers.map(async ({ protocol, ends }, at) => {
         const producer = new SimProducer(client, idOf(at), protocol);
+        this.first ??= producer;
         await producer.start();
         for (const end of ends) {
           const { failure } = await this.transact(producer, end);
@@ -108,6 +128,9 @@ export class TransactionHistory {
   planned({ partitions }: RecoveryPlan, endings: LogEndings): void {
     this.endOffsets ??= partitions.filter(({ topic }) => topic === PAYMENTS.name).map(({ endOffset }) => endOffset);
     this.reports.push(endings);
+    for (const { commits } of [...endings].flatMap(([, { transactions }]) => transactions)) {
+      this.trace.reach(`a recovery ${commits ? 'commits' : 'aborts'} an open transaction`);
+    }
   }
 
   /** Checks the recovered cluster before any producer has started again. */
@@ -120,6 +143,7 @@ export class TransactionHistory {
           `transaction ${each.number} of ${each.transactionalId} in partition ${partition}`;
         check(each.isCommitted || !isVisible, 'a recovery commits only what was committed', describe);
         const isHidden = each.isCommitted && !isVisible && each.offsets[partition]! < this.endOffsets![partition]!;
+        if (isHidden) this.trace.reach('a recovery hides a committed transaction');
         check(!isHidden || this.isReported(each, partition), 'the report names split transactions', describe);
       }
     }
@@ -149,13 +173,10 @@ export class TransactionHistory {
   private async transact(producer: SimProducer, end: 'commit' | 'abort' | 'open'): Promise<Written> {
     const { transactionalId, producerId } = producer.identity;
     const number = ++this.count;
-    const records = [{ key: null, value: Buffer.from(String(number)) }];
     const offsets: number[] = [];
     let failure: KafkaError | undefined;
     try {
-      for (const partition of PARTITIONS)
-        offsets.push(await producer.send({ topic: PAYMENTS.name, partition }, records));
-      await producer.sendOffset(PAYMENTS.name, number);
+      await pay(producer, number, offsets);
       if (end !== 'open') await producer.end(end === 'commit');
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
@@ -179,29 +200,4 @@ export class TransactionHistory {
 
 function idOf(producer: number): string {
   return `producer-${producer}`;
-}
-
-/** The numbers of the transactions that a consumer of committed records gets. */
-async function visibleIn(client: SimClient, partition: number): Promise<readonly number[]> {
-  const place = { topic: PAYMENTS.name, partition };
-  const { stableOffset, highWatermark } = await boundsOf(client, place);
-  check(stableOffset === highWatermark, 'a recovery leaves no transaction open', () => {
-    return `partition ${partition} is stable up to ${stableOffset}, and ends at ${highWatermark}`;
-  });
-  return (await readCommitted(client, place, 1 << 20)).map(({ value }) => Number(value));
-}
-
-function stableOffsetOf(client: SimClient, groupId: string): Promise<number> {
-  const request = { groupId, topics: [{ name: PAYMENTS.name, partitionIndexes: [0] }], requireStable: true };
-  return client.retry(async () => {
-    const answer = await (await client.coordinator(groupId)).ask(offsetFetchApi, request, 7);
-    if (answer.errorCode !== ErrorCode.NONE) throw new KafkaError(answer.errorCode);
-    const { errorCode, committedOffset } = answer.topics[0]!.partitions[0]!;
-    check(
-      errorCode === ErrorCode.NONE,
-      'a recovery leaves no transaction open',
-      () => `${groupId}: error ${errorCode}`,
-    );
-    return committedOffset;
-  });
 }

@@ -2,6 +2,7 @@ import type { Finding } from './finding.ts';
 
 const RESTORE = 'src/disaster-recovery/restore';
 const OWNED_STORE = 'src/disaster-recovery/copies/owned-store.ts';
+const STORED_TRANSACTIONS = 'src/coordinator/transaction/stored-transactions.ts';
 
 export const restoreFindings: readonly Finding[] = [
   {
@@ -22,7 +23,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster deletes without a look for its successor (512)',
     bug: 'Restored records become unreadable when the old cluster returns.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 5,
     edits: [
       {
         file: OWNED_STORE,
@@ -35,21 +36,21 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster trusts a look from before its pause (512)',
     bug: 'A paused cluster deletes objects of its successor when it continues.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 2,
     edits: [{ file: OWNED_STORE, from: 'found === undefined && this.#isLookOld', to: 'false' }],
   },
   {
     name: 'a restore takes a topic without a leader for empty (515)',
     bug: 'A topic with acknowledged records is deleted.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 11,
     edits: [{ file: `${RESTORE}/target-check.ts`, from: 'if (unknown.length === 0) return;', to: 'return;' }],
   },
   {
     name: 'a restore deletes a topic that producers can still write to (515)',
     bug: 'Records that are acknowledged after the check are deleted with the topic.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 13,
     edits: [
       {
         file: `${RESTORE}/target-check.ts`,
@@ -70,7 +71,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a merged object forgets aborted transactions (456)',
     bug: 'Consumers of committed records get aborted ones from the store.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 4,
     edits: [
       {
         file: 'src/log/snapshot/log-snapshots.ts',
@@ -78,5 +79,45 @@ export const restoreFindings: readonly Finding[] = [
         to: 'new CopiedSegment(reader, segment, start, end, entryLog.state.transactions.abortedRanges(start.offset, end.offset))',
       },
     ],
+  },
+  {
+    name: 'a recovery applies the last commit of protocol 1 to any transaction of its epoch (470)',
+    bug: 'Aborted records become visible.',
+    layer: 'recovery',
+    firstSeed: 1,
+    edits: [{ file: STORED_TRANSACTIONS, from: 'isLast &&\n    log.isComplete &&', to: '' }],
+  },
+  {
+    name: 'a recovery leaves a transaction of protocol 2 to the marker of the one before it (471)',
+    bug: 'A transaction stays open, and blocks consumers of committed records.',
+    layer: 'recovery',
+    firstSeed: 12,
+    edits: [
+      {
+        file: STORED_TRANSACTIONS,
+        from: 'return open.map((producer) => {',
+        to: `return open.filter(({ producerId, producerEpoch }) => {
+          const latest = this.#evidence.get(producerId)?.latest;
+          const isEnding = [TransactionState.PrepareCommit, TransactionState.PrepareAbort].includes(latest?.state);
+          return !(isEnding && latest.clientVersion === 2 && latest.producerEpoch === producerEpoch);
+        }).map((producer) => {`,
+      },
+    ],
+  },
+  {
+    name: 'a recovery keeps the transactional ids (472)',
+    bug: 'A producer stays fenced although it restarts.',
+    layer: 'recovery',
+    firstSeed: 4,
+    edits: [
+      { file: STORED_TRANSACTIONS, from: 'return batches.map((records) => buildBatch(records));', to: 'return [];' },
+    ],
+  },
+  {
+    name: 'a restart of __transaction_state leaves transactions open without a word (coordinators 4)',
+    bug: 'Consumers of committed records and groups are blocked, and the operator is not told what to do.',
+    layer: 'recovery',
+    firstSeed: 1,
+    edits: [{ file: 'src/cli/commands/cluster/restart-advice.ts', from: 'topic === TRANSACTION_STATE', to: 'false' }],
   },
 ];
