@@ -223,7 +223,7 @@ class RestoreRun {
       case 'backup':
         return this.backups.backUp(connector(source), history, step);
       case 'restore-topic':
-        return checkTopicRestore(plan, source, history, step);
+        return checkTopicRestore(plan, source, history, this.surroundings.stalls, step);
       case 'attach':
         await Promise.all([this.settle(), target.cluster.isStarted || target.cluster.start()]);
         return this.attached.check(target.client, history, history.topics.get(step.topic)!);

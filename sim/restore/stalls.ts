@@ -18,6 +18,8 @@ const STATES = {
 
 /** Delays single operations of stores and disks. */
 export class Stalls {
+  /** The number of reads of the store that have stalled. */
+  storeReads = 0;
   private readonly scheduler: Scheduler;
   private readonly trace: Trace;
   private readonly expected = new Map<Stall['of'], { skips: number; readonly forMs: number }>();
@@ -44,6 +46,7 @@ export class Stalls {
     if (stall === undefined || stall.skips-- > 0) return;
     this.expected.delete(of);
     this.trace.reach(STATES[of]);
+    if (of === 'store-read') this.storeReads++;
     this.untilUs = Math.max(this.untilUs, this.scheduler.nowUs + stall.forMs * 1_000);
     await new Promise<void>((resolve) => machine.after(stall.forMs * 1_000, resolve));
   }

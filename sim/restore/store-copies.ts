@@ -10,6 +10,7 @@ import type { Action, RestorePlan } from './restore-plan.ts';
 import type { SimClient } from './sim-client.ts';
 import type { Side } from './sim-cluster.ts';
 import { boundsOf, checkWritable, readCommitted } from './sim-consumer.ts';
+import type { Stalls } from './stalls.ts';
 
 // The two ways to get single topics back from the object store of a cluster.
 
@@ -40,6 +41,7 @@ export async function checkTopicRestore(
   plan: RestorePlan,
   { cluster, client }: Side,
   history: History,
+  stalls: Stalls,
   step: Extract<Action, { kind: 'restore-topic' }> & { readonly atMs: number },
 ): Promise<void> {
   const source = history.topics.get(step.topic)!;
@@ -50,12 +52,17 @@ export async function checkTopicRestore(
   if (chosen !== undefined && step.to === 'time') to = { timestampMs: chosen.timestampMs };
   const topic = `copy-${step.atMs}`;
   const bounds = await Promise.all(source.partitions.map((each) => history.bounds(each)));
+  const { storeReads } = stalls;
   let report: RestoreReport;
   try {
     report = await reportOf(cluster.recoveries[0]!.restoreTopic({ topic: step.topic, as: topic, to }, signal));
   } catch (error) {
-    if (error instanceof ApiError && error.message.includes('has nothing of the topic')) return;
-    throw error;
+    if (!(error instanceof ApiError)) throw error;
+    if (error.message.includes('has nothing of the topic')) return;
+    // A replaced object is kept only for `file.delete.delay.ms`, which a stall outlasts. The same command must then work.
+    if (stalls.storeReads === storeReads || !error.message.includes('there is no object')) throw error;
+    await client.sleep(300);
+    return checkTopicRestore(plan, { cluster, client }, history, stalls, step);
   }
   await client.sleep(300);
   const restored: Restored[] = [];
