@@ -7,6 +7,7 @@ reader that commits for a group as it goes; until "finish" on standard input. Pr
 import faulthandler
 import json
 import os
+import re
 import struct
 import sys
 import threading
@@ -24,6 +25,8 @@ STATISTICS_SECONDS = 5
 # a broker is gone while an OffsetForLeaderEpoch is on its way). A broker cannot cause that, nor end it.
 LOCKED_SECONDS = 60
 SYSTEM_ERRORS_MAX = 10
+SEEKS_MAX = 100
+TRUNCATION = re.compile(r"truncation detected at offset (\d+) \(leader epoch (\d+)\).*\(offset leader epoch (\d+)\)")
 
 
 def steadily(call, *arguments):
@@ -51,6 +54,7 @@ class Load:
         self.statistics = "none"
         self.told = time.monotonic()
         self.locked = []
+        self.asked_again = set()
 
     def write(self, *fields):
         with self.lock:
@@ -146,6 +150,33 @@ class Load:
         self.told = time.monotonic()
         return consumer
 
+    def ask_again(self, consumer, partition, error):
+        """Repeats the validation of a position once, if the answer was about an earlier epoch. Returns whether it did.
+
+        While an OffsetForLeaderEpoch is on its way, librdkafka still accepts the response to an earlier fetch. The next
+        metadata then replaces the position to validate (rd_kafka_toppar_leader_update), no new request is sent
+        (rd_kafka_offset_validate), and the answer for the old position is held against the new one
+        (rd_kafka_toppar_handle_OffsetForLeaderEpoch). A real truncation, or a wrong answer, is reported again.
+        """
+        found = TRUNCATION.search(error)
+        if found is None:
+            return False
+        offset, epoch, answered = map(int, found.groups())
+        if answered >= epoch or offset != self.position.get(partition, -1) + 1 or (partition, offset) in self.asked_again:
+            return False
+        self.asked_again.add((partition, offset))
+        print(f"partition {partition} is validated again after: {error}", file=sys.stderr, flush=True)
+        # The error has stopped the partition. An assignment starts it again, but only a seek validates.
+        consumer.incremental_unassign([TopicPartition(TOPIC, partition)])
+        consumer.incremental_assign([TopicPartition(TOPIC, partition, offset)])
+        for _ in range(SEEKS_MAX):
+            try:
+                consumer.seek(TopicPartition(TOPIC, partition, offset, leader_epoch=epoch))
+                return True
+            except KafkaException:  # the partition has not started yet
+                time.sleep(0.1)
+        raise RuntimeError(f"partition {partition} does not start again after: {error}")
+
     def read_on(self):
         """Reads each partition once, in order, and commits for the group now and then."""
         consumer = self.reader()
@@ -154,8 +185,10 @@ class Load:
             for message in consumer.consume(1000, 0.2):
                 now = time.time_ns() // 1_000_000
                 if message.error():
-                    self.error = str(message.error())
-                    self.write("e", RACK, message.partition(), now, json.dumps(self.error))
+                    error = str(message.error())
+                    self.write("e", RACK, message.partition(), now, json.dumps(error))
+                    if not self.ask_again(consumer, message.partition(), error):
+                        self.error = error
                     continue
                 value = message.value()
                 whole = len(value) >= 12 and struct.unpack(">I", value[:4])[0] == zlib.crc32(value[4:])
