@@ -126,10 +126,11 @@ test('pages of large records end early and miss none, and a search refuses too m
     );
     assert.equal(pages[0]!.length, 19);
   }
-  assert.match(await post('/wide/_search', '{"size":80}'), /^400 .*more than 64 MB/);
+  // On a busy machine, the default timeout would end these searches before they reach a limit.
+  assert.match(await post('/wide/_search', '{"size":80,"timeout":"10m"}'), /^400 .*more than 64 MB/);
   for (const topic of ['wide-2', 'wide-3'])
     for (let count = 0; count < 50; count++) await sendBatch(web.services.kafka, { topic, partition: 0 }, batch);
-  assert.match(await post('/wide*/_search', '{"size":50}'), /^400 .*more than 128 MB/);
+  assert.match(await post('/wide*/_search', '{"size":50,"timeout":"10m"}'), /^400 .*more than 128 MB/);
 });
 
 test('a client that stops reading is disconnected, and one that waits for its answer is not', async (t) => {
