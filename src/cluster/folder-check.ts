@@ -8,6 +8,8 @@ import type { NodeState } from './node-state.ts';
 
 const REPORT_EVERY_MS = 1_000;
 const REPORT_TIMEOUT_MS = 2_000;
+/** A copy and its running node take each other's connections, which breaks the calls on them. */
+const FIRST_REPORTS_MAX = 20;
 const CALL_BACK_TIMEOUT_MS = 1_000;
 /** With fewer nodes, the others are no majority and cannot rebuild one. */
 const NODES_MIN = 3;
@@ -53,6 +55,8 @@ export class FolderCheck {
   readonly #known = new Map<NodeId, Position>();
   /** The position of this node that each peer has, or is being sent. */
   readonly #reported = new Map<NodeId, number>();
+  /** The incarnation of each node's latest duplicate, whose next report is answered without a call back. */
+  readonly #duplicates = new Map<NodeId, Uuid>();
   readonly #stopListening: () => void;
   /** The highest count with which a peer has called this folder old. */
   #rollbacks = 0;
@@ -74,7 +78,7 @@ export class FolderCheck {
     if (node.record.clusterId === '') return false;
     const current = Promise.withResolvers<readonly Verdict[]>();
     const asked = this.#peers().map(async (peer) => {
-      const verdict = await this.#report(peer);
+      const verdict = await this.#firstReport(peer);
       if (verdict.kind === 'current') current.resolve([verdict]);
       return verdict;
     });
@@ -102,7 +106,8 @@ export class FolderCheck {
     const { transport, logs, node, onFatal } = this.#options;
     const isDue = (peer: NodeId): boolean =>
       transport.peer(peer).state === 'up' && this.#reported.get(peer) !== logs.walSequence;
-    const verdicts = await Promise.all(this.#peers().filter(isDue).map(this.#report, this));
+    const answers = await Promise.all(this.#peers().filter(isDue).map(this.#report, this));
+    const verdicts = answers.filter((verdict) => verdict !== undefined);
     if (this.#isClosed || !verdicts.some(({ kind }) => kind === 'old' || kind === 'duplicate')) return;
     this.close();
     if (verdicts.some(({ kind }) => kind === 'duplicate')) return onFatal(this.#duplicateError());
@@ -135,18 +140,35 @@ export class FolderCheck {
     };
   }
 
-  async #report(peer: NodeId): Promise<Verdict> {
+  /** Repeats a report that fails early, unless the peer is down. */
+  async #firstReport(peer: NodeId): Promise<Verdict> {
+    const { clock, transport } = this.#options;
+    const deadlineMs = clock.monotonicMs() + REPORT_TIMEOUT_MS;
+    for (let left = FIRST_REPORTS_MAX; left > 0 && !this.#isClosed; left--) {
+      const verdict = await this.#report(peer);
+      if (verdict !== undefined) return verdict;
+      if (clock.monotonicMs() >= deadlineMs || transport.peer(peer).state === 'dead') break;
+    }
+    return { kind: 'unknown' };
+  }
+
+  /** Undefined without an answer. */
+  async #report(peer: NodeId): Promise<Verdict | undefined> {
     const position = this.#position();
     this.#reported.set(peer, position.written);
     const verdict = await this.#call<Verdict>(peer, 'cluster.folder', position, REPORT_TIMEOUT_MS);
     if (verdict?.kind === 'old') this.#rollbacks = Math.max(this.#rollbacks, verdict.rollbacks);
     if (verdict === undefined) this.#reported.delete(peer);
-    return verdict ?? { kind: 'unknown' };
+    return verdict;
   }
 
   async #judge(peer: NodeId, position: Position): Promise<Verdict> {
     const isNew = this.#known.get(peer)?.incarnation !== position.incarnation;
-    if (isNew && (await this.#isDuplicate(peer, position))) return { kind: 'duplicate' };
+    const isKnownDuplicate = this.#duplicates.get(peer) === position.incarnation;
+    if (isKnownDuplicate || (isNew && (await this.#isDuplicate(peer, position)))) {
+      this.#duplicates.set(peer, position.incarnation);
+      return { kind: 'duplicate' };
+    }
     const known = this.#known.get(peer);
     const isSameFolder = known?.directoryId === position.directoryId;
     if (isSameFolder && isBehind(position, known)) return { kind: 'old', rollbacks: known.rollbacks };
