@@ -18,7 +18,9 @@ function sendHeartbeats(core: Core, readId: number, quiesce: boolean): void {
   const { log, rules } = core;
   for (const peer of core.tracker.peers) {
     if (peer.id === core.id) continue;
-    const commit = rules.heartbeatCommit(peer.match, log.committed);
+    // A replica ignores a heartbeat that commits more than it has, and only its response would correct `match`.
+    const isInDoubt = peer.isLearner && peer.match < peer.addedIndex;
+    const commit = isInDoubt ? 0 : rules.heartbeatCommit(peer.match, log.committed);
     core.send({
       type: MessageType.Heartbeat,
       from: core.id,

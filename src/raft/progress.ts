@@ -18,6 +18,8 @@ export class Progress {
   pendingSnapshot: Index = 0;
   /** The last entry that removed an earlier replica of the peer; 0 if there is none. Undefined until it is needed. */
   removalIndex: Index | undefined;
+  /** The end of the log when this leader added the peer. Acknowledgements below it may come from an earlier replica. */
+  addedIndex: Index = 0;
   /** The leader has heard from it since the last check of the quorum. */
   recentlyActive = false;
   /** Nothing more is sent until a response arrives: a probe is in flight, or the window is full. */
@@ -52,6 +54,7 @@ export class Progress {
     this.ackedReadId = 0;
     this.vote = undefined;
     this.removalIndex = undefined;
+    this.addedIndex = 0;
     this.#enter('probe');
   }
 

@@ -64,6 +64,7 @@ export class Tracker {
     const inflights = new Inflights(this.#inflightMessagesMax, this.#inflightBytesMax);
     const peer = new Progress(id, false, Math.max(lastIndex, 1), inflights);
     peer.recentlyActive = true;
+    peer.addedIndex = lastIndex;
     return peer;
   }
 }

@@ -96,3 +96,23 @@ test('a leader ignores the acknowledgement of entries that it does not have', ()
   });
   assert.equal(leader.commitIndex, commitIndex);
 });
+
+test('after a late acknowledgement of an erased replica, heartbeats commit nothing on its empty successor', () => {
+  const cluster = foundedBy([1, 2, 3]);
+  const leader = cluster.node(1);
+  const { lastIndex: index, term } = leader;
+  change(cluster, ConfChangeOp.Remove, 2);
+  cluster.members.splice(1, 1);
+  cluster.add(2, EMPTY_MEMBERSHIP);
+  cluster.isolate(2);
+  change(cluster, ConfChangeOp.AddLearner, 2);
+  const type = MessageType.AppendResponse;
+  leader.step({ type, from: 2, to: 1, term, index, reject: false, hintIndex: 0, hintTerm: 0 });
+  cluster.settle();
+
+  cluster.heal();
+  const { commitIndex, membership } = leader;
+  cluster.member(1).storage.newestSnapshot = { index: commitIndex, term, membership, data: Buffer.alloc(0) };
+  cluster.tick(3, [1]);
+  assert.equal(cluster.node(2).commitIndex, commitIndex);
+});
