@@ -12,8 +12,7 @@ export function withCaching(plan: Plan): Plan {
   // The clients of these layers wait for the commit.
   const load = { ...plan.load, timeoutMs: Math.max(plan.load.timeoutMs, 4 * flushMs) };
   const caching = { flushMs, syncedPermille: random.pick([0, 0, 20, 200]), seesGone: random.permille(300) };
-  // With one disk lost for good, a crash of a second voter rightly leaves the group without a leader.
-  const faults: Fault[] = plan.faults.filter(({ kind }) => kind !== 'bit-rot');
+  const faults: Fault[] = [...plan.faults];
   for (let atMs = 4 * electionMs; atMs < chaosMs; atMs += random.between(2 * electionMs, 12 * electionMs)) {
     const [lagging, crashing] = [random.between(1, group.voters), random.between(LEADER, group.voters)];
     const lagMs = random.between(2, flushMs);

@@ -1,10 +1,14 @@
 import type { NodeId } from '../src/raft/index.ts';
 import type { Administrator } from './administrator.ts';
-import { describeFault, type Fault, LEADER, type Target } from './faults.ts';
+import type { Delivery } from './delivery.ts';
+import { describeFault, type Fault, LEADER, SUBJECT, type Target } from './faults.ts';
 import type { Load } from './load.ts';
 import type { Release, SimNetwork } from './network.ts';
-import type { Replica } from './replica.ts';
+import type { Placement } from './placement.ts';
+import type { RareState } from './rare-states.ts';
+import type { Replica, ReplicaWorld } from './replica.ts';
 import type { Scheduler } from './scheduler.ts';
+import { endsProcess, mayLoseDisk } from './tolerance.ts';
 import { type Trace, WORLD } from './trace.ts';
 
 /** Injects the scheduled faults into replicas, network and disks, and reverts all of them at the end. */
@@ -15,17 +19,26 @@ export class Chaos {
   private readonly replicas: readonly Replica[];
   private readonly administrator: Administrator;
   private readonly load: Load;
+  private readonly placement: Placement | undefined;
+  private readonly delivery: Delivery;
+  private readonly caches: boolean;
+  private readonly waiting = new Map<RareState, Fault[]>();
+  /** The node that has triggered the fault that is being applied. */
+  private subject: Replica | undefined;
+  /** The absent nodes, and what brings each back. */
+  private readonly absent = new Map<NodeId, () => void>();
   private readonly undo = new Set<() => void>();
   private readonly rotten = new Set<Replica>();
   private isHealed = false;
 
   constructor(
-    scheduler: Scheduler,
-    trace: Trace,
+    { scheduler, trace, plan }: ReplicaWorld,
     network: Pick<SimNetwork<unknown>, 'shut' | 'slowDown' | 'heal' | 'linkQuality'>,
     replicas: readonly Replica[],
     administrator: Administrator,
     load: Load,
+    placement: Placement | undefined,
+    delivery: Delivery,
   ) {
     this.scheduler = scheduler;
     this.trace = trace;
@@ -33,15 +46,26 @@ export class Chaos {
     this.replicas = replicas;
     this.administrator = administrator;
     this.load = load;
+    this.placement = placement;
+    this.delivery = delivery;
+    this.caches = plan.group.caching !== undefined;
   }
 
   schedule(faults: readonly Fault[]): void {
     for (const fault of faults) {
       this.scheduler.after(fault.atMs * 1000, () => {
-        this.trace.event(this.scheduler.nowUs, 'fault', WORLD, fault.atMs, 0, 0, () => describeFault(fault));
-        this.apply(fault);
+        if (fault.when === undefined) this.inject(fault, undefined);
+        else this.waiting.set(fault.when, [...(this.waiting.get(fault.when) ?? []), fault]);
       });
     }
+  }
+
+  /** Starts the faults that wait for `state`, after the step in which `replica` has reached it. */
+  trigger(state: RareState, replica: Replica): void {
+    for (const fault of this.waiting.get(state) ?? []) {
+      this.scheduler.after((fault.afterMs ?? 0) * 1000, () => this.inject(fault, replica));
+    }
+    this.waiting.delete(state);
   }
 
   /** The replica that considers itself leader in the highest term. */
@@ -56,6 +80,7 @@ export class Chaos {
   /** Reverts all faults: links, disks and clocks work, and stopped nodes start. Damaged disks stay damaged. */
   heal(): void {
     this.isHealed = true;
+    this.endAbsences();
     for (const undo of this.undo) undo();
     this.undo.clear();
     this.network.heal();
@@ -79,6 +104,13 @@ export class Chaos {
     return this.replicas.filter((replica) => this.rotten.has(replica) || replica.isDamaged).map(({ id }) => id);
   }
 
+  private inject(fault: Fault, subject: Replica | undefined): void {
+    if (this.isHealed || (this.caches && endsProcess(fault) && this.hasLostDisk())) return;
+    this.trace.event(this.scheduler.nowUs, 'fault', WORLD, fault.atMs, 0, 0, () => describeFault(fault));
+    this.subject = subject;
+    this.apply(fault);
+  }
+
   private apply(fault: Fault): void {
     switch (fault.kind) {
       case 'crash':
@@ -86,6 +118,28 @@ export class Chaos {
         break;
       case 'crash-all':
         for (const replica of this.replicas) replica.crash(fault.unsynced, fault.downMs);
+        break;
+      case 'restart-all':
+        for (const [position, replica] of this.replicas.entries()) {
+          replica.crash(fault.unsynced, -1);
+          this.until(fault.downMs[position] ?? 0, () => replica.start());
+        }
+        break;
+      case 'absence':
+        this.on(fault.node, (replica) => this.beginAbsence(replica, fault.isFrozen));
+        break;
+      case 'return':
+        this.cut([...this.absent.keys(), ...this.ids(fault.with)], fault.forMs);
+        this.endAbsences();
+        break;
+      case 'move':
+        this.placement?.move(this.ids(fault.to));
+        break;
+      case 'echo':
+        this.on(fault.node, (replica) => this.delivery.echo(replica));
+        break;
+      case 'wipe':
+        this.on(fault.node, (replica) => this.wipe(replica, fault.downMs));
         break;
       case 'pause':
         this.on(fault.node, ({ machine }) => {
@@ -102,9 +156,13 @@ export class Chaos {
         });
         break;
       case 'partition':
+        this.cut(this.ids(fault.side), fault.forMs);
+        break;
       case 'one-way':
+        this.cut(this.ids(fault.from), fault.forMs, fault.isInbound ? 'inbound' : 'outbound');
+        break;
       case 'bridge':
-        this.cut(fault);
+        this.cut(this.ids(fault.side), fault.forMs, 'both', this.replicaOf(fault.bridge)?.id);
         break;
       case 'cut-link':
         this.on(fault.node, ({ id }) => this.cutFromLeader(id, fault.isInbound, fault.forMs));
@@ -205,16 +263,23 @@ export class Chaos {
     }
   }
 
-  /**
-   * Damages a disk only if the group can do without its node: losing the disks of a majority loses data under any
-   * protocol.
-   */
-  private rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'], replica: Replica): void {
+  private hasLostDisk(): boolean {
+    return this.brokenNodes().length > 0 || (this.placement?.lost.length ?? 0) > 0;
+  }
+
+  private mayLoseDisk(replica: Replica): boolean {
     const leader = this.leader();
-    if (leader === undefined || leader === replica) return;
-    const { voters, votersOutgoing } = leader.node.membership;
-    const isSpare = this.brokenNodes().length === 0 && votersOutgoing.length === 0 && voters.length >= 3;
-    if (!isSpare || !voters.includes(replica.id)) return;
+    return leader !== undefined && !this.hasLostDisk() && mayLoseDisk(replica, leader, this.replicas, this.caches);
+  }
+
+  private wipe(replica: Replica, downMs: number): void {
+    if (this.placement?.canDoWithout(replica.id) !== true || !replica.hasLog || !this.mayLoseDisk(replica)) return;
+    replica.crash('all-lost', downMs);
+    this.placement.wipe(replica);
+  }
+
+  private rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'], replica: Replica): void {
+    if (!this.mayLoseDisk(replica)) return;
     this.rotten.add(replica);
     replica.disk.rot(place);
     replica.crash('prefix-kept', 10);
@@ -233,21 +298,46 @@ export class Chaos {
     this.until(deafMs, () => releaseAll(releases));
   }
 
-  private cut(fault: Extract<Fault, { kind: 'partition' | 'one-way' | 'bridge' }>): void {
-    const side = this.ids(fault.kind === 'one-way' ? fault.from : fault.side);
+  private beginAbsence(replica: Replica, isFrozen: boolean): void {
+    const { id, machine } = replica;
+    if (this.absent.has(id)) return;
+    const releases = this.isolate(id);
+    if (isFrozen) machine.pause();
+    else replica.crash('prefix-kept', -1);
+    replica.isKeptDown = true;
+    this.absent.set(id, () => {
+      releaseAll(releases);
+      replica.isKeptDown = false;
+      machine.resume();
+      replica.start();
+    });
+  }
+
+  private endAbsences(): void {
+    for (const end of this.absent.values()) end();
+    this.absent.clear();
+  }
+
+  private isolate(id: NodeId): Release[] {
+    return this.others([id]).flatMap((other) => [this.network.shut(id, other), this.network.shut(other, id)]);
+  }
+
+  private cut(
+    side: readonly NodeId[],
+    forMs: number,
+    ways: 'inbound' | 'outbound' | 'both' = 'both',
+    bridge?: NodeId,
+  ): void {
     const rest = this.others(side);
-    const bridge = fault.kind === 'bridge' ? this.ids([fault.bridge])[0] : undefined;
-    const isOutboundCut = fault.kind !== 'one-way' || !fault.isInbound;
-    const isInboundCut = fault.kind !== 'one-way' || fault.isInbound;
     const releases: Release[] = [];
     for (const near of side) {
       for (const far of rest) {
         if (near === bridge || far === bridge) continue;
-        if (isOutboundCut) releases.push(this.network.shut(near, far));
-        if (isInboundCut) releases.push(this.network.shut(far, near));
+        if (ways !== 'inbound') releases.push(this.network.shut(near, far));
+        if (ways !== 'outbound') releases.push(this.network.shut(far, near));
       }
     }
-    this.until(fault.forMs, () => releaseAll(releases));
+    this.until(forMs, () => releaseAll(releases));
   }
 
   private cutFromLeader(node: NodeId, isInbound: boolean, forMs: number): void {
@@ -260,7 +350,7 @@ export class Chaos {
 
   private flap(id: NodeId, periodMs: number, untilUs: number): void {
     if (this.isHealed || this.scheduler.nowUs >= untilUs) return;
-    const releases = this.others([id]).flatMap((other) => [this.network.shut(id, other), this.network.shut(other, id)]);
+    const releases = this.isolate(id);
     this.until(periodMs, () => {
       releaseAll(releases);
       this.scheduler.after(periodMs * 1000, () => this.flap(id, periodMs, untilUs));
@@ -273,6 +363,7 @@ export class Chaos {
   }
 
   private replicaOf(target: Target): Replica | undefined {
+    if (target === SUBJECT) return this.subject;
     return target === LEADER ? this.leader() : this.replicas[target - 1];
   }
 

@@ -1,5 +1,5 @@
 import { assert } from '../src/base/index.ts';
-import type { AppendWork, Entry, EntryLoad, Snapshot, Storage } from '../src/raft/index.ts';
+import type { AppendWork, Entry, EntryLoad, Index, Snapshot, Storage, Term } from '../src/raft/index.ts';
 import { EntryLog } from './entry-log.ts';
 import type { UnsyncedFate } from './faults.ts';
 import type { GroupStart } from './group-start.ts';
@@ -48,6 +48,11 @@ export class EntryDisk implements ReplicaDisk {
     this.writtenCount = 0;
   }
 
+  erase(term: Term): void {
+    this.durable = new EntryLog();
+    this.durable.hardState = { term, vote: 0, commit: 0 };
+  }
+
   rot(): void {
     this.isDamaged = true;
   }
@@ -93,6 +98,8 @@ class EntryStorage implements ReplicaStorage {
   private readonly random: SeededRandom;
   private readonly machine: Machine;
   private readonly listener: AppendListener;
+  /** Works that do not come from the core. */
+  private readonly ownWorks = new Set<AppendWork>();
   private isWriting = false;
   /** The last work that must be written without delay. */
   private due: AppendWork | undefined;
@@ -153,7 +160,17 @@ class EntryStorage implements ReplicaStorage {
 
   committed(): void {}
 
-  configured(): void {}
+  configured(index: Index): void {
+    if (this.plan.storesMembership !== true || this.handedOut.hardState.commit >= index) return;
+    const hardState = { ...this.handedOut.hardState, commit: index };
+    const work = { hardState, mustSync: true, mayWait: false, snapshot: undefined, entries: [], responses: [] };
+    this.ownWorks.add(work);
+    this.append(work);
+  }
+
+  get isMembershipDurable(): boolean {
+    return this.disk.durable.hardState.commit >= this.listener.configuredIndex;
+  }
 
   get hasRoom(): boolean {
     return true;
@@ -208,7 +225,7 @@ class EntryStorage implements ReplicaStorage {
     if (!this.listener.reached('after-sync')) return;
     this.isWriting = false;
     if (disk.unsynced.includes(this.due!)) this.write();
-    for (const work of works) this.listener.durable(work);
+    for (const work of works) if (!this.ownWorks.delete(work)) this.listener.durable(work);
   }
 
   private later(delayUs: number, task: () => void): void {

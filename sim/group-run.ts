@@ -3,6 +3,7 @@ import { type Entry, EntryKind, type Message, type NodeId, type RaftConfig, type
 import { Administrator } from './administrator.ts';
 import { CachingCheck } from './caching-check.ts';
 import { Chaos } from './chaos.ts';
+import { Delivery, type Envelope } from './delivery.ts';
 import { EntryDisk } from './entry-disk.ts';
 import type { EntryLog } from './entry-log.ts';
 import { type GroupStart, groupStart } from './group-start.ts';
@@ -14,6 +15,7 @@ import { Machine } from './machine.ts';
 import { membersOf } from './membership-check.ts';
 import { SimNetwork } from './network.ts';
 import { batchPayloads, type PayloadFormat, plainPayloads } from './payload.ts';
+import { Placement } from './placement.ts';
 import type { Plan } from './plan.ts';
 import { SeededRandom } from './random.ts';
 import { Replica, type ReplicaWorld } from './replica.ts';
@@ -110,7 +112,8 @@ class GroupRun {
   private readonly parts: Parts;
   private readonly replicas: Replica[] = [];
   private readonly chaos: Chaos;
-  private readonly network: SimNetwork<Message>;
+  private readonly network: SimNetwork<Envelope>;
+  private readonly placement: Placement | undefined;
   private readonly administrator: Administrator;
   private readonly batches = new BatchOrder();
   private lastCalls: 'none' | 'open' | 'answered' = 'none';
@@ -137,8 +140,8 @@ class GroupRun {
       const replica = this.replicaOf(id)!;
       return !replica.isRunning || replica.isOutOfService || replica.node.isUncertain;
     });
-    this.network = new SimNetwork<Message>(scheduler, random(Stream.network), nodeCount, (_, to, message) => {
-      this.replicaOf(to)!.receive(message);
+    this.network = new SimNetwork<Envelope>(scheduler, random(Stream.network), nodeCount, (_from, _to, envelope) => {
+      delivery.deliver(envelope);
     });
     const world: ReplicaWorld = {
       plan,
@@ -148,9 +151,14 @@ class GroupRun {
       cachingCheck: this.cachingCheck,
       payloads: parts.payloads,
       createNode: (config) => parts.createNode(config),
-      send: (message) => this.network.send(message.from, message.to, message, sizeOf(message)),
+      send: (message) => this.network.send(message.from, message.to, delivery.wrap(message), sizeOf(message)),
       hears: (from, to) => this.hears(from, to),
+      reach: (state, replica) => {
+        trace.reach(state);
+        this.chaos.trigger(state, replica);
+      },
     };
+    const delivery: Delivery = new Delivery(world, random(Stream.copies), (id) => this.replicaOf(id)!);
     for (let number = 1; number <= nodeCount; number++) {
       const isMember = number <= group.voters + group.learners;
       const disk = parts.createDisk(plan, random(Stream.machine + 2 * number), isMember ? start : undefined);
@@ -164,7 +172,8 @@ class GroupRun {
       replicas.map(({ id }) => id),
       (id) => durableOf(id).lastIndex > 0,
     );
-    this.chaos = new Chaos(scheduler, trace, this.network, replicas, this.administrator, this.load);
+    this.placement = group.moves && new Placement(world, group.moves, random(Stream.placement), replicas);
+    this.chaos = new Chaos(world, this.network, replicas, this.administrator, this.load, this.placement, delivery);
   }
 
   async run(): Promise<void> {
@@ -172,6 +181,7 @@ class GroupRun {
     this.network.linkQuality = plan.linkQuality;
     for (const replica of this.replicas) replica.start();
     this.load.start();
+    this.placement?.start();
     if (plan.layer === 'log') this.fetchSometimes(new SeededRandom(plan.seed, Stream.fetches));
     this.chaos.schedule(plan.faults);
     await this.runFor(plan.chaosMs);
@@ -287,8 +297,8 @@ class GroupRun {
 
   private explainDifference(): string | undefined {
     this.mendMembership();
-    const leadership = this.explainLeadership();
-    if (leadership !== undefined) return leadership;
+    const unsettled = this.explainLeadership() ?? this.placement?.explain();
+    if (unsettled !== undefined) return unsettled;
     const leader = this.chaos.leader()!;
     const { node } = leader;
     if (node.membership.votersOutgoing.length > 0) return 'the configuration is still joint';

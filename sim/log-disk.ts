@@ -10,7 +10,7 @@ import {
   openLogManager,
   type PartitionLog,
 } from '../src/log/index.ts';
-import type { AppendWork } from '../src/raft/index.ts';
+import type { AppendWork, Term } from '../src/raft/index.ts';
 import { copiedEntries } from './copied-entries.ts';
 import { SimulatedDisk } from './disk.ts';
 import { EntryLog } from './entry-log.ts';
@@ -45,11 +45,13 @@ export class LogDisk implements ReplicaDisk {
   unsynced: AppendWork[] = [];
   private readonly plan: Plan;
   private readonly random: SeededRandom;
-  private readonly start: GroupStart | undefined;
+  private start: Pick<GroupStart, 'entries' | 'hardState'> | undefined;
   private readonly simulated: SimulatedDisk;
   private readonly bugs: LogBugs;
   private machine: Machine | undefined;
   private isRotten = false;
+  /** The next start deletes the log. */
+  private isErased = false;
   /** Whether a write failed since the last start. */
   private hasFailed = false;
 
@@ -81,6 +83,13 @@ export class LogDisk implements ReplicaDisk {
   crashSoon(onCrash: () => void): boolean {
     this.simulated.crashAfter(this.random.between(1, CRASH_OPERATIONS_MAX), onCrash);
     return true;
+  }
+
+  erase(term: Term): void {
+    this.isErased = true;
+    this.start = { entries: [], hardState: { term, vote: 0, commit: 0 } };
+    this.durable = new EntryLog();
+    this.unsynced = [];
   }
 
   rot(place: Extract<Fault, { kind: 'bit-rot' }>['place']): void {
@@ -121,6 +130,8 @@ export class LogDisk implements ReplicaDisk {
       ownEntriesMax: limits.ownEntriesMax,
       defer: (callback) => machine.after(0, () => letGo(machine, callback)),
     });
+    if (this.isErased) await manager.delete(LOG_ID);
+    this.isErased = false;
     const opened = await manager.open(LOG_ID, settings);
     const log = this.bugs.log?.(opened) ?? opened;
     if (log.failure !== undefined) throw log.failure;
@@ -136,11 +147,12 @@ export class LogDisk implements ReplicaDisk {
     return this.storage(log, manager, settings, machine, listener);
   }
 
-  /** Writes the initial entries at the first start of a member, again if an earlier attempt did not complete. */
+  /** Writes the initial entries or term at the first start of a replica, again if an earlier attempt did not complete. */
   private async found(log: PartitionLog): Promise<void> {
     const { start } = this;
-    if (start === undefined || log.lastIndex >= start.entries.length) return;
+    if (start === undefined) return;
     const { entries, hardState } = start;
+    if (log.lastIndex >= entries.length && log.hardState.term >= hardState.term) return;
     const work = { hardState, mustSync: true, mayWait: false, snapshot: undefined, entries, responses: [] };
     this.unsynced.push(work);
     await new Promise<void>((resolve, reject) => {

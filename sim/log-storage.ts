@@ -73,6 +73,8 @@ export class LogStorage implements ReplicaStorage {
   /** The newest snapshot exported for other nodes. */
   private offered: Snapshot | undefined;
   private isExporting = false;
+  private awaitedMembershipIndex: Index = 0;
+  private durableMembershipIndex: Index = 0;
 
   constructor(
     log: PartitionLog,
@@ -138,6 +140,22 @@ export class LogStorage implements ReplicaStorage {
     // Allowed during retention too, because everything up to here is applied.
     this.log.commitTo(index);
     this.log.setMembership(index, membership);
+  }
+
+  /** The log does not report that, so this waits for a later write. */
+  get isMembershipDurable(): boolean {
+    const index = this.listener.configuredIndex;
+    if (index > this.awaitedMembershipIndex && !this.hasFailed && !this.isInstalling) {
+      this.awaitedMembershipIndex = index;
+      this.machine.settleSoon();
+      const note = (): void => {
+        this.durableMembershipIndex = index;
+      };
+      this.log.resume().then(note, () => {
+        this.awaitedMembershipIndex = 0;
+      });
+    }
+    return this.durableMembershipIndex >= index;
   }
 
   /**

@@ -39,6 +39,8 @@ export interface GroupPlan {
   readonly storageStallTicks: number;
   /** A node compacts its log after this many applied entries; 0: only when a fault requests it. */
   readonly compactEveryEntries: number;
+  /** Missing: an administrator changes the members, and nodes keep their logs. */
+  readonly moves?: MovesPlan;
   /** Missing: there is no write caching. */
   readonly caching?: {
     readonly flushMs: number;
@@ -47,6 +49,14 @@ export interface GroupPlan {
     /** Whether a leader notices at its next tick that a voter cannot be heard. */
     readonly seesGone: boolean;
   };
+}
+
+/** Replicas move as in a cluster, and nodes erase the logs that have moved away. */
+export interface MovesPlan {
+  /** Maximum time for which a running node acts on outdated metadata. */
+  readonly metadataLagMsMax: number;
+  /** Maximum time for the copy of a snapshot. */
+  readonly copyMsMax: number;
 }
 
 export interface StoragePlan {
@@ -62,6 +72,8 @@ export interface StoragePlan {
   readonly entriesAtHand: number;
   /** Chance per thousand that no snapshot is available when one is requested. */
   readonly snapshotMissingPermille: number;
+  /** Whether an applied change of members is stored as committed, as the real log does. Missing: it is not. */
+  readonly storesMembership?: boolean;
 }
 
 /** Limits of the real log, so small that a run exceeds WAL files, segments and memory. */

@@ -1,4 +1,19 @@
-const GROUP = [] as const;
+const GROUP = [
+  'a new leader takes over',
+  'a joint configuration is in force',
+  'a leader is elected in a joint configuration',
+  'a snapshot is being copied',
+  'a snapshot is being installed',
+  'an empty replica is opened',
+  'an empty replica is asked to vote',
+  'an empty replica hears a deposed leader',
+  'a node erases its log',
+  'an erased replica is opened again',
+  'an erased replica gets its first entries',
+  'a message for an erased replica reaches its successor',
+  'a node keeps its log while it is removed and added again',
+  'a replica loses its disk during a move',
+] as const;
 
 const LOG = [] as const;
 

@@ -1,4 +1,13 @@
-import type { AppendWork, Entry, EntryLoad, Index, MembershipConfig, Snapshot, Storage } from '../src/raft/index.ts';
+import type {
+  AppendWork,
+  Entry,
+  EntryLoad,
+  Index,
+  MembershipConfig,
+  Snapshot,
+  Storage,
+  Term,
+} from '../src/raft/index.ts';
 import type { EntryLog } from './entry-log.ts';
 import type { Fault, UnsyncedFate } from './faults.ts';
 import type { Machine } from './machine.ts';
@@ -55,6 +64,8 @@ export interface ReplicaStorage {
   committed(index: Index): void;
   /** A membership change at `index` was applied. */
   configured(index: Index, membership: MembershipConfig): void;
+  /** Whether a restart would find all membership changes committed that were applied. */
+  readonly isMembershipDurable: boolean;
   /** False: accept no more requests for now. */
   readonly hasRoom: boolean;
   /** Compares what a consumer would read from `fromOffset` on with what was committed. */
@@ -89,6 +100,8 @@ export interface ReplicaDisk {
   crash(fate: UnsyncedFate): void;
   /** Cuts the power within one of the next operations, then calls `onCrash`. False or absent: not supported. */
   crashSoon?(onCrash: () => void): boolean;
+  /** Replaces the log of a stopped replica by an empty one, which begins in `term`. */
+  erase(term: Term): void;
   /** Flips stored bits, which the next recovery finds. */
   rot(place: Extract<Fault, { kind: 'bit-rot' }>['place']): void;
 }

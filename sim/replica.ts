@@ -15,6 +15,7 @@ import {
   type Ready,
   type Snapshot,
   type Storage,
+  type Term,
 } from '../src/raft/index.ts';
 import { AppliedState } from './applied-state.ts';
 import type { CachingCheck } from './caching-check.ts';
@@ -25,6 +26,7 @@ import type { CrashPoint, UnsyncedFate } from './faults.ts';
 import type { Machine } from './machine.ts';
 import type { PayloadFormat } from './payload.ts';
 import type { GroupPlan, Plan } from './plan.ts';
+import type { RareState } from './rare-states.ts';
 import type { AppendListener, CommittedBatches, ReplicaDisk, ReplicaStorage } from './replica-disk.ts';
 import type { SafetyChecker, Witness } from './safety.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -43,6 +45,8 @@ export interface ReplicaWorld {
   send(message: Message): boolean;
   /** Whether a heartbeat between the processes of two nodes would arrive. */
   hears(from: NodeId, to: NodeId): boolean;
+  /** Counts the state, and starts the faults that wait for it. */
+  reach(state: RareState, replica: Replica): void;
 }
 
 /**
@@ -62,6 +66,12 @@ export class Replica implements Witness {
   readonly disk: ReplicaDisk;
   /** Its disk was found damaged. It stays out of service until an administrator replaces it. */
   isDamaged = false;
+  /** False: the machine runs without a replica of the group. */
+  hasLog = true;
+  /** How often it has erased its log. */
+  erasures = 0;
+  /** It stays down, whatever else would start it. */
+  isKeptDown = false;
   private readonly world: ReplicaWorld;
   private core: RaftNode | undefined;
   private storage: ReplicaStorage | undefined;
@@ -76,6 +86,7 @@ export class Replica implements Witness {
   private isFailed = false;
   private applyQueue: (readonly Entry[])[] = [];
   private isApplying = false;
+  private isCrashDue = false;
   private plannedCrash:
     | { readonly point: CrashPoint; readonly unsynced: UnsyncedFate; readonly downMs: number }
     | undefined;
@@ -110,6 +121,21 @@ export class Replica implements Witness {
     return this.isRunning && this.isFailed;
   }
 
+  /** Whether its storage has failed, or a fault is waiting to end its process. */
+  get isAboutToStop(): boolean {
+    const { failsNextSync, isFull } = this.disk.condition;
+    return this.isFailed || this.isCrashDue || failsNextSync || isFull;
+  }
+
+  /** An index at which its membership was in force already. */
+  get configuredIndex(): Index {
+    return this.state.configuredIndex || this.state.snapshotIndex;
+  }
+
+  get isMembershipDurable(): boolean {
+    return this.storage!.isMembershipDurable;
+  }
+
   get isLogShown(): boolean {
     return !this.isInAdvance;
   }
@@ -119,9 +145,34 @@ export class Replica implements Witness {
   }
 
   start(): void {
-    if (this.machine.isUp || this.isDamaged) return;
+    if (this.machine.isUp || this.isDamaged || this.isKeptDown) return;
     this.machine.start();
     this.note('start', this.machine.incarnation);
+    if (this.hasLog) this.open();
+  }
+
+  /** Ends the replica and deletes its log. The machine keeps running. */
+  erase(): void {
+    const { isUp } = this.machine;
+    this.crash('all-kept', -1);
+    this.note('erase');
+    this.world.checker.erasing(this.id);
+    this.disk.erase(0);
+    this.hasLog = false;
+    this.erasures++;
+    this.world.reach('a node erases its log', this);
+    if (isUp) this.start();
+  }
+
+  /** Opens a replica without entries on a running machine; see ReplicaOpener. */
+  openEmpty(leaderEpoch: Term): void {
+    this.note('open empty', leaderEpoch);
+    this.disk.erase(leaderEpoch);
+    this.hasLog = true;
+    this.open();
+  }
+
+  private open(): void {
     const incarnation = this.machine.incarnation;
     this.disk.open(this.machine, this.storageListener(), (storage) => {
       if (incarnation !== this.machine.incarnation || !this.machine.isUp) return;
@@ -144,6 +195,7 @@ export class Replica implements Witness {
   crash(unsynced: UnsyncedFate, downMs: number): void {
     if (!this.machine.isUp) return;
     this.note('crash', downMs);
+    this.isCrashDue = this.plannedCrash !== undefined;
     this.machine.stop();
     this.disk.crash(unsynced);
     this.forgetLife();
@@ -157,6 +209,7 @@ export class Replica implements Witness {
       this.crash(unsynced, downMs);
       return;
     }
+    this.isCrashDue = true;
     const isInDisk = point === 'before-write' || point === 'before-sync' || point === 'in-recovery';
     if (point === 'in-recovery') this.crash(unsynced, 0);
     if (isInDisk && this.disk.crashSoon?.(() => this.crash(unsynced, downMs))) return;
@@ -171,10 +224,21 @@ export class Replica implements Witness {
     this.machine.run(() => {
       this.call(() => {
         this.note('receive', message.from, message.term, message.type, () => describeMessage(message));
+        if (this.node.lastIndex === 0 && !this.admitsWhileEmpty(message)) return;
         this.world.checker.asked(this, message);
         this.node.step(message);
       });
     });
+  }
+
+  /** See FollowerChecks: a heartbeat may refer to the log of an earlier replica. */
+  private admitsWhileEmpty(message: Message): boolean {
+    const { type, term } = message;
+    const isVote = type === MessageType.Vote || type === MessageType.PreVote;
+    if (isVote) this.world.reach('an empty replica is asked to vote', this);
+    if (type !== MessageType.Heartbeat) return true;
+    if (term < this.node.term) this.world.reach('an empty replica hears a deposed leader', this);
+    return message.commit === 0 || term < this.node.term;
   }
 
   /** Handles a client's write of about `sizeBytes`. */
@@ -270,6 +334,8 @@ export class Replica implements Witness {
     if (storage.startsApplied) this.catchUpMembership(storage);
     world.checker.started(this);
     this.note('recovered', this.applied, storage.handedOut.lastIndex, this.node.term);
+    if (this.node.lastIndex === 0) this.world.reach('an empty replica is opened', this);
+    if (this.node.lastIndex === 0 && this.erasures > 0) this.world.reach('an erased replica is opened again', this);
     this.scheduleTick(random.below(group.tickMs));
     this.pump();
   }
@@ -322,6 +388,8 @@ export class Replica implements Witness {
   private catchUpTicks(): void {
     const tickUs = this.world.plan.group.tickMs * 1000;
     const due = Math.floor((this.machine.localUs() - this.startedUs) / tickUs);
+    // A server does not make up for the ticks of a pause, so a leader outlasts it.
+    if (this.world.plan.group.moves !== undefined) this.ticksDone = Math.max(this.ticksDone, due - 1);
     while (this.ticksDone < due) {
       this.ticksDone++;
       this.wakeIfAlone();
@@ -358,6 +426,7 @@ export class Replica implements Witness {
     const { append } = ready;
     const isAdvancing = this.world.plan.group.storageMode === 'advance';
     if (ready.roleChanged) this.note('role', ready.leader, this.node.term, 0, () => this.describeRole(ready));
+    if (ready.roleChanged && ready.role === 'leader') this.noteElected();
     if (append !== undefined) this.handOut(append, ready);
     if (!this.isRunning) return;
     this.world.checker.observe(this);
@@ -381,11 +450,18 @@ export class Replica implements Witness {
     }
   }
 
+  private noteElected(): void {
+    this.world.reach('a new leader takes over', this);
+    const isJoint = this.node.membership.votersOutgoing.length > 0;
+    if (isJoint) this.world.reach('a leader is elected in a joint configuration', this);
+  }
+
   private handOut(work: AppendWork, ready: Ready): void {
     const { entries, hardState } = work;
     this.note('append', entries[0]?.index ?? 0, entries.length, hardState?.term ?? 0, () => describeWork(work));
     if (this.isFailed) return;
     this.world.checker.handedOut(this, work, ready.role);
+    if (work.snapshot !== undefined) this.world.reach('a snapshot is being installed', this);
     this.storage!.append(work);
   }
 
@@ -418,6 +494,8 @@ export class Replica implements Witness {
     if (!this.isRunning) return;
     if (work.hardState !== undefined) this.world.checker.hardStateDurable(this.id, work.hardState);
     this.note('durable', work.entries.at(-1)?.index ?? 0, work.hardState?.term ?? 0);
+    const isFirst = work.snapshot !== undefined ? this.applied === 0 : work.entries[0]?.index === 1;
+    if (isFirst && this.erasures > 0) this.world.reach('an erased replica gets its first entries', this);
     const { storageMode } = this.world.plan.group;
     if (work.snapshot !== undefined && work.snapshot.index > this.applied) this.install(work.snapshot);
     if (storageMode === 'advance') {
@@ -479,6 +557,7 @@ export class Replica implements Witness {
     for (const entry of entries) {
       if (!this.state.apply(entry, this, this.world.checker)) continue;
       if (entry.kind === EntryKind.ConfChange) this.applyChange(entry);
+      if (!this.isRunning) return;
       this.calls.applied(entry, this.world.payloads.writeIdOf(entry));
     }
     if (entries.length === 0) return;
@@ -496,8 +575,10 @@ export class Replica implements Witness {
     const after = this.node.applyConfChange(change);
     this.state.configure(after);
     this.storage!.configured(entry.index, after);
+    if (!this.isRunning) return;
     this.note('configured', entry.index, 0, 0, () => JSON.stringify(after));
     this.world.checker.applied(this, entry.index, change, before, after);
+    if (after.votersOutgoing.length > 0) this.world.reach('a joint configuration is in force', this);
   }
 
   private install(snapshot: Snapshot): void {

@@ -88,6 +88,8 @@ export class SafetyChecker {
   private readonly memberships: (MembershipConfig | undefined)[] = [];
   private readonly seen = new Map<NodeId, Seen>();
   private readonly durableTerms = new Map<NodeId, Term>();
+  /** What a node has acknowledged still counts if it loses its disk afterwards. */
+  private readonly erasedLogs = new Map<NodeId, EntryLog>();
 
   /**
    * All members start from `start`. `durableOf`: what a node would find after a power failure. `onCommitted`: called
@@ -140,6 +142,12 @@ export class SafetyChecker {
       handedTerm: handedOut.hardState.term,
       handedVote: votedFor(handedOut.hardState.vote),
     });
+  }
+
+  /** Called before a node erases its log, and with it its term. */
+  erasing(id: NodeId): void {
+    this.erasedLogs.set(id, this.durableOf(id));
+    this.durableTerms.delete(id);
   }
 
   /** Called before a vote request reaches the core, whose current log decides whether it may grant the vote. */
@@ -439,10 +447,9 @@ export class SafetyChecker {
       check(last === term, 'commit by counting the current term only', () => {
         return `leader ${id} of term ${term} commits ${commitIndex} of term ${last}`;
       });
-      const isDurable = (voter: NodeId): boolean => {
-        const log = this.durableOf(voter);
-        return log.firstIndex > commitIndex || log.term(commitIndex) === last;
-      };
+      const isIn = (log: EntryLog | undefined): boolean =>
+        log !== undefined && (log.firstIndex > commitIndex || log.term(commitIndex) === last);
+      const isDurable = (voter: NodeId): boolean => isIn(this.durableOf(voter)) || isIn(this.erasedLogs.get(voter));
       check(hasQuorum(membership, isDurable), 'commit only on a durable quorum', () => {
         return `leader ${id} commits ${commitIndex}, which is not on the disks of a quorum of ${describeMembership(membership)}`;
       });

@@ -2,15 +2,18 @@ import {
   type CrashPoint,
   FAULT_KINDS,
   type Fault,
-  type FaultKind,
   LEADER,
   type MembershipRequest,
+  type SingleFaultKind,
+  SUBJECT,
   type Target,
   type UnsyncedFate,
 } from './faults.ts';
+import { withMoves } from './move-swarm.ts';
 import type { LinkQuality } from './network.ts';
 import type { GroupPlan, Layer, LoadPlan, LogLimits, Plan, StoragePlan } from './plan.ts';
 import { SeededRandom } from './random.ts';
+import type { RareState } from './rare-states.ts';
 
 /** Random streams of one seed, kept apart so that a change in one does not affect the others. */
 export const Stream = {
@@ -23,6 +26,10 @@ export const Stream = {
   fetches: 7,
   overlappingChanges: 8,
   caching: 9,
+  triggers: 10,
+  sequences: 11,
+  placement: 12,
+  copies: 13,
   machine: 100,
 } as const;
 
@@ -46,11 +53,27 @@ const MEMBERSHIP_REQUESTS: readonly MembershipRequest[] = [
 ];
 
 /** Faults that are dangerous in combination. Some runs use only one of these sets. */
-const THEMES: readonly (readonly FaultKind[])[] = [
+const THEMES: readonly (readonly SingleFaultKind[])[] = [
   ['partition', 'one-way', 'cut-link', 'bridge', 'transfer', 'pause'],
   ['crash', 'crash-all', 'sync-error', 'hang-disk', 'transfer'],
   ['membership', 'transfer', 'crash', 'partition', 'compact'],
 ];
+
+/** States for which single faults may wait. */
+const TRIGGERS: readonly RareState[] = [
+  'a new leader takes over',
+  'a joint configuration is in force',
+  'a snapshot is being copied',
+  'a snapshot is being installed',
+  'an empty replica is opened',
+  'a node erases its log',
+];
+
+/** What is added to the single faults of a plan. Seeds take turns, so that a short range of them has each. */
+const SEQUENCES: Readonly<Record<Layer, readonly (((plan: Plan, random: SeededRandom) => Plan) | undefined)[]>> = {
+  core: [withMoves, undefined, undefined, withMoves, undefined, undefined, undefined],
+  log: [withMoves, undefined, undefined, withMoves, undefined, undefined, undefined],
+};
 
 /**
  * Creates a plan from a seed. Swarm testing (Groce and others, 2012): each seed enables a random subset of faults and
@@ -58,14 +81,20 @@ const THEMES: readonly (readonly FaultKind[])[] = [
  * never.
  */
 export function makePlan(seed: number, layer: Layer): Plan {
+  const drawn = singleFaultsPlan(seed, layer);
+  const sequences = SEQUENCES[layer];
+  const plan = sequences[seed % sequences.length]?.(drawn, new SeededRandom(seed, Stream.sequences)) ?? drawn;
+  return { ...plan, faults: plan.faults.toSorted((left, right) => left.atMs - right.atMs) };
+}
+
+function singleFaultsPlan(seed: number, layer: Layer): Plan {
   const random = new SeededRandom(seed, Stream.plan);
   const group = groupPlan(random, layer);
   const chaosMs = random.pick([4_000, 8_000, 15_000, 30_000]);
   const share = random.pick([250, 500]);
-  const drawn = random.permille(400) ? random.pick(THEMES) : FAULT_KINDS.filter(() => random.permille(share));
-  // During a change of voters, a lost disk could become one that the group needs.
-  const kinds = drawn.includes('bit-rot') ? drawn.filter((kind) => kind !== 'membership') : drawn;
+  const kinds = random.permille(400) ? random.pick(THEMES) : FAULT_KINDS.filter(() => random.permille(share));
   const gapMs = random.pick([150, 400, 1_000, 2_500]);
+  const faults = faultSchedule(new SeededRandom(seed, Stream.faults), kinds, group, chaosMs, gapMs);
   return {
     seed,
     layer,
@@ -76,9 +105,9 @@ export function makePlan(seed: number, layer: Layer): Plan {
     linkQuality: linkPlan(random),
     chaosMs,
     settleMs: 60 * group.electionTicks * group.tickMs,
-    faults: withOverlappingChanges(
-      new SeededRandom(seed, Stream.overlappingChanges),
-      faultSchedule(new SeededRandom(seed, Stream.faults), kinds, group, chaosMs, gapMs),
+    faults: withTriggers(
+      new SeededRandom(seed, Stream.triggers),
+      withOverlappingChanges(new SeededRandom(seed, Stream.overlappingChanges), faults),
     ),
   };
 }
@@ -173,7 +202,7 @@ function linkPlan(random: SeededRandom): LinkQuality {
 /** Creates faults of the enabled kinds, about `gapMs` apart, sometimes several at once. */
 function faultSchedule(
   random: SeededRandom,
-  kinds: readonly FaultKind[],
+  kinds: readonly SingleFaultKind[],
   group: GroupPlan,
   chaosMs: number,
   gapMs: number,
@@ -198,7 +227,17 @@ function withOverlappingChanges(random: SeededRandom, faults: readonly Fault[]):
   });
 }
 
-function makeFault(random: SeededRandom, kind: FaultKind, atMs: number, group: GroupPlan): Fault {
+/** Lets some faults wait for a state, since most states are too short to be hit by chance. */
+function withTriggers(random: SeededRandom, faults: readonly Fault[]): Fault[] {
+  const share = random.pick([0, 100, 300]);
+  return faults.map((fault) => {
+    if (!random.permille(share)) return fault;
+    const waiting = { ...fault, when: random.pick(TRIGGERS), afterMs: random.pick([0, 0, 2, 20]) };
+    return 'node' in waiting && random.permille(500) ? { ...waiting, node: SUBJECT } : waiting;
+  });
+}
+
+function makeFault(random: SeededRandom, kind: SingleFaultKind, atMs: number, group: GroupPlan): Fault {
   const nodeCount = group.voters + group.learners + group.spares;
   const electionMs = group.electionTicks * group.tickMs;
   const node = target(random, nodeCount);
@@ -216,6 +255,8 @@ function makeFault(random: SeededRandom, kind: FaultKind, atMs: number, group: G
       };
     case 'crash-all':
       return { atMs, kind, unsynced, downMs: random.below(electionMs) };
+    case 'restart-all':
+      return { atMs, kind, unsynced, downMs: Array.from({ length: nodeCount }, () => random.below(2 * forMs)) };
     case 'pause':
     case 'hang-disk':
     case 'full-disk':
