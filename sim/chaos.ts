@@ -87,6 +87,7 @@ export class Chaos {
     for (const replica of this.replicas) {
       replica.cancelPlannedCrash();
       replica.disk.condition.failsNextSync = false;
+      replica.disk.condition.stall = undefined;
       if (!replica.isOutOfService) replica.start();
     }
     this.restartFailed();
@@ -124,6 +125,23 @@ export class Chaos {
           replica.crash(fault.unsynced, -1);
           this.until(fault.downMs[position] ?? 0, () => replica.start());
         }
+        break;
+      case 'stop':
+        this.on(fault.node, (replica) => this.stop(replica, fault.downMs, fault.damagesLastWrite));
+        break;
+      case 'stall':
+        this.on(fault.node, ({ disk }) => {
+          disk.condition.stall = { work: fault.work, forUs: fault.forMs * 1000 };
+        });
+        break;
+      case 'new-log':
+        this.on(fault.node, ({ disk, machine }) => machine.run(() => disk.addNeighbour?.()));
+        break;
+      case 'expire':
+        this.on(fault.node, (replica) => replica.expireOldest());
+        break;
+      case 'upload':
+        this.leader()?.upload();
         break;
       case 'absence':
         this.on(fault.node, (replica) => this.beginAbsence(replica, fault.isFrozen));
@@ -245,8 +263,10 @@ export class Chaos {
         break;
       case 'full-disk':
         condition.isFull = true;
+        condition.refusesOverwrites = fault.refusesOverwrites === true;
         this.until(fault.forMs, () => {
           condition.isFull = false;
+          condition.refusesOverwrites = false;
           if (replica.isOutOfService) replica.crash('prefix-kept', 0);
         });
         break;
@@ -276,6 +296,16 @@ export class Chaos {
     if (this.placement?.canDoWithout(replica.id) !== true || !replica.hasLog || !this.mayLoseDisk(replica)) return;
     replica.crash('all-lost', downMs);
     this.placement.wipe(replica);
+  }
+
+  private stop(replica: Replica, downMs: number, damagesLastWrite: boolean): void {
+    const isDamaged = damagesLastWrite && replica.isRunning && this.mayLoseDisk(replica);
+    if (isDamaged) this.rotten.add(replica);
+    replica.stop(downMs, () => {
+      if (!isDamaged) return;
+      replica.disk.rot('last-write');
+      this.trace.reach('the last write before an orderly stop is damaged');
+    });
   }
 
   private rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'], replica: Replica): void {

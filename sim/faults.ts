@@ -23,6 +23,9 @@ export type UnsyncedFate = 'all-lost' | 'prefix-kept' | 'all-kept' | 'torn';
 /** The step of its work at which a node crashes. It continues to run until then. */
 export type CrashPoint = 'at-once' | 'before-write' | 'before-sync' | 'after-sync' | 'after-apply' | 'in-recovery';
 
+/** Work of the real log that a fault can stall. */
+export type SlowWork = 'compaction' | 'snapshot' | 'read' | 'commit' | 'checkpoint';
+
 /** A membership change that an administrator requests from the leader. The running simulation picks suitable nodes. */
 export type MembershipRequest =
   | 'add-voter'
@@ -68,7 +71,22 @@ export type Fault = FaultTime &
     | { readonly kind: 'slow-disk'; readonly node: Target; readonly delayMs: number; readonly forMs: number }
     | { readonly kind: 'hang-disk'; readonly node: Target; readonly forMs: number }
     | { readonly kind: 'sync-error'; readonly node: Target; readonly downMs: number }
-    | { readonly kind: 'full-disk'; readonly node: Target; readonly forMs: number }
+    | {
+        readonly kind: 'full-disk';
+        readonly node: Target;
+        readonly forMs: number;
+        readonly refusesOverwrites?: boolean;
+      }
+    /** The next operation of this work on the disk waits, while all others go on. */
+    | { readonly kind: 'stall'; readonly node: Target; readonly work: SlowWork; readonly forMs: number }
+    /** Retention removes the oldest segment of a compacted log. */
+    | { readonly kind: 'expire'; readonly node: Target }
+    /** An orderly stop. */
+    | { readonly kind: 'stop'; readonly node: Target; readonly downMs: number; readonly damagesLastWrite: boolean }
+    /** The node creates the log of another partition. */
+    | { readonly kind: 'new-log'; readonly node: Target }
+    /** The leader appends the entry that follows an upload to an object store. */
+    | { readonly kind: 'upload' }
     | { readonly kind: 'bit-rot'; readonly node: Target; readonly place: 'log' | 'snapshot' | 'hard-state' }
     | { readonly kind: 'clock-rate'; readonly node: Target; readonly partsPerMillion: number; readonly forMs: number }
     | { readonly kind: 'wall-jump'; readonly node: Target; readonly byMs: number }
@@ -109,6 +127,8 @@ export const FAULT_KINDS = [
   'sync-error',
   'full-disk',
   'bit-rot',
+  'stall',
+  'stop',
   'clock-rate',
   'wall-jump',
   'transfer',

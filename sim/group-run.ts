@@ -1,6 +1,7 @@
 import { AssertionError } from '../src/base/index.ts';
 import { type Entry, EntryKind, type Message, type NodeId, type RaftConfig, type RaftNode } from '../src/raft/index.ts';
 import { Administrator } from './administrator.ts';
+import { BatchOrder } from './batch-order.ts';
 import { CachingCheck } from './caching-check.ts';
 import { Chaos } from './chaos.ts';
 import { Delivery, type Envelope } from './delivery.ts';
@@ -10,7 +11,6 @@ import { type GroupStart, groupStart } from './group-start.ts';
 import { History } from './history.ts';
 import { Load } from './load.ts';
 import { type LogBugs, LogDisk } from './log-disk.ts';
-import { BatchOrder } from './log-storage.ts';
 import { Machine } from './machine.ts';
 import { membersOf } from './membership-check.ts';
 import { SimNetwork } from './network.ts';
@@ -61,6 +61,7 @@ export interface RunResult {
 
 /** Maximum time between two fetches of consumers. */
 const FETCH_US_MAX = 100_000;
+const WHOLE_READ_PERMILLE = 400;
 /** Interval at which the healed group is checked. */
 const POLL_MS = 100;
 /** A group that still makes progress may take this many times the limit. */
@@ -115,12 +116,13 @@ class GroupRun {
   private readonly network: SimNetwork<Envelope>;
   private readonly placement: Placement | undefined;
   private readonly administrator: Administrator;
-  private readonly batches = new BatchOrder();
+  private readonly batches: BatchOrder;
   private lastCalls: 'none' | 'open' | 'answered' = 'none';
 
   constructor(plan: Plan, parts: Parts, trace: Trace) {
     this.plan = plan;
     this.parts = parts;
+    this.batches = new BatchOrder(plan.limits.compactionMs !== undefined);
     const { scheduler, replicas } = this;
     const { group, seed } = plan;
     scheduler.settlesAlways = false;
@@ -194,7 +196,11 @@ class GroupRun {
   private fetchSometimes(random: SeededRandom): void {
     this.scheduler.after(random.between(1_000, FETCH_US_MAX), () => {
       const replica = random.pick(this.replicas);
-      replica.fetch(this.batches, random.below(this.batches.nextOffset + 1), random.pick([1, 5_000, 1 << 20]));
+      const offset = random.below(this.batches.nextOffset + 1);
+      // A gap in a compacted log is noticed only by a read that comes across it.
+      const isWhole = this.plan.limits.compactionMs !== undefined && random.permille(WHOLE_READ_PERMILLE);
+      if (isWhole) replica.fetch(this.batches, 0, 1 << 20, true);
+      else replica.fetch(this.batches, offset, random.pick([1, 5_000, 1 << 20]), false);
       this.fetchSometimes(random);
     });
   }

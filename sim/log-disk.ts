@@ -16,15 +16,20 @@ import { SimulatedDisk } from './disk.ts';
 import { EntryLog } from './entry-log.ts';
 import type { Fault, UnsyncedFate } from './faults.ts';
 import type { GroupStart } from './group-start.ts';
+import { checkCause } from './log-errors.ts';
 import { LogStorage } from './log-storage.ts';
+import { LogWatch } from './log-watch.ts';
 import type { Machine } from './machine.ts';
+import { NeighbourLogs } from './neighbour-logs.ts';
 import type { Plan } from './plan.ts';
 import type { SeededRandom } from './random.ts';
 import { explainRecovery } from './recovery-check.ts';
 import type { AppendListener, DiskCondition, ReplicaDisk, ReplicaStorage } from './replica-disk.ts';
 import { check } from './violation.ts';
+import { watchedDisk } from './watched-disk.ts';
 
 const LOG_ID: LogId = { topic: 'simulated', topicId: 'c2ltdWxhdGVkLWxvZw', partition: 0 };
+const FILE_DELETE_DELAY_MS = 200;
 const HANG_POLL_US = 10_000;
 /** A server that cannot start because its disk is full or fails is restarted after this time. */
 const RESTART_US = 50_000;
@@ -49,6 +54,12 @@ export class LogDisk implements ReplicaDisk {
   private readonly simulated: SimulatedDisk;
   private readonly bugs: LogBugs;
   private machine: Machine | undefined;
+  private readonly neighbours = new NeighbourLogs();
+  /** The process that has recovered the log. */
+  private running: { manager: LogManager; storage: LogStorage; listener: AppendListener } | undefined;
+  private watch: LogWatch | undefined;
+  /** How the last process has ended. */
+  private lastEnd: 'power' | 'kill' | 'orderly' = 'power';
   private isRotten = false;
   /** The next start deletes the log. */
   private isErased = false;
@@ -76,8 +87,35 @@ export class LogDisk implements ReplicaDisk {
   }
 
   crash(fate: UnsyncedFate): void {
+    this.running = undefined;
+    this.lastEnd = fate === 'all-kept' ? 'kill' : 'power';
     if (fate === 'all-kept') this.simulated.kill();
     else this.simulated.crash();
+  }
+
+  close(done: () => void): void {
+    const { running, machine } = this;
+    this.running = undefined;
+    if (running?.storage.close() !== true) {
+      done();
+      return;
+    }
+    const { metrics } = running.manager;
+    const { checkpointCount } = metrics;
+    machine!.settleSoon();
+    void running.manager.close().then(() => {
+      machine!.after(0, () => {
+        const isClean = metrics.checkpointCount > checkpointCount && !this.hasFailed;
+        done();
+        if (isClean) this.lastEnd = 'orderly';
+      });
+    });
+  }
+
+  addNeighbour(): void {
+    if (this.running === undefined) return;
+    this.machine!.settleSoon();
+    void this.neighbours.create(this.running.manager, this.machine!, this.running.listener);
   }
 
   crashSoon(onCrash: () => void): boolean {
@@ -92,7 +130,11 @@ export class LogDisk implements ReplicaDisk {
     this.unsynced = [];
   }
 
-  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place']): void {
+  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'] | 'last-write'): void {
+    if (place === 'last-write') {
+      this.rotLastCommit();
+      return;
+    }
     const paths = this.simulated.paths().filter((path) => isFileFor(place, path));
     if (paths.length === 0) return;
     const path = this.random.pick(paths);
@@ -103,24 +145,47 @@ export class LogDisk implements ReplicaDisk {
     this.simulated.rot(path, this.random.below(used), 1 << this.random.below(8));
   }
 
+  private rotLastCommit(): void {
+    const { path = '', lastPosition = 0 } = this.watch?.lastCommit ?? {};
+    if (!this.simulated.paths().includes(path) || lastPosition >= this.simulated.contents(path).length) return;
+    this.isRotten = true;
+    this.simulated.rot(path, lastPosition, 1);
+  }
+
   private async recover(machine: Machine, listener: AppendListener): Promise<ReplicaStorage | undefined> {
     const { limits, group } = this.plan;
+    const { compactionMs } = limits;
+    const watch = new LogWatch(
+      machine,
+      this.condition,
+      listener,
+      limits,
+      this.lastEnd === 'kill' ? this.watch : undefined,
+    );
+    this.watch = watch;
+    const disk = watchedDisk(this.simulated.mount(), watch.before);
     const settings = {
       ...DEFAULT_LOG_SETTINGS,
       segmentBytesMax: limits.segmentBytesMax,
       indexIntervalBytes: limits.indexIntervalBytes,
       retentionMs: -1,
+      fileDeleteDelayMs: FILE_DELETE_DELAY_MS,
+      cleanupCompact: compactionMs !== undefined,
+      minCleanableDirtyRatio: 0.1,
       writeCaching: group.caching && { flushMs: group.caching.flushMs, flushBytes: 20_000, flushRecords: 1_000 },
     };
     let fatal: LogError | undefined;
     const manager = await openLogManager({
-      disk: this.bugs.disk?.(this.simulated.mount()) ?? this.simulated.mount(),
+      disk: this.bugs.disk?.(disk) ?? disk,
       clock: machine.clock,
       random: machine.random,
       logger: silentLogger,
       onFatal: (error) => {
         fatal = error;
-        machine.after(0, () => listener.failed());
+        machine.after(0, () => {
+          if (!this.isRotten) checkCause(machine.id, error);
+          listener.failed();
+        });
       },
       defaultSettings: settings,
       tailBytesMax: limits.tailBytesMax,
@@ -128,23 +193,33 @@ export class LogDisk implements ReplicaDisk {
       walSlotBytes: limits.walSlotBytes,
       openFilesMax: limits.openFilesMax,
       ownEntriesMax: limits.ownEntriesMax,
+      maintenance: () => (compactionMs === undefined ? {} : { cleanerBackoffMs: compactionMs }),
       defer: (callback) => machine.after(0, () => letGo(machine, callback)),
     });
     if (this.isErased) await manager.delete(LOG_ID);
     this.isErased = false;
+    // Compaction and retention wait until the replica has read the log.
+    const settingsOf = (id: LogId): LogSettings | undefined => this.running?.storage.settingsOf(id);
+    manager.setCurrentSettings(async () => settingsOf);
     const opened = await manager.open(LOG_ID, settings);
     const log = this.bugs.log?.(opened) ?? opened;
     if (log.failure !== undefined) throw log.failure;
     const recovered = await readAll(log);
-    const difference = explainRecovery(this.durable, this.unsynced, recovered, this.hasFailed);
-    if (this.isRotten && difference !== undefined) return undefined;
+    const difference =
+      explainRecovery(this.durable, this.unsynced, recovered, this.hasFailed) ??
+      (await this.neighbours.explainLoss(manager));
+    // Damage of the last write looks like a torn one, unless an orderly stop has followed it.
+    if (this.isRotten && difference !== undefined && this.lastEnd !== 'orderly') return undefined;
     check(difference === undefined, 'recovery keeps what was synced', () => `node ${machine.id}: ${difference}`);
     this.durable = recovered;
     this.unsynced = [];
     this.hasFailed = false;
     await this.found(log);
     if (fatal !== undefined) throw fatal;
-    return this.storage(log, manager, settings, machine, listener);
+    const storage = this.storage(log, manager, settings, machine, listener);
+    this.running = { manager, storage, listener };
+    watch.follow(opened);
+    return storage;
   }
 
   /** Writes the initial entries or term at the first start of a replica, again if an earlier attempt did not complete. */
@@ -176,7 +251,7 @@ export class LogDisk implements ReplicaDisk {
     settings: LogSettings,
     machine: Machine,
     listener: AppendListener,
-  ): ReplicaStorage {
+  ): LogStorage {
     const onDurable = (work: AppendWork): void => {
       this.durable.store(work);
       this.unsynced.shift();
@@ -187,7 +262,7 @@ export class LogDisk implements ReplicaDisk {
     const onFailed = (): void => {
       this.hasFailed = true;
     };
-    const witness = { onHandedOut, onDurable, onFailed };
+    const witness = { onHandedOut, onDurable, onFailed, isRotten: () => this.isRotten };
     return new LogStorage(log, manager, settings, this.durable.copy(), machine, listener, witness);
   }
 
@@ -202,6 +277,7 @@ export class LogDisk implements ReplicaDisk {
       done(undefined);
       return;
     }
+    checkCause(machine.id, error);
     const isDamaged = error instanceof LogError && error.reason === 'damaged';
     check(!isDamaged, 'recovery keeps what was synced', () => {
       return `node ${machine.id} finds damage where nothing was damaged: ${error.message}`;
@@ -245,6 +321,9 @@ function conditionOf(disk: SimulatedDisk): DiskCondition {
     },
     set failsNextSync(fails: boolean) {
       disk.failsNextSync = fails;
+    },
+    set refusesOverwrites(refuses: boolean) {
+      disk.refusesWrites = refuses;
     },
     get isFull() {
       return disk.capacityBytes !== Number.POSITIVE_INFINITY;

@@ -1,6 +1,7 @@
 import {
   DiskError,
   LogError,
+  type LogId,
   type LogManager,
   type LogRead,
   type LogSettings,
@@ -18,8 +19,8 @@ import type {
 } from '../src/raft/index.ts';
 import { copiedEntries } from './copied-entries.ts';
 import type { EntryLog } from './entry-log.ts';
+import { checkCause } from './log-errors.ts';
 import type { Machine } from './machine.ts';
-import { offsetsOf } from './payload.ts';
 import type { AppendListener, CommittedBatches, ReplicaStorage } from './replica-disk.ts';
 import { check } from './violation.ts';
 
@@ -41,6 +42,8 @@ export interface WorkWitness {
   onHandedOut(work: AppendWork): void;
   onDurable(work: AppendWork): void;
   onFailed(): void;
+  /** Whether a fault has damaged the disk. */
+  isRotten(): boolean;
 }
 
 /** An append work that is not durable yet, and the number of its append once the log has it. */
@@ -73,6 +76,9 @@ export class LogStorage implements ReplicaStorage {
   /** The newest snapshot exported for other nodes. */
   private offered: Snapshot | undefined;
   private isExporting = false;
+  /** Replaces the settings of retention during a cut. */
+  private limit: Partial<LogSettings> = {};
+  private isClosed = false;
   private awaitedMembershipIndex: Index = 0;
   private durableMembershipIndex: Index = 0;
 
@@ -103,7 +109,7 @@ export class LogStorage implements ReplicaStorage {
         const { durableAppend } = log;
         this.machine.after(0, () => this.progressed(durableAppend));
       },
-      onFailed: () => this.failed(),
+      onFailed: (error) => this.failed(error),
     });
   }
 
@@ -131,7 +137,9 @@ export class LogStorage implements ReplicaStorage {
     // During an installation or retention, the log differs from what the core assumes, so the index may mean other
     // entries.
     const waits = this.isInstalling || this.isCutting;
-    if (!waits) this.log.commitTo(Math.min(this.committedIndex, this.log.lastIndex));
+    // Compaction can come at any time, and must not take entries that the simulated state machine has yet to read.
+    const end = this.settings.cleanupCompact ? this.listener.applied : this.committedIndex;
+    if (!waits) this.log.commitTo(Math.min(end, this.log.lastIndex));
   }
 
   configured(index: Index, membership: MembershipConfig): void {
@@ -166,15 +174,31 @@ export class LogStorage implements ReplicaStorage {
     // Entries that are not applied yet must stay, because the simulated state machine reads them.
     const isBehind = snapshot.index < this.log.commitIndex || this.isCutting || this.isInstalling;
     if (this.hasFailed || isBehind || keepEntries > snapshot.index) return;
+    this.retain(
+      keepEntries < FEW_ENTRIES ? { retentionMs: 0 } : { retentionBytes: keepEntries * RETAINED_ENTRY_BYTES },
+    );
+  }
+
+  expireOldest(): void {
+    const { closed, sizeBytes } = this.log.extentFrom(0);
+    if (closed.length === 0 || this.hasFailed || this.isCutting || !this.settings.cleanupCompact) return;
+    this.retain({ retentionBytes: sizeBytes - closed[0]!.sizeBytes });
+  }
+
+  private retain(limit: Partial<LogSettings>): void {
     this.isCutting = true;
     this.machine.settleSoon();
-    const limit =
-      keepEntries < FEW_ENTRIES ? { retentionMs: 0 } : { retentionBytes: keepEntries * RETAINED_ENTRY_BYTES };
-    this.log.updateSettings({ ...this.settings, ...limit });
+    this.limit = limit;
     void this.manager.runPeriodicTasks().then(() => {
+      this.limit = {};
       this.log.updateSettings(this.settings);
       this.machine.after(0, () => this.cut());
     });
+  }
+
+  /** See LogManager.setCurrentSettings. */
+  settingsOf({ topicId }: LogId): LogSettings | undefined {
+    return topicId === this.log.id.topicId ? { ...this.settings, ...this.limit } : undefined;
   }
 
   load(load: EntryLoad, done: (entries: readonly Entry[] | undefined) => void): void {
@@ -185,30 +209,47 @@ export class LogStorage implements ReplicaStorage {
       .then(settle, () => settle(undefined));
   }
 
-  verifyReads(committed: CommittedBatches, fromOffset: number, bytesMax: number): void {
+  verifyReads(committed: CommittedBatches, fromOffset: number, bytesMax: number, toEnd: boolean): void {
     const { highWatermark, logStartOffset, logEndOffset } = this.log;
     const explain = (): string => {
       return `node ${this.machine.id} has log start ${logStartOffset}, high watermark ${highWatermark}, log end ${logEndOffset}`;
     };
     const isOrdered = logStartOffset <= highWatermark && highWatermark <= logEndOffset;
     check(isOrdered && highWatermark <= committed.nextOffset, 'follower reads up to the commit', explain);
-    const offset = Math.min(fromOffset, highWatermark);
+    const offset = Math.min(toEnd ? Math.max(fromOffset, logStartOffset) : fromOffset, highWatermark);
     const verify = (read: LogRead): void => {
       const bytes = Buffer.concat(read.buffers);
       const { nextOffset } = read;
       read.release();
-      this.machine.after(0, () => committed.compare(this.machine.id, bytes, offset, nextOffset, highWatermark));
+      this.machine.after(0, () => {
+        committed.compare(this.machine.id, bytes, offset, nextOffset, highWatermark);
+        const goesOn = toEnd && nextOffset < highWatermark && !this.hasFailed && !this.isClosed;
+        if (goesOn) this.verifyReads(committed, nextOffset, bytesMax, true);
+      });
     };
     const request = { offset, endOffset: highWatermark, bytesMax, atLeastOneBatch: true };
-    // A read that fails with the disk, or because retention removed the records, proves nothing. Other checks cover
-    // that the log fails with its disk.
+    // A read may fail with the disk, or because retention has removed the records. Other checks cover that the log
+    // fails with its disk.
+    const refused = (error: unknown): void => {
+      const isExcused = offset < this.log.logStartOffset || this.hasFailed || this.isClosed || this.witness.isRotten();
+      this.machine.after(0, () => {
+        check(isExcused, 'follower reads up to the commit', () => `${explain()}, but cannot read ${offset}: ${error}`);
+      });
+    };
     this.machine.settleSoon();
     Promise.resolve()
       .then(() => this.log.read(request))
-      .then(verify, () => {});
+      .then(verify, refused);
+  }
+
+  /** Called before an orderly stop. Returns false if a snapshot is being installed, which the stop would await. */
+  close(): boolean {
+    this.isClosed = true;
+    return !this.isInstalling;
   }
 
   private cut(): void {
+    if (this.isClosed) return;
     this.isCutting = false;
     this.machine.settleSoon();
     this.committed(this.committedIndex);
@@ -267,13 +308,16 @@ export class LogStorage implements ReplicaStorage {
   /** Handled like any failed write: the core restarts from what the disk has. */
   private notInstalled(error: unknown): void {
     if (!(error instanceof LogError || error instanceof DiskError)) throw error;
-    this.failed();
+    this.failed(error);
   }
 
-  private failed(): void {
+  private failed(error: Error): void {
     this.hasFailed = true;
     this.witness.onFailed();
-    this.machine.after(0, () => this.listener.failed());
+    this.machine.after(0, () => {
+      if (!this.witness.isRotten()) checkCause(this.machine.id, error);
+      this.listener.failed();
+    });
   }
 
   /** Reports the works of all appends up to this number as durable. */
@@ -287,6 +331,8 @@ export class LogStorage implements ReplicaStorage {
     }
     for (const work of works) this.witness.onDurable(work);
     if (works.length === 0 || !this.listener.reached('after-sync')) return;
+    const isAhead = works.some(({ entries }) => (entries.at(-1)?.index ?? 0) > this.committedIndex);
+    if (isAhead && !this.listener.isLeader) this.listener.reach('a follower stores entries that are not committed');
     for (const work of works) this.listener.durable(work);
   }
 
@@ -364,45 +410,4 @@ function coreStorage(
     confChangeHistory: () => log.confChangeHistory(),
     snapshot: newestSnapshot,
   };
-}
-
-function isAt(bytes: Buffer, at: number, expected: Buffer): boolean {
-  return expected.equals(bytes.subarray(at, at + expected.length));
-}
-
-/** The committed batches in offset order, to compare with what consumers would receive. */
-export class BatchOrder implements CommittedBatches {
-  nextOffset = 0;
-  private readonly batches: { readonly base: number; readonly next: number; readonly bytes: Buffer }[] = [];
-
-  add(bytes: Buffer): void {
-    const { base, next } = offsetsOf(bytes);
-    check(
-      base === this.nextOffset,
-      'log matching',
-      () => `a batch of offsets ${base} to ${next} is committed after ${this.nextOffset}`,
-    );
-    this.batches.push({ base, next, bytes: Buffer.from(bytes) });
-    this.nextOffset = next;
-  }
-
-  compare(nodeId: number, bytes: Buffer, offset: number, nextOffset: number, endOffset: number): void {
-    let position = this.batches.findIndex(({ next }) => next > offset);
-    let at = 0;
-    for (; at < bytes.length; position++) {
-      const batch = this.batches[position];
-      const isCommitted = batch !== undefined && batch.next <= endOffset;
-      check(isCommitted && isAt(bytes, at, batch.bytes), 'follower reads up to the commit', () => {
-        return `node ${nodeId} reads something else than what is committed at offset ${batch?.base ?? offset}, high watermark ${endOffset}`;
-      });
-      at += batch.bytes.length;
-    }
-    const expectedNext = at === 0 ? offset : this.batches[position - 1]!.next;
-    check(nextOffset === expectedNext, 'follower reads up to the commit', () => {
-      return `node ${nodeId} says that offset ${nextOffset} follows what it read, not ${expectedNext}`;
-    });
-    check(at > 0 || offset >= endOffset, 'follower reads up to the commit', () => {
-      return `node ${nodeId} reads nothing at offset ${offset} below its high watermark ${endOffset}`;
-    });
-  }
 }

@@ -26,16 +26,22 @@ const HEAD_BYTES = 61;
 const BATCH_LENGTH_FROM = 12;
 const CRC_FROM = 21;
 const RECORDS_MAX = 3;
+/** A multiple of RECORDS_MAX, so that compaction removes a batch as a whole or not at all. */
+const REPEATED_KEYS = 6;
+/** Every so many writes have keys of their own, which compaction must keep. */
+const UNIQUE_EVERY = 4;
 
 /**
  * A record batch v2 as producers send it (Kafka protocol, "Record Batch"), because the real log reads its header and
- * checks its CRC. The timestamp contains the number of the write. There are one to three equal records, so that offsets
+ * checks its CRC. The timestamp contains the number of the write. There are one to three records, so that offsets
  * and indexes differ.
  */
 export const batchPayloads: PayloadFormat = {
   make(writeId, sizeBytes, baseOffset, term) {
     const recordCount = 1 + (writeId % RECORDS_MAX);
-    const records = Buffer.concat(Array.from({ length: recordCount }, (_, delta) => record(delta, sizeBytes)));
+    const records = Buffer.concat(
+      Array.from({ length: recordCount }, (_, delta) => record(keyFor(writeId), delta, sizeBytes)),
+    );
     const batch = Buffer.alloc(HEAD_BYTES + records.length);
     batch.writeBigInt64BE(BigInt(baseOffset), 0);
     batch.writeInt32BE(batch.length - BATCH_LENGTH_FROM, 8);
@@ -56,10 +62,20 @@ export const batchPayloads: PayloadFormat = {
     kind === EntryKind.Data && data.length >= HEAD_BYTES ? data.readUIntBE(29, 6) : undefined,
 };
 
-function record(offsetDelta: number, sizeBytes: number): Buffer {
+/** Batches with the same number have the same keys. */
+export function keyOf(batch: Buffer): number {
+  return keyFor(batch.readUIntBE(29, 6));
+}
+
+function keyFor(writeId: number): number {
+  return writeId % UNIQUE_EVERY === 0 ? REPEATED_KEYS + writeId : writeId % REPEATED_KEYS;
+}
+
+function record(batchKey: number, offsetDelta: number, sizeBytes: number): Buffer {
+  const key = Buffer.from(`${batchKey}.${offsetDelta}`);
   const value = Buffer.alloc(Math.max(1, Math.ceil(sizeBytes / RECORDS_MAX)), offsetDelta);
   const body = Buffer.concat([
-    Buffer.from([0, 0, ...zigzag(offsetDelta), ...zigzag(-1), ...zigzag(value.length)]),
+    Buffer.from([0, 0, ...zigzag(offsetDelta), ...zigzag(key.length), ...key, ...zigzag(value.length)]),
     value,
     Buffer.from(zigzag(0)),
   ]);
@@ -75,6 +91,11 @@ function zigzag(value: number): number[] {
   }
   bytes.push(rest);
   return bytes;
+}
+
+/** Whether the bytes are one batch without records, with which the log leads a reader over a gap. */
+export function isGap(bytes: Buffer): boolean {
+  return bytes.length === HEAD_BYTES && bytes.readInt32BE(57) === 0;
 }
 
 /** The offsets that a batch covers: [base, next). */

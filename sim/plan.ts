@@ -86,6 +86,8 @@ export interface LogLimits {
   readonly openFilesMax: number;
   /** Missing: the log's default. */
   readonly ownEntriesMax?: number | undefined;
+  /** The pause between passes of compaction. Missing: the log is not compacted. */
+  readonly compactionMs?: number;
 }
 
 export interface LoadPlan {

@@ -15,7 +15,19 @@ const GROUP = [
   'a replica loses its disk during a move',
 ] as const;
 
-const LOG = [] as const;
+const LOG = [
+  'a follower stores entries that are not committed',
+  'a follower compacts new records',
+  'a follower compacts records again',
+  'a snapshot replaces a log in compaction',
+  'retention overtakes compaction',
+  'own entries fill a segment without records',
+  'own entries fill a segment that is written directly',
+  'a checkpoint is written but not synced',
+  'a node writes after a kill that left its checkpoint unsynced',
+  'a refused log is created after a newer one',
+  'the last write before an orderly stop is damaged',
+] as const;
 
 const CLUSTER = [] as const;
 

@@ -9,8 +9,9 @@ import type {
   Term,
 } from '../src/raft/index.ts';
 import type { EntryLog } from './entry-log.ts';
-import type { Fault, UnsyncedFate } from './faults.ts';
+import type { Fault, SlowWork, UnsyncedFate } from './faults.ts';
 import type { Machine } from './machine.ts';
+import type { RareState } from './rare-states.ts';
 
 /** The state of a machine's disk, set by faults. */
 export interface DiskCondition {
@@ -22,6 +23,10 @@ export interface DiskCondition {
   failsNextSync: boolean;
   /** Writes fail. */
   isFull: boolean;
+  /** Also writes that need no room fail, as on a file system that copies on write. */
+  refusesOverwrites?: boolean;
+  /** The next operation of this work waits so long. */
+  stall?: { readonly work: SlowWork; readonly forUs: number } | undefined;
 }
 
 /** Progress of a write. A fault may stop the machine at any of these stages. */
@@ -38,6 +43,9 @@ export interface AppendListener {
   snapshotWanted(): void;
   /** Index at which the newest configuration was applied. */
   readonly configuredIndex: Index;
+  readonly applied: Index;
+  readonly isLeader: boolean;
+  reach(state: RareState): void;
   /** The state after applying everything up to `index`, for storage whose log is the state itself. */
   stateAt(index: Index): Buffer;
 }
@@ -68,10 +76,12 @@ export interface ReplicaStorage {
   readonly isMembershipDurable: boolean;
   /** False: accept no more requests for now. */
   readonly hasRoom: boolean;
-  /** Compares what a consumer would read from `fromOffset` on with what was committed. */
-  verifyReads(committed: CommittedBatches, fromOffset: number, bytesMax: number): void;
+  /** Compares what a consumer would read from `fromOffset` on with what was committed: in one read, or to the end. */
+  verifyReads(committed: CommittedBatches, fromOffset: number, bytesMax: number, toEnd: boolean): void;
   /** Stores a snapshot of the applied state and removes the log before it, except for `keepEntries`. */
   compact(snapshot: Snapshot, keepEntries: number): void;
+  /** Applies retention to the oldest segment, if the storage has segments. */
+  expireOldest?(): void;
   load(load: EntryLoad, done: (entries: readonly Entry[] | undefined) => void): void;
 }
 
@@ -100,8 +110,12 @@ export interface ReplicaDisk {
   crash(fate: UnsyncedFate): void;
   /** Cuts the power within one of the next operations, then calls `onCrash`. False or absent: not supported. */
   crashSoon?(onCrash: () => void): boolean;
+  /** Closes the storage in order, then calls `done`. Absent: there is nothing to close. */
+  close?(done: () => void): void;
+  /** Creates the log of another partition, if the disk has real logs. */
+  addNeighbour?(): void;
   /** Replaces the log of a stopped replica by an empty one, which begins in `term`. */
   erase(term: Term): void;
   /** Flips stored bits, which the next recovery finds. */
-  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place']): void;
+  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'] | 'last-write'): void;
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../src/base/index.ts';
+import { encodeRemoteHead } from '../src/log/index.ts';
 import {
   type AppendWork,
   type ConfChange,
@@ -203,6 +204,20 @@ export class Replica implements Witness {
     if (downMs >= 0) this.world.scheduler.after(downMs * 1000, () => this.start());
   }
 
+  /** Stops the process in order. `whileDown` runs before it starts again after `downMs`. */
+  stop(downMs: number, whileDown: () => void): void {
+    if (!this.isRunning) return;
+    this.note('stop', downMs);
+    this.forgetLife();
+    this.world.cachingCheck.settle();
+    const end = (): void => {
+      this.crash('all-kept', downMs);
+      whileDown();
+    };
+    if (this.disk.close === undefined) end();
+    else this.disk.close(end);
+  }
+
   /** Crashes the node when it next reaches `point`. */
   crashAt(point: CrashPoint, unsynced: UnsyncedFate, downMs: number): void {
     if (point === 'at-once') {
@@ -274,8 +289,12 @@ export class Replica implements Witness {
   }
 
   /** Handles a consumer's fetch, which any member answers up to its commit index. */
-  fetch(committed: CommittedBatches, fromOffset: number, bytesMax: number): void {
-    if (this.isRunning && !this.isFailed) this.storage!.verifyReads(committed, fromOffset, bytesMax);
+  fetch(committed: CommittedBatches, fromOffset: number, bytesMax: number, toEnd: boolean): void {
+    if (this.isRunning && !this.isFailed) this.storage!.verifyReads(committed, fromOffset, bytesMax, toEnd);
+  }
+
+  expireOldest(): void {
+    this.storage?.expireOldest?.();
   }
 
   change(change: ConfChange): void {
@@ -283,6 +302,16 @@ export class Replica implements Witness {
       this.call(() => {
         const result: ProposeResult = this.node.proposeConfChange(change);
         this.note('change', 0, 0, 0, () => `${JSON.stringify(change.changes)} ${JSON.stringify(result)}`);
+      });
+    });
+  }
+
+  /** Appends the entry that tells what an object store has of the log: nothing, so that it changes no reads. */
+  upload(): void {
+    const head = encodeRemoteHead({ startOffset: 0, endOffset: 0, sizeBytes: 0, manifest: '', epochs: [] });
+    this.machine.run(() => {
+      this.call(() => {
+        if (this.storage!.hasRoom) this.node.propose(head, EntryKind.Remote);
       });
     });
   }
@@ -306,12 +335,20 @@ export class Replica implements Witness {
 
   private storageListener(): AppendListener {
     const { state } = this;
+    const isLeader = (): boolean => this.isLeader;
     return {
+      reach: (rare) => this.world.reach(rare, this),
       reached: (stage) => this.reached(stage),
       durable: (work) => this.durable(work),
       failed: () => this.storageFailed(),
       snapshotWanted: () => this.machine.after(0, () => this.compact(KEEP_ALL)),
       stateAt: (index) => this.world.checker.stateAt(index),
+      get applied() {
+        return state.index;
+      },
+      get isLeader() {
+        return isLeader();
+      },
       get configuredIndex() {
         return state.configuredIndex;
       },

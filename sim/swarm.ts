@@ -9,6 +9,7 @@ import {
   type Target,
   type UnsyncedFate,
 } from './faults.ts';
+import { withBadStops, withCompaction, withRetainedCompaction, withUploads } from './log-swarm.ts';
 import { withMoves } from './move-swarm.ts';
 import type { LinkQuality } from './network.ts';
 import type { GroupPlan, Layer, LoadPlan, LogLimits, Plan, StoragePlan } from './plan.ts';
@@ -72,7 +73,7 @@ const TRIGGERS: readonly RareState[] = [
 /** What is added to the single faults of a plan. Seeds take turns, so that a short range of them has each. */
 const SEQUENCES: Readonly<Record<Layer, readonly (((plan: Plan, random: SeededRandom) => Plan) | undefined)[]>> = {
   core: [withMoves, undefined, undefined, withMoves, undefined, undefined, undefined],
-  log: [withMoves, undefined, undefined, withMoves, undefined, undefined, undefined],
+  log: [withMoves, withCompaction, withUploads, withBadStops, withCompaction, withRetainedCompaction, undefined],
 };
 
 /**
@@ -261,6 +262,16 @@ function makeFault(random: SeededRandom, kind: SingleFaultKind, atMs: number, gr
     case 'hang-disk':
     case 'full-disk':
       return { atMs, kind, node, forMs };
+    case 'stall':
+      return {
+        atMs,
+        kind,
+        node,
+        work: random.pick(['read', 'snapshot', 'compaction', 'commit', 'checkpoint'] as const),
+        forMs,
+      };
+    case 'stop':
+      return { atMs, kind, node, downMs: random.below(forMs), damagesLastWrite: false };
     case 'slow-node':
       return { atMs, kind, node, delayMs: random.pick([5, 50, 300]), forMs };
     case 'partition':

@@ -9,6 +9,14 @@ const REPLAYS_MEMBERSHIPS: Edit = {
 /** These layers do not run ReplicaOpener, so this edits their copy of its rule. */
 const STARTS_IN_TERM_0: Edit = { file: 'sim/placement.ts', from: 'openEmpty(this.leaderEpoch)', to: 'openEmpty(0)' };
 
+function sealsWhenFull(condition: string): Edit {
+  return {
+    file: 'src/log/segment/segment-writer.ts',
+    from: 'if (continues && ',
+    to: `if (continues && !(${condition} && this.rollPolicy.isFullOfOwnEntries(open)) && `,
+  };
+}
+
 export const groupFindings: readonly Finding[] = [
   {
     name: 'an erased replica counts as the member that it was (400)',
@@ -48,5 +56,91 @@ export const groupFindings: readonly Finding[] = [
     layer: 'core',
     firstSeed: 1,
     edits: [{ file: 'src/raft/heartbeats.ts', from: 'isInDoubt ? 0 : ', to: '' }],
+  },
+  {
+    name: 'own entries seal a segment that has direct writes (500)',
+    bug: 'acknowledged batches are cut off, and the partition stays offline',
+    isCritical: true,
+    layer: 'log',
+    firstSeed: 1,
+    edits: [sealsWhenFull('open.sizeBytes > 0')],
+  },
+  {
+    name: 'own entries seal a segment without records (501)',
+    bug: 'two segments share a file, which retention removes',
+    layer: 'log',
+    firstSeed: 1,
+    edits: [sealsWhenFull('open.sizeBytes === 0')],
+  },
+  {
+    name: 'compaction knows segments by their base offsets (452)',
+    bug: 'compaction overwrites a received snapshot, and the replica lacks records',
+    isCritical: true,
+    layer: 'log',
+    firstSeed: 1,
+    edits: [
+      {
+        file: 'src/log/segment/segment-set.ts',
+        from: 'this.#all.indexOf(group[0]!)',
+        to: 'this.#all.findIndex(({ baseOffset }) => baseOffset === group[0]!.baseOffset)',
+      },
+      {
+        file: 'src/log/segment/segment-set.ts',
+        from: 'this.#all[at + step] === segment',
+        to: 'this.#all[at + step]?.baseOffset === segment.baseOffset',
+      },
+    ],
+  },
+  {
+    name: 'retention drops a segment while its swap is written (455)',
+    bug: 'after a crash, records that have not expired cannot be read',
+    layer: 'log',
+    firstSeed: 1,
+    edits: [
+      { file: 'src/log/segment/segment-set.ts', from: 'if (this.swapping !== undefined) return NO_ITEMS;', to: '' },
+      {
+        file: 'src/log/unified-log.ts',
+        from: "assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay')",
+        to: 'void segments.swap(swap)',
+      },
+      {
+        file: 'src/log/unified-log.ts',
+        from: 'segments.swapping = undefined;\n    }\n    return true;',
+        to: 'segments.swapping = undefined;\n    }\n    return segments.cleanCount === swap.cleanCount;',
+      },
+    ],
+  },
+  {
+    name: 'replay skips a log whose creation was retried (502)',
+    bug: 'after a crash, a partition that was created on a full disk is empty',
+    layer: 'log',
+    firstSeed: 1,
+    edits: [
+      {
+        file: 'src/log/recovery.ts',
+        from: 'frame.logNumber < this.#firstNewNumber',
+        to: 'frame.logNumber < this.#logs.nextNumber',
+      },
+    ],
+  },
+  {
+    name: 'damage before an orderly stop counts as a torn write (503)',
+    bug: 'a partition is in service without its last records',
+    layer: 'log',
+    firstSeed: 1,
+    edits: [
+      {
+        file: 'src/log/manager.ts',
+        from: 'recovery.replay({ ...checkpoint, head }',
+        to: 'recovery.replay({ ...checkpoint, head: { ...head, closedAtSequence: null } }',
+      },
+    ],
+  },
+  {
+    name: 'a start relies on a checkpoint that was never synced (504)',
+    bug: 'after kill -9 and a power failure, the server does not start',
+    layer: 'log',
+    firstSeed: 1,
+    edits: [{ file: 'src/log/checkpoint/open-checkpoint.ts', from: 'await syncCheckpoint(disk);', to: '' }],
   },
 ];
