@@ -26,10 +26,12 @@ export function withMoves(plan: Plan, random: SeededRandom): Plan {
     metadataLagMsMax: random.pick([2 * tickMs, electionMs, 8 * electionMs]),
     copyMsMax: random.pick([20, electionMs, 4 * electionMs]),
   };
+  // A log that is whole and travels in small pieces lets a new replica stop in any earlier membership.
+  const wholeLog = random.permille(500) ? { compactEveryEntries: 0, messageBytesMax: 64 } : {};
   const members = { voters, learners: 0, spares, startIndex: 0 };
   return {
     ...plan,
-    group: { ...plan.group, ...members, moves, checkQuorum: true, forwardProposals: false },
+    group: { ...plan.group, ...members, ...wholeLog, moves, checkQuorum: true, forwardProposals: false },
     storage: { ...plan.storage, storesMembership: true },
     linkQuality: { ...plan.linkQuality, lateCopyPermille: random.pick([0, 10, 50]) },
     chaosMs,
@@ -46,11 +48,12 @@ function awayAndBack(
   electionMs: number,
 ): Fault[] {
   const [absent, ...others] = random.shuffle(home);
-  const away = [...others.slice(0, random.pick([0, 1, 1])), ...spares].slice(0, home.length);
+  const away = [...others.slice(0, random.pick([0, 0, 1])), ...spares].slice(0, home.length);
   const faults: Fault[] = [];
+  const freezesLeader = home.length >= 3 && random.permille(450);
   if (home.length < 3) {
     faults.push({ atMs, kind: 'move', to: away });
-  } else if (random.permille(600)) {
+  } else if (!freezesLeader) {
     faults.push({ atMs, kind: 'absence', node: absent!, isFrozen: random.permille(300) });
     faults.push({ atMs, kind: 'move', to: away });
   } else {
@@ -68,6 +71,10 @@ function awayAndBack(
   if (random.permille(500)) {
     const afterMs = random.pick([0, random.below(electionMs)]);
     faults.push({ atMs, when: 'an erased replica is opened again', afterMs, kind: 'echo', node: SUBJECT });
+  }
+  if (freezesLeader && random.permille(800)) {
+    const when = 'an erased replica is opened again';
+    return [...faults, { atMs, when, kind: 'return', with: [SUBJECT], forMs: 6 * electionMs }];
   }
   const when = random.pick([
     'an erased replica is opened again',

@@ -23,7 +23,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'a move away and back loses acknowledged records if a former replica was down meanwhile',
     isCritical: true,
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 17,
     edits: [VOTES_WHILE_EMPTY, REPLAYS_MEMBERSHIPS, STARTS_IN_TERM_0],
   },
   {
@@ -31,7 +31,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 17,
     edits: [VOTES_WHILE_EMPTY],
   },
   {
@@ -39,7 +39,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'it votes in them, and a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 129,
     edits: [REPLAYS_MEMBERSHIPS],
   },
   {
@@ -47,14 +47,14 @@ export const groupFindings: readonly Finding[] = [
     bug: 'a leader that was frozen during a move acknowledges records that are lost',
     isCritical: true,
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 28,
     edits: [STARTS_IN_TERM_0],
   },
   {
     name: 'a late acknowledgement of an erased replica silences its successor',
     bug: 'a move back to a node never ends',
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 588,
     edits: [{ file: 'src/raft/heartbeats.ts', from: 'isInDoubt ? 0 : ', to: '' }],
   },
   {
@@ -62,7 +62,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'acknowledged batches are cut off, and the partition stays offline',
     isCritical: true,
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 16,
     edits: [sealsWhenFull('open.sizeBytes > 0')],
   },
   {
@@ -95,7 +95,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'retention drops a segment while its swap is written (455)',
     bug: 'after a crash, records that have not expired cannot be read',
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 26,
     edits: [
       { file: 'src/log/segment/segment-set.ts', from: 'if (this.swapping !== undefined) return NO_ITEMS;', to: '' },
       {
@@ -114,7 +114,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'replay skips a log whose creation was retried (502)',
     bug: 'after a crash, a partition that was created on a full disk is empty',
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 3,
     edits: [
       {
         file: 'src/log/recovery.ts',
@@ -127,7 +127,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'damage before an orderly stop counts as a torn write (503)',
     bug: 'a partition is in service without its last records',
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 10,
     edits: [
       {
         file: 'src/log/manager.ts',
@@ -140,7 +140,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'a start relies on a checkpoint that was never synced (504)',
     bug: 'after kill -9 and a power failure, the server does not start',
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 24,
     edits: [{ file: 'src/log/checkpoint/open-checkpoint.ts', from: 'await syncCheckpoint(disk);', to: '' }],
   },
 ];
