@@ -262,6 +262,7 @@ export class Chaos {
         });
         break;
       case 'full-disk':
+        replica.expectFailure();
         condition.isFull = true;
         condition.refusesOverwrites = fault.refusesOverwrites === true;
         this.until(fault.forMs, () => {

@@ -196,7 +196,7 @@ export class Replica implements Witness {
   crash(unsynced: UnsyncedFate, downMs: number): void {
     if (!this.machine.isUp) return;
     this.note('crash', downMs);
-    this.isCrashDue = this.plannedCrash !== undefined;
+    this.isCrashDue = this.plannedCrash !== undefined || this.disk.condition.isFull;
     this.machine.stop();
     this.disk.crash(unsynced);
     this.forgetLife();
@@ -229,6 +229,11 @@ export class Replica implements Witness {
     if (point === 'in-recovery') this.crash(unsynced, 0);
     if (isInDisk && this.disk.crashSoon?.(() => this.crash(unsynced, downMs))) return;
     this.plannedCrash = { point, unsynced, downMs };
+  }
+
+  /** A log that has met a full disk can still fail after there is room again. */
+  expectFailure(): void {
+    this.isCrashDue = true;
   }
 
   cancelPlannedCrash(): void {
