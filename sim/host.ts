@@ -53,6 +53,8 @@ export class SimWorld {
   private readonly programs = new Map<number, Program>();
   /** Additional delay of each disk operation, in microseconds. */
   private readonly diskDelaysUs = new Map<number, TimeUs>();
+  /** Disk operations that wait until their disk works again. */
+  private readonly stuck = new Map<number, (() => void)[]>();
   private readonly seed: number;
   private readonly diskSpeed: DiskSpeed;
   private failure: unknown;
@@ -80,9 +82,17 @@ export class SimWorld {
     const delay = (): Promise<void> => {
       const ownUs = random.heavyTailed(this.diskSpeed.usualUs, this.diskSpeed.usMax);
       const delayUs = ownUs + (this.diskDelaysUs.get(nodeId) ?? 0);
-      return new Promise((resolve) => machine.after(delayUs, resolve));
+      return new Promise((resolve) => {
+        if (delayUs === Number.POSITIVE_INFINITY) this.stuck.get(nodeId)!.push(resolve);
+        else machine.after(delayUs, resolve);
+      });
     };
     this.disks.set(nodeId, new SimulatedDisk({ random, delay }));
+  }
+
+  /** Gives a stopped machine a disk that it had before. */
+  insertDisk(nodeId: number, disk: SimulatedDisk): void {
+    this.disks.set(nodeId, disk);
   }
 
   machine(nodeId: number): Machine {
@@ -93,9 +103,11 @@ export class SimWorld {
     return this.disks.get(nodeId)!;
   }
 
-  /** Delays each further operation of the machine's disk by `delayUs`. */
+  /** Delays each further operation of the machine's disk by `delayUs`; if that is infinite, until the next call. */
   slowDisk(nodeId: number, delayUs: TimeUs): void {
     this.diskDelaysUs.set(nodeId, delayUs);
+    for (const resolve of this.stuck.get(nodeId) ?? []) this.machine(nodeId).after(0, resolve);
+    this.stuck.set(nodeId, []);
   }
 
   /** Installs `program` on a machine and starts it. */

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { NO_NODE } from '../raft/index.ts';
+import { type Index, NO_NODE } from '../raft/index.ts';
 import type { Appends } from './append/appends.ts';
 import type { StateListener } from './group/group-types.ts';
 import type { RaftGroup } from './group/raft-group.ts';
@@ -16,6 +16,8 @@ export interface TransferBudget {
 
 /** A group without a leader for this long lacks a majority: an election would be over by then. */
 const QUORUM_LOST_AFTER_MS = 3_000;
+/** A leader whose disk takes longer than this for an entry that the others have committed hands over. */
+const DISK_STUCK_AFTER_MS = 5_000;
 
 export interface PeriodicTasksOptions {
   readonly group: RaftGroup;
@@ -35,6 +37,8 @@ export class PeriodicTasks implements StateListener {
   readonly #options: PeriodicTasksOptions;
   /** When a leader was last known. */
   #leaderSeenMs: number;
+  /** Set while the disk of this leader lacks a committed entry: its durable index, and since when. */
+  #behind: { readonly index: Index; readonly sinceMs: number } | undefined;
   /** `idle`: the last run found nothing to do or to watch, and nothing has happened since. */
   #state: 'active' | 'idle' | 'closed' = 'active';
 
@@ -89,11 +93,13 @@ export class PeriodicTasks implements StateListener {
     transfers.settle(nowMs);
     if (group.leaderId !== NO_NODE) this.#leaderSeenMs = nowMs;
     group.log.lacksQuorum = nowMs - this.#leaderSeenMs >= QUORUM_LOST_AFTER_MS;
+    const isDiskStuck = this.#isDiskStuck(nowMs);
     if (group.isLeader && (group.membership.voters.length > 1 || !replicas.isAsWanted)) {
       replicas.checkIsr(nowMs);
-      this.#changeMembersOrLeader(nowMs, budget);
+      if (isDiskStuck) this.#handOver();
+      else this.#changeMembersOrLeader(nowMs, budget);
     }
-    const isWaiting = appends.waiting > 0 || transfers.isUnderWay;
+    const isWaiting = appends.waiting > 0 || transfers.isUnderWay || this.#behind !== undefined;
     if (!group.isQuiesced || group.leaderId === NO_NODE || isWaiting || !replicas.isSettled) return;
     this.#state = 'idle';
     replicas.beginIdle();
@@ -109,15 +115,30 @@ export class PeriodicTasks implements StateListener {
     if (!replicas.isAsWanted) {
       const step = replicas.nextStep(nowMs);
       if (step?.kind === 'change') group.changeMembership(step.change);
-      else if (step?.kind === 'transfer-leadership' && !transfers.isUnderWay) {
-        const successor = replicas.successor();
-        if (successor !== undefined) void transfers.transferTo(successor);
-      }
+      else if (step?.kind === 'transfer-leadership') this.#handOver();
       return;
     }
     const preferred = budget.transfers === 0 ? undefined : replicas.preferredLeader(nowMs);
     if (preferred === undefined || transfers.isUnderWay) return;
     budget.transfers--;
     void transfers.transferTo(preferred);
+  }
+
+  /**
+   * The followers commit without their leader's disk, so nobody would replace it. But it applies no membership change,
+   * and its memory fills up.
+   */
+  #isDiskStuck(nowMs: number): boolean {
+    const { isLeader, commitIndex, log } = this.#options.group;
+    const index = log.durableIndex;
+    if (!isLeader || index >= commitIndex) this.#behind = undefined;
+    else if (this.#behind?.index !== index) this.#behind = { index, sinceMs: nowMs };
+    return this.#behind !== undefined && nowMs - this.#behind.sinceMs >= DISK_STUCK_AFTER_MS;
+  }
+
+  #handOver(): void {
+    const { replicas, transfers } = this.#options;
+    const successor = transfers.isUnderWay ? undefined : replicas.successor();
+    if (successor !== undefined) void transfers.transferTo(successor);
   }
 }

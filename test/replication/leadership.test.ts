@@ -121,7 +121,7 @@ test('a node that stops logs how many leaderships no replica took over in time',
 });
 
 test('a leader that is cut off tells its waiting producers that their records may be stored', async () => {
-  const cluster = new TestCluster(28, { nodes: [1, 2, 3] });
+  const cluster = new TestCluster(28, { nodes: [1, 2, 3], replication: { preferredLeaderDelayMs: 1_000 } });
   await cluster.until(() => cluster.leader() === 1);
   cluster.isolate(1);
   const { errorCode } = await cluster.append(['a'], { node: 1, timeoutMs: 30_000 });
@@ -257,4 +257,18 @@ test('hundreds of groups elect their leaders at the first attempt, also on nodes
     (id) => `node ${cluster.leader(id)} in term ${cluster.partition(2, id)!.status.leaderEpoch}`,
   );
   assert.deepEqual(new Set(outcomes), new Set([`node 2 in term ${term + 1}`]));
+});
+
+test('a leader whose disk hangs hands over, although the followers commit without it', async () => {
+  const cluster = new TestCluster(28, { nodes: [1, 2, 3], replication: { preferredLeaderDelayMs: 1_000 } });
+  await cluster.until(() => cluster.leader() === 1);
+  cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
+  assert.equal((await cluster.append(['a'])).errorCode, NONE);
+  await cluster.runFor(3_000);
+  assert.equal(cluster.leader(), 1, 'a slow write is no reason');
+  await cluster.until(() => cluster.leader() === 2);
+  await cluster.runFor(20_000);
+  assert.equal(cluster.leader(), 2, 'it does not get the leadership back');
+  cluster.world.slowDisk(1, 0);
+  await cluster.until(() => cluster.leader() === 1, 20_000);
 });
