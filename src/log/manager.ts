@@ -466,7 +466,7 @@ class NodeLogManager implements LogManager {
       disk,
       clock,
       logger,
-      retention: new Retention({ disk, clock, writer, flusher, removal, removals, space }),
+      retention: new Retention({ disk, writer, flusher, removal, removals, space }),
       removals,
       space,
       newCompactor: (guard) =>

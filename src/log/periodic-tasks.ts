@@ -76,7 +76,7 @@ export class PeriodicTasks {
 
   /** Applies retention to every log now, after a run that is in progress. */
   retainAll(currentSettings = this.#options.currentSettings): Promise<void> {
-    this.#retaining = this.#retaining.then(async () => this.#retainAll(await currentSettings()));
+    this.#retaining = this.#retaining.then(() => this.#retainAll(currentSettings));
     return this.#retaining;
   }
 
@@ -104,13 +104,18 @@ export class PeriodicTasks {
     this.#freeAgainMs = clock.monotonicMs() + SHORT_RETENTION_MS;
   }
 
-  async #retainAll(settingsOf: SettingsOf | undefined): Promise<void> {
+  async #retainAll(currentSettings: PeriodicTasksOptions['currentSettings']): Promise<void> {
     const { clock, defer, logs, retention } = this.#options;
+    // A retention may be raised during a slow round. What was not expired before the confirmation must stay then.
+    const asOfMs = clock.wallMs();
+    const settingsOf = await currentSettings();
     const steps = new Steps(clock, defer);
     for (const log of [...logs.values()]) {
       if (steps.isOver) await steps.next();
       if (this.#isStopped || log.failure !== undefined) continue;
-      await this.guard(log, 'retention', () => retention.apply(log, this.#takeSettings(log, settingsOf)));
+      await this.guard(log, 'retention', () =>
+        retention.apply(log, this.#takeSettings(log, settingsOf) ? asOfMs : undefined),
+      );
     }
   }
 

@@ -1,4 +1,3 @@
-import type { Clock } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { DiskSpace } from '../disk-space.ts';
@@ -13,7 +12,6 @@ import type { SegmentRemoval } from './segment-removal.ts';
 
 export interface RetentionOptions {
   readonly disk: Disk;
-  readonly clock: Clock;
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
   readonly removal: SegmentRemoval;
@@ -29,8 +27,8 @@ export class Retention {
     this.#options = options;
   }
 
-  /** Unless `mayExpire`, removes only files without readable records. Errors: DiskError, LogError. */
-  async apply(log: UnifiedLog, mayExpire: boolean): Promise<void> {
+  /** Removes what was expired at `asOfMs`; without that, only files without readable records. Errors: DiskError, LogError. */
+  async apply(log: UnifiedLog, asOfMs: TimestampMs | undefined): Promise<void> {
     const { writer, disk, flusher, removal, removals, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
@@ -38,7 +36,7 @@ export class Retention {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
-    if (mayExpire) await this.#expire(log);
+    if (asOfMs !== undefined) await this.#expire(log, asOfMs);
     await this.#forgetOwnEntries(log);
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
@@ -61,9 +59,9 @@ export class Retention {
     await flusher.queue.run(async () => segments.forgetEntriesIfEmpty());
   }
 
-  async #expire(log: UnifiedLog): Promise<void> {
-    const { writer, clock, flusher, space } = this.#options;
-    const { start, isFinal } = await flusher.queue.run(() => decideStart(log, writer, clock.wallMs(), space.isShort));
+  async #expire(log: UnifiedLog, asOfMs: TimestampMs): Promise<void> {
+    const { writer, flusher, space } = this.#options;
+    const { start, isFinal } = await flusher.queue.run(() => decideStart(log, writer, asOfMs, space.isShort));
     // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
     // may need for it.
     if (start > log.segments.startOffset) {

@@ -74,8 +74,8 @@ export const tieringMutants: readonly ClusterMutant[] = [
     makePlan: makeTieredPlan,
     sabotage: () =>
       patch(Retention.prototype, 'apply', ({ value: apply }) => ({
-        value(this: Retention, log: UnifiedLog) {
-          return apply.call(this, withFullStore(log));
+        value(this: Retention, log: UnifiedLog, asOfMs: number | undefined) {
+          return apply.call(this, withFullStore(log), asOfMs);
         },
       })),
   },
