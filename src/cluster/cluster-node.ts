@@ -38,12 +38,14 @@ export interface ClusterNode {
   readonly partition: Partition;
   readonly election: ControllerElection;
   readonly calls: NodeCalls;
+  readonly settings: Pick<CurrentSettings, 'confirm'>;
 }
 
 export interface ClusterComponents extends ClusterNode {
   readonly channel: ControllerChannel;
   readonly registrar: Registrar;
   readonly outdated: OutdatedMetadata;
+  readonly watch: MembershipWatch;
 }
 
 /**
@@ -164,6 +166,8 @@ export function createComponents(
     channel,
     registrar,
     outdated,
+    watch,
+    settings,
   };
 }
 

@@ -22,7 +22,7 @@ import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-fol
 import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
-import { distrustOldReplicas, rejoinIfAwaited } from './old-copy.ts';
+import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited } from './old-copy.ts';
 
 const STARTING = 'the node is starting';
 /** How long a starting node waits until a peer accepts it, unless all peers are dead. */
@@ -152,9 +152,11 @@ export class Cluster {
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
     disposers.defer(saveRevokedFolders(metadata, node, onFatal));
-    const { reconciler, channel } = components;
+    const { reconciler, channel, watch } = components;
     // The folder may be an earlier one of this node. Only current metadata says which of its replicas count as lost.
-    if (opened.isRebuilt === true) await this.#catchUp(channel);
+    const isDoubted = opened.isRebuilt !== true && this.#hasMetadata && (await watch.isRemoved());
+    if (opened.isRebuilt === true || isDoubted) await this.#catchUp(channel);
+    if (isDoubted) await refuseFormerFolder(this.#options, metadata);
     if (isOldCopy) await distrustOldReplicas(this.#options, metadata);
     folderCheck?.start();
     const replicasOpen = reconciler.start(logs.found);

@@ -209,3 +209,7 @@ function isBehind(position: Position, known: Position): boolean {
 export function oldCopyText(nodeId: NodeId): string {
   return `The data folder of node ${nodeId} is an old copy: the other nodes have seen later writes`;
 }
+
+export function otherFolderText(nodeId: NodeId): string {
+  return `Node ${nodeId} has another data folder than the member with this id: correct its node id or its data folder.`;
+}

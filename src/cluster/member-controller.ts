@@ -15,6 +15,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
+import { otherFolderText } from './folder-check.ts';
 import type { JoinRequest, Registration, RegistrationRequest } from './member-requests.ts';
 import { isIn, METADATA_VOTERS_MAX, mayVote } from './metadata-voters.ts';
 import { lostPartitions } from './partition-restart.ts';
@@ -304,9 +305,7 @@ export class MemberController {
       );
     }
     if (member !== undefined && member.directoryId !== '' && member.directoryId !== directoryId) {
-      throw refuse(
-        `Node ${nodeId} has another data folder than the member with this id: correct its node id or its data folder.`,
-      );
+      throw refuse(otherFolderText(nodeId));
     }
     this.#checkLevels(request);
   }

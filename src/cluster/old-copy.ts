@@ -2,6 +2,7 @@ import { listed } from '../base/index.ts';
 import { logKey } from '../log/index.ts';
 import { ClusterError, isFolderAwaited, METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { otherFolderText } from './folder-check.ts';
 import { METADATA_ID } from './metadata-opener.ts';
 
 /**
@@ -47,4 +48,15 @@ export async function rejoinIfAwaited({ node, logs }: ClusterOptions, metadata: 
   logs.logs.get(logKey(METADATA_ID))!.distrust(message);
   await logs.checkpoint();
   throw new ClusterError(`${message}. The next start takes this one back.`, { needsOperator: false });
+}
+
+/**
+ * Throws ClusterError if the member has another folder by now. The replicas in this one must not be opened: leaders would
+ * count what they acknowledge for the other. `metadata` must be current.
+ */
+export async function refuseFormerFolder(options: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { nodeId, directoryId } = options.node.record;
+  await rejoinIfAwaited(options, metadata);
+  const known = metadata.state.members.get(nodeId)?.directoryId ?? '';
+  if (known !== '' && known !== directoryId) throw new ClusterError(otherFolderText(nodeId));
 }

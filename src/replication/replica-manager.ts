@@ -66,6 +66,8 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #defer: (callback: () => void) => void;
   readonly #taskTimer: TaskTimer;
   readonly #stopPeerEvents: (() => void) | undefined;
+  /** The data folder with which each peer was last connected. Another one lacks what that has acknowledged. */
+  readonly #folders = new Map<NodeId, string | undefined>();
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -288,10 +290,12 @@ export class ReplicaManager implements PartitionDirectory {
     const { peer, state } = event;
     this.#stopping?.forget(peer);
     if (this.#closed) return;
-    const { syncsLog } = this.#replication();
+    const folder = this.#context.transport?.peer(peer).identity?.directoryId ?? this.#folders.get(peer);
+    const mayLackEntries = !this.#replication().syncsLog || folder !== (this.#folders.get(peer) ?? folder);
+    this.#folders.set(peer, folder);
     if (state !== 'up' && state !== 'connecting') this.#snapshots?.peerGone(peer);
     for (const { group, tasks, elections } of this.all()) {
-      if (!syncsLog) group.reportDataLoss(peer);
+      if (mayLackEntries) group.reportDataLoss(peer);
       tasks.markActive();
       elections.peerChanged(event);
     }
