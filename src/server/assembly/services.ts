@@ -97,7 +97,9 @@ async function startUploads(
     logger,
   });
   disposers.defer(() => recovery.close());
-  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore: recovery.ownedStore }));
+  const confirmSettings = async (): Promise<boolean> => (await node.settings.confirm()) !== undefined;
+  const { ownedStore } = recovery;
+  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore, confirmSettings }));
   link.serveAdmin(() => ({ ...cluster.operations, recovery }));
   return recovery;
 }

@@ -30,6 +30,7 @@ export interface TieredNode {
   readonly partitions: ReplicaManager;
   readonly metadata: Metadata;
   readonly ownedStore: OwnedStore;
+  readonly confirmSettings: () => Promise<boolean>;
 }
 
 /** A node's use of an object store. */
@@ -72,7 +73,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     families,
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
-    copy({ nodeId, partitions, metadata, ownedStore }) {
+    copy({ nodeId, partitions, metadata, ownedStore, confirmSettings }) {
       const mayCopy = (): boolean => metadata.featureLevel >= OBJECT_STORE_LEVEL && !ownedStore.isReplaced;
       const copier = new RemoteCopier({
         store: ownedStore,
@@ -87,6 +88,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           bytesPerSecondMax: config.number('remote.log.manager.copy.max.bytes.per.second'),
           orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
         }),
+        confirmSettings,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {
           list: () => (metadata.controllerId === nodeId && !ownedStore.isReplaced ? deletedTopics(metadata) : []),

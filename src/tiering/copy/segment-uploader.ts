@@ -146,21 +146,24 @@ export class SegmentUploader {
     if (head === undefined) await this.#services.check.confirm(signal);
     const previous = head === undefined ? this.#empty() : await this.#read(head, signal);
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
+    const time = { nowMs, confirmedMs: this.#services.confirmedMs() };
     let round: Round;
     try {
       if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
-        round = await this.#compacted.copy(previous, uploads, nowMs, firstHiddenOffset(ledgerOf(previous)));
+        round = await this.#compacted.copy(previous, uploads, time, firstHiddenOffset(ledgerOf(previous)));
       } else {
         this.#compacted = undefined;
-        round = await copyAppended(partition, previous, uploads, nowMs);
+        round = await copyAppended(partition, previous, uploads, time);
       }
     } finally {
       this.#hasTransactions ||= uploads.hasTransactions;
       for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
     }
     this.#nextMs = Math.min(round.nextMs, closeMs);
-    if (!isSame(previous, round.contents)) {
+    // Only a new head frees uploads whose records have expired before a manifest named them.
+    const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#loose.size > 0;
+    if (hasLeftovers || !isSame(previous, round.contents)) {
       if (!(await this.#agree(head, previous, round.contents, signal))) return false;
       this.#compacted?.agreed(previous, round.contents, nowMs);
     }
