@@ -146,6 +146,20 @@ export class SimulatedDisk {
     };
   }
 
+  /** Takes files from a machine without power. Returns a function that puts them back, in place of newer ones. */
+  setAside(pattern: RegExp): () => void {
+    const take = (): [string, Inode][] => {
+      const files = [...this.#seen].filter(([path]) => pattern.test(path));
+      for (const [path] of files) this.removeFile(path);
+      return files;
+    };
+    const files = take();
+    return () => {
+      take();
+      for (const [path, inode] of files) for (const names of [this.#seen, this.#durable]) names.set(path, inode);
+    };
+  }
+
   removeFile(path: string): void {
     this.#seen.delete(path);
     this.#durable.delete(path);

@@ -29,9 +29,33 @@ const LOG = [
   'the last write before an orderly stop is damaged',
 ] as const;
 
-const CLUSTER = [] as const;
+const CLUSTER = [
+  'a learner is added',
+  'a joint configuration is in force',
+  'a replica is empty while its group has records',
+  'a former member runs with its old log',
+  'a deposed leader still leads',
+  'a snapshot is being received',
+  'a snapshot replaces a log',
+  'a snapshot could not be fetched',
+  'a compaction is running',
+  'a snapshot is received during a compaction',
+  'a moved replica is deleted',
+  'a damaged replica is rebuilt',
+  'a disk is lost during a move',
+  'a node returns with its former data folder',
+  'a node starts on a nearly full disk',
+  'retention removes records',
+  'retention changes while a node is away',
+  'compaction removes records of a transaction',
+  'the write-ahead log is moved',
+  'an upgrade is finalized',
+  'a majority loses cached records',
+  'writes progress while a node stays away',
+  'a fault is left out because Raft cannot tolerate it',
+] as const;
 
-const TIERED = [] as const;
+const TIERED = ['an upload is running', 'retention removes records from the store'] as const;
 
 const RESTORE = [
   'an upload takes seconds',

@@ -112,13 +112,13 @@ async function clusterLayer(name: 'cluster' | 'balanced' | 'tiered') {
     makeTieredPlan,
     runCluster,
     SOUND_CLUSTER,
-    withClusterCaching,
+    combine,
   } = await import('../sim/cluster/index.ts');
   const generators = { cluster: makeClusterPlan, balanced: makeBalancedPlan, tiered: makeTieredPlan };
   type ClusterPlan = ReturnType<typeof makeClusterPlan>;
   type ClusterResult = Awaited<ReturnType<typeof runCluster>>;
   const layer: SimLayer<ClusterPlan> = {
-    makePlan: (seed) => (isCaching(seed) ? withClusterCaching(generators[name](seed)) : generators[name](seed)),
+    makePlan: (seed) => combine(generators[name](seed)),
     run: (plan, trace) => runCluster(plan, SOUND_CLUSTER, trace),
     achievements: (outcome) => {
       const { acknowledgedCount, readCount, sharedCount, storeReadCount } = outcome as ClusterResult;

@@ -127,3 +127,8 @@ export class BrokerConnection {
     this.calls.clear();
   }
 }
+
+/** For `catch`: a request without an answer has the result undefined. */
+export function ignoreNoAnswer(error: unknown): undefined {
+  if (!(error instanceof NoAnswer)) throw error;
+}

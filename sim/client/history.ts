@@ -2,8 +2,9 @@ import type { TimeUs } from '../scheduler.ts';
 import { type Trace, WORLD } from '../trace.ts';
 import { OffsetHistory } from './offset-history.ts';
 import { PartitionHistory, type ReplicaWitness } from './record-history.ts';
+import type { RetentionHistory } from './retention-history.ts';
 import { ShareHistory } from './share-history.ts';
-import { LATEST } from './topic-names.ts';
+import { EXPIRING, LATEST } from './topic-names.ts';
 import { Ledger } from './transactions/ledger.ts';
 
 /** Identifies a topic. One that is created again under the same name has another id. */
@@ -16,6 +17,8 @@ export interface TopicKey {
 export class ClusterHistory {
   readonly trace: Trace;
   readonly ledger = new Ledger();
+  /** Undefined: no topic expires. */
+  readonly retention: RetentionHistory | undefined;
   private readonly now: () => TimeUs;
   private readonly partitions = new Map<string, PartitionHistory>();
   /** Topic ids by name, in the order in which clients learned them. */
@@ -25,7 +28,8 @@ export class ClusterHistory {
   private readonly witness: ReplicaWitness;
   private producers = 0;
 
-  constructor(trace: Trace, now: () => TimeUs, witness: ReplicaWitness) {
+  constructor(trace: Trace, now: () => TimeUs, witness: ReplicaWitness, retention?: RetentionHistory) {
+    this.retention = retention;
     this.witness = witness;
     this.trace = trace;
     this.now = now;
@@ -46,7 +50,8 @@ export class ClusterHistory {
     if (present !== undefined) return present;
     const round = this.roundOf(name, topicId);
     const label = round === 1 ? `${name}-${partition}` : `${name}(${round})-${partition}`;
-    const history = new PartitionHistory(label, this.witness, name === LATEST);
+    const retention = name === EXPIRING ? this.retention : undefined;
+    const history = new PartitionHistory(label, this.witness, retention?.isCompacted ?? name === LATEST, retention);
     this.partitions.set(key, history);
     return history;
   }

@@ -26,6 +26,8 @@ export interface ProducerPlan {
   readonly acksTimeoutMs: number;
   /** A batch older than this is abandoned, together with the producer id. */
   readonly deliveryTimeoutMs: number;
+  /** Stops its client after the first window of batches. */
+  readonly writesOnce?: boolean;
 }
 
 const CODECS = [Compression.None, Compression.None, Compression.Lz4, Compression.Gzip];
@@ -131,7 +133,8 @@ export class ProducerLane {
     const sizeBytes = random.below(plan.recordBytesMax + 1);
     const { clock } = this.client.environment;
     // Brokers' clocks differ by minutes, so records to be compacted get timestamps that are old for all brokers.
-    const timestamp = partition.isCompacted ? Math.ceil(this.history.nowUs / 1000) : clock.wallMs();
+    const isOld = partition.isCompacted && partition.retention === undefined;
+    const timestamp = isOld ? Math.ceil(this.history.nowUs / 1000) : clock.wallMs();
     const recordFrom = partition.isCompacted ? keyedRecordOf : recordOf;
     const records = Array.from({ length: count }, (_, at) =>
       recordFrom({ producer, number: first + at }, sizeBytes, timestamp),
@@ -140,7 +143,7 @@ export class ProducerLane {
     const bytes = buildBatch(records, { ...identity, compression: random.pick(CODECS) });
     const { idempotent } = plan;
     const sent = { producer, first, count, idempotent, floor: partition.floor, sentUs: this.history.nowUs };
-    return { sent, bytes, createdMs: clock.monotonicMs() };
+    return { sent: { ...sent, timestampMs: timestamp }, bytes, createdMs: clock.monotonicMs() };
   }
 
   private isStored(

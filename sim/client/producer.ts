@@ -47,6 +47,7 @@ export class Producer {
       this.followTopics();
       if (plan.idempotent && this.producerId < 0 && !(await this.initialize())) continue;
       if (!client.isStopping) this.fillWindows();
+      if (plan.writesOnce === true) client.terms.isStopping = true;
       const isSent = await this.sendWindows();
       if (!isSent) await client.backOff(...plan.topics);
       this.giveUpOld();

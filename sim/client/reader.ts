@@ -131,7 +131,7 @@ export class PartitionCursor {
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       this.history.note(this.reader, 'out-of-range', connection.nodeId, from, highWatermark, describe);
       const { deletedTo } = this.records;
-      check(!asLeader || from < deletedTo, 'consumers are never sent back', () => {
+      check(!asLeader || from < deletedTo || this.records.mayHaveExpired(from), 'consumers are never sent back', () => {
         return `${describe()}: out of range, though read up to there`;
       });
       // Continue at the earliest offset that certainly exists, which a consumer would look up.

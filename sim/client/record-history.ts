@@ -1,6 +1,7 @@
 import type { TimeUs } from '../scheduler.ts';
 import { check } from '../violation.ts';
-import { isTombstone, keyOf, type RecordIdentity } from './record-identity.ts';
+import { isTombstone, KEYS, keyOf, type RecordIdentity } from './record-identity.ts';
+import type { RetentionHistory } from './retention-history.ts';
 
 type Offset = number;
 
@@ -14,6 +15,8 @@ export interface SentBatch {
   readonly floor: Offset;
   /** When the batch was first sent. */
   readonly sentUs: TimeUs;
+  /** Of its records. Missing in topics whose records never expire. */
+  readonly timestampMs?: number;
 }
 
 /** What the checker must know of the cluster: how many nodes can have stored a batch, and how many must have. */
@@ -31,6 +34,7 @@ export interface BatchPrint {
 }
 
 interface RecordFacts {
+  readonly timestampMs: number | undefined;
   readonly idempotent: boolean;
   /** Number of copies that the log may contain: one for each time the record was sent and not definitely rejected. */
   sends: number;
@@ -53,7 +57,7 @@ export class PartitionHistory {
   readonly name: string;
   acknowledgedCount = 0;
   readCount = 0;
-  /** Deletion of all records before this offset was requested, so they may be missing. */
+  /** Deletion of all records before this offset was requested, or they have expired, so they may be missing. */
   deletedTo: Offset = 0;
   /** Records by offset, as readers found them or as they were acknowledged. */
   private readonly places: (RecordIdentity | undefined)[] = [];
@@ -67,8 +71,11 @@ export class PartitionHistory {
   private readonly witness: ReplicaWitness;
   /** Whether readers may skip records that a newer record with the same key replaces. */
   readonly isCompacted: boolean;
+  /** Undefined: records never expire. */
+  readonly retention: RetentionHistory | undefined;
 
-  constructor(name: string, witness: ReplicaWitness, isCompacted: boolean) {
+  constructor(name: string, witness: ReplicaWitness, isCompacted: boolean, retention?: RetentionHistory) {
+    this.retention = retention;
     this.name = name;
     this.witness = witness;
     this.isCompacted = isCompacted;
@@ -155,6 +162,27 @@ export class PartitionHistory {
     this.deletedTo = Math.max(this.deletedTo, offset);
   }
 
+  /** Checks the log start offset of a replica. Returns whether retention has removed further records. */
+  startsAt(start: Offset, replica: string): boolean {
+    if (start <= this.deletedTo) return false;
+    for (let offset = this.deletedTo; offset < start; offset++) {
+      check(this.mayHaveExpired(offset), 'only expired records are deleted', () => {
+        return `${this.name}: the log of ${replica} starts at ${start}, but no retention allows to delete the record at ${offset}`;
+      });
+    }
+    this.deletedTo = start;
+    return true;
+  }
+
+  /** Whether retention may have removed the record. A segment from which compaction has removed it does not wait for it. */
+  mayHaveExpired(offset: Offset): boolean {
+    if (this.retention === undefined) return false;
+    const identity = this.places[offset];
+    if (identity === undefined || this.retention.mayHaveExpired(this.find(identity)!.timestampMs!)) return true;
+    const replacement = this.find({ ...identity, number: identity.number + KEYS });
+    return this.isCompacted && (isTombstone(identity) || replacement !== undefined);
+  }
+
   /**
    * Checks the whole partition after healing, as one replica returned it. Throws if anything acknowledged is missing.
    */
@@ -191,6 +219,7 @@ export class PartitionHistory {
     for (const [offset, identity] of this.places.entries()) if (identity) newest.set(keyOf(identity), offset);
     for (const [key, offset] of newest) {
       const identity = this.places[offset]!;
+      if (offset < this.deletedTo) continue;
       const found = held.get(key);
       check(found === offset || (found === undefined && isTombstone(identity)), 'the newest of each key stays', () => {
         return `${this.name}: the newest of ${key} is ${describe(identity)} at ${offset}, that of ${reader} is at ${found ?? 'no offset'}`;
@@ -198,7 +227,7 @@ export class PartitionHistory {
     }
     for (const offset of this.skips) {
       const identity = this.places[offset];
-      if (identity === undefined || isTombstone(identity)) continue;
+      if (identity === undefined || isTombstone(identity) || offset < this.deletedTo) continue;
       check(newest.get(keyOf(identity))! > offset, 'the newest of each key stays', () => {
         return `${this.name}: a reader was led past ${describe(identity)} at ${offset}, the newest of ${keyOf(identity)}`;
       });
@@ -247,7 +276,13 @@ export class PartitionHistory {
 
   private add(batch: SentBatch, number: number): void {
     const ofProducer = this.records.get(batch.producer) ?? [];
-    ofProducer[number] = { idempotent: batch.idempotent, sends: 1, acknowledgedAt: -1, seenAt: [] };
+    ofProducer[number] = {
+      timestampMs: batch.timestampMs,
+      idempotent: batch.idempotent,
+      sends: 1,
+      acknowledgedAt: -1,
+      seenAt: [],
+    };
     this.records.set(batch.producer, ofProducer);
   }
 }

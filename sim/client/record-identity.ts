@@ -15,7 +15,7 @@ const IDENTITY_BYTES = 8;
  * value.
  */
 const IDENTITY_HEADER = 'identity';
-const KEYS = 7;
+export const KEYS = 7;
 /** Every n-th record of a compacted topic is a tombstone. Has no divisor in common with the number of keys. */
 const TOMBSTONE_EVERY = 5;
 

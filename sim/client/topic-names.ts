@@ -8,3 +8,7 @@ export const LATEST = 'latest';
 export const ORDERS = 'orders';
 /** Has one record for each order, written in the transaction that commits the offset of the order. */
 export const INVOICES = 'invoices';
+/** The only topic whose records expire. One idempotent producer writes it, so timestamps rise with offsets. */
+export const EXPIRING = 'expiring';
+/** Has `write.caching` in runs in which a majority may crash. */
+export const CACHED = 'cached';

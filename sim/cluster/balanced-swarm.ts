@@ -1,11 +1,9 @@
 import { SeededRandom } from '../random.ts';
-import { type ClusterFault, type ClusterPlan, CONTROLLER } from './cluster-plan.ts';
+import { type ClusterFault, type ClusterPlan, CONTROLLER, FOR_GOOD_MS } from './cluster-plan.ts';
 import { ClusterStream, makeClusterPlan } from './cluster-swarm.ts';
 import { makeTieredPlan } from './tiered-swarm.ts';
 
 const AWAY_MS = 5_000;
-/** Longer than any run: the node returns when the faults are healed. */
-const FOR_GOOD_MS = 1_000_000;
 
 /**
  * A run in which only the balancer moves replicas, except for some that an operator places early. A fourth node joins,

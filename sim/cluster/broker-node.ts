@@ -1,20 +1,22 @@
 import { AssertionError, BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
-import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
+import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import type { ReplicaManager } from '../../src/replication/index.ts';
 import { type Server, StartError, type startServer } from '../../src/server/index.ts';
-import { KAFKA_PORT } from '../client/broker-connection.ts';
-import { DELIVERIES_MAX, LOCK_MS } from '../client/share-history.ts';
 import { simulatedBrokers } from '../client/simulated-brokers.ts';
 import type { HostEnvironment, SimWorld } from '../host.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
+import type { RareState } from '../rare-states.ts';
 import type { TimeUs } from '../scheduler.ts';
 import { StrictBufferPool } from '../strict-buffers.ts';
 import type { Trace } from '../trace.ts';
 import { check, InvariantViolation } from '../violation.ts';
 import { simulatedListener } from './client-listener.ts';
-import { type ClusterPlan, idOfNode } from './cluster-plan.ts';
-import { hostOf, simulatedNetwork } from './sim-network.ts';
+import type { ClusterPlan } from './cluster-plan.ts';
+import { stateOfLogLine } from './logged-states.ts';
+import { NodeDisk } from './node-disk.ts';
+import { nodeOptions } from './node-options.ts';
+import { simulatedNetwork } from './sim-network.ts';
 
-const RAFT_PORT = 9192;
 /**
  * The supervisor restarts a server this long after it exited or could not start, for example because of a full disk.
  */
@@ -24,10 +26,10 @@ const STOP_MS = 10_000;
 /** A removed machine that returns does so after this time. */
 const RETURN_MS = 1_000;
 const PARTITION_FOLDER = /^[a-z_]+-\d+$/;
-/** Interval at which metadata and offsets are copied to the object store. */
-const COPY_MS = 200;
 /** For the requests of links. */
 const SOURCE_TIMEOUT_MS = 3_000;
+/** From this share of the disk on, retention runs without waiting for its interval. */
+const SHORT_SHARE = 0.8;
 const LEVELS = ['debug', 'info', 'warn', 'error', 'fatal'] as const;
 
 /** Starts one server. Tests replace it with mutants. */
@@ -38,6 +40,15 @@ export class BrokerNode {
   readonly id: number;
   /** Undefined while no server runs. */
   server: Server | undefined;
+  /** Like `server`, but also while that waits for its cluster. */
+  replicas: ReplicaManager | undefined;
+  readonly disk: NodeDisk;
+  /** Called when it enters a rare state. */
+  onState: (state: RareState) => void = () => {};
+  /** Whether its process is about to end: it is stopping, or power fails within its next disk operations. */
+  isDoomed = false;
+  /** What the operator does if the cluster refuses the data folder of the node. */
+  onRefusedFolder: (() => void) | undefined;
   isBooted = false;
   /** The node whose further event loop this is. */
   owner: number | undefined;
@@ -47,6 +58,8 @@ export class BrokerNode {
   termMax = 0;
   /** Receives the fields of each log line about a move of the balancer. */
   onMove: ((fields: LogFields) => void) | undefined;
+  /** When it last dropped what it had cached: its process ended, or a log could not be written. */
+  lostMemoryUs = -1;
   private downSinceUs = 0;
   private readonly world: SimWorld;
   private readonly plan: ClusterPlan;
@@ -76,6 +89,7 @@ export class BrokerNode {
     this.start_ = startServer_;
     this.store = store;
     this.onFailure = onFailure;
+    this.disk = new NodeDisk(world.machine(id), (state) => this.onState(state));
   }
 
   get isUp(): boolean {
@@ -94,6 +108,11 @@ export class BrokerNode {
   /** Whether its removal is in progress, or it was removed and has not returned yet. */
   get isMoving(): boolean {
     return this.removal === 'agreed' || (this.removal === 'done' && this.returns);
+  }
+
+  /** Whether its removal was requested, and it has not returned since. */
+  get isLeaving(): boolean {
+    return this.removal !== 'none';
   }
 
   /** Whether the cluster has removed it for good. */
@@ -136,8 +155,11 @@ export class BrokerNode {
     if (!this.isUp) return;
     this.note('power', 'loses power');
     this.downSinceUs = this.world.scheduler.nowUs;
+    this.lostMemoryUs = this.downSinceUs;
     this.isHeldDown = true;
     this.server = undefined;
+    this.replicas = undefined;
+    this.isDoomed = false;
     this.world.crash(this.id);
   }
 
@@ -153,8 +175,11 @@ export class BrokerNode {
     if (!this.isUp) return;
     this.note('kill', why);
     this.downSinceUs = this.world.scheduler.nowUs;
+    this.lostMemoryUs = this.downSinceUs;
     this.isHeldDown = true;
     this.server = undefined;
+    this.replicas = undefined;
+    this.isDoomed = false;
     this.world.kill(this.id);
   }
 
@@ -176,6 +201,7 @@ export class BrokerNode {
       this.kill(why);
       world.scheduler.after(downMs * 1000, () => this.up());
     };
+    this.isDoomed = true;
     this.note('stop', 'is asked to stop');
     world.scheduler.after(STOP_MS * 1000, () => end('is killed: it does not stop'));
     void server.stop().then(() => end('has stopped'));
@@ -183,10 +209,14 @@ export class BrokerNode {
 
   private async run(environment: HostEnvironment): Promise<void> {
     const { life } = this;
+    const onUpload = (): void => this.onState('an upload is running');
+    const { usedBytes, capacityBytes } = this.world.disk(this.id);
+    if (usedBytes > capacityBytes * SHORT_SHARE) this.onState('a node starts on a nearly full disk');
     try {
-      const server = await this.start_(this.options(), {
+      const server = await this.start_(nodeOptions(this.plan, this.id, this.owner), {
         logger: this.logger(),
-        disk: environment.disk,
+        ...this.disk.mount(environment.disk, this.plan.movesWal === true),
+        hooks: { onReplicas: (replicas) => this.adopt(replicas, environment) },
         clock: environment.clock,
         random: environment.random,
         // Half of the nodes reuse buffers as usual; the others expose code that reads a released buffer.
@@ -195,7 +225,7 @@ export class BrokerNode {
         makeListener: simulatedListener(environment),
         network: simulatedNetwork(environment),
         connectToSource: simulatedBrokers(environment, SOURCE_TIMEOUT_MS),
-        ...(this.store === undefined ? {} : { objectStore: this.store.connect(this.world.machine(this.id)) }),
+        ...(this.store === undefined ? {} : { objectStore: this.store.connect(this.world.machine(this.id), onUpload) }),
         onFatal: (error) => this.fatal(error),
       });
       this.server = server;
@@ -206,6 +236,19 @@ export class BrokerNode {
       if (error instanceof StartError) this.exit(`cannot start: ${error.message}`, isRemoval(error));
       else throw error;
     }
+  }
+
+  private adopt(replicas: ReplicaManager, { clock, random }: HostEnvironment): void {
+    this.replicas = replicas;
+    const { openingMs } = this.plan;
+    if (openingMs === undefined || this.life === 1) return;
+    const open = replicas.open.bind(replicas);
+    replicas.open = async (id, ...rest) => {
+      if (this.server === undefined && id.topic !== METADATA_TOPIC) {
+        await new Promise<void>((resolve) => clock.setTimer(random.next() * openingMs, resolve));
+      }
+      return open(id, ...rest);
+    };
   }
 
   private fatal(error: Error): void {
@@ -219,6 +262,7 @@ export class BrokerNode {
     world.scheduler.after(0, () => {
       if (this.life !== life || !this.isUp) return;
       this.kill(why);
+      if (why.includes('has another data folder than the member')) this.onRefusedFolder?.();
       if (isRemoved) {
         this.leave();
         return;
@@ -244,90 +288,16 @@ export class BrokerNode {
     });
   }
 
-  private options(): ServerOptions {
-    const { nodes } = this.plan;
-    const own = hostOf(this.id);
-    const args = ['--bind-addr', own, '--advertised-addr', own, '--kafka-port', String(KAFKA_PORT)];
-    args.push('--metrics-port', '-1', '--data-dir', '/simulated');
-    args.push('--node-id', String(this.id));
-    if (nodes.nodes === 1 && (nodes.loops ?? 1) === 1) args.push('standalone');
-    else {
-      const ids = Array.from({ length: nodes.nodes }, (_, at) => idOfNode(nodes, at + 1));
-      // A node that joins later knows itself too.
-      if (!ids.includes(this.id)) ids.push(this.id);
-      const peers = ids.map((id) => `${id}@${hostOf(id)}:${KAFKA_PORT}:${RAFT_PORT}`);
-      if (nodes.nodes === 1 && this.id === ids[0]) args.push('--bootstrap');
-      args.push('--set', `cluster.peers=${peers.join(',')}`, 'raft-cluster');
-    }
-    const command = parseServerOptions(args, {}, () => '');
-    if (command.kind !== 'run') throw new TypeError('these options start a server');
-    const settings = new Map([...command.options.settings, ...Object.entries(this.settings())]);
-    return { ...command.options, settings, ...(this.owner === undefined ? {} : { owner: this.owner }) };
-  }
-
-  /** The limits are lower than users', so that files, memory and timeouts reach them within a run. */
-  private settings(): Record<string, string> {
-    const { nodes, tiering } = this.plan;
-    const settings: Record<string, string | number | boolean> = {
-      'auto.create.topics.enable': false,
-      'balancer.enable': nodes.balancer === undefined ? false : 'auto',
-      'default.replication.factor': nodes.replicationFactor,
-      'min.insync.replicas': nodes.minInsyncReplicas,
-      'offsets.topic.num.partitions': nodes.offsetsPartitions,
-      'offsets.topic.replication.factor': Math.min(3, nodes.nodes),
-      'transaction.state.log.num.partitions': nodes.offsetsPartitions,
-      'transaction.state.log.replication.factor': Math.min(3, nodes.nodes),
-      'transaction.state.log.min.isr': 1,
-      'transaction.state.log.segment.bytes': nodes.segmentBytes,
-      'transaction.abort.timed.out.transaction.cleanup.interval.ms': 200,
-      'group.min.session.timeout.ms': 0,
-      'group.consumer.min.session.timeout.ms': 1,
-      'group.consumer.session.timeout.ms': this.plan.load.sessionTimeoutMs,
-      'group.consumer.min.heartbeat.interval.ms': 1,
-      'group.consumer.heartbeat.interval.ms': Math.ceil(this.plan.load.sessionTimeoutMs / 4),
-      'group.share.delivery.count.limit': DELIVERIES_MAX,
-      'group.share.record.lock.duration.ms': LOCK_MS,
-      'group.share.min.record.lock.duration.ms': LOCK_MS,
-      'share.coordinator.state.topic.num.partitions': nodes.offsetsPartitions,
-      'share.coordinator.state.topic.replication.factor': Math.min(3, nodes.nodes),
-      'share.coordinator.snapshot.update.records.per.snapshot': 20,
-      'wal.file.bytes': nodes.walSlotBytes,
-      'wal.bytes': nodes.walSlotBytes * nodes.walSlots,
-      'memory.tail.bytes': nodes.tailBytes,
-      'metadata.snapshot.min.events': nodes.metadataSnapshotEvents,
-      'log.segment.bytes': tiering?.segmentBytes ?? nodes.segmentBytes,
-      'log.retention.ms': -1,
-      'log.scrub.interval.ms': this.plan.seed % 2 === 0 ? 2_000 : 86_400_000,
-      'log.cleaner.backoff.ms': nodes.cleanerBackoffMs,
-      'offsets.topic.segment.bytes': nodes.segmentBytes,
-      'log.message.timestamp.after.max.ms': Number.MAX_SAFE_INTEGER,
-    };
-    if (tiering !== undefined) {
-      settings['remote.log.storage.system.enable'] = true;
-      settings['remote.log.manager.task.interval.ms'] = tiering.taskMs;
-      settings['remote.log.manager.orphan.search.interval.ms'] = tiering.searchMs;
-      settings['recovery.copy.interval.ms'] = COPY_MS;
-      settings['log.retention.check.interval.ms'] = tiering.taskMs;
-    }
-    if (nodes.balancer !== undefined) {
-      settings['balancer.delay.ms'] = nodes.balancer.delayMs;
-      settings['balancer.node.away.ms'] = nodes.balancer.awayMs;
-    }
-    if (nodes.racks > 0) settings['broker.rack'] = rackOf(this.owner ?? this.id, nodes.racks);
-    if (nodes.nodes > 1) {
-      settings['raft.heartbeat.interval.ms'] = nodes.heartbeatMs;
-      settings['raft.election.timeout.ms'] = nodes.electionMs;
-    }
-    return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]));
-  }
-
   private logger(): Logger {
     const log = (level: (typeof LEVELS)[number]) => (fields: LogFields, message: string) => {
       this.note(`log-${level}`, message, fields);
       const { err, term } = fields;
+      const state = stateOfLogLine(message, fields);
+      if (state !== undefined) this.onState(state);
       if (message === 'became leader of a partition') this.termMax = Math.max(this.termMax, Number(term));
+      if (message.startsWith('cannot write to')) this.lostMemoryUs = this.world.scheduler.nowUs;
       const isOldCopy = message.includes('old copy');
-      if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy')) {
+      if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy' || kind === 'absent-disk')) {
         this.onFailure(new InvariantViolation('no assertion fails', `n${this.id} has lost writes: ${message}`));
       }
       if (message === 'the balancer moves a partition') this.onMove?.(fields);
@@ -347,11 +317,6 @@ export class BrokerNode {
       return `${what}${error}${Object.keys(rest).length > 0 ? ` ${JSON.stringify(rest)}` : ''}`;
     });
   }
-}
-
-/** The rack of a node, and of clients near it. */
-export function rackOf(id: number, racks: number): string {
-  return `rack ${id % racks}`;
 }
 
 /** Whether the node ended because the cluster removed it. */

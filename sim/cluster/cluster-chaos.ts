@@ -1,59 +1,107 @@
-import type { SimulatedDisk } from '../disk.ts';
+import { EVENTS, EXPIRING } from '../client/topic-names.ts';
 import type { SimWorld } from '../host.ts';
 import type { Release } from '../network.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
 import { SeededRandom } from '../random.ts';
+import type { RareState } from '../rare-states.ts';
 import { type Trace, WORLD } from '../trace.ts';
+import type { Administrator } from './administrator.ts';
 import type { BrokerNode } from './broker-node.ts';
-import { type ClusterFault, type ClusterTarget, CONTROLLER, PARTITION_LEADER } from './cluster-plan.ts';
+import {
+  type ClusterFault,
+  type ClusterFaultKind,
+  type ClusterPlan,
+  type ClusterTarget,
+  CONTROLLER,
+  EXPIRING_LEADER,
+  FOR_GOOD_MS,
+  idOfNode,
+  PARTITION_LEADER,
+  TRIGGERING,
+} from './cluster-plan.ts';
+import { DataFaults } from './data-faults.ts';
+import type { FaultTolerance } from './fault-tolerance.ts';
+import type { ReplicaWatch } from './replica-watch.ts';
 
-const SEGMENT = /\/\d{20}\.log$/;
-
-/** What fault injection needs from a client that observes the cluster. */
-export interface Spectator {
-  /** -1: unknown. */
-  leaderId(): number;
-  controllerId(): number;
-  administer(fault: ClusterFault): void;
-  /** Requests the removal of a node. */
-  remove(node: BrokerNode, returns: boolean): void;
+export interface ClusterChaosOptions {
+  readonly plan: ClusterPlan;
+  readonly world: SimWorld;
+  readonly nodes: readonly BrokerNode[];
+  readonly clientIds: readonly number[];
+  readonly administrator: Administrator;
+  readonly tolerance: FaultTolerance;
+  readonly watch: ReplicaWatch;
+  readonly trace: Trace;
+  readonly store: SimulatedStore | undefined;
 }
 
+type NodeFault = Exclude<Extract<ClusterFault, { node: ClusterTarget }>, { kind: 'join' | 'transfer' | 'store-cut' }>;
+
+/** Faults after which a node may lack what it had cached. */
+const MEMORY_LOSSES: readonly ClusterFaultKind[] = [
+  'power',
+  'kill',
+  'restart',
+  'sync-error',
+  'full-disk',
+  'low-disk',
+  'rot',
+  'missing-files',
+];
 const LOOK_US = 100_000;
 
 /** Injects the scheduled faults into machines, network and disks, and reverts all of them at the end. */
 export class ClusterChaos {
+  private readonly options: ClusterChaosOptions;
   private readonly world: SimWorld;
   private readonly nodes: readonly BrokerNode[];
-  private readonly clientIds: readonly number[];
-  private readonly spectator: Spectator;
-  private readonly trace: Trace;
-  private readonly store: SimulatedStore | undefined;
+  private readonly dataFaults: DataFaults;
   private readonly undo = new Set<() => void>();
+  /** Faults that wait for a state. */
+  private readonly armed = new Set<ClusterFault>();
+  private triggeringId = -1;
   private isHealed = false;
 
-  constructor(
-    world: SimWorld,
-    nodes: readonly BrokerNode[],
-    clientIds: readonly number[],
-    spectator: Spectator,
-    trace: Trace,
-    store: SimulatedStore | undefined,
-  ) {
-    this.world = world;
-    this.nodes = nodes;
-    this.clientIds = clientIds;
-    this.spectator = spectator;
-    this.trace = trace;
-    this.store = store;
+  constructor(options: ClusterChaosOptions) {
+    this.options = options;
+    this.world = options.world;
+    this.nodes = options.nodes;
+    this.dataFaults = new DataFaults({
+      ...options,
+      admits: (isTolerable) => this.admits(isTolerable),
+      down: (node, downMs, fall) => this.down(node, downMs, fall),
+      until: (forMs, undo) => this.until(forMs, undo),
+    });
   }
 
   schedule(faults: readonly ClusterFault[]): void {
     for (const fault of faults) {
       this.world.scheduler.after(fault.atMs * 1000, () => {
+        if (fault.when !== undefined) this.armed.add(fault);
+        else if (!this.isHealed) this.strike(fault);
+      });
+    }
+  }
+
+  /** Starts the faults that wait for the state. */
+  trigger(state: RareState, nodeId: number): void {
+    for (const fault of this.armed) {
+      if (fault.when!.state !== state) continue;
+      this.armed.delete(fault);
+      this.world.scheduler.after(fault.when!.afterMs * 1000, () => {
+        this.triggeringId = nodeId;
         if (!this.isHealed) this.strike(fault);
       });
     }
+  }
+
+  /** Heals all faults but this one, which begins now if it has ended. Returns its node. */
+  healExcept(outage: Extract<ClusterFault, { node: ClusterTarget }>): BrokerNode | undefined {
+    this.heal();
+    this.isHealed = false;
+    this.strike(outage);
+    this.isHealed = true;
+    return this.nodeOf(outage.node);
   }
 
   /** Reverts all faults: the network is calm, disks work, and all machines run. */
@@ -61,7 +109,7 @@ export class ClusterChaos {
     this.isHealed = true;
     for (const undo of [...this.undo]) undo();
     this.world.network.heal();
-    this.store?.heal();
+    this.options.store?.heal();
     for (const node of this.nodes) {
       const disk = this.world.disk(node.id);
       const machine = this.world.machine(node.id);
@@ -69,6 +117,7 @@ export class ClusterChaos {
       disk.failsNextSync = false;
       disk.crashAfter(Number.POSITIVE_INFINITY, () => {});
       machine.slownessUs = 0;
+      node.isDoomed = false;
       machine.setClockRate(0);
       machine.resume();
       node.up();
@@ -77,10 +126,17 @@ export class ClusterChaos {
 
   private strike(fault: ClusterFault): void {
     const { world } = this;
-    this.trace.event(world.scheduler.nowUs, 'fault', WORLD, fault.atMs, 0, 0, () => JSON.stringify(fault));
+    const { plan, tolerance, store } = this.options;
+    this.options.trace.event(world.scheduler.nowUs, 'fault', WORLD, fault.atMs, 0, 0, () => JSON.stringify(fault));
     switch (fault.kind) {
       case 'power-all':
-        for (const node of this.nodes) this.down(node, fault.downMs, () => node.power());
+      case 'restart-all':
+        for (const [at, node] of this.nodes.filter(({ owner }) => owner === undefined).entries()) {
+          const { atMs } = fault;
+          const [kind, downMs] =
+            fault.kind === 'power-all' ? (['power', fault.downMs] as const) : [fault.how, fault.downMs[at] ?? 0];
+          this.strikeNode(node, { atMs, kind, node: at + 1, downMs, operations: 0 });
+        }
         return;
       case 'starve':
         for (const node of this.nodes) this.starve(node.id, fault);
@@ -104,70 +160,67 @@ export class ClusterChaos {
       case 'bad-store':
       case 'store-outage':
       case 'store-cut':
-        if (this.store !== undefined) this.strikeStore(this.store, fault);
+        if (store !== undefined) this.strikeStore(store, fault);
+        return;
+      case 'reassign': {
+        const target = fault.replicas.map((number) => idOfNode(plan.nodes, number));
+        const isTolerable = tolerance.admitsReassignment(`${fault.topic ?? EVENTS}-${fault.partition}`, target);
+        if (this.admits(isTolerable)) this.options.administrator.administer(fault);
+        return;
+      }
+      case 'add-partition':
+      case 'recreate':
+      case 'rebalance':
+        if (this.admits(tolerance.admitsPlacement())) this.options.administrator.administer(fault);
         return;
       case 'elect':
-      case 'reassign':
-      case 'add-partition':
+      case 'retention':
+      case 'finalize':
       case 'delete-records':
-      case 'recreate':
       case 'transfer':
-      case 'rebalance':
-        this.spectator.administer(fault);
+        this.options.administrator.administer(fault);
         return;
       default: {
-        const node = this.nodes.find(({ id }) => id === this.idOf(fault.node));
+        const node = this.nodeOf(fault.node);
         if (node !== undefined) this.strikeNode(node, fault);
       }
     }
   }
 
-  private strikeNode(
-    node: BrokerNode,
-    fault: Exclude<Extract<ClusterFault, { node: ClusterTarget }>, { kind: 'join' | 'transfer' | 'store-cut' }>,
-  ): void {
+  private strikeNode(node: BrokerNode, fault: NodeFault): void {
     const { world } = this;
+    const { tolerance } = this.options;
     const machine = world.machine(node.id);
     const disk = world.disk(node.id);
+    if (MEMORY_LOSSES.includes(fault.kind) && !this.admits(tolerance.admitsMemoryLoss(node))) return;
     switch (fault.kind) {
       case 'power':
         if (fault.operations === 0 || !node.isUp) this.down(node, fault.downMs, () => node.power());
         else {
           // The power failure happens within a disk operation and ends its call chain. The rest of the machine stops in
           // the next event.
+          node.isDoomed = true;
           disk.crashAfter(fault.operations, () => {
             world.scheduler.after(0, () => this.down(node, fault.downMs, () => node.power()));
           });
         }
         break;
       case 'wipe':
-        if (this.nodes.some((other) => other !== node && other.isBooted && !other.isUp)) return;
-        this.down(node, fault.downMs, () => node.wipe());
-        break;
-      case 'old-copy': {
-        if ([node, ...node.further].some(({ server }) => server === undefined)) return;
-        const restores = [node, ...node.further].map(({ id }) => world.disk(id).snapshot());
-        world.scheduler.after(fault.ageMs * 1000, () => {
-          this.down(node, fault.downMs, () => {
-            node.power();
-            for (const restore of restores) restore();
-          });
-        });
-        break;
-      }
+      case 'old-copy':
+      case 'absent-disk':
       case 'rot':
-        if (fault.isLive === true) {
-          rot(disk, fault.segment, fault.position);
-          break;
-        }
-        this.down(node, fault.downMs, () => {
-          node.kill('is killed, and a segment rots');
-          rot(disk, fault.segment, fault.position);
+      case 'missing-files':
+        this.dataFaults.strike(node, fault);
+        break;
+      case 'slow-reads':
+        node.disk.readDelayMs = fault.delayMs;
+        this.until(fault.forMs, () => {
+          node.disk.readDelayMs = 0;
         });
         break;
       case 'remove':
         if (this.nodes.some((other) => other !== node && other.isBooted && !other.isUp)) return;
-        this.spectator.remove(node, fault.returns);
+        if (this.admits(tolerance.admitsRemoval(node))) this.options.administrator.remove(node, fault.returns);
         break;
       case 'kill':
         this.down(node, fault.downMs, () => node.kill('is killed'));
@@ -192,7 +245,11 @@ export class ClusterChaos {
         this.slowDisk(node.id, fault.delayMs * 1000, fault.forMs);
         break;
       case 'hang-disk':
-        this.slowDisk(node.id, fault.forMs * 1000, fault.forMs);
+        this.slowDisk(
+          node.id,
+          fault.forMs === FOR_GOOD_MS ? Number.POSITIVE_INFINITY : fault.forMs * 1000,
+          fault.forMs,
+        );
         break;
       case 'low-disk':
       case 'full-disk':
@@ -214,6 +271,14 @@ export class ClusterChaos {
         machine.jumpWallClock(fault.byMs);
         break;
     }
+  }
+
+  private admits(isTolerable: boolean): boolean {
+    if (isTolerable) return true;
+    const { trace } = this.options;
+    trace.reach('a fault is left out because Raft cannot tolerate it');
+    trace.event(this.world.scheduler.nowUs, 'fault', WORLD, 0, 0, 0, () => 'is left out: Raft cannot tolerate it now');
+    return false;
   }
 
   private strikeStore(
@@ -287,7 +352,7 @@ export class ClusterChaos {
   private cut(fault: Extract<ClusterFault, { kind: 'partition' | 'one-way' }>): void {
     const near = (fault.kind === 'one-way' ? fault.from : fault.side).map((node) => this.idOf(node));
     const far = this.nodes.map(({ id }) => id).filter((id) => !near.includes(id));
-    for (const client of this.clientIds) {
+    for (const client of this.options.clientIds) {
       const choice = (client + fault.atMs) % 3;
       if (choice === 0) near.push(client);
       if (choice === 1) far.push(client);
@@ -319,10 +384,19 @@ export class ClusterChaos {
     });
   }
 
+  private nodeOf(target: ClusterTarget): BrokerNode | undefined {
+    const nodeId = this.idOf(target);
+    return this.nodes.find(({ id }) => id === nodeId);
+  }
+
   /** -1: there is no such node now. */
   private idOf(target: ClusterTarget): number {
-    if (target === PARTITION_LEADER) return this.spectator.leaderId();
-    return target === CONTROLLER ? this.spectator.controllerId() : (this.nodes[target - 1]?.id ?? -1);
+    if (target === TRIGGERING) return this.triggeringId;
+    if (target === EXPIRING_LEADER) {
+      return this.nodes.find(({ replicas }) => replicas?.get(EXPIRING, 0)?.isLeader)?.id ?? -1;
+    }
+    if (target === PARTITION_LEADER) return this.options.administrator.leaderId();
+    return target === CONTROLLER ? this.options.administrator.controllerId() : (this.nodes[target - 1]?.id ?? -1);
   }
 
   private until(forMs: number, undo: () => void): void {
@@ -332,12 +406,6 @@ export class ClusterChaos {
     this.undo.add(once);
     this.world.scheduler.after(forMs * 1000, once);
   }
-}
-
-function rot(disk: SimulatedDisk, segment: number, position: number): void {
-  const paths = disk.paths().filter((path) => SEGMENT.test(path) && disk.contents(path).length > 0);
-  const path = paths[segment % paths.length];
-  if (path !== undefined) disk.rot(path, position % disk.contents(path).length, 1);
 }
 
 function releaseAll(releases: readonly Release[]): void {

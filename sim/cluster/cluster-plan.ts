@@ -1,5 +1,6 @@
 import type { LinkQuality } from '../network.ts';
 import type { StoreOutage, StoreQuality } from '../object-store/store-quality.ts';
+import type { RareState } from '../rare-states.ts';
 
 /**
  * The target of a fault: the number of a node, counted from 1, or one of the constants below. Replicas of a reassignment
@@ -10,15 +11,31 @@ export type ClusterTarget = number;
 export const PARTITION_LEADER = 0;
 /** Target: the controller at the time of the fault. */
 export const CONTROLLER = -1;
+/** Target: the node that has entered the state for which the fault waits. */
+export const TRIGGERING = -2;
+/** Target: the node that leads the topic that expires. */
+export const EXPIRING_LEADER = -3;
+/** Longer than any run: the fault lasts until all faults are healed. */
+export const FOR_GOOD_MS = 1_000_000;
 
 /** A fault of a cluster, or an administrative request to it, as data. Times in virtual milliseconds. */
 export type ClusterFault = {
   readonly atMs: number;
+  /** From `atMs` on, the fault waits for this state, and strikes `afterMs` later. */
+  readonly when?: { readonly state: RareState; readonly afterMs: number };
 } /** Power fails, at once or within a later disk operation. Unsynced data may be lost; peers are not notified. */ & (
   | { readonly kind: 'power'; readonly node: ClusterTarget; readonly operations: number; readonly downMs: number }
   /** kill -9: the operating system keeps the data it has, and resets the connections. */
   | { readonly kind: 'kill'; readonly node: ClusterTarget; readonly downMs: number }
   | { readonly kind: 'power-all'; readonly downMs: number }
+  /** All nodes end at once, and each starts again after a delay of its own, by node number. */
+  | { readonly kind: 'restart-all'; readonly how: 'restart' | 'kill' | 'power'; readonly downMs: readonly number[] }
+  /** The node starts without its volume, with an empty folder. After `forMs` it is restarted with the right one. */
+  | { readonly kind: 'absent-disk'; readonly node: ClusterTarget; readonly forMs: number }
+  /** The node is killed, and cannot start for `forMs`: somebody has moved its checkpoints and its write-ahead log aside. */
+  | { readonly kind: 'missing-files'; readonly node: ClusterTarget; readonly forMs: number }
+  /** Reads of segments take up to `delayMs`, and so do the copies, compaction passes and uploads that need them. */
+  | { readonly kind: 'slow-reads'; readonly node: ClusterTarget; readonly delayMs: number; readonly forMs: number }
   /** Power fails, and the machine returns with an empty disk. */
   | { readonly kind: 'wipe'; readonly node: ClusterTarget; readonly downMs: number }
   /**
@@ -90,6 +107,10 @@ export type ClusterFault = {
       readonly replicas: readonly number[];
     }
   | { readonly kind: 'add-partition' }
+  /** IncrementalAlterConfigs: the retention of the topic that expires, or the default of all brokers. Null: deletes it. */
+  | { readonly kind: 'retention'; readonly scope: RetentionScope; readonly retentionMs: number | null }
+  /** `chronik cluster finalize`. */
+  | { readonly kind: 'finalize' }
   /**
    * DeleteRecords: deletes all but about the newest `keep` records, so that the log start offset passes replicas that
    * are behind.
@@ -113,6 +134,8 @@ export type ClusterFault = {
   | { readonly kind: 'store-outage'; readonly outage: StoreOutage; readonly forMs: number }
   | { readonly kind: 'store-cut'; readonly node: ClusterTarget; readonly forMs: number }
 );
+
+export type RetentionScope = 'topic' | 'brokers';
 
 export type ClusterFaultKind = ClusterFault['kind'];
 
@@ -167,6 +190,8 @@ export interface TransactionLoad {
   readonly thinkMs: number;
   /** Chance per thousand polls that a member of the group is silent until its session expires. Default: drawn. */
   readonly stallPermille?: number;
+  /** Whether both topics are compacted. Unless a group must consume every order, orders then share a few keys. */
+  readonly isCompacted?: boolean;
 }
 
 export interface ClusterLoad {
@@ -224,6 +249,16 @@ export interface TieringPlan {
   readonly historians: number;
 }
 
+/** The nodes have a default retention, which all topics override except one. Their wall clocks agree at first. */
+export interface RetentionPlan {
+  readonly defaultMs: number;
+  /** Of the topic that expires. */
+  readonly policy: 'delete' | 'compact,delete';
+  readonly ownMs: number | null;
+  /** Whether its producer writes large records at a high rate. */
+  readonly isBusy?: boolean;
+}
+
 /** A complete run as data; the same plan produces the same run. */
 export interface ClusterPlan {
   readonly seed: number;
@@ -232,7 +267,28 @@ export interface ClusterPlan {
   /** Missing: there is no object store. */
   readonly tiering?: TieringPlan;
   /** Missing: no topic has `write.caching`. */
-  readonly caching?: { readonly flushMs: number; readonly flushBytes: number };
+  readonly caching?: {
+    readonly flushMs: number;
+    readonly flushBytes: number;
+    /** Only one topic has it, whose readers expect losses, so that a majority may crash. */
+    readonly isForOneTopic?: boolean;
+  };
+  /** Missing: no record expires. */
+  readonly retention?: RetentionPlan;
+  /** Further settings of all nodes. */
+  readonly settings?: Readonly<Record<string, number | boolean>>;
+  /** See THRESHOLDS. */
+  readonly thresholds?: Readonly<Record<string, number>>;
+  /** After a restart, a replica waits up to this long to be opened, as if there were thousands. */
+  readonly openingMs?: number;
+  /** Whether each start draws `wal.dir` anew. */
+  readonly movesWal?: boolean;
+  /** The cluster is created at this feature level, and stays there until it is finalized. */
+  readonly heldLevel?: number;
+  /** A fault of one node that lasts when the others are healed, until the rest of the cluster has made progress. */
+  readonly outage?: Extract<ClusterFault, { readonly node: ClusterTarget }>;
+  /** At the end, the cluster is idle for this many days, and is then used again. */
+  readonly quietDays?: number;
   readonly nodes: NodesPlan;
   readonly load: ClusterLoad;
   readonly linkQuality: LinkQuality;

@@ -1,38 +1,35 @@
 import { AssertionError } from '../../src/base/index.ts';
-import { loopId } from '../../src/metadata/index.ts';
+import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { loadApi } from '../../src/protocol/index.ts';
+import type { RaftPartition } from '../../src/replication/index.ts';
 import { startServer } from '../../src/server/index.ts';
-import { Consumer, type ConsumerPlan } from '../client/consumer.ts';
-import { GroupMember } from '../client/group-member.ts';
+import { CachedWriter } from '../client/cached-writer.ts';
 import { ClusterHistory } from '../client/history.ts';
 import { type ClientTerms, KafkaClient } from '../client/kafka-client.ts';
-import { PipeliningProducer } from '../client/pipelining-producer.ts';
-import { Producer } from '../client/producer.ts';
-import type { ProducerPlan } from '../client/producer-lane.ts';
-import { SessionConsumer } from '../client/session-consumer.ts';
-import { Subscriber } from '../client/subscriber.ts';
-import { EVENTS, INVOICES, LATEST, ORDERS, ROUNDS } from '../client/topic-names.ts';
+import { RetentionHistory } from '../client/retention-history.ts';
 import { type HostEnvironment, SimWorld } from '../host.ts';
+import type { Machine } from '../machine.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
 import { SeededRandom } from '../random.ts';
+import { FEATURE_LEVEL_MAX, setThresholds } from '../thresholds.ts';
 import { Trace, WORLD } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
 import type { Actor, MakeActor } from './actor.ts';
-import { Administrator } from './administrator.ts';
+import type { Administrator } from './administrator.ts';
 import { BalanceCheck } from './balance-check.ts';
-import { BrokerNode, rackOf, type StartServer } from './broker-node.ts';
-import { ClusterChaos } from './cluster-chaos.ts';
-import { type ClusterPlan, idOfNode } from './cluster-plan.ts';
+import type { BrokerNode, StartServer } from './broker-node.ts';
+import { groupsOf, makeClients } from './cluster-clients.ts';
+import type { ClusterPlan } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';
 import { Disaster } from './disaster.ts';
 import { verifyCluster } from './final-check.ts';
-import { makeShareClients, verifyShares } from './share-clients.ts';
+import { ProgressCheck } from './progress-check.ts';
+import { passQuietDays } from './quiet-days.ts';
+import { verifyShares } from './share-clients.ts';
+import { machinesOf, nodeIdsOf, SimCluster } from './sim-cluster.ts';
 import { StoreCheck } from './store-check.ts';
-import { makeTransactionalClients, transactionalClients } from './transactional-clients.ts';
 import { findDisorder, verifyObjects } from './verify-store.ts';
 
-const CLASSIC_GROUP = 'readers';
-const CONSUMER_GROUP = 'subscribers';
 /** All API keys are below this. */
 const API_KEYS_MAX = 100;
 /**
@@ -69,7 +66,7 @@ export interface ClusterResult {
   readonly storeReadCount: number;
 }
 
-/** What a companion may use of a run. */
+/** What a companion or a further check may use of a run. */
 export interface Stage {
   readonly world: SimWorld;
   readonly trace: Trace;
@@ -77,6 +74,8 @@ export interface Stage {
   readonly hasFailed: () => boolean;
   /** Advances time until `isTrue`; fails the run if that takes longer than `limitMs`. */
   readonly until: (isTrue: () => boolean, limitMs: number, what: string | (() => string)) => Promise<void>;
+  /** Advances time until `findFault` returns nothing; fails the run with the last fault if that takes too long. */
+  readonly settle: (invariant: Invariant, findFault: () => string | undefined) => Promise<void>;
 }
 
 /** Runs on further machines beside the cluster and its clients. */
@@ -100,6 +99,7 @@ export async function runCluster(
   for (let key = 0; key < API_KEYS_MAX; key++) await loadApi(key);
   // So are the modules that a server loads when it has an object store.
   if (plan.tiering !== undefined) await import('../../src/disaster-recovery/index.ts');
+  const restoreThresholds = await setThresholds(plan.thresholds ?? {});
   const run = new ClusterRun(plan, parts, trace, companion);
   const onLostError = (error: unknown): void => run.fail(error);
   process.on('unhandledRejection', onLostError);
@@ -108,6 +108,7 @@ export async function runCluster(
   } catch (error) {
     run.fail(error);
   } finally {
+    restoreThresholds();
     process.off('unhandledRejection', onLostError);
   }
   const { scheduler } = run.world;
@@ -132,18 +133,19 @@ class ClusterRun {
   failure: ClusterResult['failure'];
   private readonly plan: ClusterPlan;
   private readonly trace: Trace;
-  private readonly nodes: BrokerNode[] = [];
-  private readonly clientIds: number[] = [];
+  private readonly cluster: SimCluster;
+  private readonly nodes: readonly BrokerNode[];
+  private readonly clients: [string, MakeActor][];
+  private readonly clientIds: readonly number[];
+  private readonly cachedWriter: CachedWriter | undefined;
   private readonly terms: ClientTerms;
   private readonly actors: Actor[] = [];
-  private readonly chaos: ClusterChaos;
   private readonly administrator: Administrator;
   readonly store: SimulatedStore | undefined;
   private readonly storeCheck: StoreCheck | undefined;
   private readonly balanceCheck: BalanceCheck | undefined;
   private readonly companion: Companion | undefined;
   private areTopicsReady = false;
-  private isVerified = false;
 
   constructor(plan: ClusterPlan, parts: ClusterParts, trace: Trace, companion: Companion | undefined) {
     const { nodes, load, seed, tiering } = plan;
@@ -151,51 +153,49 @@ class ClusterRun {
     this.trace = trace;
     this.companion = companion;
     const machines = nodes.nodes + nodes.spares;
-    const brokerIds = Array.from({ length: machines }, (_, at) => idOfNode(nodes, at + 1));
-    // One machine for the administrator and the verifier, and one for each other client. The recreated and the
-    // compacted topic have one reader each.
-    const readers = Math.sign(load.roundsPartitions) + Math.sign(load.latestPartitions);
-    const named = load.members + (load.shareConsumers ?? 0) + transactionalClients(plan);
-    const producers = load.producers + Math.sign(load.pipeliningGapMs ?? 0);
-    const clients = 1 + producers + load.consumers + readers + named + (tiering?.historians ?? 0);
-    this.clientIds = Array.from({ length: clients }, (_, at) => machines + 1 + at);
-    const loops = Array.from({ length: (nodes.loops ?? 1) - 1 }, (_, at) => at + 2);
-    const furtherIds = brokerIds.flatMap((id) => loops.map((loop) => loopId(id, loop)));
-    const speed = { usualUs: nodes.diskUs, usMax: nodes.diskUsMax };
-    this.world = new SimWorld(
-      seed,
-      [...brokerIds, ...furtherIds, ...this.clientIds, ...(companion?.machines ?? [])],
-      speed,
-    );
-    this.history = new ClusterHistory(trace, () => this.world.scheduler.nowUs, {
+    const machineIds = machinesOf(nodes);
+    const latestWallMs = (): number => Math.max(...machineIds.map((id) => this.world.machine(id).clock.wallMs()));
+    const witness = {
       minInsyncReplicas: leastInsyncReplicas(plan),
-      // A replica may be on any event loop, and the loops of a node stop one after the other.
-      nodesUpSince: (sinceUs) =>
-        this.nodes.filter(
-          (node) => node.owner === undefined && [node, ...node.further].some((loop) => loop.hasRunSince(sinceUs)),
-        ).length,
-    });
-    this.terms = {
-      isStopping: false,
-      bootstrap: brokerIds.slice(0, nodes.nodes),
-      requestTimeoutMs: load.requestTimeoutMs,
-      retryBackoffMs: load.retryBackoffMs,
+      nodesUpSince: (sinceUs: number) => this.countNodes((loop) => loop.hasRunSince(sinceUs)),
     };
-    const { scheduler } = this.world;
+    const retention = plan.retention && new RetentionHistory(plan.retention, latestWallMs);
+    const history = new ClusterHistory(trace, () => this.world.scheduler.nowUs, witness, retention);
+    this.history = history;
+    this.clients = makeClients(plan, history);
+    if (plan.caching?.isForOneTopic === true) {
+      const lossesSince = (sinceUs: number): number => this.countNodes((loop) => loop.lostMemoryUs >= sinceUs);
+      const writer = new CachedWriter(history, load.thinkMs, lossesSince);
+      this.cachedWriter = writer;
+      this.clients.push(['writer of cached records', (client) => writer.using(client)]);
+    }
+    // One machine for the administrator and the verifier, and one for each other client.
+    this.clientIds = Array.from({ length: 1 + this.clients.length }, (_, at) => machines + 1 + at);
+    const speed = { usualUs: nodes.diskUs, usMax: nodes.diskUsMax };
+    const world = new SimWorld(seed, [...machineIds, ...this.clientIds, ...(companion?.machines ?? [])], speed);
+    this.world = world;
+    if (retention !== undefined) {
+      const { clock } = world.machine(this.clientIds[0]!);
+      const agreedMs = clock.wallMs();
+      for (const machine of this.machines) machine.jumpWallClock(agreedMs - machine.clock.wallMs());
+    }
+    const { requestTimeoutMs, retryBackoffMs } = load;
+    this.terms = { isStopping: false, bootstrap: nodeIdsOf(nodes), requestTimeoutMs, retryBackoffMs };
     const onFailure = (error: unknown): void => this.fail(error);
-    if (tiering !== undefined) {
-      this.store = new SimulatedStore(scheduler, new SeededRandom(seed, ClusterStream.store), trace);
-    }
-    for (const id of [...brokerIds, ...furtherIds]) {
-      this.nodes.push(new BrokerNode(this.world, id, plan, trace, parts.startServer, this.store, onFailure));
-    }
-    for (const node of this.nodes.slice(0, machines)) {
-      node.further = this.nodes.filter(({ id }) => loops.some((loop) => id === loopId(node.id, loop)));
-      for (const loop of node.further) loop.owner = node.id;
-    }
-    this.administrator = new Administrator(this.history, plan, this.world, this.nodes);
-    const clientIds = this.clientIds.slice(1);
-    this.chaos = new ClusterChaos(this.world, this.nodes, clientIds, this.administrator, trace, this.store);
+    const store = tiering && new SimulatedStore(world.scheduler, new SeededRandom(seed, ClusterStream.store), trace);
+    this.store = store;
+    this.cluster = new SimCluster({
+      ...parts,
+      plan,
+      world,
+      history,
+      store,
+      clientIds: this.clientIds.slice(1),
+      onReplica: (replica, node) => this.checkStart(replica, node),
+      onFailure,
+    });
+    this.nodes = this.cluster.nodes;
+    this.administrator = this.cluster.administrator;
     if (nodes.balancer !== undefined) {
       const balanceCheck = new BalanceCheck(this.nodes, nodes.balancer.awayMs, onFailure);
       this.balanceCheck = balanceCheck;
@@ -212,56 +212,106 @@ class ClusterRun {
   }
 
   async run(): Promise<void> {
-    const { plan, world } = this;
-    const booted = this.nodes.slice(0, plan.nodes.nodes);
-    for (const node of booted) node.boot();
-    if ((plan.nodes.loops ?? 1) > 1) {
-      const serve = (nodes: readonly BrokerNode[]): boolean => nodes.every(({ server }) => server !== undefined);
-      await this.until(() => serve(booted), plan.settleMs, 'all nodes serve');
-      const further = booted.flatMap((node) => node.further);
-      for (const loop of further) loop.boot();
-      await this.until(() => serve(further), plan.settleMs, 'all event loops serve');
-    }
-    this.startAdministrator();
-    await this.until(() => this.areTopicsReady, plan.settleMs, 'the topics are there');
-    await this.companion?.start({
+    const { plan, world, cluster, history } = this;
+    const stage: Stage = {
       world,
       trace: this.trace,
       fail: (error) => this.fail(error),
       hasFailed: () => this.failure !== undefined,
       until: (isTrue, limitMs, what) => this.until(isTrue, limitMs, what),
-    });
+      settle: (invariant, findFault) => this.settle(invariant, findFault),
+    };
+    await this.boot();
+    this.startAdministrator();
+    await this.until(() => this.areTopicsReady, plan.settleMs, 'the topics are there');
+    await this.companion?.start(stage);
     world.network.linkQuality = plan.linkQuality;
     if (this.store !== undefined) this.store.quality = plan.tiering!.quality;
     this.startClients();
     const startUs = world.scheduler.nowUs;
-    this.chaos.schedule(plan.faults);
+    cluster.chaos.schedule(plan.faults);
     await this.until(() => world.scheduler.nowUs >= startUs + plan.chaosMs * 1000, plan.chaosMs + 1_000, 'chaos ends');
     await this.settle('lost replicas are rebuilt', () => this.balanceCheck?.findUnrepaired());
+    const progress = new ProgressCheck(plan, stage, cluster, history);
+    if (plan.outage !== undefined) {
+      this.note('heal all but one node');
+      await progress.requireWithout(cluster.chaos.healExcept(plan.outage));
+    }
     this.note('heal');
-    this.chaos.heal();
+    cluster.chaos.heal();
     this.companion?.heal();
-    await this.until(
-      () => this.nodes.every(({ isBooted, server }) => !isBooted || server !== undefined),
-      plan.settleMs,
-      'all nodes serve',
-    );
+    await this.untilAllServe();
     await this.until(() => !this.nodes.some(({ isMoving }) => isMoving), plan.settleMs, 'nodes have left or come back');
     await this.settle('every node gets its share', () => this.balanceCheck?.findUneven());
+    await progress.requireMoves();
     this.administrator.topics.finish();
     await this.until(() => this.administrator.topics.isFinished, plan.settleMs, 'all topics are there');
     this.terms.isStopping = true;
-    await this.until(() => this.actors.every(({ isDone }) => isDone), plan.settleMs, 'clients finish their work');
+    await this.until(
+      () => [...this.actors, ...progress.probes].every(({ isDone }) => isDone),
+      plan.settleMs,
+      'clients finish their work',
+    );
     this.note('verify');
-    this.verify();
-    await this.until(() => this.isVerified, plan.settleMs, 'all replicas have all records');
+    await this.verify('all replicas have all records', async (client) => {
+      if ((plan.load.shareConsumers ?? 0) > 0) await verifyShares(client, history);
+      await this.cachedWriter?.verify(client);
+    });
+    if (plan.quietDays !== undefined) {
+      this.note('quiet days');
+      await passQuietDays(plan, stage, this.nodes, this.machines);
+      await this.untilAllServe();
+      await progress.requireWrites();
+      await this.verify('all replicas have all records after the quiet days');
+    }
     if (this.failure === undefined) await this.companion?.finish();
     if (this.storeCheck !== undefined) await this.settleStore(this.storeCheck);
     if (plan.tiering?.losesCluster === true && this.failure === undefined) await this.loseCluster(this.storeCheck!);
     if (this.failure === undefined) this.checkTerms();
   }
 
-  /** Advances time until `findFault` returns nothing. */
+  private get machines(): Machine[] {
+    return [...machinesOf(this.plan.nodes), ...this.clientIds].map((id) => this.world.machine(id));
+  }
+
+  /** A replica may be on any event loop, and the loops of a node stop one after the other. */
+  private countNodes(hasLoop: (loop: BrokerNode) => boolean): number {
+    return this.nodes.filter((node) => node.owner === undefined && [node, ...node.further].some(hasLoop)).length;
+  }
+
+  private async boot(): Promise<void> {
+    const { nodes, heldLevel } = this.plan;
+    const first = this.nodes.slice(0, nodes.nodes);
+    const upgrade = await setThresholds(heldLevel === undefined ? {} : { [FEATURE_LEVEL_MAX]: heldLevel });
+    try {
+      for (const node of first) node.boot();
+      if ((nodes.loops ?? 1) === 1 && heldLevel === undefined) return;
+      await this.untilAllServe();
+      for (const loop of first.flatMap(({ further }) => further)) loop.boot();
+      await this.untilAllServe();
+    } finally {
+      upgrade();
+    }
+    for (const node of heldLevel === undefined ? [] : first) {
+      node.kill('is upgraded');
+      node.up();
+    }
+  }
+
+  private untilAllServe(): Promise<void> {
+    const allServe = (): boolean => this.nodes.every(({ isBooted, server }) => !isBooted || server !== undefined);
+    return this.until(allServe, this.plan.settleMs, 'all nodes serve');
+  }
+
+  /** No replica may lack a record that neither a request nor a retention allows to delete. */
+  private checkStart({ topic: name, topicId, partition, log }: RaftPartition, node: BrokerNode): void {
+    if (name === METADATA_TOPIC || log.logStartOffset === 0) return;
+    if (!this.history.partition({ name, topicId }, partition).startsAt(log.logStartOffset, `n${node.id}`)) return;
+    node.onState(
+      (log.remoteHead?.startOffset ?? 0) > 0 ? 'retention removes records from the store' : 'retention removes records',
+    );
+  }
+
   private async settle(invariant: Invariant, findFault: () => string | undefined): Promise<void> {
     const { world, plan } = this;
     const limitUs = world.scheduler.nowUs + plan.settleMs * 1000;
@@ -296,6 +346,7 @@ class ClusterRun {
     this.note('disaster');
     const disaster = new Disaster(world, nodes, (error) => this.fail(error));
     disaster.strike();
+    this.cluster.watch.forget();
     await this.until(() => disaster.isOver, plan.settleMs, 'all nodes serve after the loss of their disks');
     disaster.restore();
     await this.until(
@@ -303,9 +354,7 @@ class ClusterRun {
       plan.settleMs,
       () => `the cluster is restored (${disaster.refusal})`,
     );
-    this.isVerified = false;
-    this.verify(false);
-    await this.until(() => this.isVerified, plan.settleMs, 'all replicas have all records that were restored');
+    await this.verify('all replicas have all records that were restored');
     if (this.failure === undefined) await this.settleStore(storeCheck);
   }
 
@@ -321,7 +370,7 @@ class ClusterRun {
   private async until(isTrue: () => boolean, limitMs: number, what: string | (() => string)): Promise<void> {
     const { world } = this;
     const limitUs = world.scheduler.nowUs + limitMs * 1000;
-    while (!isTrue()) {
+    while (this.failure === undefined && !isTrue()) {
       await world.runFor(SLICE_US);
       this.storeCheck?.look();
       this.balanceCheck?.look(world.scheduler.nowUs / 1000);
@@ -345,11 +394,9 @@ class ClusterRun {
   }
 
   private startClients(): void {
-    const { load, nodes, seed } = this.plan;
-    let at = 1;
-    const start = (name: string, make: MakeActor) => {
-      const id = this.clientIds[at++]!;
-      const random = new SeededRandom(seed, ClusterStream.load + id);
+    for (const [at, [name, make]] of this.clients.entries()) {
+      const id = this.clientIds[at + 1]!;
+      const random = new SeededRandom(this.plan.seed, ClusterStream.load + id);
       this.world.start(id, async (environment: HostEnvironment) => {
         const client = new KafkaClient(name, environment, this.terms);
         while (!(await client.refresh(...this.administrator.topics.topics))) await client.sleep(50);
@@ -358,125 +405,27 @@ class ClusterRun {
         await actor.run();
         client.close();
       });
-    };
-    for (let number = 1; number <= load.producers; number++) {
-      start(
-        `producer ${number}`,
-        (client, random) => new Producer(client, this.history, random, this.producer(random, number)),
-      );
-    }
-    for (let number = 1; number <= load.consumers; number++) {
-      const partition = (number - 1) % nodes.partitions;
-      start(`consumer ${number}`, (client, random) => {
-        if (!random.permille(400))
-          return new Consumer(client, this.history, random, this.consumer(random, EVENTS, partition));
-        const maxWaitMs = random.pick([50, 500]);
-        const bytesMax = random.pick([1, 2_000, 1 << 20]);
-        return new SessionConsumer(client, this.history, { topic: EVENTS, maxWaitMs, bytesMax });
-      });
-    }
-    for (const topic of [ROUNDS, LATEST].filter((name) => this.administrator.topics.topics.includes(name))) {
-      start(
-        `reader of ${topic}`,
-        (client, random) =>
-          new Consumer(client, this.history, random, {
-            ...this.consumer(random, topic, 0),
-            byTopicId: true,
-            bytesMax: 1 << 20,
-          }),
-      );
-    }
-    for (let number = 1; number <= load.members; number++) {
-      start(`member ${number}`, (client, random) => {
-        const isClassic = load.classicGroup === (number % 2 === 1 || !load.bothGroups);
-        const Member = isClassic ? GroupMember : Subscriber;
-        return new Member(client, this.history, random, {
-          group: isClassic ? CLASSIC_GROUP : CONSUMER_GROUP,
-          topic: EVENTS,
-          sessionTimeoutMs: load.sessionTimeoutMs,
-          pollMs: random.pick([20, 100]),
-          stallPermille: random.pick([0, 10]),
-        });
-      });
-    }
-    for (let number = 1; number <= (this.plan.tiering?.historians ?? 0); number++) {
-      const partition = (number - 1) % nodes.partitions;
-      start(`historian ${number}`, (client, random) => {
-        const bytesMax = random.pick([5_000, 1 << 20]);
-        const usual = this.consumer(random, EVENTS, partition);
-        const plan = { ...usual, bytesMax, followerPermille: 500, rewindPermille: 50 };
-        return new Consumer(client, this.history, random, plan);
-      });
-    }
-    const others = [...makeShareClients(this.plan, this.history), ...makeTransactionalClients(this.plan, this.history)];
-    for (const [name, make] of others) start(name, make);
-    const { pipeliningGapMs: gapMs = 0, acksTimeoutMs } = load;
-    if (gapMs > 0) {
-      const plan = { topic: EVENTS, gapMs, acksTimeoutMs };
-      start('pipelining producer', (client, random) => new PipeliningProducer(client, this.history, random, plan));
     }
   }
 
-  private producer(random: SeededRandom, number: number): ProducerPlan {
-    const { load, nodes } = this.plan;
-    const topics = this.administrator.topics.topics.filter((name) => name !== ORDERS && name !== INVOICES);
-    const idempotent = random.permille(600);
-    const acks = idempotent ? -1 : random.pick([-1, -1, 1, 0] as const);
-    // The first producer writes to all topics. A topic that is created again can only be told from the former one by
-    // its id.
-    const isWide = random.permille(500) || (number === 1 && topics.length > 1);
-    const recordsMax = random.pick(isWide || load.recordBytesMax > 200 ? [1, 5] : [1, 5, 20]);
-    return {
-      ...load,
-      topics: isWide ? topics : [EVENTS],
-      partition: isWide ? undefined : (number - 1) % nodes.partitions,
-      byTopicId: random.permille(500) || (isWide && topics.includes(ROUNDS)),
-      acks,
-      idempotent,
-      recordsMax,
-      // A producer for all partitions has more work in each round.
-      thinkMs: isWide ? load.thinkMs * 3 : load.thinkMs,
-    };
-  }
-
-  private consumer(random: SeededRandom, topic: string, partition: number): ConsumerPlan {
-    const { racks } = this.plan.nodes;
-    const rack = racks > 0 && random.permille(500) ? rackOf(random.below(racks), racks) : '';
-    return {
-      topic,
-      partition,
-      followerPermille: rack === '' ? random.pick([0, 500, 900]) : 0,
-      maxWaitMs: random.pick([50, 500]),
-      bytesMax: random.pick([1, 2_000, 1 << 20]),
-      byTopicId: random.permille(500),
-      rewindPermille: random.pick([0, 5]),
-      rack,
-    };
-  }
-
-  private verify(withShares = true): void {
-    const [id] = this.clientIds;
-    this.world.machine(id!).run(() => {
-      this.verifyAll(withShares).then(
-        () => {
-          this.isVerified = true;
-        },
-        (error: unknown) => this.fail(error),
-      );
-    });
-  }
-
-  private async verifyAll(withShares: boolean): Promise<void> {
+  /** `more` is for what the first verification alone can check. */
+  private async verify(what: string, more?: (client: KafkaClient) => Promise<void>): Promise<void> {
+    const { plan, history, nodes } = this;
     const { client, topics } = this.administrator;
-    await verifyCluster(client!, this.history, topics, this.groups, this.nodes);
-    // What share groups have accepted is not copied.
-    if (withShares && (this.plan.load.shareConsumers ?? 0) > 0) await verifyShares(client!, this.history);
-  }
-
-  private get groups(): readonly string[] {
-    const { members, classicGroup, bothGroups } = this.plan.load;
-    const groups = classicGroup ? [CLASSIC_GROUP, CONSUMER_GROUP] : [CONSUMER_GROUP, CLASSIC_GROUP];
-    return groups.slice(0, bothGroups ? Math.min(2, members) : Math.min(1, members));
+    // The offsets of groups expire in the quiet days.
+    const groups = more === undefined && plan.quietDays !== undefined ? [] : groupsOf(plan);
+    let isVerified = false;
+    this.world.machine(this.clientIds[0]!).run(() => {
+      verifyCluster(client!, history, topics, groups, nodes)
+        .then(() => more?.(client!))
+        .then(
+          () => {
+            isVerified = true;
+          },
+          (error: unknown) => this.fail(error),
+        );
+    });
+    await this.until(() => isVerified, plan.settleMs, what);
   }
 
   private note(what: string): void {

@@ -29,11 +29,27 @@ export const ClusterStream = {
   disks: 40,
   balance: 46,
   caching: 50,
+  combination: 51,
+  stories: 52,
+  quiet: 53,
   load: 100_000,
 } as const;
 
-/** Faults of an object store are added to some plans in `tiered-swarm.ts`. */
-type ServerFaultKind = Exclude<ClusterFaultKind, 'bad-store' | 'store-outage' | 'store-cut' | 'old-copy' | 'low-disk'>;
+/** The other faults are added to plans afterwards. */
+export type ServerFaultKind = Exclude<
+  ClusterFaultKind,
+  | 'bad-store'
+  | 'store-outage'
+  | 'store-cut'
+  | 'old-copy'
+  | 'low-disk'
+  | 'restart-all'
+  | 'absent-disk'
+  | 'missing-files'
+  | 'slow-reads'
+  | 'retention'
+  | 'finalize'
+>;
 
 const NODE_FAULTS: readonly ServerFaultKind[] = [
   'power',
@@ -96,7 +112,7 @@ export function makeClusterPlan(seed: number, nodeCount = 0): ClusterPlan {
   const all = nodes.nodes === 1 ? NODE_FAULTS : CLUSTER_FAULTS;
   const share = random.pick([250, 500]);
   const hasTheme = nodes.nodes > 1 && random.permille(400);
-  const kinds = allowed(hasTheme ? random.pick(THEMES) : all.filter(() => random.permille(share)), nodes);
+  const kinds = hasTheme ? random.pick(THEMES) : all.filter(() => random.permille(share));
   const gapMs = random.pick([300, 800, 2_000]);
   const starved = starvation(new SeededRandom(seed, ClusterStream.starvation), nodes);
   const plan: ClusterPlan = {
@@ -126,7 +142,7 @@ export function makeClusterPlan(seed: number, nodeCount = 0): ClusterPlan {
 
 /** Makes half of the flipped bits and of the full disks milder, and gives some runs an old copy of a disk. */
 function withDiskFaults(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
-  if (random.permille(100) && mayLoseDisk([], plan.nodes)) return withOldCopy(plan);
+  if (random.permille(100) && plan.nodes.replicationFactor >= 3) return withOldCopy(plan);
   const faults = plan.faults.map((fault): ClusterFault => {
     if (fault.kind === 'rot') return { ...fault, isLive: random.permille(500) };
     if (fault.kind !== 'full-disk' || random.permille(500)) return fault;
@@ -172,22 +188,9 @@ function starvation(random: SeededRandom, { nodes }: NodesPlan): ClusterFault[] 
   ];
 }
 
-/** Changes after which a partition may have other replicas than its topic specifies. */
-const MOVES: readonly ClusterFaultKind[] = ['reassign', 'remove', 'rebalance'];
-
-/** Losing a disk loses records unless a majority of every partition is on other disks, and stays there. */
-function mayLoseDisk(kinds: readonly ClusterFaultKind[], { replicationFactor, nodes }: NodesPlan): boolean {
-  return replicationFactor >= 3 && nodes >= 3 && !kinds.some((kind) => MOVES.includes(kind));
-}
-
-function allowed(kinds: readonly ServerFaultKind[], nodes: NodesPlan): ServerFaultKind[] {
-  return kinds.filter((kind) => kind !== 'wipe' || mayLoseDisk(kinds, nodes));
-}
-
-/** In some runs, damages a segment of one node in addition to the other faults, unless a disk is lost anyway. */
+/** In some runs, damages a segment of one node in addition to the other faults. */
 function withRot(random: SeededRandom, faults: ClusterFault[], nodes: NodesPlan, chaosMs: number): ClusterFault[] {
-  const kinds = faults.map(({ kind }) => kind);
-  if (random.permille(700) || kinds.includes('wipe') || !mayLoseDisk(kinds, nodes)) return faults;
+  if (random.permille(700)) return faults;
   const rot = makeFault(random, 'rot', random.between(chaosMs >> 2, chaosMs), nodes);
   return [...faults, rot].sort((a, b) => a.atMs - b.atMs);
 }
@@ -282,19 +285,16 @@ function faultSchedule(
     for (let count = 0; count < burst; count++) faults.push(makeFault(random, random.pick(kinds), atMs, nodes));
     atMs += random.heavyTailed(Math.ceil(gapMs / 3), gapMs * 6);
   }
-  return withOne('remove', withOne('wipe', faults));
+  return withOneRemoval(faults);
 }
 
-/**
- * Keeps only the first fault of kind `once`. Two lost disks could be the majority of a partition, and of two removed
- * nodes both may be needed.
- */
-function withOne(once: ClusterFaultKind, faults: readonly ClusterFault[]): ClusterFault[] {
-  const first = faults.find(({ kind }) => kind === once);
-  return faults.filter((fault) => fault.kind !== once || fault === first);
+/** Of two removed nodes, both may be needed. */
+function withOneRemoval(faults: readonly ClusterFault[]): ClusterFault[] {
+  const first = faults.find(({ kind }) => kind === 'remove');
+  return faults.filter((fault) => fault.kind !== 'remove' || fault === first);
 }
 
-function makeFault(random: SeededRandom, kind: ServerFaultKind, atMs: number, plan: NodesPlan): ClusterFault {
+export function makeFault(random: SeededRandom, kind: ServerFaultKind, atMs: number, plan: NodesPlan): ClusterFault {
   const node = target(random, plan.nodes);
   const forMs = random.heavyTailed(Math.ceil(plan.electionMs / 2), 8 * plan.electionMs);
   const downMs = random.permille(400) ? random.below(50) : forMs;

@@ -3,7 +3,7 @@ import { NoAnswer } from '../client/broker-connection.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import type { KafkaClient, TopicView } from '../client/kafka-client.ts';
 import { type FetchTerms, PartitionCursor } from '../client/reader.ts';
-import { EVENTS, INVOICES, ORDERS } from '../client/topic-names.ts';
+import { CACHED, EVENTS, INVOICES, ORDERS } from '../client/topic-names.ts';
 import { CommittedCursor } from '../client/transactions/committed-cursor.ts';
 import { check } from '../violation.ts';
 import type { BrokerNode } from './broker-node.ts';
@@ -26,6 +26,7 @@ export async function verifyCluster(
 ): Promise<void> {
   await client.refresh(...topics);
   for (const topic of topics.map((name) => client.topic(name)!)) {
+    if (topic.name === CACHED) continue;
     for (const partition of topic.partitions.keys()) {
       if (topic.name === ORDERS || topic.name === INVOICES) {
         await verifyTransactions(client, history, topic, partition);
@@ -71,11 +72,12 @@ async function verifyPartition(
           records.completeCompacted(position, held, `n${nodeId}`);
           continue;
         }
-        check(digest === leader.digest, 'equal replicas after healing', () => {
+        // Retention may have overtaken some of the cursors.
+        check(digest === leader.digest || records.deletedTo > start, 'equal replicas after healing', () => {
           return `${records.name}: the bytes of n${nodeId} up to ${leader.position} are not those of its leader n${leaderId}`;
         });
       }
-      if (!records.isCompacted) records.complete(start, leader.position, `leader n${leaderId}`);
+      if (!records.isCompacted) records.complete(records.deletedTo, leader.position, `leader n${leaderId}`);
       return;
     }
     await client.sleep(POLL_MS);
@@ -101,7 +103,7 @@ async function verifyTransactions(
     }
     // A replica that lags knows an older high watermark.
     if (cursor.isAtEnd && cursor.position >= end) {
-      history.ledger.complete(cursor.place, cursor.position, reader);
+      history.ledger.complete(cursor.place, cursor.position, cursor.held, reader);
       end = cursor.position;
       at++;
     } else await client.backOff(topic.name);

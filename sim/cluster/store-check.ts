@@ -11,7 +11,7 @@ export interface CheckedNode {
   readonly server: { readonly partitions: { all(): Iterable<CheckedReplica> } } | undefined;
 }
 
-type CheckedReplica = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'status'>;
+type CheckedReplica = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'status' | 'settings'>;
 
 /** What a committed head says, with the objects that it needs. */
 interface KnownHead {
@@ -111,8 +111,11 @@ export class StoreCheck implements BucketWatcher {
 
   private note(replica: CheckedReplica, nodeId: number): void {
     const { remoteHead: head } = replica.status;
-    if (head === undefined || head.manifest === '' || this.doomed.has(replica.topicId)) return;
+    if (head === undefined || this.doomed.has(replica.topicId)) return;
     const prefix = partitionPrefix(replica);
+    // A partition whose records have all expired is restored without a manifest.
+    if (head.manifest === '' && head.startOffset >= (this.heads.get(prefix)?.manifest.endOffset ?? 0))
+      this.heads.delete(prefix);
     // Manifests of one partition sort by age.
     if (head.manifest <= (this.heads.get(prefix)?.manifestKey ?? '')) return;
     const body = this.store.bucket.get(head.manifest);

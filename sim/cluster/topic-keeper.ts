@@ -2,23 +2,16 @@ import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { deleteTopicsApi } from '../../src/protocol/generated/delete-topics.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
-import { EVENTS, INVOICES, LATEST, ORDERS, ROUNDS } from '../client/topic-names.ts';
+import { ROUNDS } from '../client/topic-names.ts';
 import { check } from '../violation.ts';
 import type { Administrator } from './administrator.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
+import { type WantedTopic, wantedTopics } from './wanted-topics.ts';
 
 const CREATE_VERSION = 7;
 const DELETE_VERSION = 6;
-/** Compaction never touches the newest segment, so segments must be short. */
-const COMPACTED_SEGMENT_MS = 200;
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 50;
-
-interface WantedTopic {
-  readonly name: string;
-  readonly numPartitions: number;
-  readonly configs: readonly { readonly name: string; readonly value: string }[];
-}
 
 /** Creates the topics of a run, deletes and recreates one of them, and knows which must exist at the end. */
 export class TopicKeeper {
@@ -41,33 +34,10 @@ export class TopicKeeper {
   isFinished = false;
 
   constructor(administrator: Administrator, plan: ClusterPlan) {
-    const { load, nodes } = plan;
-    const compaction = {
-      'cleanup.policy': 'compact',
-      'min.cleanable.dirty.ratio': 0.01,
-      'segment.ms': COMPACTED_SEGMENT_MS,
-      'delete.retention.ms': load.deleteRetentionMs,
-    };
-    const common = Object.entries({ ...tieringConfigs(plan), ...cachingConfigs(plan) }).map(([name, value]) => ({
-      name,
-      value: String(value),
-    }));
     this.administrator = administrator;
     this.mayBeFewer = plan.faults.some((fault) => fault.kind === 'remove' && !fault.returns);
-    this.replicationFactor = nodes.replicationFactor;
-    this.wanted = [
-      { name: EVENTS, numPartitions: nodes.partitions, configs: [] },
-      { name: ROUNDS, numPartitions: load.roundsPartitions, configs: [] },
-      {
-        name: LATEST,
-        numPartitions: load.latestPartitions,
-        configs: Object.entries(compaction).map(([name, value]) => ({ name, value: String(value) })),
-      },
-      { name: ORDERS, numPartitions: load.transactions?.partitions ?? 0, configs: [] },
-      { name: INVOICES, numPartitions: load.transactions?.partitions ?? 0, configs: [] },
-    ]
-      .filter(({ numPartitions }) => numPartitions > 0)
-      .map((topic) => ({ ...topic, configs: [...topic.configs, ...common] }));
+    this.replicationFactor = plan.nodes.replicationFactor;
+    this.wanted = wantedTopics(plan);
   }
 
   get topics(): readonly string[] {
@@ -166,20 +136,4 @@ export class TopicKeeper {
       return isGone;
     });
   }
-}
-
-function tieringConfigs({ tiering }: ClusterPlan): Record<string, string | number | boolean> {
-  if (tiering === undefined) return {};
-  return {
-    'remote.storage.enable': true,
-    'local.retention.bytes': tiering.localBytes,
-    'local.retention.ms': tiering.localMs,
-    ...(tiering.losesCluster ? { 'remote.copy.interval.ms': 1_000 } : {}),
-    'file.delete.delay.ms': tiering.deleteDelayMs,
-  };
-}
-
-function cachingConfigs({ caching }: ClusterPlan): Record<string, number | boolean> {
-  if (caching === undefined) return {};
-  return { 'write.caching': true, 'flush.ms': caching.flushMs, 'flush.bytes': caching.flushBytes };
 }

@@ -9,18 +9,13 @@ import type { MakeActor } from './actor.ts';
 import type { ClusterPlan, TransactionLoad } from './cluster-plan.ts';
 
 const CHAIN_GROUP = 'billing';
-/** Each topic that is written in transactions has a reader. */
-const READERS = 2;
-
-/** Number of clients that {@link makeTransactionalClients} creates. */
-export function transactionalClients({ load: { transactions } }: ClusterPlan): number {
-  return transactions === undefined ? 0 : transactions.producers + transactions.chain + READERS;
-}
 
 /** The clients of a run that use transactions, by name. */
 export function makeTransactionalClients(plan: ClusterPlan, history: ClusterHistory): [string, MakeActor][] {
   const { sessionTimeoutMs, transactions } = plan.load;
   if (transactions === undefined) return [];
+  if (transactions.isCompacted === true)
+    history.ledger.compaction = transactions.chain > 0 ? 'own keys' : 'shared keys';
   const clients: [string, MakeActor][] = [];
   for (let number = 1; number <= transactions.producers; number++) {
     const id = transactions.sharedId ? 'orders' : `orders ${number}`;

@@ -4,7 +4,7 @@ import type { ClusterHistory } from '../client/history.ts';
 import { printOf } from '../client/reader.ts';
 import type { PartitionHistory } from '../client/record-history.ts';
 import { identityOf } from '../client/record-identity.ts';
-import { INVOICES, LATEST, ORDERS } from '../client/topic-names.ts';
+import { CACHED, INVOICES, ORDERS } from '../client/topic-names.ts';
 import type { SimWorld } from '../host.ts';
 import { check } from '../violation.ts';
 import type { TieringPlan } from './cluster-plan.ts';
@@ -41,7 +41,7 @@ export function findDisorder(
     }
     // A node may keep its last segment, even if that is closed.
     const covered = starts.filter((_, at) => (starts[at + 1] ?? Number.POSITIVE_INFINITY) <= end);
-    if (localBytes === 1 && topic !== LATEST && covered.length > 1) {
+    if (localBytes === 1 && !replica.settings.cleanupCompact && covered.length > 1) {
       return `${name}: n${nodeId} still has the segments ${covered.join(', ')}, which the store has up to ${end}`;
     }
     const first = storeCheck.manifest(replica)?.segments[0];
@@ -56,8 +56,8 @@ export function findDisorder(
 export function verifyObjects(storeCheck: StoreCheck, history: ClusterHistory): void {
   for (const manifest of storeCheck.manifests()) {
     const { topic: name, topicId, partition, segments, startOffset, endOffset } = manifest;
-    // Their records are known by transaction, and not by offset.
-    if (name === ORDERS || name === INVOICES) continue;
+    // Their records are not known by offset.
+    if (name === ORDERS || name === INVOICES || name === CACHED) continue;
     const records = history.partition({ name, topicId }, partition);
     let next = segments[0]?.baseOffset ?? endOffset;
     for (const segment of segments) {
@@ -89,7 +89,7 @@ function readSegment(records: PartitionHistory, segment: RemoteSegment, object: 
 }
 
 /** First offsets of a replica's segments on the disk of a node, ascending; the last segment is open. */
-function segmentStarts(world: SimWorld, nodeId: number, folder: string): number[] {
+export function segmentStarts(world: SimWorld, nodeId: number, folder: string): number[] {
   const names = world
     .disk(nodeId)
     .paths()

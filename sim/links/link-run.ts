@@ -5,6 +5,7 @@ import { simulatedBrokers } from '../client/simulated-brokers.ts';
 import { LATEST, ROUNDS } from '../client/topic-names.ts';
 import type { NodesPlan } from '../cluster/cluster-plan.ts';
 import { type ClusterResult, type Companion, runCluster, SOUND_CLUSTER, type Stage } from '../cluster/cluster-run.ts';
+import { machinesOf, nodeIdsOf } from '../cluster/sim-cluster.ts';
 import { hostOf } from '../cluster/sim-network.ts';
 import type { HostEnvironment } from '../host.ts';
 import { Trace } from '../trace.ts';
@@ -12,7 +13,7 @@ import { check } from '../violation.ts';
 import type { LinkPlan } from './link-plan.ts';
 import { MovingGroup } from './moving-group.ts';
 import { Operator, OWN } from './operator.ts';
-import { machinesOf, nodeIdsOf, TargetCluster } from './target-cluster.ts';
+import { TargetCluster } from './target-cluster.ts';
 import { checkPrefix, newestValues, type SeenPartition, Witness } from './witness.ts';
 
 /** The machine of the operator and the witnesses. */

@@ -11,12 +11,12 @@ import {
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { EVENTS, INVOICES, LATEST, ORDERS, ROUNDS } from '../client/topic-names.ts';
+import { nodeIdsOf } from '../cluster/sim-cluster.ts';
 import { hostOf } from '../cluster/sim-network.ts';
 import type { HostEnvironment } from '../host.ts';
 import { check } from '../violation.ts';
 import type { LinkPlan, LinkStep } from './link-plan.ts';
 import { LEDGERS } from './member.ts';
-import { nodeIdsOf } from './target-cluster.ts';
 
 export const LINK = 'move';
 const LOOK_MS = 200;

@@ -1,12 +1,12 @@
-import { loopId } from '../../src/metadata/index.ts';
 import { startServer } from '../../src/server/index.ts';
 import { ClusterHistory } from '../client/history.ts';
 import { KafkaClient } from '../client/kafka-client.ts';
-import { Administrator } from '../cluster/administrator.ts';
-import { BrokerNode } from '../cluster/broker-node.ts';
-import { ClusterChaos } from '../cluster/cluster-chaos.ts';
-import { type ClusterPlan, idOfNode, type NodesPlan } from '../cluster/cluster-plan.ts';
+import type { Administrator } from '../cluster/administrator.ts';
+import type { BrokerNode } from '../cluster/broker-node.ts';
+import type { ClusterChaos } from '../cluster/cluster-chaos.ts';
+import type { ClusterPlan } from '../cluster/cluster-plan.ts';
 import type { Stage } from '../cluster/cluster-run.ts';
+import { nodeIdsOf, SimCluster } from '../cluster/sim-cluster.ts';
 import type { HostEnvironment } from '../host.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
 import { SeededRandom } from '../random.ts';
@@ -14,17 +14,6 @@ import { Trace } from '../trace.ts';
 import type { LinkPlan } from './link-plan.ts';
 
 const STORE_STREAM = 42;
-
-/** The nodes, without spares and further event loops. */
-export function nodeIdsOf(nodes: NodesPlan): number[] {
-  return Array.from({ length: nodes.nodes }, (_, at) => idOfNode(nodes, at + 1));
-}
-
-/** Nodes and spares, then their further event loops. */
-export function machinesOf(nodes: NodesPlan): number[] {
-  const first = Array.from({ length: nodes.nodes + nodes.spares }, (_, at) => idOfNode(nodes, at + 1));
-  return Array.from({ length: nodes.loops ?? 1 }, (_, at) => first.map((id) => loopId(id, at + 1))).flat();
-}
 
 /** The cluster that has the link, with faults of its own. Its partitions of the network also cut off nodes of the source. */
 export class TargetCluster {
@@ -41,18 +30,16 @@ export class TargetCluster {
     this.stage = stage;
     const store =
       plan.tiering && new SimulatedStore(world.scheduler, new SeededRandom(plan.seed, STORE_STREAM), new Trace());
-    this.nodes = machinesOf(plan.nodes).map((id) => new BrokerNode(world, id, plan, trace, startServer, store, fail));
-    const count = plan.nodes.nodes + plan.nodes.spares;
-    for (const [at, node] of this.nodes.slice(0, count).entries()) {
-      node.further = this.nodes.filter((_, other) => other !== at && other % count === at);
-      for (const loop of node.further) loop.owner = node.id;
-    }
     const history = new ClusterHistory(trace, () => world.scheduler.nowUs, {
       minInsyncReplicas: 1,
-      nodesUpSince: () => count,
+      nodesUpSince: () => plan.nodes.nodes,
     });
-    this.administrator = new Administrator(history, plan, world, this.nodes);
-    this.chaos = new ClusterChaos(world, this.nodes, nodeIdsOf(linkPlan.nodes), this.administrator, trace, undefined);
+    const clientIds = nodeIdsOf(linkPlan.nodes);
+    const checks = { onReplica: () => {}, onFailure: fail };
+    const cluster = new SimCluster({ plan, world, history, startServer, store, clientIds, ...checks });
+    this.nodes = cluster.nodes;
+    this.administrator = cluster.administrator;
+    this.chaos = cluster.chaos;
   }
 
   async boot(): Promise<void> {

@@ -31,8 +31,8 @@ export class SimulatedStore {
   }
 
   /** The store as the process that runs on `machine` now reaches it. */
-  connect(machine: Machine): ObjectStore {
-    return new StoreClient(this, machine);
+  connect(machine: Machine, onUpload?: () => void): ObjectStore {
+    return new StoreClient(this, machine, onUpload);
   }
 
   /** Ends all faults. Requests that are late still arrive. */

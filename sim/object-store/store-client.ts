@@ -26,8 +26,10 @@ export class StoreClient implements ObjectStore {
   readonly #store: SimulatedStore;
   readonly #machine: Machine;
   readonly #life: number;
+  readonly #onUpload: (() => void) | undefined;
 
-  constructor(store: SimulatedStore, machine: Machine) {
+  constructor(store: SimulatedStore, machine: Machine, onUpload?: () => void) {
+    this.#onUpload = onUpload;
     this.#store = store;
     this.#machine = machine;
     this.#life = machine.incarnation;
@@ -39,6 +41,7 @@ export class StoreClient implements ObjectStore {
   }
 
   async upload(key: string, sizeBytes: number, parts: AsyncIterable<Buffer>, signal?: AbortSignal): Promise<void> {
+    this.#onUpload?.();
     const pieces: Buffer[] = [];
     for await (const part of parts) {
       pieces.push(takeOver(part));

@@ -1,13 +1,21 @@
 import type { LayerName } from '../sim-layers.ts';
 
-/** Seeds of each simulator layer: in every run of `.ci/run`, and in one with `--all`. */
-export const SEED_BUDGETS: Readonly<Record<LayerName, { readonly always: number; readonly all: number }>> = {
-  core: { always: 1000, all: 3000 },
-  log: { always: 30, all: 150 },
-  cluster: { always: 60, all: 400 },
-  balanced: { always: 0, all: 10 },
-  tiered: { always: 10, all: 100 },
-  restore: { always: 10, all: 100 },
-  links: { always: 3, all: 25 },
-  recovery: { always: 0, all: 40 },
+interface SeedBudget {
+  /** In every run of `.ci/run`. */
+  readonly always: number;
+  /** In all, if the code of the layer has changed. */
+  readonly changed: number;
+  /** Further seeds with `--all`, which must reach every rare state. */
+  readonly all: number;
+}
+
+export const SEED_BUDGETS: Readonly<Record<LayerName, SeedBudget>> = {
+  core: { always: 1000, changed: 3000, all: 3000 },
+  log: { always: 30, changed: 150, all: 150 },
+  cluster: { always: 60, changed: 200, all: 400 },
+  balanced: { always: 0, changed: 10, all: 10 },
+  tiered: { always: 10, changed: 50, all: 100 },
+  restore: { always: 10, changed: 100, all: 100 },
+  links: { always: 3, changed: 25, all: 25 },
+  recovery: { always: 0, changed: 40, all: 40 },
 };

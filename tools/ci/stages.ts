@@ -1,3 +1,6 @@
+import type { LayerName } from '../sim-layers.ts';
+import { SEED_BUDGETS } from './seed-budgets.ts';
+
 /** One check of `.ci/run`. */
 export interface Stage {
   readonly name: string;
@@ -33,10 +36,17 @@ const S3 = [...CLIENTS, 's3'];
 
 const tests = (files: string): string => `npm run --silent test:unit -- ${files}`;
 
-/** Runs `count` seeds of a simulator layer. `skip` leaves out those of another stage. */
-function seeds(layer: string, count: number, skip = 0): string {
-  return `node tools/sim.ts --layer ${layer} --seeds $((SEED + ${skip}))..$((SEED + ${skip + count - 1}))`;
+/** Runs the seeds of a simulator layer from the `from`-th to before the `to`-th. */
+function seeds(layer: LayerName, from: number, to: number): string {
+  return `node tools/sim.ts --layer ${layer} --seeds $((SEED + ${from}))..$((SEED + ${to - 1}))`;
 }
+
+const LAYERS = Object.keys(SEED_BUDGETS) as LayerName[];
+const firstSeeds = (layer: LayerName): string => seeds(layer, 0, SEED_BUDGETS[layer].always);
+const furtherSeeds = (layer: LayerName): string =>
+  seeds(layer, SEED_BUDGETS[layer].always, SEED_BUDGETS[layer].changed);
+const allSeeds = (layer: LayerName): string =>
+  `NODE_V8_COVERAGE=$COVERAGE ${seeds(layer, SEED_BUDGETS[layer].changed, SEED_BUDGETS[layer].changed + SEED_BUDGETS[layer].all)} --require-states`;
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
 const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
@@ -60,14 +70,7 @@ export const STAGES: readonly Stage[] = [
     when: 'quick',
     seconds: 200,
     lane: 'background',
-    commands: [
-      seeds('core', 1000),
-      seeds('log', 30),
-      seeds('cluster', 20),
-      seeds('tiered', 5),
-      seeds('restore', 10),
-      seeds('links', 3),
-    ],
+    commands: LAYERS.filter((layer) => SEED_BUDGETS[layer].always > 0).map(firstSeeds),
   },
 
   { name: 'manual', when: 'always', seconds: 60, needs: ['debian'], commands: ['node compat/manual.ts'] },
@@ -88,8 +91,8 @@ export const STAGES: readonly Stage[] = [
     lane: 'background',
     commands: [
       tests('test/sim/mutants.long.ts'),
-      seeds('core', 2000, 1000),
-      seeds('log', 120, 30),
+      furtherSeeds('core'),
+      furtherSeeds('log'),
       `TEST_SEED=$SEED TEST_SEEDS=10 ${tests('test/replication/faults.test.ts')}`,
       `TEST_SEED=$SEED TEST_SEEDS=100 CHRONIK_LOG_KILLS=20 ${tests('test/log/crash.test.ts test/log/kill.test.ts')}`,
     ],
@@ -99,35 +102,42 @@ export const STAGES: readonly Stage[] = [
     when: [...STORAGE, ...CLUSTER, ...KAFKA, 'sim/', 'test/sim/'],
     seconds: 500,
     lane: 'background',
-    commands: [tests("'test/sim/cluster-*.long.ts'"), seeds('cluster', 180, 20)],
+    commands: [tests("'test/sim/cluster-*.long.ts'"), furtherSeeds('cluster')],
+  },
+  {
+    name: 'sim-findings',
+    when: [...STORAGE, ...CLUSTER, ...STORE, 'sim/', 'test/sim/findings'],
+    seconds: 240,
+    lane: 'background',
+    commands: [tests('test/sim/findings.long.ts')],
   },
   {
     name: 'sim-balance',
     when: [...src('cluster', 'metadata'), 'src/replication/move-throttle.ts', 'sim/cluster/balance'],
     seconds: 120,
     lane: 'background',
-    commands: [tests('test/sim/balance-mutants.long.ts'), seeds('balanced', 10)],
+    commands: [tests('test/sim/balance-mutants.long.ts'), furtherSeeds('balanced')],
   },
   {
     name: 'sim-store',
     when: [...STORE, ...src('backup', 'log'), 'sim/restore/', 'sim/object-store/'],
     seconds: 200,
     lane: 'background',
-    commands: [tests('test/sim/restore-mutants.long.ts'), seeds('tiered', 45, 5), seeds('restore', 90, 10)],
+    commands: [tests('test/sim/restore-mutants.long.ts'), furtherSeeds('tiered'), furtherSeeds('restore')],
   },
   {
     name: 'sim-recovery',
     when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-', 'src/coordinator/transaction/', 'sim/recovery/'],
     seconds: 70,
     lane: 'background',
-    commands: [tests('test/sim/recovery-mutants.long.ts'), seeds('recovery', 40)],
+    commands: [tests('test/sim/recovery-mutants.long.ts'), furtherSeeds('recovery')],
   },
   {
     name: 'sim-links',
     when: [...LINKS, 'sim/links/'],
     seconds: 170,
     lane: 'background',
-    commands: [tests('test/sim/link-mutants.long.ts'), seeds('links', 22, 3)],
+    commands: [tests('test/sim/link-mutants.long.ts'), furtherSeeds('links')],
   },
   {
     name: 'sql',
@@ -331,6 +341,20 @@ export const STAGES: readonly Stage[] = [
       'node bench/link.ts --quick',
       'node bench/quotas.ts',
       'node bench/moves.ts --seconds 2',
+    ],
+  },
+  {
+    name: 'sim-reach',
+    when: 'all',
+    seconds: 1_500,
+    lane: 'background',
+    commands: [
+      [
+        'COVERAGE=$(mktemp -d)',
+        ...LAYERS.map(allSeeds),
+        'node tools/sim-coverage.ts $COVERAGE',
+        'rm -r $COVERAGE',
+      ].join(' && '),
     ],
   },
   {

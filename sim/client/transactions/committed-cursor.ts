@@ -14,7 +14,7 @@ import { errorName } from '../error-name.ts';
 import type { ClusterHistory } from '../history.ts';
 import type { KafkaClient, TopicView } from '../kafka-client.ts';
 import { RETRIABLE_FETCH_ERRORS } from '../reader.ts';
-import { identityOf } from '../record-identity.ts';
+import { identityOf, keyOf } from '../record-identity.ts';
 import type { Input } from './ledger.ts';
 
 const FETCH_VERSION = 16;
@@ -32,6 +32,8 @@ export class CommittedCursor {
   position: number;
   /** Whether the latest response ended at the high watermark, so that no transaction is open. */
   isAtEnd = false;
+  /** If records share keys: the offset of the newest committed one that was read, by key. */
+  readonly held = new Map<string, number>();
   private readonly client: KafkaClient;
   private readonly history: ClusterHistory;
   private readonly reader: string;
@@ -99,7 +101,7 @@ export class CommittedCursor {
       );
       return undefined;
     }
-    const inputs = records === null ? [] : this.readAll(records, answer, describe);
+    const inputs = records === null ? [] : this.readAll(records, answer, `${this.reader} from n${nodeId}`);
     check(lastStableOffset <= highWatermark, 'transactions are visible whole or not at all', () => {
       return `${describe()}: last stable offset ${lastStableOffset} above the high watermark ${highWatermark}`;
     });
@@ -117,7 +119,7 @@ export class CommittedCursor {
     return inputs;
   }
 
-  private readAll(bytes: Buffer, answer: FetchResponsePartitionData, describe: () => string): Input[] {
+  private readAll(bytes: Buffer, answer: FetchResponsePartitionData, reader: string): Input[] {
     const { ledger } = this.history;
     const shown: Input[] = [];
     const aborted = [...(answer.abortedTransactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset);
@@ -127,22 +129,33 @@ export class CommittedCursor {
       validateBatch(bytes, at, bytes.length);
       const [last, producerId] = [batchHeader.lastOffset(bytes, at), batchHeader.producerId(bytes, at)];
       while (aborted.length > 0 && aborted[0]!.firstOffset <= last) ignored.add(aborted.shift()!.producerId);
-      check(batchHeader.baseOffset(bytes, at) <= this.position, 'acknowledged records survive', () => {
-        return `${describe()}: given ${batchHeader.baseOffset(bytes, at)} where ${this.position} must come`;
-      });
-      if (batchHeader.isControl(bytes, at)) {
+      this.skipTo(batchHeader.baseOffset(bytes, at), reader);
+      // Compaction keeps the last batch of a producer without its records.
+      if (batchHeader.isControl(bytes, at) && batchHeader.recordsCount(bytes, at) > 0) {
         if (readControlRecord(bytes, at).type === ControlType.Abort) ignored.delete(producerId);
         if (last >= this.position) ledger.marker(this.place, last, this.reader);
+        this.position = Math.max(this.position, last + 1);
       } else {
         const isShown = !ignored.has(producerId);
         for (const record of readRecords(bytes, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX })) {
           if (record.offset < this.position) continue;
-          ledger.read(this.place, record.offset, identityOf(record), isShown, this.reader);
+          this.skipTo(record.offset, reader);
+          const identity = identityOf(record);
+          ledger.read(this.place, record.offset, identity, isShown, reader);
+          this.position = record.offset + 1;
+          if (isShown && ledger.compaction === 'shared keys') this.held.set(keyOf(identity!), record.offset);
           if (isShown) shown.push({ partition: this.partition, offset: record.offset });
         }
       }
-      this.position = Math.max(this.position, last + 1);
+      this.skipTo(last + 1, reader);
     }
     return shown;
+  }
+
+  private skipTo(offset: number, reader: string): void {
+    if (offset <= this.position) return;
+    this.history.ledger.skipped(this.place, this.position, offset, reader);
+    this.history.trace.reach('compaction removes records of a transaction');
+    this.position = offset;
   }
 }

@@ -1,5 +1,5 @@
 import { check } from '../../violation.ts';
-import type { RecordIdentity } from '../record-identity.ts';
+import { isTombstone, type RecordIdentity, keyOf as sharedKeyOf } from '../record-identity.ts';
 import { INVOICES, ORDERS } from '../topic-names.ts';
 
 type Offset = number;
@@ -48,6 +48,10 @@ export class Ledger {
   private readonly writers = new Map<string, number>();
   private readonly readTopics = new Set<string>();
   committedCount = 0;
+  /** The highest number of a committed transaction. */
+  newestCommitted = 0;
+  /** Missing: the topics are not compacted. With shared keys, compaction also removes committed records. */
+  compaction: 'own keys' | 'shared keys' | undefined;
 
   begin(number: number, client: string, inputs: readonly Input[] = []): Transaction {
     const transaction: Transaction = {
@@ -109,6 +113,7 @@ export class Ledger {
     transaction.source = source;
     if (fate === 'aborted') return;
     this.committedCount++;
+    this.newestCommitted = Math.max(this.newestCommitted, number);
     for (const input of transaction.inputs) this.consume(transaction, input);
   }
 
@@ -128,23 +133,56 @@ export class Ledger {
     if (isShown && place.startsWith(`${ORDERS}-`) && !this.consumers.has(order)) this.unconsumed.add(order);
   }
 
+  /** Checks that a reader may skip the offsets from `from` to before `to`. */
+  skipped(place: string, from: Offset, to: Offset, reader: string): void {
+    check(this.compaction !== undefined, 'acknowledged records survive', () => {
+      return `${place}: ${reader} is given ${to} where ${from} must come`;
+    });
+    if (this.compaction === 'shared keys') return;
+    for (const content of this.contents(place).slice(from, to)) {
+      if (content === undefined || content === 'marker') continue;
+      const source = `compaction has removed it before ${to} of ${place} for ${reader}`;
+      this.decided(this.transactions.get(content.producer)!, 'aborted', source);
+    }
+  }
+
   marker(place: string, offset: Offset, reader: string): void {
     this.put(place, offset, 'marker', `read by ${reader}`);
   }
 
-  /** Checks that a reader which is at `end` has found something at every offset, and that orders were consumed. */
-  complete(place: string, end: Offset, reader: string): void {
+  /** Checks that a reader which is at `end` has found something at every offset, and that orders were consumed. For `held`, see CommittedCursor. */
+  complete(place: string, end: Offset, held: ReadonlyMap<string, Offset>, reader: string): void {
     const contents = this.contents(place);
     check(contents.length <= end, 'acknowledged records survive', () => {
       return `${place}: there is a record at ${contents.length - 1}, but ${reader} ends at ${end}`;
     });
     for (let offset = 0; offset < end; offset++) {
-      check(contents[offset] !== undefined, 'acknowledged records survive', () => {
+      check(contents[offset] !== undefined || this.compaction !== undefined, 'acknowledged records survive', () => {
         return `${place}: ${reader} has nothing at ${offset}, before its end ${end}`;
       });
       const order = keyOf(place, offset);
       check(!this.writers.has(INVOICES) || !this.unconsumed.has(order), 'each input takes effect once', () => {
         return `${place}: no committed transaction has consumed the record at ${offset}`;
+      });
+    }
+    if (this.compaction === 'shared keys') this.completeKeys(place, held, reader);
+  }
+
+  /** The newest committed record of each key stays, unless a tombstone that may be committed has deleted it. */
+  private completeKeys(place: string, held: ReadonlyMap<string, Offset>, reader: string): void {
+    const newest = new Map<string, { offset: Offset; mayBeDeleted: boolean }>();
+    for (const [offset, content] of this.contents(place).entries()) {
+      if (content === undefined || content === 'marker') continue;
+      const { fate, isCommitAsked } = this.transactions.get(content.producer)!;
+      const key = sharedKeyOf(content);
+      const before = newest.get(key);
+      if (fate === 'committed') newest.set(key, { offset, mayBeDeleted: isTombstone(content) });
+      else if (before && fate === undefined && isCommitAsked && isTombstone(content)) before.mayBeDeleted = true;
+    }
+    for (const [key, { offset, mayBeDeleted }] of newest) {
+      const found = held.get(key);
+      check(found === offset || (found === undefined && mayBeDeleted), 'the newest of each key stays', () => {
+        return `${place}: the newest committed record of ${key} is at ${offset}, that of ${reader} at ${found ?? 'no offset'}`;
       });
     }
   }

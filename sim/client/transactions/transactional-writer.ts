@@ -7,7 +7,7 @@ import { errorName } from '../error-name.ts';
 import type { ClusterHistory } from '../history.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { RETRIABLE_PRODUCE_ERRORS } from '../producer-lane.ts';
-import { recordOf } from '../record-identity.ts';
+import { keyedRecordOf, recordOf } from '../record-identity.ts';
 import type { Transaction } from './ledger.ts';
 import { FENCED, type StepOutcome, type TransactionSession } from './transaction-session.ts';
 
@@ -66,8 +66,9 @@ export class TransactionalWriter {
     transaction.count += count;
     const timestamp = client.environment.clock.wallMs();
     const sizeBytes = random.below(100);
+    const recordFrom = this.history.ledger.compaction === 'shared keys' ? keyedRecordOf : recordOf;
     const records = Array.from({ length: count }, (_, at) =>
-      recordOf({ producer: transaction.number, number: first + at }, sizeBytes, timestamp),
+      recordFrom({ producer: transaction.number, number: first + at }, sizeBytes, timestamp),
     );
     const baseSequence = session.nextSequence(place, count);
     const { producerId, epoch: producerEpoch } = session;

@@ -46,6 +46,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     ...(defer === undefined ? {} : { defer }),
   });
   disposers.defer(() => replicas.close());
+  dependencies.hooks?.onReplicas?.(replicas);
   if (dependencies.beforeRaftListens !== undefined) await dependencies.beforeRaftListens();
   await link.start();
   disposers.defer(() => link.stop());

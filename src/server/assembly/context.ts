@@ -14,8 +14,9 @@ import type { MakeClientListener } from '../../broker/index.ts';
 import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import type { LinkServices } from '../../links/index.ts';
-import type { Disk } from '../../log/index.ts';
+import type { Disk, LogManagerOptions } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import type { ReplicaManager } from '../../replication/index.ts';
 
 /** Lets the test mode and the seed intervene in a node. Other servers have none. */
 export interface NodeHooks {
@@ -25,6 +26,8 @@ export interface NodeHooks {
   readonly wrapNetwork?: (network: Network) => Network;
   /** True: the node stops without handing over its partitions. */
   readonly isKilled?: () => boolean;
+  /** Receives the replicas before any is opened; they take part in their groups long before the node serves. */
+  readonly onReplicas?: (replicas: ReplicaManager) => void;
 }
 
 /** @deprecated Its parts cannot be created outside of this package: use ChronikOptions. */
@@ -34,6 +37,8 @@ export interface ServerDependencies {
   readonly inMemory?: boolean;
   /** Replaces `options.dataDir`. The server does not close it. */
   readonly disk?: Disk;
+  /** @internal Replaces `wal.dir`, and the search for the folder that it named before. */
+  readonly walFolders?: Required<Pick<LogManagerOptions, 'walDisk' | 'findFolder'>>;
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;
   /** Accepts connections of Kafka clients instead of the TCP listener. */

@@ -42,6 +42,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     buffers,
     onFatal,
     walDisk: walDisk ?? disk,
+    ...dependencies.walFolders,
     openRemote: tiering?.openRemote,
     directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
     // A standalone node has no peers to wait for, but its operator may want a way back to the previous release.

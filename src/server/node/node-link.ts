@@ -22,6 +22,8 @@ import { addressError } from '../start-error.ts';
  * in the data folder changes so that an older release would fail.
  */
 const FEATURE_LEVEL = { min: 1, max: OPERATIONS_LEVEL } as const;
+/** Bytes per second that each event loop may copy for moves, however many share the limit. */
+const MOVE_SHARE_MIN = 1 << 20;
 
 interface NodeLinkEffects {
   readonly config: ServerConfig;
@@ -149,7 +151,7 @@ export function replicationSettings(config: ServerConfig): ReplicationSettings {
     autoLeaderRebalance: config.boolean('auto.leader.rebalance.enable'),
     scrubIntervalMs: config.number('log.scrub.interval.ms'),
     // At a lower rate, leaders would give up on followers that wait between the pieces of a snapshot.
-    moveBytesPerSecondMax: Math.max(1 << 20, moveShare),
+    moveBytesPerSecondMax: Math.max(MOVE_SHARE_MIN, moveShare),
     syncsLog: config.boolean('wal.sync.enable'),
   };
 }

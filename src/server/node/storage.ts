@@ -29,7 +29,8 @@ export interface LogDependencies {
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;
   /** The write-ahead log is moved here, which may be the data folder. Default: it stays where it is. */
-  readonly walDisk?: Disk;
+  readonly walDisk?: Disk | undefined;
+  readonly findFolder?: NonNullable<LogManagerOptions['findFolder']>;
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly directSegmentWrites: () => boolean;
   readonly raiseFormat: () => boolean;
@@ -40,10 +41,10 @@ export async function openLogs(disk: Disk, config: ServerConfig, dependencies: L
   const walDisk = dependencies.walDisk ?? (await orStartError(recordedWalDisk(disk, findFolder)));
   return orStartError(
     openLogManager({
+      findFolder,
       ...dependencies,
       disk,
       walDisk: walDisk === disk ? undefined : walDisk,
-      findFolder,
       defaultSettings: config.topicSettings(new Map()),
       sync: config.boolean('wal.sync.enable'),
       walSlotBytes: config.number('wal.file.bytes'),

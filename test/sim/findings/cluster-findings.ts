@@ -1,3 +1,108 @@
-import type { Finding } from './finding.ts';
+import type { Edit, Finding } from './finding.ts';
 
-export const clusterFindings: readonly Finding[] = [];
+const edit = (file: string, from: string, to = ''): Edit => ({ file: `src/${file}`, from, to });
+
+export const clusterFindings: readonly Finding[] = [
+  {
+    name: 'a log that is not opened yet has the default retention (450)',
+    bug: 'a restart on a nearly full disk empties a topic that keeps its records for ever',
+    isCritical: true,
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [
+      edit(
+        'log/periodic-tasks.ts',
+        'return settings !== undefined;',
+        'return settings !== undefined || !this.#options.isOpened(log);',
+      ),
+    ],
+  },
+  {
+    name: 'a replica misses a default that changes while it is opened (514)',
+    bug: 'a returning node reports the new retention, and deletes by the old one',
+    isCritical: true,
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [
+      edit('cluster/replica-reconciler.ts', 'opened.\n    this.#updateSettings(topic.name);'),
+      edit('log/periodic-tasks.ts', 'if (settings !== undefined) log.updateSettings(settings);'),
+    ],
+  },
+  {
+    name: 'retention uses outdated metadata (454)',
+    bug: 'a node that was away deletes records whose retention has been raised',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [edit('cluster/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
+  },
+  {
+    name: 'scrubbing takes a needed replica offline (402)',
+    bug: 'a flipped bit in old records stops a partition while another node is down',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [edit('replication/damaged-replicas.ts', '(await this.#mayLeave(replica))', 'true')],
+  },
+  {
+    name: 'a copy is slower than producers and retention (403)',
+    bug: 'a busy partition never finishes its move',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [
+      edit('replication/snapshots/snapshot-fetches.ts', 'await this.#takeGrowth(fetch, request.length)', '0'),
+      edit('replication/snapshots/snapshot-offers.ts', 'catchUps.begin(group, from, content.index);'),
+    ],
+  },
+  {
+    name: 'a move drops a healthy replica for a lost one (405)',
+    bug: 'the whole copy runs with a replica less',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [edit('metadata/assignment.ts', 'target?.some((node) => lost.includes(node)) === true', 'false')],
+  },
+  {
+    name: 'a refused snapshot stays pinned (453)',
+    bug: 'one full disk stops the retention of its leader',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [
+      edit(
+        'replication/snapshots/snapshot-fetches.ts',
+        'if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);',
+        'if (lacksRoom) await new Promise<void>((resolve) => after(NO_ROOM_PAUSE_MS, resolve)).then(end);',
+      ),
+      edit('replication/snapshots/snapshot-offers.ts', 'if (readers.size === 0) this.forget(group);'),
+      edit('replication/snapshots/snapshot-offers.ts', 'offer.content.index >= log.firstIndex - 1 &&'),
+    ],
+  },
+  {
+    name: 'a former data folder is not taken back (510)',
+    bug: 'after one start without its volume, the partitions of a node stay offline',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [edit('metadata/former-folders.ts', 'if (changes.size === 0) return [];', 'return [];')],
+  },
+  {
+    name: 'a folder without checkpoints counts as new (513)',
+    bug: 'a start that is refused first erases all segments',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [edit('log/checkpoint/open-checkpoint.ts', 'await findSegmentFolder(disk);', 'undefined;')],
+  },
+  {
+    name: 'retention in the object store uses outdated metadata',
+    bug: 'a leader that is cut off deletes the only copy of records whose retention has been raised',
+    layer: 'tiered',
+    firstSeed: 1,
+    edits: [edit('server/node/tiering.ts', '        confirmSettings,\n')],
+  },
+  {
+    name: 'a former data folder takes part before it is refused',
+    bug: 'leaders count what it acknowledges for the newer folder, whose replicas stay empty',
+    layer: 'cluster',
+    firstSeed: 1,
+    edits: [
+      edit('cluster/cluster.ts', '(await watch.isRemoved())', 'false'),
+      edit('replication/replica-manager.ts', '|| folder !== (this.#folders.get(peer) ?? folder)'),
+    ],
+  },
+];

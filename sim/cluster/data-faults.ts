@@ -1,0 +1,120 @@
+import type { SimulatedDisk } from '../disk.ts';
+import type { SimWorld } from '../host.ts';
+import type { BrokerNode } from './broker-node.ts';
+import type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
+import type { FaultTolerance } from './fault-tolerance.ts';
+import type { ReplicaWatch } from './replica-watch.ts';
+
+const SEGMENT = /\/\d{20}\.log$/;
+const CHECKPOINT_OR_WAL = /^(checkpoint|wal\/)/;
+
+type FaultOf<Kind> = Extract<ClusterFault, { kind: Kind }>;
+
+export interface DataFaultsOptions {
+  readonly plan: ClusterPlan;
+  readonly world: SimWorld;
+  readonly tolerance: FaultTolerance;
+  readonly watch: ReplicaWatch;
+  /** Notes a fault that is left out. Returns its argument. */
+  readonly admits: (isTolerable: boolean) => boolean;
+  /** Calls `fall`, and starts the node again later. */
+  readonly down: (node: BrokerNode, downMs: number, fall: () => void) => void;
+  /** Calls `undo` after this time, or at the healing. */
+  readonly until: (forMs: number, undo: () => void) => void;
+}
+
+/** Loses, damages and withholds what nodes have stored, as far as Raft tolerates that. */
+export class DataFaults {
+  private readonly options: DataFaultsOptions;
+
+  constructor(options: DataFaultsOptions) {
+    this.options = options;
+  }
+
+  strike(loop: BrokerNode, fault: FaultOf<'wipe' | 'old-copy' | 'absent-disk' | 'rot' | 'missing-files'>): void {
+    const node = this.options.tolerance.nodeOf(loop.id);
+    if (fault.kind === 'rot') this.rot(loop, fault);
+    else if (fault.kind === 'wipe') this.wipe(node, fault);
+    // Only the folder of a member can be missed or outdated.
+    else if ([node, ...node.further].some(({ server }) => server === undefined)) return;
+    else if (fault.kind === 'old-copy') this.oldCopy(node, fault);
+    else if (fault.kind === 'absent-disk') this.absentDisk(node, fault);
+    else this.missingFiles(node, fault);
+  }
+
+  private rot(loop: BrokerNode, { segment, position, downMs, isLive }: FaultOf<'rot'>): void {
+    const { world, tolerance, admits, down } = this.options;
+    const disk = world.disk(loop.id);
+    const paths = segmentsOf(disk);
+    const path = paths[segment % paths.length];
+    if (path !== undefined && !admits(tolerance.admitsDamage(loop, path.split('/')[0]))) return;
+    if (isLive !== true) down(loop, downMs, () => loop.kill('is killed, and a segment rots'));
+    if (path !== undefined) disk.rot(path, position % disk.contents(path).length, 1);
+  }
+
+  private wipe(node: BrokerNode, { downMs }: FaultOf<'wipe'>): void {
+    const { tolerance, watch, admits, down } = this.options;
+    if (!node.isBooted || !admits(tolerance.admitsWipe(node))) return;
+    const { state } = watch.metadata!;
+    if ([...watch.groups.values()].some(({ topicId, partition }) => state.assignment(topicId, partition)?.target)) {
+      node.onState('a disk is lost during a move');
+    }
+    down(node, downMs, () => node.wipe());
+  }
+
+  private oldCopy(node: BrokerNode, { ageMs, downMs }: FaultOf<'old-copy'>): void {
+    const { world, tolerance, admits, down } = this.options;
+    if (!admits(tolerance.admitsDamage(node))) return;
+    const restores = [node, ...node.further].map(({ id }) => world.disk(id).snapshot());
+    world.scheduler.after(ageMs * 1000, () => {
+      down(node, downMs, () => {
+        node.power();
+        for (const restore of restores) restore();
+      });
+    });
+  }
+
+  private absentDisk(node: BrokerNode, { forMs }: FaultOf<'absent-disk'>): void {
+    const { world, tolerance, admits } = this.options;
+    if (!admits(tolerance.admitsAbsentDisk(node))) return;
+    const exchange = (loop: BrokerNode): (() => void) => {
+      const former = world.disk(loop.id);
+      world.replaceDisk(loop.id);
+      return () => {
+        const newer = world.disk(loop.id);
+        world.insertDisk(loop.id, former);
+        // If no partition waits for the former folder, the node continues with the newer one.
+        loop.onRefusedFolder = () => world.insertDisk(loop.id, newer);
+      };
+    };
+    this.withhold(node, forMs, () => [node, ...node.further].map(exchange));
+  }
+
+  private missingFiles(node: BrokerNode, { forMs }: FaultOf<'missing-files'>): void {
+    const disk = this.options.world.disk(node.id);
+    // The files would return to a folder that the write-ahead log has left meanwhile.
+    if (this.options.plan.movesWal === true) return;
+    if (segmentsOf(disk).length > 0) this.withhold(node, forMs, () => [disk.setAside(CHECKPOINT_OR_WAL)]);
+  }
+
+  /** Restarts the node without what `take` takes, and later with it. `take` returns the functions that give it back. */
+  private withhold(node: BrokerNode, forMs: number, take: () => (() => void)[]): void {
+    const unplug = (): void => {
+      node.power();
+      // The process may have ended before, with unsynced writes.
+      for (const { id } of [node, ...node.further]) this.options.world.disk(id).crash();
+    };
+    unplug();
+    const restores = take();
+    node.up();
+    this.options.until(forMs, () => {
+      unplug();
+      for (const restore of restores) restore();
+      node.up();
+    });
+  }
+}
+
+function segmentsOf(disk: SimulatedDisk): string[] {
+  return disk.paths().filter((path) => SEGMENT.test(path) && disk.contents(path).length > 0);
+}

@@ -1,0 +1,220 @@
+import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import type { MembershipConfig } from '../../src/raft/index.ts';
+import type { SimWorld } from '../host.ts';
+import { check } from '../violation.ts';
+import type { BrokerNode } from './broker-node.ts';
+import type { ClusterPlan } from './cluster-plan.ts';
+import { type GroupFacts, nameOf, type ReplicaWatch } from './replica-watch.ts';
+
+type NodeIds = readonly number[];
+
+/** Data that a node has lost, and that may not have been restored yet. */
+interface Loss {
+  readonly node: BrokerNode;
+  /** Undefined: of all its partitions. */
+  readonly folder?: string;
+  readonly isOfMemory?: boolean;
+  /** Whether the loss is restored. Missing: that cannot be known. */
+  readonly isOver?: () => boolean;
+}
+
+/**
+ * Decides at the moment of a fault whether Raft tolerates it: each set of nodes that votes on a partition, or may come to,
+ * must keep a majority that has its data.
+ */
+export class FaultTolerance {
+  private readonly plan: ClusterPlan;
+  private readonly world: SimWorld;
+  private readonly nodes: readonly BrokerNode[];
+  private readonly watch: ReplicaWatch;
+  private losses: Loss[] = [];
+  /** Nodes that have ever lost data on their disks. */
+  private readonly damaged = new Set<BrokerNode>();
+  /** Targets of reassignments by partition. A request may take effect long after it was sent. */
+  private readonly requested = new Map<string, NodeIds[]>();
+  /** Whether replicas may be created or moved at any time from now on. */
+  private isPlacing: boolean;
+
+  constructor(plan: ClusterPlan, world: SimWorld, nodes: readonly BrokerNode[], watch: ReplicaWatch) {
+    this.plan = plan;
+    this.world = world;
+    this.nodes = nodes;
+    this.watch = watch;
+    this.isPlacing = plan.settings?.['balancer.enable'] === true;
+  }
+
+  /** Forgets the losses that are restored. */
+  look(): void {
+    this.losses = this.losses.filter(({ isOver }) => isOver?.() !== true);
+  }
+
+  /** Each of these methods returns whether the fault is tolerable, and if so expects it to happen. */
+  admitsWipe(node: BrokerNode): boolean {
+    return this.admitsDiskLoss({ node, isOver: () => this.isRebuilt(node) });
+  }
+
+  /** `folder`: that of one partition. Nobody knows when the damage is found. */
+  admitsDamage({ id }: BrokerNode, folder?: string): boolean {
+    const node = this.nodeOf(id);
+    return this.admitsDiskLoss(folder === undefined ? { node } : { node, folder });
+  }
+
+  /** Partitions with fewer than three replicas survive this too, unless they are placed on the empty folder. */
+  admitsAbsentDisk(node: BrokerNode): boolean {
+    const isAlone = this.losses.length === 0 && !this.nodes.some(({ isLeaving }) => isLeaving);
+    if (!isAlone || this.plan.nodes.nodes < 3 || (this.isPlacing && this.leastFactor < 3)) return false;
+    this.losses.push({ node });
+    this.damaged.add(node);
+    return true;
+  }
+
+  /** For a fault after which the node may lack what it had cached. */
+  admitsMemoryLoss({ id }: BrokerNode): boolean {
+    const node = this.nodeOf(id);
+    const { caching } = this.plan;
+    if (caching === undefined) return true;
+    let ends: Map<GroupFacts, number> | undefined;
+    const isOver = (): boolean => {
+      if (!this.isWell(node)) ends = undefined;
+      else ends ??= new Map([...this.watch.replicas()].map(([each]) => [this.watch.groupOf(each), 0]));
+      for (const [replica] of ends ? this.watch.replicas() : []) {
+        const group = this.watch.groupOf(replica);
+        if (replica.isLeader && ends!.get(group) === 0) ends!.set(group, replica.log.lastIndex);
+      }
+      return ends !== undefined && [...ends].every(([group, end]) => end > 0 && group.commitIndex >= end);
+    };
+    const loss = { node, isOver, isOfMemory: true };
+    // A majority may lose its memory then. But if one of them has lost its disk, the election waits for its vote for good.
+    if (caching.isForOneTopic !== true || this.losses.some(({ isOfMemory }) => !isOfMemory)) return this.admits(loss);
+    this.losses.push(loss);
+    return true;
+  }
+
+  admitsReassignment(folder: string, target: NodeIds): boolean {
+    if (target.length === 0) return true;
+    if (!this.hasMajority(folder, target, this.losses)) return false;
+    this.isPlacing = true;
+    this.requested.set(folder, [...(this.requested.get(folder) ?? []), target]);
+    return true;
+  }
+
+  /** For requests after which the cluster places replicas on any nodes. */
+  admitsPlacement(): boolean {
+    if (this.losses.length > 0 && this.leastFactor < 3) return false;
+    this.isPlacing = true;
+    return true;
+  }
+
+  admitsRemoval({ id }: BrokerNode): boolean {
+    const node = this.nodeOf(id);
+    return this.losses.every((loss) => loss.node !== node && this.stayingNodes(node) >= 3) && this.admitsPlacement();
+  }
+
+  /** Whether the group has a majority without `absent`, and `needed` replicas if it has that many. */
+  isHealthy(group: GroupFacts, absent: BrokerNode, needed = 1): boolean {
+    const gone = [...this.losses, { node: absent }];
+    return this.votingSets(group).every((set) => {
+      const intact = this.intact(nameOf(group), set, gone).length;
+      return 2 * intact > set.length && intact >= Math.min(needed, set.length);
+    });
+  }
+
+  /** Checks that a group has given up an intact voter only together with the promotion of another one. */
+  checkVoters(group: GroupFacts, before: MembershipConfig): void {
+    const { voters } = group.membership;
+    // A removal may lower the replication factor.
+    if (group.topic === METADATA_TOPIC || this.plan.faults.some(({ kind }) => kind === 'remove')) return;
+    const factor = group.topic.startsWith('__')
+      ? Math.min(3, this.plan.nodes.nodes)
+      : this.plan.nodes.replicationFactor;
+    const least = Math.min(factor, ...[...this.requested.values()].flat().map(({ length }) => length));
+    const dropped = before.voters.find((id) => !voters.includes(id) && !this.damaged.has(this.nodeOf(id)));
+    const isShort = voters.length < Math.min(least, before.voters.length);
+    check(dropped === undefined || !isShort || before.voters.length > factor, 'a move keeps enough voters', () => {
+      return `${nameOf(group)} has dropped n${dropped}, which is intact, and is left with the voters ${voters}`;
+    });
+  }
+
+  /** The fewest replicas that any partition has, or may get. */
+  private get leastFactor(): number {
+    const { state } = this.watch.metadata!;
+    const assigned = [...this.watch.groups.values()].map(
+      ({ topicId, partition }) => state.assignment(topicId, partition)?.replicas,
+    );
+    const sets = [...assigned, ...[...this.requested.values()].flat()];
+    return Math.min(this.plan.nodes.replicationFactor, ...sets.map((set) => set?.length ?? Number.POSITIVE_INFINITY));
+  }
+
+  private admitsDiskLoss(loss: Loss): boolean {
+    const isLeaving = this.nodes.some((node) => node.isLeaving);
+    // Topics that are created from now on need a majority too.
+    if (this.plan.nodes.replicationFactor < 3 || (isLeaving && this.stayingNodes() < 3)) return false;
+    if (loss.node.isLeaving || !this.admits(loss)) return false;
+    this.damaged.add(loss.node);
+    return true;
+  }
+
+  private admits(loss: Loss): boolean {
+    this.watch.look();
+    const losses = [...this.losses, loss];
+    const isTolerated = [...this.watch.groups.values()].every((group) =>
+      this.votingSets(group).every((set) => this.hasMajority(nameOf(group), set, losses)),
+    );
+    if (isTolerated) this.losses = losses;
+    return isTolerated;
+  }
+
+  private votingSets(group: GroupFacts): NodeIds[] {
+    const { state } = this.watch.metadata!;
+    const { voters, votersOutgoing } = group.membership;
+    const assignment = state.assignment(group.topicId, group.partition);
+    if (group.topic !== METADATA_TOPIC && assignment === undefined) return [];
+    const wanted = assignment ? [assignment.replicas, assignment.target ?? []] : [state.metadataMembers.voters];
+    const sets = [voters, votersOutgoing, ...wanted, ...(this.requested.get(nameOf(group)) ?? [])];
+    return sets.filter(({ length }) => length > 0);
+  }
+
+  private hasMajority(folder: string, set: NodeIds, losses: readonly Loss[]): boolean {
+    return 2 * this.intact(folder, set, losses).length > set.length;
+  }
+
+  private intact(folder: string, set: NodeIds, losses: readonly Loss[]): NodeIds {
+    const lost = losses.filter((loss) => (loss.folder ?? folder) === folder).map(({ node }) => node);
+    return set.filter((id) => !lost.includes(this.nodeOf(id)));
+  }
+
+  /** Whether the node serves, and is a voter with all records wherever it should be one. */
+  private isRebuilt(node: BrokerNode): boolean {
+    const { state } = this.watch.metadata!;
+    return [node, ...node.further].every(({ id, server, replicas, isBooted }) => {
+      if (!isBooted) return true;
+      if (server === undefined) return false;
+      return [...this.watch.groups.values()].every((group) => {
+        if (!this.votingSets(group).some((set) => set.includes(id))) return true;
+        const { lost = [], holders = [id] } = state.assignment(group.topicId, group.partition) ?? {};
+        if (!holders.includes(id)) return true;
+        const replica = replicas?.get(group.topic, group.partition);
+        return !lost.includes(id) && replica?.hasCaughtUp === true && replica.membership.voters.includes(id);
+      });
+    });
+  }
+
+  /** Whether the node serves, and no fault waits on its disk. */
+  private isWell(node: BrokerNode): boolean {
+    const { capacityBytes, failsNextSync } = this.world.disk(node.id);
+    const serves = [node, ...node.further].every(({ server, isBooted }) => server !== undefined || !isBooted);
+    return serves && !node.isDoomed && !failsNextSync && capacityBytes === Number.POSITIVE_INFINITY;
+  }
+
+  private stayingNodes(leaving?: BrokerNode): number {
+    const { members } = this.watch.metadata!.state;
+    const stays = (node: BrokerNode): boolean => node !== leaving && !node.isLeaving && members.has(node.id);
+    return this.nodes.filter((node) => node.owner === undefined && stays(node)).length;
+  }
+
+  /** The node that the id of an event loop belongs to. */
+  nodeOf(id: number): BrokerNode {
+    const loop = this.nodes.find((node) => node.id === id)!;
+    return loop.owner === undefined ? loop : this.nodeOf(loop.owner);
+  }
+}
