@@ -100,8 +100,34 @@ it('a partition gets its folder back that the metadata took for spare, since ano
     await nodes.nodes.get(3)!.kill();
     await nodes.sleep(100);
     nodes.lendFolder(machine, 3);
-    await nodes.restart(3, options);
+    await nodes.restart(3, options).catch((error: Error) => {
+      assert.match(error.message, /The next start takes this one back/);
+      return nodes.restart(3, options);
+    });
     await nodes.sleep(1_000);
   }
   await nodes.write('t', 1, 10);
+});
+
+it('a former folder that no partition waits for is refused before its replicas take part', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(OPTIONS.members, OPTIONS);
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 20, 10);
+  const exchange = async (machine: number): Promise<void> => {
+    await nodes.sleep(1_000);
+    await nodes.nodes.get(3)!.kill();
+    await nodes.sleep(100);
+    nodes.lendFolder(machine, 3);
+  };
+  await exchange(4);
+  await nodes.restart(3, OPTIONS);
+  await nodes.until(() => nodes.nodes.get(3)!.partition('t', 0)?.status.highWatermark === 20, 'node 3 is rebuilt');
+  await exchange(3);
+  const node = await nodes.open(3, OPTIONS);
+  void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
+  await nodes.until(() => node.fatal.length > 0, 'node 3 is refused');
+  assert.match(node.fatal[0]!.message, /has another data folder than the member/);
+  assert.equal(node.partition('t', 0), undefined);
 });

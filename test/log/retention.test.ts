@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import type { LogManager, LogManagerOptions, LogSettings } from '../../src/log/index.ts';
+import {
+  DEFAULT_LOG_SETTINGS,
+  type LogManager,
+  type LogManagerOptions,
+  type LogSettings,
+} from '../../src/log/index.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
@@ -231,5 +236,30 @@ test('a log without a cleanup policy keeps its records when its uploads are swit
   clock.advance(60_000);
   await manager.runPeriodicTasks();
   assert.equal(writer.log.logStartOffset, 0);
+  await manager.close();
+});
+
+test('a slow round removes only what had expired when it asked for the settings', async () => {
+  const clock = new ManualClock();
+  const settings = { retentionMs: 10_000 };
+  const { manager, writer } = await filled(newDisk(), clock, settings);
+  await fill(manager, writer, 50, clock.wallMs());
+  const confirmation = Promise.withResolvers<undefined>();
+  manager.setCurrentSettings(async () => {
+    await confirmation.promise;
+    return () => ({ ...DEFAULT_LOG_SETTINGS, ...SEGMENTS, ...settings });
+  });
+  const round = manager.runPeriodicTasks();
+  await settle();
+  // The retention may be raised meanwhile. No timer runs, so that no further round begins.
+  clock.wallMs = (
+    (nowMs) => () =>
+      nowMs
+  )(clock.wallMs() + 20_000);
+  confirmation.resolve(undefined);
+  await round;
+  assert.equal(writer.log.logStartOffset, 0);
+  await manager.runPeriodicTasks();
+  assert.equal(writer.log.logStartOffset, 50);
   await manager.close();
 });

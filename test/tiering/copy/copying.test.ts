@@ -334,3 +334,17 @@ test('a segment without whole batches is not copied', async () => {
   assert.equal((await keysOf(store)).length, 1);
   assert.match(warnings[0]!, /ends within a batch at offset 10/);
 });
+
+test('nothing expires in the store while the settings are not confirmed, but uploads go on', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, { ...SEPARATE, retentionMs: DAY_MS });
+  let isConfirmed = false;
+  const { store, run } = newCopier(clock, [partition], { confirmSettings: async () => isConfirmed });
+  partition.fill(2);
+  clock.advance(DAY_MS + 1);
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19']);
+  isConfirmed = true;
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), []);
+});
