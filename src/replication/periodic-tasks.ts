@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
 import { type Index, NO_NODE } from '../raft/index.ts';
 import type { Appends } from './append/appends.ts';
 import type { StateListener } from './group/group-types.ts';
@@ -16,7 +16,7 @@ export interface TransferBudget {
 
 /** A group without a leader for this long lacks a majority: an election would be over by then. */
 const QUORUM_LOST_AFTER_MS = 3_000;
-/** A leader whose disk takes longer than this for an entry that the others have committed hands over. */
+/** A leader whose disk takes longer than this for an entry that the others have committed counts as stuck. */
 const DISK_STUCK_AFTER_MS = 5_000;
 
 export interface PeriodicTasksOptions {
@@ -25,6 +25,7 @@ export interface PeriodicTasksOptions {
   readonly appends: Appends;
   readonly transfers: LeadershipTransfers;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** The tasks of the node that have something to do or to watch. These add and remove themselves. */
   readonly active: Set<PeriodicTasks>;
 }
@@ -96,7 +97,7 @@ export class PeriodicTasks implements StateListener {
     const isDiskStuck = this.#isDiskStuck(nowMs);
     if (group.isLeader && (group.membership.voters.length > 1 || !replicas.isAsWanted)) {
       replicas.checkIsr(nowMs);
-      if (isDiskStuck) this.#handOver();
+      if (isDiskStuck && (!replicas.isAsWanted || group.log.isMemoryFull)) this.#leaveStuckDisk();
       else this.#changeMembersOrLeader(nowMs, budget);
     }
     const isWaiting = appends.waiting > 0 || transfers.isUnderWay || this.#behind !== undefined;
@@ -115,7 +116,10 @@ export class PeriodicTasks implements StateListener {
     if (!replicas.isAsWanted) {
       const step = replicas.nextStep(nowMs);
       if (step?.kind === 'change') group.changeMembership(step.change);
-      else if (step?.kind === 'transfer-leadership') this.#handOver();
+      else if (step?.kind === 'transfer-leadership' && !transfers.isUnderWay) {
+        const successor = replicas.successor();
+        if (successor !== undefined) void transfers.transferTo(successor);
+      }
       return;
     }
     const preferred = budget.transfers === 0 ? undefined : replicas.preferredLeader(nowMs);
@@ -126,7 +130,7 @@ export class PeriodicTasks implements StateListener {
 
   /**
    * The followers commit without their leader's disk, so nobody would replace it. But it applies no membership change,
-   * and its memory fills up.
+   * and its memory fills up. Only then does it hand over, so that a disk that is merely slow causes no elections.
    */
   #isDiskStuck(nowMs: number): boolean {
     const { isLeader, commitIndex, log } = this.#options.group;
@@ -136,9 +140,15 @@ export class PeriodicTasks implements StateListener {
     return this.#behind !== undefined && nowMs - this.#behind.sinceMs >= DISK_STUCK_AFTER_MS;
   }
 
-  #handOver(): void {
-    const { replicas, transfers } = this.#options;
-    const successor = transfers.isUnderWay ? undefined : replicas.successor();
-    if (successor !== undefined) void transfers.transferTo(successor);
+  #leaveStuckDisk(): void {
+    const { group, replicas, transfers, logger } = this.#options;
+    const successor = transfers.isUnderWay ? undefined : replicas.successor(group.commitIndex);
+    if (successor === undefined) return;
+    const { topic, partition } = group.log.id;
+    logger.warn(
+      { topic, partition },
+      `the disk of this node hangs, so node ${successor} is to lead ${topic}-${partition}. Check the disk`,
+    );
+    void transfers.transferTo(successor);
   }
 }

@@ -121,7 +121,15 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.#appends = appends;
     this.#transfers = transfers;
     this.elections = new Elections(group, context, replicas);
-    this.tasks = new PeriodicTasks({ group, replicas, appends, transfers, clock, active: activeTasks });
+    this.tasks = new PeriodicTasks({
+      group,
+      replicas,
+      appends,
+      transfers,
+      clock,
+      logger: context.logger,
+      active: activeTasks,
+    });
     const remoteHeads = new RemoteHeads(group);
     this.#remoteHeads = remoteHeads;
     group.setListeners(

@@ -259,16 +259,14 @@ test('hundreds of groups elect their leaders at the first attempt, also on nodes
   assert.deepEqual(new Set(outcomes), new Set([`node 2 in term ${term + 1}`]));
 });
 
-test('a leader whose disk hangs hands over, although the followers commit without it', async () => {
-  const cluster = new TestCluster(28, { nodes: [1, 2, 3], replication: { preferredLeaderDelayMs: 1_000 } });
+test('a leader whose disk hangs hands over to a replica whose disk works, once that holds up a move', async () => {
+  const cluster = new TestCluster(28, { nodes: [1, 2, 3, 4, 5, 6], replicas: [1, 2, 3, 4, 5] });
   await cluster.until(() => cluster.leader() === 1);
-  cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
+  await cluster.runFor(1_000);
+  for (const node of [1, 2]) cluster.world.slowDisk(node, Number.POSITIVE_INFINITY);
   assert.equal((await cluster.append(['a'])).errorCode, NONE);
-  await cluster.runFor(3_000);
-  assert.equal(cluster.leader(), 1, 'a slow write is no reason');
-  await cluster.until(() => cluster.leader() === 2);
-  await cluster.runFor(20_000);
-  assert.equal(cluster.leader(), 2, 'it does not get the leadership back');
-  cluster.world.slowDisk(1, 0);
-  await cluster.until(() => cluster.leader() === 1, 20_000);
+  await cluster.runFor(6_000);
+  assert.equal(cluster.leader(), 1, 'the followers commit without it');
+  cluster.setTarget([1, 2, 3, 4, 5, 6]);
+  await cluster.until(() => cluster.leader() === 3, 1_500);
 });

@@ -163,11 +163,13 @@ export class ReplicaSet implements StateListener {
 
   /**
    * The replica that should lead when this node no longer does: the first in order that is in sync, can be reached and
-   * is not about to stop.
+   * is not about to stop. `storedTo`: its disk must have the log up to this index.
    */
-  successor(): NodeId | undefined {
+  successor(storedTo: Index = 0): NodeId | undefined {
     const { nodeId } = this.#context;
-    return this.#voters.find((id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id));
+    const isBehind = (id: NodeId): boolean =>
+      this.#group.members.some((peer) => peer.id === id && peer.match < storedTo);
+    return this.#voters.find((id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id) && !isBehind(id));
   }
 
   /** See Partition.followerState. */

@@ -15,12 +15,6 @@ export interface Round {
   readonly expiryMs: TimestampMs;
 }
 
-/** The wall clock at the start of a round. For `confirmedMs`, see CopyServices. */
-export interface RoundTime {
-  readonly nowMs: TimestampMs;
-  readonly confirmedMs: TimestampMs | undefined;
-}
-
 /**
  * Uploads the log's records after the end of `contents`, and leaves out expired ones. For logs that are not compacted,
  * so that no segment changes once it is closed.
@@ -29,7 +23,7 @@ export async function copyAppended(
   partition: CopiedPartition,
   contents: RemoteContents,
   uploads: Uploads,
-  { nowMs, confirmedMs }: RoundTime,
+  nowMs: TimestampMs,
 ): Promise<Round> {
   const { log, settings } = partition;
   let current = contents;
@@ -41,7 +35,7 @@ export async function copyAppended(
       const { segments } = copies;
       const bytesBehind = log.extentFrom(segments.at(-1)?.nextOffset ?? current.endOffset).sizeBytes;
       const retained = [...current.segments.map(ofRemote), ...segments.map(ofLocal)];
-      const expiry = expiryOf(retained, bytesBehind, settings, confirmedMs);
+      const expiry = expiryOf(retained, bytesBehind, settings, nowMs);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
       const due = isOverdue

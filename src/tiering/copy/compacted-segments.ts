@@ -1,6 +1,6 @@
 import type { Offset, SegmentCopy, TimestampMs } from '../../log/index.ts';
 import { indexBytesFor, type RemoteSegment } from '../format/index.ts';
-import { from, nextCopyMs, type Round, type RoundTime } from './appended-segments.ts';
+import { from, nextCopyMs, type Round } from './appended-segments.ts';
 import { mergeStart } from './copy-plan.ts';
 import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
@@ -34,12 +34,7 @@ export class CompactedSegments {
    * Uploads the segments that `contents` lacks. Returns it unchanged until nothing is missing. `hiddenFrom`: see
    * firstHiddenOffset.
    */
-  async copy(
-    contents: RemoteContents,
-    uploads: Uploads,
-    { nowMs, confirmedMs }: RoundTime,
-    hiddenFrom: Offset,
-  ): Promise<Round> {
+  async copy(contents: RemoteContents, uploads: Uploads, nowMs: TimestampMs, hiddenFrom: Offset): Promise<Round> {
     const { log, settings } = this.#partition;
     for (const segment of contents.segments) {
       if (!this.#stored.has(segment.baseOffset)) this.#stored.set(segment.baseOffset, segment);
@@ -60,7 +55,7 @@ export class CompactedSegments {
         // Compaction may have removed the last records. The end stays, because other nodes continue from there.
         const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
-        const expiry = expiryOf(retained, log.extentFrom(endOffset).sizeBytes, settings, confirmedMs);
+        const expiry = expiryOf(retained, log.extentFrom(endOffset).sizeBytes, settings, nowMs);
         const expiryMs = expiry.nextMs;
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {

@@ -21,8 +21,6 @@ export interface RemoteCopierOptions
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
   readonly deletedTopics: DeletedTopicsSource;
-  /** Resolves with whether this node has every change of the settings. Missing: it always has. */
-  readonly confirmSettings?: () => Promise<boolean>;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -44,8 +42,6 @@ export class RemoteCopier {
   #timer: Timer | undefined;
   #retryTimer: Timer | undefined;
   #deletions: Promise<unknown> = Promise.resolve();
-  #confirmedMs: number | undefined;
-  #isConfirming = false;
   #isClosed = false;
 
   constructor(options: RemoteCopierOptions) {
@@ -55,7 +51,6 @@ export class RemoteCopier {
     const metrics = new CopyMetrics();
     this.#services = {
       ...options,
-      confirmedMs: () => (options.confirmSettings === undefined ? clock.wallMs() : this.#confirmedMs),
       check: new StoreCheck(store, options.partitions),
       health,
       metrics,
@@ -100,19 +95,7 @@ export class RemoteCopier {
     await runInSteps(clock, this.#lookAtEach(), () => this.#isClosed, defer);
     if (this.#isClosed) return;
     this.#deletions = Promise.all([this.#services.removals.run(), this.#deletedTopics.run()]);
-    // Uploads do not wait for a peer that is slow to answer.
-    if (this.#uploaders.size > 0) void this.#confirm();
-    else this.#confirmedMs = undefined;
     this.#startNext();
-  }
-
-  async #confirm(): Promise<void> {
-    const { clock, confirmSettings } = this.#options;
-    if (confirmSettings === undefined || this.#isConfirming) return;
-    const askedMs = clock.wallMs();
-    this.#isConfirming = true;
-    this.#confirmedMs = (await confirmSettings()) ? askedMs : undefined;
-    this.#isConfirming = false;
   }
 
   *#lookAtEach(): Iterable<void> {

@@ -21,22 +21,19 @@ export interface Expiry {
 /**
  * Applies `retention.ms` and `retention.bytes` to a whole partition: its closed segments, oldest first, and
  * `bytesBehind` after them. As on a node, the size may exceed its limit by less than a segment.
- * For `asOfMs`, see CopyServices.confirmedMs.
  */
 export function expiryOf(
   segments: readonly RetainedSegment[],
   bytesBehind: number,
   { cleanupDelete, retentionMs, retentionBytes }: TopicSettings,
-  asOfMs: TimestampMs | undefined,
+  nowMs: TimestampMs,
 ): Expiry {
-  if (!cleanupDelete || (retentionMs < 0 && retentionBytes < 0))
-    return { startOffset: 0, nextMs: Number.POSITIVE_INFINITY };
-  if (asOfMs === undefined) return { startOffset: 0, nextMs: 0 };
+  if (!cleanupDelete) return { startOffset: 0, nextMs: Number.POSITIVE_INFINITY };
   const totalBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, bytesBehind);
   let excessBytes = retentionBytes < 0 ? -1 : totalBytes - retentionBytes;
   let startOffset = 0;
   for (const { nextOffset, sizeBytes, timestamp } of segments) {
-    const isOld = retentionMs >= 0 && asOfMs - timestamp > retentionMs;
+    const isOld = retentionMs >= 0 && nowMs - timestamp > retentionMs;
     if (!isOld && excessBytes < sizeBytes) {
       return { startOffset, nextMs: retentionMs < 0 ? Number.POSITIVE_INFINITY : timestamp + retentionMs + 1 };
     }

@@ -84,11 +84,6 @@ export interface CopyServices {
   readonly settings: () => CopySettings;
   /** The settings of a topic that differ from the defaults. */
   readonly configsOf: (id: LogId) => Readonly<Record<string, string>>;
-  /**
-   * The wall clock when this node was last known to have every change of the settings; undefined if it may lack one.
-   * Only what had expired by then is deleted, since a retention may have been raised while the node was cut off.
-   */
-  readonly confirmedMs: () => number | undefined;
   /** See StoreCheck. */
   readonly check: { confirm(signal: AbortSignal): Promise<void> };
   readonly health: StoreHealth;
