@@ -24,6 +24,7 @@ export async function copyAppended(
   contents: RemoteContents,
   uploads: Uploads,
   nowMs: TimestampMs,
+  mayExpire: boolean,
 ): Promise<Round> {
   const { log, settings } = partition;
   let current = contents;
@@ -35,7 +36,7 @@ export async function copyAppended(
       const { segments } = copies;
       const bytesBehind = log.extentFrom(segments.at(-1)?.nextOffset ?? current.endOffset).sizeBytes;
       const retained = [...current.segments.map(ofRemote), ...segments.map(ofLocal)];
-      const expiry = expiryOf(retained, bytesBehind, settings, nowMs);
+      const expiry = expiryOf(retained, bytesBehind, settings, mayExpire ? nowMs : undefined);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
       const due = isOverdue

@@ -34,7 +34,13 @@ export class CompactedSegments {
    * Uploads the segments that `contents` lacks. Returns it unchanged until nothing is missing. `hiddenFrom`: see
    * firstHiddenOffset.
    */
-  async copy(contents: RemoteContents, uploads: Uploads, nowMs: TimestampMs, hiddenFrom: Offset): Promise<Round> {
+  async copy(
+    contents: RemoteContents,
+    uploads: Uploads,
+    nowMs: TimestampMs,
+    mayExpire: boolean,
+    hiddenFrom: Offset,
+  ): Promise<Round> {
     const { log, settings } = this.#partition;
     for (const segment of contents.segments) {
       if (!this.#stored.has(segment.baseOffset)) this.#stored.set(segment.baseOffset, segment);
@@ -55,7 +61,7 @@ export class CompactedSegments {
         // Compaction may have removed the last records. The end stays, because other nodes continue from there.
         const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
-        const expiry = expiryOf(retained, log.extentFrom(endOffset).sizeBytes, settings, nowMs);
+        const expiry = expiryOf(retained, log.extentFrom(endOffset).sizeBytes, settings, mayExpire ? nowMs : undefined);
         const expiryMs = expiry.nextMs;
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {

@@ -21,13 +21,15 @@ export interface Expiry {
 /**
  * Applies `retention.ms` and `retention.bytes` to a whole partition: its closed segments, oldest first, and
  * `bytesBehind` after them. As on a node, the size may exceed its limit by less than a segment.
+ * Nothing expires without `nowMs`.
  */
 export function expiryOf(
   segments: readonly RetainedSegment[],
   bytesBehind: number,
   { cleanupDelete, retentionMs, retentionBytes }: TopicSettings,
-  nowMs: TimestampMs,
+  nowMs: TimestampMs | undefined,
 ): Expiry {
+  if (nowMs === undefined) return { startOffset: 0, nextMs: 0 };
   if (!cleanupDelete) return { startOffset: 0, nextMs: Number.POSITIVE_INFINITY };
   const totalBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, bytesBehind);
   let excessBytes = retentionBytes < 0 ? -1 : totalBytes - retentionBytes;

@@ -55,6 +55,8 @@ export class SegmentUploader {
   #searchMs: number;
   /** The newest committed head is known: entries of earlier leaders have been committed or dropped. */
   #isSettled = false;
+  /** False: rounds let nothing expire, so that uploads go on, until the settings are confirmed again. */
+  #wasConfirmed = true;
   #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
   #hasTransactions = false;
@@ -146,20 +148,24 @@ export class SegmentUploader {
     if (head === undefined) await this.#services.check.confirm(signal);
     const previous = head === undefined ? this.#empty() : await this.#read(head, signal);
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
-    const time = { nowMs, confirmedMs: this.#services.confirmedMs() };
+    const { settings } = partition;
+    const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
     let round: Round;
     try {
       if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
-        round = await this.#compacted.copy(previous, uploads, time, firstHiddenOffset(ledgerOf(previous)));
+        round = await this.#compacted.copy(previous, uploads, nowMs, mayExpire, firstHiddenOffset(ledgerOf(previous)));
       } else {
         this.#compacted = undefined;
-        round = await copyAppended(partition, previous, uploads, time);
+        round = await copyAppended(partition, previous, uploads, nowMs, mayExpire);
       }
     } finally {
       this.#hasTransactions ||= uploads.hasTransactions;
       for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
     }
+    const hasExpired = round.contents.startOffset > Math.max(previous.startOffset, partition.log.logStartOffset);
+    // The next round keeps everything, or has the new settings.
+    if (hasExpired && !(await this.#confirm(settings))) return true;
     this.#nextMs = Math.min(round.nextMs, closeMs);
     // Only a new head frees uploads whose records have expired before a manifest named them.
     const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#loose.size > 0;
@@ -171,17 +177,28 @@ export class SegmentUploader {
     return round.hasMore;
   }
 
+  /** Whether the settings by which a deletion was decided are still in force. */
+  async #confirm(settings: CopiedPartition['settings']): Promise<boolean> {
+    this.#wasConfirmed = await this.#services.confirmSettings();
+    return this.#wasConfirmed && this.partition.settings === settings;
+  }
+
   /** Deletes the objects of a partition whose topic no longer uses the store. */
   async #deleteAll(head: RemoteHead | undefined, signal: AbortSignal): Promise<boolean> {
     this.#nextMs = Number.POSITIVE_INFINITY;
     // Discard the state of compacted uploads: it refers to objects that are being deleted.
     this.#compacted = undefined;
     if (head === undefined || head.manifest === '') return false;
+    const { settings } = this.partition;
     // This is also the way out if somebody has deleted the manifest: the search finds the other objects.
     const contents = await this.#read(head, signal).catch((error) => {
       if (error instanceof RemoteFormatError || isMissing(error)) return NOTHING;
       throw error;
     });
+    if (!(await this.#confirm(settings))) {
+      this.#nextMs = 0;
+      return false;
+    }
     this.#release(head, contents);
     this.#searchMs = 0;
     // The node may still have records that have expired.

@@ -84,6 +84,8 @@ export interface CopyServices {
   readonly settings: () => CopySettings;
   /** The settings of a topic that differ from the defaults. */
   readonly configsOf: (id: LogId) => Readonly<Record<string, string>>;
+  /** Resolves with whether this node has every change of the settings. It may have been cut off when a retention was raised. */
+  readonly confirmSettings: () => Promise<boolean>;
   /** See StoreCheck. */
   readonly check: { confirm(signal: AbortSignal): Promise<void> };
   readonly health: StoreHealth;

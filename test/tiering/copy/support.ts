@@ -211,6 +211,7 @@ export function newCopier(
     logger: { debug() {}, info: note, warn: note, error: note, fatal: note },
     settings: () => ({ intervalMs: 30_000, partitionsMax: 10, bytesPerSecondMax: 2 ** 63, orphanSearchMs: DAY_MS }),
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
+    confirmSettings: async () => true,
     defer: (callback) => void setImmediate(callback),
     deletedTopics: { list: () => [], forget: async () => {} },
     ...options,
