@@ -21,7 +21,7 @@ async function replaced(second: Partial<typeof EMPTY>): Promise<string[]> {
   serveLogEnds(calls, { all: () => partitions } as never, systemClock);
   const metadata = { state, brokers: new Set([1, 2]) } as never;
   const topics = await topicsToReplace(
-    { metadata, calls },
+    { metadata, calls } as never,
     { topics: [{ id: 'old', name: 'orders' }] } as never,
     false,
   );
@@ -63,4 +63,16 @@ test('a restore deletes a topic only if it is still empty once it rejects produc
   assert.deepEqual(await deletion(() => {}), ['close', 'delete']);
   const refused = await deletion((status) => status.logEndOffset++);
   assert.deepEqual(refused, ['close', 'open', 'This cluster has topics of its own: orders']);
+});
+
+test('a refused restore opens the topics that an interrupted one has closed', async () => {
+  const configs = new Map([['remote.source', 'replace']]);
+  const topic = { id: 'new', name: 'orders', configs, partitions: [{ partition: 0 }] };
+  const alterConfigs = async (_type: number, _name: string, changes: ReadonlyMap<string, string | null>) => {
+    for (const [name, value] of changes) if (value === null) configs.delete(name);
+  };
+  const metadata = { brokers: new Set(), state: { topics: () => [topic] } };
+  const target = { metadata, calls: new NodeCalls(1, undefined), controller: { alterConfigs } };
+  await assert.rejects(topicsToReplace(target as never, { topics: [] } as never, false), /topics of its own: orders/);
+  assert.equal(configs.size, 0);
 });

@@ -49,13 +49,6 @@ export async function restoreTopic(
   return unverified;
 }
 
-/** Makes a topic reject producers. */
-export async function closeTopic(controller: Controller, name: string): Promise<void> {
-  await controller.alterConfigs(ResourceType.Topic, name, new Map([['remote.source', RESTORING]]), {
-    validateOnly: false,
-  });
-}
-
 /** Lets producers write to a topic whose logs are complete. */
 export async function openTopic(controller: Controller, name: string): Promise<void> {
   await controller.alterConfigs(ResourceType.Topic, name, new Map([['remote.source', null]]), { validateOnly: false });

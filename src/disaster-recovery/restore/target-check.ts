@@ -1,15 +1,18 @@
 import type { Clock, Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
+import { ResourceType } from '../../config/index.ts';
 import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import type { RestorePlan } from './restore-plan.ts';
-import { closeTopic, openTopic } from './restore-topic.ts';
+import { openTopic } from './restore-topic.ts';
 
 const NAMED_MAX = 5;
 const METHOD = 'recovery.log-ends';
 const TIMEOUT_MS = 5_000;
 const POLL_MS = 20;
+/** Value of `remote.source` that closes a topic to producers until it is deleted, or found to have records. */
+const REPLACING = 'replace';
 
 interface LogEndsRequest {
   readonly topicIds: readonly Uuid[];
@@ -22,6 +25,7 @@ type LogEnd = readonly [topicId: Uuid, partition: number, logEndOffset: number];
 interface Target {
   readonly metadata: Metadata;
   readonly calls: NodeCalls;
+  readonly controller: Controller;
 }
 
 /**
@@ -60,7 +64,16 @@ export async function topicsToReplace(
   const others = target.metadata.state
     .topics()
     .filter(({ internal, id, name }) => !internal && !ids.has(id) && (!continues || names.has(name)));
-  await checkEmpty(target, others, names, false);
+  try {
+    await checkEmpty(target, others, names, false);
+  } catch (error) {
+    // An interrupted attempt may have closed them.
+    await reopen(
+      target,
+      others.filter(({ configs }) => configs.get('remote.source') === REPLACING),
+    );
+    throw error;
+  }
   return others;
 }
 
@@ -68,20 +81,29 @@ export async function topicsToReplace(
  * Deletes topics that {@link topicsToReplace} has returned. Producers may be running, so the topics are closed to them
  * and checked again. Throws ApiError, and opens them again, if one is not empty any more.
  */
-export async function deleteReplaced(
-  target: Target & { readonly controller: Controller },
-  topics: readonly TopicImage[],
-): Promise<void> {
+export async function deleteReplaced(target: Target, topics: readonly TopicImage[]): Promise<void> {
   const { controller } = target;
-  const open = topics.filter(({ configs }) => !configs.has('remote.source'));
+  const closed = topics.filter(({ configs }) => (configs.get('remote.source') ?? REPLACING) === REPLACING);
+  const closing = new Map([['remote.source', REPLACING]]);
   try {
-    for (const { name } of open) await closeTopic(controller, name);
+    for (const { name } of closed)
+      await controller.alterConfigs(ResourceType.Topic, name, closing, { validateOnly: false });
     await checkEmpty(target, topics, new Set(topics.map(({ name }) => name)), true);
   } catch (error) {
-    await Promise.allSettled(open.map(({ name }) => openTopic(controller, name)));
+    await reopen(target, closed);
     throw error;
   }
   await Promise.all(topics.map(({ id }) => controller.deleteTopic(id)));
+}
+
+async function reopen({ controller }: Target, topics: readonly TopicImage[]): Promise<void> {
+  const outcomes = await Promise.allSettled(topics.map(({ name }) => openTopic(controller, name)));
+  const left = topics.filter((_, at) => outcomes[at]!.status === 'rejected').map(({ name }) => name);
+  if (left.length === 0) return;
+  throw new ApiError(
+    ErrorCode.REQUEST_TIMED_OUT,
+    `The restore has stopped, and these topics are still closed to producers: ${named(left)}. Repeat the command.`,
+  );
 }
 
 /** Throws ApiError unless each topic has one of the `names`, and its leaders report it as empty. */

@@ -54,8 +54,8 @@ export const restoreFindings: readonly Finding[] = [
     edits: [
       {
         file: `${RESTORE}/target-check.ts`,
-        from: 'for (const { name } of open) await closeTopic(controller, name);',
-        to: '',
+        from: 'for (const { name } of closed)',
+        to: 'for (const { name } of [])',
       },
       { file: `${RESTORE}/target-check.ts`, from: 'await checkEmpty(target, topics,', to: 'void (target, topics,' },
     ],
