@@ -109,7 +109,10 @@ export class LinkAdmin {
     await this.#store.update(name, (link, topics) => {
       chosen = chosenTopics(link, topics, request.topics);
       const quietMs = action === 'promote' ? quietMsOf(link, topics, chosen, request.quietMs) : link.quietMs;
-      const actions = (link.actions ?? 0) + 1;
+      const isUnderWay =
+        request.topics === null ? link.ending === 'promoting' : chosen.every(({ state }) => state !== 'copying');
+      // A promotion that is asked for again keeps its checks.
+      const actions = (link.actions ?? 0) + (action === 'promote' && isUnderWay ? 0 : 1);
       const next = validate({ ...withGaps(changed(link, request), request, chosen), quietMs, actions });
       return transition(action, next, chosen, request.topics === null);
     });
