@@ -21,6 +21,7 @@ import type { JoinRequest } from './member-requests.ts';
 import { MembershipWatch } from './membership-watch.ts';
 import type { OpenMetadata } from './metadata-opener.ts';
 import type { NodeCalls } from './node-calls.ts';
+import { hasOtherFolder } from './old-copy.ts';
 import { OutdatedMetadata } from './outdated-metadata.ts';
 import { Registrar } from './registrar.ts';
 import { ReplicaReconciler } from './replica-reconciler.ts';
@@ -131,6 +132,7 @@ export function createComponents(
     });
     const addresses = new MemberAddresses({ nodeId, peers, metadata, election, transport, calls, clock });
     watch.start();
+    replicas.ignore((peer) => hasOtherFolder(peer, metadata, transport));
     disposers.defer(() => addresses.close());
     disposers.defer(stopWhenDamaged(partition, options));
     disposers.defer(whenUnfenced(metadata, nodeId, () => leaderReporter.reportAll()));

@@ -1,6 +1,8 @@
 import { listed } from '../base/index.ts';
 import { logKey } from '../log/index.ts';
 import { ClusterError, isFolderAwaited, METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
+import type { NodeId } from '../raft/index.ts';
+import type { Transport } from '../transport/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { otherFolderText } from './folder-check.ts';
 import { METADATA_ID } from './metadata-opener.ts';
@@ -59,4 +61,13 @@ export async function refuseFormerFolder(options: ClusterOptions, metadata: Meta
   await rejoinIfAwaited(options, metadata);
   const known = metadata.state.members.get(nodeId)?.directoryId ?? '';
   if (known !== '' && known !== directoryId) throw new ClusterError(otherFolderText(nodeId));
+}
+
+/**
+ * Whether a peer runs with another data folder than the metadata names. A former folder that starts while nobody can warn
+ * it would vote without what the newer one has acknowledged. For a new folder, this holds until its registration is applied.
+ */
+export function hasOtherFolder(peer: NodeId, { state }: Metadata, transport: Transport): boolean {
+  const known = state.members.get(peer)?.directoryId ?? '';
+  return known !== '' && (transport.peer(peer).identity?.directoryId ?? known) !== known;
 }

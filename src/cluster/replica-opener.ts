@@ -22,6 +22,8 @@ export interface ReplicaOpener {
   /** Like `retire`, and deletes the log. */
   delete(id: LogId): Promise<void>;
   updateSettings(topic: string, settings: TopicSettings): void;
+  /** Sets whose messages are dropped, except in the group of the metadata. */
+  ignore(isIgnored: (peer: NodeId) => boolean): void;
   /** Whether a node has only the reserve of its disk left. The controller knows this of every node that is up. */
   isAtReserve(node: NodeId): boolean;
 }

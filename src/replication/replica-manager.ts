@@ -68,6 +68,8 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #stopPeerEvents: (() => void) | undefined;
   /** The data folder with which each peer was last connected. Another one lacks what that has acknowledged. */
   readonly #folders = new Map<NodeId, string | undefined>();
+  readonly #metadataTopic: string | undefined;
+  #isIgnored: (peer: NodeId) => boolean = () => false;
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -88,6 +90,7 @@ export class ReplicaManager implements PartitionDirectory {
     const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
     const newNode = groupNodeFactory(nodeId, random, settings, isGone);
     const { isInternal = () => false } = options;
+    this.#metadataTopic = options.metadataTopic;
     const peers = (): Iterable<NodeId> => new Set([...this.all()].flatMap(({ replicas }) => replicas));
     const disks = new DiskPressure({ nodeId, space: logs.space, clock, transport, peers, isGone, isInternal });
     const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
@@ -263,6 +266,11 @@ export class ReplicaManager implements PartitionDirectory {
     for (const partition of this.#directory.ofTopic(topic)) partition.updateSettings(settings);
   }
 
+  /** Sets whose messages are dropped, except in the group of the metadata, from which a node learns of new members. */
+  ignore(isIgnored: (peer: NodeId) => boolean): void {
+    this.#isIgnored = isIgnored;
+  }
+
   /** Leaves all groups. The logs stay open: their owner closes them. */
   close(): void {
     this.#closed = true;
@@ -276,9 +284,10 @@ export class ReplicaManager implements PartitionDirectory {
   #receive(id: GroupId, message: Message, release: (() => void) | undefined): void {
     if (this.#closed) return;
     const partition = this.#directory.find(id);
-    if (partition !== undefined) {
+    const isIgnored = partition?.topic !== this.#metadataTopic && this.#isIgnored(message.from);
+    if (partition !== undefined && !isIgnored) {
       partition.group.step(message, release);
-    } else if (this.#held.hold(id, message, release)) {
+    } else if (!isIgnored && this.#held.hold(id, message, release)) {
       this.metrics.messagesHeld++;
     } else {
       this.metrics.messagesDropped++;

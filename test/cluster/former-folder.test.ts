@@ -131,3 +131,35 @@ it('a former folder that no partition waits for is refused before its replicas t
   assert.match(node.fatal[0]!.message, /has another data folder than the member/);
   assert.equal(node.partition('t', 0), undefined);
 });
+
+it('a former folder that starts before all other nodes elects no leader that lacks records', async (t) => {
+  const all = [1, 2, 3, 4, 5];
+  const options = { ...OPTIONS, members: all };
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(all, options);
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await nodes.sleep(500);
+  await nodes.nodes.get(3)!.kill();
+  nodes.lendFolder(6, 3);
+  await nodes.restart(3, options);
+  await nodes.until(() => nodes.nodes.get(3)!.partition('t', 0)?.status.membership.voters.length === 3, 'it votes');
+  await nodes.sleep(2_000);
+  await nodes.nodes.get(2)!.kill();
+  await nodes.sleep(1_500);
+  await nodes.write('t', 5, 10);
+  for (const id of all) nodes.network.isolate(id);
+  for (const id of all) await nodes.nodes.get(id)!.kill();
+  nodes.network.heal();
+  nodes.lendFolder(3, 3);
+  for (const id of [3, 2]) {
+    nodes.restart(id, options).catch(() => {});
+    await nodes.sleep(700);
+  }
+  await nodes.sleep(5_000);
+  assert.deepEqual(
+    [2, 3].map((id) => nodes.nodes.get(id)!.partition('t', 0)!.status.isLeader),
+    [false, false],
+  );
+});

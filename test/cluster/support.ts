@@ -65,6 +65,8 @@ export class FakeOpener implements ReplicaOpener {
     this.targets.set(`${topic}-${partition}`, voters);
   }
 
+  ignore(): void {}
+
   isAtReserve(): boolean {
     return false;
   }

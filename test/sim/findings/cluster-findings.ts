@@ -93,7 +93,7 @@ export const clusterFindings: readonly Finding[] = [
     bug: 'a leader that is cut off deletes the only copy of records whose retention has been raised',
     layer: 'tiered',
     firstSeed: 1,
-    edits: [edit('server/node/tiering.ts', '        confirmSettings,\n')],
+    edits: [edit('tiering/copy/segment-uploader.ts', 'await this.#services.confirmSettings()', 'true')],
   },
   {
     name: 'a former data folder takes part before it is refused',
@@ -101,6 +101,7 @@ export const clusterFindings: readonly Finding[] = [
     layer: 'cluster',
     firstSeed: 1,
     edits: [
+      edit('cluster/cluster-node.ts', 'hasOtherFolder(peer, metadata, transport)', 'false'),
       edit('cluster/cluster.ts', '(await watch.isRemoved())', 'false'),
       edit('replication/replica-manager.ts', '|| folder !== (this.#folders.get(peer) ?? folder)'),
     ],
