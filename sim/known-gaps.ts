@@ -1,16 +1,7 @@
 import { type Assignment, wantedMembers } from '../src/metadata/index.ts';
 import { type Message, MessageType, type NodeId, type RaftNode } from '../src/raft/index.ts';
-import type { Replica } from './replica.ts';
 
 // Situations that a server can get into and does not survive yet. Runs with moves leave out exactly these.
-
-/**
- * A leader reports a completed move before its disk has stored that the last change is committed. The removed nodes then
- * erase their logs. If the remaining ones lose power, they need the votes of the erased ones, and never elect a leader.
- */
-export function isEarlyReport(leader: Replica, { target, lost }: Assignment): boolean {
-  return (target !== undefined || lost.length > 0) && !leader.isMembershipDurable;
-}
 
 /**
  * A move is cancelled after all its first replicas have lost their disks. The metadata then wants no members at all, so

@@ -15,7 +15,7 @@ import {
 import type { NodeId, RaftNode, Term } from '../src/raft/index.ts';
 import { IsrTracker } from '../src/replication/members/isr-tracker.ts';
 import { nextMembershipStep } from '../src/replication/members/membership-plan.ts';
-import { isEarlyReport, isMoveToLostReplicas } from './known-gaps.ts';
+import { isMoveToLostReplicas } from './known-gaps.ts';
 import type { MovesPlan } from './plan.ts';
 import type { SeededRandom } from './random.ts';
 import type { Replica, ReplicaWorld } from './replica.ts';
@@ -125,7 +125,8 @@ export class Placement {
     if (known !== this.assignment || votersOutgoing.length > 0 || learners.length > 0) return;
     const wanted = wantedMembers(known)!;
     if (!sameSet(wanted, without(voters, without(standInsOf(known), wanted)))) return;
-    if (isEarlyReport(leader, known)) return;
+    // As in LeaderReporter.
+    if ((known.target !== undefined || known.lost.length > 0) && !leader.isMembershipDurable) return;
     if (known.lost.length > 0) this.assignment = withoutLost(known, known.lost);
     else if (known.target !== undefined) this.assignment = completed(known, known.target);
   }

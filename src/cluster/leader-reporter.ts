@@ -37,6 +37,8 @@ export class LeaderReporter {
   readonly #pending = new Set<Partition>();
   /** Partitions that this node does not lead any more, and since when; oldest first. Another node may lead them. */
   readonly #formerlyLed = new Map<Partition, number>();
+  /** The newest membership that is known to be on this node's disk. */
+  readonly #stored = new WeakMap<Partition, Partition['status']['membership']>();
   #timer: Timer | undefined;
   #leaderlessTimer: Timer | undefined;
   #calling = false;
@@ -98,6 +100,28 @@ export class LeaderReporter {
     return status.leaderId === -1 && metadata.state.topicById(topicId)?.partitions[partition]?.leaderId === nodeId;
   }
 
+  /**
+   * Whether the controller may act on the membership. Removed replicas are deleted then, so the remaining ones must not
+   * fall back to a membership that needs them when they lose power. Reports again once that is so.
+   */
+  #isStored(partition: Partition): boolean {
+    const { metadata, clock } = this.#options;
+    const { membership } = partition.status;
+    const { target, lost = [] } = metadata.state.assignment(partition.topicId, partition.partition) ?? {};
+    if ((target === undefined && lost.length === 0) || this.#stored.get(partition) === membership) return true;
+    const again = (): void => {
+      if (!this.#closed && partition.status.isLeader) this.changed(partition);
+    };
+    partition.storeMembership().then(
+      () => {
+        this.#stored.set(partition, membership);
+        again();
+      },
+      () => clock.setTimer(RETRY_MS, again),
+    );
+    return false;
+  }
+
   #schedule(delayMs: number): void {
     if (this.#timer !== undefined || this.#calling || this.#closed || this.#pending.size === 0) return;
     this.#timer = this.#options.clock.setTimer(delayMs, () => {
@@ -119,7 +143,7 @@ export class LeaderReporter {
     let again = GATHER_MS;
     try {
       const leaderless = batch.filter(({ status }) => !status.isLeader).map(leaderlessReport);
-      const reports = batch.filter(({ status }) => status.isLeader).map(report);
+      const reports = batch.filter(({ status }) => status.isLeader).map((each) => report(each, this.#isStored(each)));
       const request: LeaderReports = { reports, leaderless, appliedEnd: metadata.appliedEnd };
       await channel.call('controller.leaders', request, { timeoutMs: CALL_TIMEOUT_MS, idempotent: true });
       // Leadership may have been lost during the call, after which the metadata names this node as leader.
@@ -140,10 +164,11 @@ function leaderlessReport({ topicId, partition, status }: Partition): Leaderless
   return [topicId, partition, status.leaderEpoch];
 }
 
-function report({ topicId, partition, status }: Partition): LeaderReport {
+/** A membership that is not stored yet is reported as still changing. */
+function report({ topicId, partition, status }: Partition, isStored: boolean): LeaderReport {
   const { leaderEpoch, isr, membership, target } = status;
   const { voters, votersOutgoing, learners, learnersNext } = membership;
   const all = [...new Set([...voters, ...votersOutgoing])];
   const learning = [...learners, ...learnersNext];
-  return [topicId, partition, leaderEpoch, isr, all, learning, votersOutgoing.length > 0, target];
+  return [topicId, partition, leaderEpoch, isr, all, learning, votersOutgoing.length > 0 || !isStored, target];
 }

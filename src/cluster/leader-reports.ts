@@ -10,6 +10,7 @@ export type LeaderReport = readonly [
   /** In a joint configuration, the old and the new voters. */
   voters: readonly NodeId[],
   learners: readonly NodeId[],
+  /** Also while the leader's disk lacks the membership. */
   joint: boolean,
   /** The members that the leader is changing its group to. Missing in reports of release 0.1. */
   target?: readonly NodeId[],

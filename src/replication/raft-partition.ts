@@ -303,6 +303,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.group.confirmLeadership();
   }
 
+  storeMembership(): Promise<void> {
+    return this.log.resume();
+  }
+
   followerState(): readonly FollowerState[] {
     if (!this.isLeader) return [];
     return this.#replicas.followerState().map((state) => {

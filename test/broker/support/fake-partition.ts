@@ -260,6 +260,8 @@ export class FakePartition implements Partition {
     return this.isLeader;
   }
 
+  async storeMembership(): Promise<void> {}
+
   followerState(): readonly FollowerState[] {
     return this.isLeader ? this.followers : [];
   }
