@@ -29,7 +29,7 @@ export function combine(drawn: ClusterPlan): ClusterPlan {
   if (!isScripted(plan)) {
     plan = withStories(plan);
     if (random.permille(250)) plan = withClusterCaching(plan);
-    else if (random.permille(100)) plan = withHeldUpgrade(random, plan);
+    else if (random.permille(150)) plan = withHeldUpgrade(random, plan);
   }
   return { ...plan, faults: plan.faults.toSorted((a, b) => a.atMs - b.atMs) };
 }

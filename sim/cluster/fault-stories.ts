@@ -56,9 +56,10 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
     slowReads,
     restartAll,
     withheldData,
+    withheldData,
     surprise,
   ];
-  const ofClusters = [moves, moves, busyMove, outage, outage, outage, damageInAnOutage];
+  const ofClusters = [moves, moves, lossInAMove, busyMove, outage, outage, outage, damageInAnOutage];
   const stories = drawn.nodes.nodes < 3 ? ofNodes : [...ofNodes, ...ofClusters];
   let plan = random.permille(400) ? { ...drawn, faults: [] } : drawn;
   for (const story of new Set(random.shuffle(stories).slice(0, random.pick([1, 2, 3])))) {
@@ -115,6 +116,20 @@ const moves: Story = (random, plan, atMs) => {
   const wipe = { atMs: atMs + 1_000, kind: 'wipe', node: all.at(-1)!, downMs: random.pick([0, 500]) } as const;
   const strike = random.permille(300) ? restartAll(random, plan, atMs + 1_000).faults![0]! : wipe;
   return { nodes: { ...nodes, spares: 1 }, faults: [...faults, { ...strike, when }] };
+};
+
+/** The node to which a replica moves loses its disk before it has caught up. */
+const lossInAMove: Story = (random, { nodes }, atMs) => {
+  const node = nodes.nodes + 1;
+  const wipe = {
+    atMs,
+    kind: 'wipe',
+    node,
+    downMs: 0,
+    when: { state: 'a learner is added', afterMs: random.below(50) },
+  } as const;
+  const faults = [join(nodes), move(atMs + 1_000, EVENTS, numbers(node).slice(-nodes.replicationFactor))];
+  return { nodes: { ...nodes, spares: 1 }, faults: [...faults, { ...wipe, atMs: atMs + 1_000 }] };
 };
 
 /** A partition with a short retention is written faster than it may be copied. */
@@ -175,7 +190,10 @@ const withheldData: Story = (random, { nodes }, atMs) => {
   const node = random.between(1, nodes.nodes);
   const forMs = random.pick([100, 2_000, 2_000]);
   const kind = random.pick(['absent-disk', 'absent-disk', 'missing-files'] as const);
+  // With fewer than three replicas, partitions wait for the former folder.
+  const replicationFactor = Math.min(nodes.replicationFactor, random.pick([1, 2, 5]));
   return {
+    nodes: { ...nodes, replicationFactor, minInsyncReplicas: Math.min(replicationFactor, nodes.minInsyncReplicas) },
     faults: [
       { atMs, kind, node, forMs },
       { atMs: atMs + forMs + 1_500, kind: 'restart', node, downMs: 0 },
