@@ -83,8 +83,12 @@ export class DataFaults {
       return () => {
         const newer = world.disk(loop.id);
         world.insertDisk(loop.id, former);
-        // If no partition waits for the former folder, the node continues with the newer one.
-        loop.onRefusedFolder = () => world.insertDisk(loop.id, newer);
+        // If no partition waits for the former folder, the node continues with the newer one. The first refusal may come
+        // just before the node learns that some do.
+        let refusals = 0;
+        loop.onRefusedFolder = () => {
+          if (++refusals > 1) world.insertDisk(loop.id, newer);
+        };
       };
     };
     this.withhold(node, forMs, () => [node, ...node.further].map(exchange));

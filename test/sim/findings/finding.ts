@@ -18,7 +18,7 @@ export interface Finding {
   /** Must be found within the seeds of a default CI run; the others within those of `--all`. */
   readonly isCritical?: true;
   readonly layer: LayerName;
-  /** The first seed that finds it. Tests try it first, and search only if a change has given it another meaning. */
+  /** An early seed that finds it. Tests try it first, and search only if a change has given it another meaning. */
   readonly firstSeed: number;
   readonly edits: readonly Edit[];
 }
