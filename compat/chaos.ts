@@ -1,8 +1,7 @@
 /**
  * Chaos test: a cluster of real processes, each on its own host (network namespace) and disk, under the load of real
- * clients. Meanwhile processes are killed and stopped, links cut, disks slowed and filled, and clocks changed. A seed
- * determines which faults occur and how long they last. At the end every acknowledged record must exist once and in
- * order.
+ * clients. Meanwhile processes are killed and stopped, links cut, disks slowed, filled and emptied, clocks changed, and
+ * partitions moved. A seed determines which faults occur and how long they last. README.md lists the verdicts.
  */
 import { createReadStream, createWriteStream, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +19,7 @@ const usage = `npm run chaos -- [options] disturbs a cluster and finds out what 
   --minutes N       how long (default 5)
   --seed N          repeats a run's choices (default: another each time)
   --only KIND,...   only these: ${Object.keys(faults).join(', ')}
-  --nodes N         nodes of the cluster (default 3)
+  --nodes N         nodes of the cluster (default 4; moves need more than 3)
   --rate N          records a second into each partition of each client (default 150)
   --out DIR         for the history, the logs and the verdict (default: in the temporary folder)
   --start KIND      chronik (default) or kafka, as the reference
@@ -34,7 +33,7 @@ const { values } = parseArgs({
     minutes: { type: 'string', default: '5' },
     seed: { type: 'string' },
     only: { type: 'string', default: Object.keys(faults).join(',') },
-    nodes: { type: 'string', default: '3' },
+    nodes: { type: 'string', default: '4' },
     rate: { type: 'string', default: '150' },
     out: { type: 'string' },
     start: { type: 'string', default: 'chronik' },

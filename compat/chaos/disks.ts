@@ -11,6 +11,8 @@ const chunk = Buffer.alloc(1 << 20);
 export class TestDisk {
   readonly path: string;
   readonly environment: Readonly<Record<string, string>>;
+  /** How far the wall clock of the node's processes is ahead. */
+  clockShiftSeconds = 0;
   readonly #faults: string;
   readonly #ballast: string;
 
@@ -36,6 +38,7 @@ export class TestDisk {
 
   /** Shifts the wall clock of the node's processes relative to the real time. */
   shiftClock(seconds: number): void {
+    this.clockShiftSeconds = seconds;
     this.#set(0, seconds * 1e9);
   }
 

@@ -1,7 +1,10 @@
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
-import type { SeededRandom } from '../../test/support/system/random.ts';
+import { SeededRandom } from '../../test/support/system/random.ts';
+import type { DiskLosses } from './disk-losses.ts';
 import type { TestDisk } from './disks.ts';
 import { clients, type TestNetwork } from './network.ts';
+import type { Reassignments } from './reassignments.ts';
+import { topics } from './topics.ts';
 
 /** Everything that faults can act on. */
 export interface World {
@@ -14,6 +17,10 @@ export interface World {
   readonly partitions: number;
   /** When each node's disk was last full. For some time after that, the node may exit by itself. */
   readonly fullAt: Map<number, number>;
+  readonly reassignments: Reassignments;
+  readonly diskLosses: DiskLosses;
+  /** Shifts the wall clock of a node, and tells the loads. */
+  shiftClock(node: number, seconds: number): void;
 }
 
 /** A fault in effect. */
@@ -37,8 +44,8 @@ async function pick(world: World, target: Target): Promise<ClusterNode> {
   const partition = random.between(0, world.partitions);
   const other = random.between(0, cluster.nodes.length);
   const described = await cluster.describe();
-  const leader = described?.topics.get(world.topic)?.[partition]?.leader ?? -1;
-  const candidates = cluster.nodes.filter(({ id }) => id !== leader);
+  const { leader = -1, replicas } = described?.topics.get(world.topic)?.[partition] ?? {};
+  const candidates = cluster.nodes.filter(({ id }) => id !== leader && (replicas?.includes(id) ?? true));
   if (target === 'leader' && leader > 0) return cluster.node(leader);
   if (target === 'controller' && (described?.controller ?? -1) > 0) return cluster.node(described!.controller);
   if (target === 'follower') return candidates[other % candidates.length]!;
@@ -207,10 +214,29 @@ const clockJump: Fault = async (world) => {
   const node = await pick(world, target);
   const seconds = (world.random.next() < 0.5 ? -1 : 1) * 10 ** world.random.between(0, 5);
   const lastsMs = world.random.between(1000, 8000);
-  const disk = world.disks.get(node.id)!;
-  disk.shiftClock(seconds);
+  world.shiftClock(node.id, seconds);
   const what = `clock of node ${node.id} (${target}) jumps by ${seconds} s`;
-  return { what, lastsMs, heal: () => disk.shiftClock(0) };
+  return { what, lastsMs, heal: () => world.shiftClock(node.id, 0) };
+};
+
+const emptyDisk: Fault = async (world) => {
+  const target = anyTarget(world);
+  const node = await pick(world, target);
+  const lastsMs = world.random.between(0, 3000);
+  const refusal = await world.diskLosses.empty(node, world.disks.get(node.id)!);
+  if (refusal !== undefined) return { what: `no disk is emptied: ${refusal}`, lastsMs: 0, heal: () => {} };
+  return { what: `kill -9 of node ${node.id} (${target}), and its disk emptied`, lastsMs, heal: restart(node) };
+};
+
+const movable = [...topics.map(({ name }) => name), '__consumer_offsets', '__transaction_state'];
+
+/** Does not wait for the moves, so that the next faults hit them. */
+const reassign: Fault = async ({ random, reassignments }) => {
+  const chosen = new Set([0, 1, 2].map(() => movable[random.between(0, movable.length)]!));
+  // The number of partitions that are found must not change the choices of later faults.
+  const places = new SeededRandom(random.between(0, 2 ** 32));
+  const accepted = await reassignments.scatter([...chosen], places);
+  return { what: `${accepted} partitions of ${[...chosen].join(', ')} reassigned`, lastsMs: 0, heal: () => {} };
 };
 
 /** Every kind of fault, by its name for `--only`, with its relative frequency. */
@@ -229,6 +255,8 @@ export const faults: Readonly<Record<string, { readonly weight: number; readonly
   narrow: { weight: 1, inject: narrow },
   'slow-disk': { weight: 2, inject: slowDisk },
   'full-disk': { weight: 1, inject: fullDisk },
+  'empty-disk': { weight: 2, inject: emptyDisk },
+  reassign: { weight: 5, inject: reassign },
   clock: { weight: 1, inject: clockJump },
 };
 

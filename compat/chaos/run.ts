@@ -1,16 +1,22 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createTopics, topicRefusal } from '../../src/client/index.ts';
 import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { Cluster, type ClusterNode } from '../../test/support/system/cluster.ts';
 import type { Description } from '../../test/support/system/describe.ts';
-import { pause } from '../../test/support/system/expect.ts';
+import { pause, until } from '../../test/support/system/expect.ts';
 import { Load, type LoadOptions, type Verdict, verify, violations } from '../../test/support/system/load.ts';
 import { SeededRandom } from '../../test/support/system/random.ts';
 import { Secured } from '../../test/support/system/secured.ts';
+import { type Admin, adminWith } from './admin.ts';
+import { DiskLosses } from './disk-losses.ts';
 import { TestDisk } from './disks.ts';
 import { draw as drawFault, faults, type Injected, type World } from './faults.ts';
 import { TestNetwork } from './network.ts';
+import { Reassignments } from './reassignments.ts';
 import { draw as drawTable } from './table.ts';
+import { cleanupDefaults, cleanupTopics, PARTITIONS, REPLICAS, topics } from './topics.ts';
+import { TransactionProgress } from './transaction-progress.ts';
 
 export interface ChaosOptions {
   readonly kind: BrokerKind;
@@ -29,8 +35,6 @@ export interface ChaosOptions {
   readonly secure: boolean;
 }
 
-const partitions = 8;
-/** The load that verifies its own records. */
 const TRANSACTIONS = 'transactions';
 const settleMs = 60_000;
 /**
@@ -38,6 +42,8 @@ const settleMs = 60_000;
  * that hangs.
  */
 const standstillMs = 90_000;
+/** How long a load gets to say why it stands still. */
+const explainMs = 3_000;
 /** How long after its disk was full a node may exit by itself. */
 const fullGraceMs = 15_000;
 
@@ -58,6 +64,7 @@ export class ChaosRun {
   readonly #forgetful = new Set<number>();
   #views = new Map<number, Description | undefined>();
   #world!: World;
+  #transactions!: TransactionProgress;
   #injected = 0;
 
   constructor(options: ChaosOptions) {
@@ -79,6 +86,7 @@ export class ChaosRun {
       this.#problem((error as Error).message);
     } finally {
       watching.stop();
+      for (const [name, load] of this.#loads) writeFileSync(join(this.#options.out, `${name}.stderr`), load.said);
       await Promise.all([...this.#loads.values()].map((load) => load.kill()));
       await this.#world?.cluster.killAll();
     }
@@ -100,8 +108,17 @@ export class ChaosRun {
       kind,
       directory: out,
       ...(secured === undefined ? {} : { describe: (...asked) => secured.describe(...asked) }),
-      // A node whose clock is set back by a day would correctly reject all records as being from the future.
-      settings: { 'log.message.timestamp.after.max.ms': `${7 * 24 * 3600 * 1000}`, ...secured?.settings },
+      settings: {
+        // A node whose clock is set back by a day would correctly reject all records as being from the future.
+        'log.message.timestamp.after.max.ms': `${7 * 24 * 3600 * 1000}`,
+        // Partitions must end up where the faults have sent them.
+        'balancer.enable': 'false',
+        // Most of the usual 50 partitions would be empty, and only cost time in each move and rebuild.
+        'offsets.topic.num.partitions': `${PARTITIONS}`,
+        'transaction.state.log.num.partitions': `${PARTITIONS}`,
+        ...cleanupDefaults,
+        ...secured?.settings,
+      },
       places: ids.map((id) => ({
         host: network.name(id),
         enter: network.enter(id),
@@ -114,51 +131,94 @@ export class ChaosRun {
       // The programs of clients inherit it.
       Object.assign(process.env, secured.environment);
     }
-    const fullAt = new Map<number, number>();
-    const topic = 'chaos-franz-go';
-    this.#world = { cluster, network, disks, random: this.#random, topic, partitions, fullAt };
+    const admin = adminWith(secured?.admin ?? {});
+    this.#world = {
+      cluster,
+      network,
+      disks,
+      random: this.#random,
+      topic: 'chaos-franz-go',
+      partitions: PARTITIONS,
+      fullAt: new Map(),
+      reassignments: new Reassignments(cluster, admin),
+      diskLosses: new DiskLosses(cluster, admin),
+      shiftClock: (node, seconds) => {
+        disks.get(node)!.shiftClock(seconds);
+        const ahead = Math.max(0, ...[...disks.values()].map((disk) => disk.clockShiftSeconds));
+        for (const load of this.#loads.values()) load.noteClock(ahead);
+      },
+    };
     for (const node of cluster.nodes) node.onUnexpectedExit = (exit) => this.#died(node, exit.code ?? exit.signal);
     this.#event('formed', `cluster of ${nodes} nodes formed in ${cluster.formedMs.toFixed(0)} ms`);
-    await this.#load('franz-go', Load.franz, { racks: ids.map((id) => `rack-${id}`) });
-    await this.#load('librdkafka', Load.librdkafka, { racks: ['rack-2'] });
-    const transactional = { bootstrap: cluster.bootstrap, topic: 'chaos-transactions', partitions };
-    this.#loads.set(TRANSACTIONS, await Load.transactions({ ...transactional, replicas: Math.min(3, nodes) }));
+    await this.#startLoads(admin);
   }
 
-  async #load(name: string, start: (options: LoadOptions) => Promise<Load>, more: Partial<LoadOptions>): Promise<void> {
+  async #startLoads(admin: Admin): Promise<void> {
     const { seed, out, rate } = this.#options;
-    const common = { bootstrap: this.#world.cluster.bootstrap, topic: `chaos-${name}`, partitions, seed, rate };
-    const options = { ...common, history: join(out, `history-${name}.txt`), ...more };
-    if (start !== Load.franz) {
-      const creator = { ...common, history: join(out, 'created.txt'), create: true, records: 0 };
-      await (await Load.franz(creator)).ended(60_000);
+    const { nodes, bootstrap } = this.#world.cluster;
+    const replicas = Math.min(REPLICAS, nodes.length);
+    const wanted = topics.map((topic) => ({ ...topic, replicationFactor: replicas }));
+    for (const result of await admin(nodes, (client) => createTopics(client, wanted), settleMs))
+      if (result.errorCode !== 0) throw topicRefusal(result);
+    await until(settleMs, 'every node lists the topics', async () => {
+      const views = await Promise.all(nodes.map((node) => node.describe()));
+      return views.every((view) => topics.every(({ name }) => view?.topics.has(name)));
+    });
+    const optionsOf = (name: string): LoadOptions => {
+      const history = join(out, `history-${name}.txt`);
+      return { bootstrap, topic: `chaos-${name}`, partitions: PARTITIONS, seed, rate, history };
+    };
+    const racks = nodes.map(({ id }) => `rack-${id}`);
+    this.#loads.set('franz-go', await Load.franz({ ...optionsOf('franz-go'), racks }));
+    this.#loads.set('librdkafka', await Load.librdkafka({ ...optionsOf('librdkafka'), racks: ['rack-2'] }));
+    for (const { name, partitions, ...policy } of cleanupTopics) {
+      const load = await Load.cleanup({ bootstrap, topic: name, partitions, seed, rate: Math.ceil(rate / 8) }, policy);
+      this.#loads.set(name.replace('chaos-', ''), load);
     }
-    this.#loads.set(name, await start({ ...options, create: start === Load.franz }));
+    const load = await Load.transactions({ bootstrap, topic: 'chaos-transactions', partitions: PARTITIONS, replicas });
+    this.#loads.set(TRANSACTIONS, load);
+    this.#transactions = new TransactionProgress(load);
   }
 
   async #disturb(): Promise<void> {
     const { minutes, only } = this.#options;
     const random = this.#random;
-    const until = performance.now() + minutes * 60_000;
+    const end = performance.now() + minutes * 60_000;
     await pause(2000);
-    while (performance.now() < until) {
+    while (performance.now() < end) {
       const kind = drawFault(random, only);
       const second = random.next() < 0.25 ? drawFault(random, only) : undefined;
       const quietMs = random.between(500, 3000);
-      await Promise.all([kind, second].flatMap((name) => (name === undefined ? [] : [this.#inject(name, until)])));
+      await Promise.all([kind, second].flatMap((name) => (name === undefined ? [] : [this.#inject(name, end)])));
       await pause(quietMs);
       const ended = [...this.#loads].find(([, load]) => !load.running);
       if (ended !== undefined) throw new Error(`the load ${ended[0]} ended: ${ended[1].stat.error}`);
+      if (this.#transactions.standsStill) await this.#awaitTransactions();
     }
   }
 
-  async #inject(name: string, until: number): Promise<void> {
+  async #awaitTransactions(): Promise<void> {
+    const servingMs = await this.#transactions
+      .resumes(() => this.#allServe(), settleMs)
+      .catch(async (error) => {
+        await pause(explainMs);
+        throw error;
+      });
+    this.#event('transactions', `transactions go on after ${servingMs.toFixed(0)} ms in which all nodes served`);
+  }
+
+  #allServe(): boolean {
+    const { nodes } = this.#world.cluster;
+    return nodes.every(({ id }) => this.#views.get(id)?.brokers.length === nodes.length);
+  }
+
+  async #inject(name: string, end: number): Promise<void> {
     for (const load of this.#loads.values()) load.resetGaps();
     const injected = await faults[name]!.inject(this.#world);
     this.#injected++;
     this.#active.add(injected);
     this.#event(name, injected.what, { lastsMs: injected.lastsMs });
-    await pause(Math.min(injected.lastsMs, Math.max(0, until - performance.now())));
+    await pause(Math.min(injected.lastsMs, Math.max(0, end - performance.now())));
     injected.heal();
     this.#active.delete(injected);
     const gaps = Object.fromEntries(
@@ -171,32 +231,39 @@ export class ChaosRun {
   async #recover(): Promise<void> {
     const { cluster, network, disks } = this.#world;
     network.healAll();
-    for (const disk of disks.values()) {
+    for (const [id, disk] of disks) {
       disk.slow(0);
-      disk.shiftClock(0);
+      this.#world.shiftClock(id, 0);
       disk.free();
     }
     for (const node of cluster.nodes) {
       node.resume();
       if (!node.running) node.launch();
     }
+    // Retention takes its time after the last record, so these loads end first.
+    for (const load of this.#loads.values()) if (isCleanup(load)) load.stop();
     const began = performance.now();
     await cluster.formed(settleMs);
-    await this.#allInSync(began + settleMs);
+    await this.#settled(began + settleMs);
     this.#event('whole', `whole again after ${(performance.now() - began).toFixed(0)} ms`);
+    await this.#awaitTransactions();
   }
 
-  async #allInSync(deadline: number): Promise<void> {
+  /** Waits until all moves have ended at their targets, and all replicas are in sync. */
+  async #settled(deadline: number): Promise<void> {
+    const { cluster, reassignments, diskLosses } = this.#world;
     for (;;) {
-      const description = await this.#world.cluster.describe();
+      const description = await cluster.describe();
       const behind = [...(description?.topics ?? [])].flatMap(([topic, list]) =>
         list
           .filter(({ leader, inSync, replicas }) => leader < 1 || inSync.length < replicas.length)
           .map(({ partition, leader, inSync }) => `${topic}-${partition} (leader ${leader}, in sync ${inSync.join()})`),
       );
+      behind.push(...(await reassignments.unfinished()));
+      if (!(await diskLosses.isRepaired())) behind.push('the node whose disk was emptied');
       if (description !== undefined && behind.length === 0) return;
       if (performance.now() > deadline)
-        throw new Error(`not in sync ${settleMs} ms after the last fault: ${behind.slice(0, 5).join(', ')}`);
+        throw new Error(`not settled ${settleMs} ms after the last fault: ${behind.slice(0, 5).join(', ')}`);
       await pause(200);
     }
   }
@@ -204,9 +271,8 @@ export class ChaosRun {
   async #judge(): Promise<void> {
     const racks = this.#world.cluster.nodes.map(({ id }) => `rack-${id}`);
     // Finish all loads first, because writers would take CPU time from the verification that reads everything.
-    const ended = await Promise.all(
-      [...this.#loads].map(async ([name, load]) => [name, load, await load.finish()] as const),
-    );
+    const writers = [...this.#loads].filter(([, load]) => !isCleanup(load));
+    const ended = await Promise.all(writers.map(async ([name, load]) => [name, load, await load.finish()] as const));
     for (const [name, load, last] of ended) {
       if (name === TRANSACTIONS) {
         if (last.failed > 0) this.#problem(`${last.failed} records are not as their transactions ended: ${last.error}`);
@@ -217,7 +283,6 @@ export class ChaosRun {
       if (last.behind > 0) this.#problem(`${name}: ${last.behind} readers did not get to the end: ${last.error}`);
       if (last.renewed)
         this.#event('renewed', `${name} replaced ${last.renewed} readers that had locked themselves up`);
-      writeFileSync(join(this.#options.out, `${name}.stderr`), load.said);
       const verdict: Verdict = await verify(load.options, racks);
       const wrong = violations(verdict);
       for (const violation of wrong) this.#problem(`${name}: ${violation}`);
@@ -229,6 +294,13 @@ export class ChaosRun {
         verdict,
       );
       for (const example of verdict.examples.slice(0, 5)) this.#event('example', example);
+    }
+    for (const [name, load] of this.#loads) {
+      if (!isCleanup(load)) continue;
+      const last = await load.finish();
+      if (last.failed > 0) this.#problem(`${name}: ${last.error}`);
+      const result = last.failed === 0 ? 'all as promised' : `${last.failed} checks failed`;
+      this.#event('verdict', `${name}: ${last.acked} acknowledged, ${last.read} compared; ${result}`, last);
     }
   }
 
@@ -332,6 +404,10 @@ export class ChaosRun {
     appendFileSync(join(this.#options.out, 'events.jsonl'), `${entry}\n`);
     if (!this.#options.live) console.log(line);
   }
+}
+
+function isCleanup({ options }: Load): boolean {
+  return cleanupTopics.some(({ name }) => name === options.topic);
 }
 
 function lastLine(node: ClusterNode): string {

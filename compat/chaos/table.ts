@@ -73,7 +73,7 @@ function residentMegabytes(pid: number): number {
 
 function columns(cells: readonly string[]): string {
   const [first = '', ...rest] = cells;
-  return first.padEnd(12) + rest.map((cell) => cell.padStart(12)).join('');
+  return first.padEnd(20) + rest.map((cell) => cell.padStart(12)).join('');
 }
 
 function clock(milliseconds: number): string {

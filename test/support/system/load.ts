@@ -151,6 +151,22 @@ export class Load {
     return load;
   }
 
+  /**
+   * Starts a franz-go load on an existing topic with compaction or retention. It verifies each replica itself, all the
+   * time: `failed` counts broken promises, `read` the records compared.
+   */
+  static async cleanup(
+    options: Pick<LoadOptions, 'bootstrap' | 'topic' | 'partitions' | 'seed' | 'rate'>,
+    policy: { readonly compacted: boolean; readonly retentionMs: number },
+  ): Promise<Load> {
+    const { topic, partitions, seed = 1, rate = 20 } = options;
+    const flags = { topic, partitions, seed, rate, compacted: policy.compacted, retention: `${policy.retentionMs}ms` };
+    const parameters = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
+    const load = new Load({ ...options, history: '' }, join(cacheRoot, 'bin', 'cleanupload'), parameters);
+    await load.#ready;
+    return load;
+  }
+
   /** Starts a consumer group of librdkafka. `acked` counts the offsets that it committed. */
   static async group(options: GroupOptions): Promise<Load> {
     const { topic, partitions, group, members } = options;
@@ -180,16 +196,24 @@ export class Load {
     this.#child.stdin!.write('reset\n');
   }
 
-  /**
-   * Makes librdkafka log what its reader does, on standard error and next to its history. Other clients ignore this.
-   */
+  /** Tells a cleanup load how far the foremost clock of a node is ahead from now on. Other loads ignore this. */
+  noteClock(aheadSeconds: number): void {
+    this.#child.stdin!.write(`clock ${aheadSeconds}\n`);
+  }
+
+  /** Makes the loads of librdkafka and of transactions tell on standard error what they wait for. */
   explain(): void {
     this.#child.stdin!.write('explain\n');
   }
 
+  /** Stops producing, without waiting for the load to end. */
+  stop(): void {
+    if (this.running) this.#child.stdin!.write('finish\n');
+  }
+
   /** Stops producing and waits until everything is acknowledged. Returns the final statistics. */
   async finish(timeoutMs = 180_000): Promise<LoadStat> {
-    if (this.running) this.#child.stdin!.write('finish\n');
+    this.stop();
     return await this.ended(timeoutMs);
   }
 

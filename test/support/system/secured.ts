@@ -24,7 +24,8 @@ export class Secured {
   readonly settings: Readonly<Record<string, string>>;
   /** For the programs of clients. */
   readonly environment: Readonly<Record<string, string>>;
-  readonly #admin: ConnectionSecurity;
+  /** The login of the super user. */
+  readonly admin: ConnectionSecurity;
 
   private constructor(folder: string, admin: ConnectionSecurity) {
     this.settings = { secure: folder };
@@ -33,7 +34,7 @@ export class Secured {
       COMPAT_USER: USER,
       COMPAT_PASSWORD: PASSWORD,
     };
-    this.#admin = admin;
+    this.admin = admin;
   }
 
   /** Creates the certificates in a new folder. `hosts`: of all nodes. */
@@ -46,7 +47,7 @@ export class Secured {
 
   /** Lets clients in: a user with a password for SCRAM, who may only do what ACLs say. */
   async createUser(host: string, port: number): Promise<void> {
-    const kafka = new KafkaClient([{ host, port, security: this.#admin }], CLIENT_ID);
+    const kafka = new KafkaClient([{ host, port, security: this.admin }], CLIENT_ID);
     const allow = { principal: `User:${USER}`, host: '*', permission: AclPermission.Allow };
     const all = (resourceType: AclResource, resourceName = '*'): AclRule => {
       return { ...allow, resourceType, resourceName, patternType: PatternType.Literal, operation: AclOperation.All };
@@ -69,7 +70,7 @@ export class Secured {
     const signal = AbortSignal.timeout(timeoutMs);
     let connection: BrokerConnection | undefined;
     try {
-      connection = await BrokerConnection.open({ host, port }, { clientId: CLIENT_ID, security: this.#admin, signal });
+      connection = await BrokerConnection.open({ host, port }, { clientId: CLIENT_ID, security: this.admin, signal });
       const late = new Promise<never>((_, reject) => {
         signal.addEventListener('abort', () => reject(new Error('no answer in time')));
       });

@@ -4,6 +4,8 @@
 //
 //	txload -topic T -partitions P ...     runs until "finish" on standard input; copies to T-copy
 //
+// "explain" on standard input tells on standard error why nothing moves.
+//
 // Prints JSON, an object a line, as clusterload does. `failed` counts broken promises, and `error` names some.
 package main
 
@@ -17,6 +19,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"runtime/pprof"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -49,6 +52,9 @@ var (
 	limit      = flag.Duration("timeout", 2*time.Minute, "how long the copies may take at the end")
 )
 
+// A JoinGroup on a connection that hangs is given up 10 s after this, which is a minute by default.
+const rebalanceTimeout = 15 * time.Second
+
 func options(more ...kgo.Opt) []kgo.Opt {
 	return append([]kgo.Opt{
 		kgo.SeedBrokers(Seeds()...), dial.Patient(), kgo.MetadataMinAge(50 * time.Millisecond),
@@ -69,7 +75,7 @@ func main() {
 	for _, name := range []string{"first", "second"} {
 		member := &chain.Member{Group: *topic + "-copiers", Name: name, Input: *topic, Output: copies}
 		members = append(members, member)
-		running.Go(func() { member.Run(ctx, options()...) })
+		running.Go(func() { member.Run(ctx, options(kgo.RebalanceTimeout(rebalanceTimeout))...) })
 	}
 	produced := make(chan struct{})
 	go func() {
@@ -82,6 +88,9 @@ func main() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 			if lines.Text() == "reset" {
 				p.longestGapMs.Store(0)
+			}
+			if lines.Text() == "explain" {
+				explain(copies)
 			}
 			if lines.Text() == "finish" {
 				break
@@ -124,6 +133,16 @@ func main() {
 		last.Error = fmt.Sprint(problems[:min(3, len(problems))])
 	}
 	say("finished", last)
+}
+
+// explain tells on standard error where the clients wait, and what the cluster knows of the transactions.
+func explain(copies string) {
+	Must(pprof.Lookup("goroutine").WriteTo(os.Stderr, 1))
+	client := Get(kgo.NewClient(options()...))
+	defer client.Close()
+	for _, name := range []string{*topic, copies} {
+		fmt.Fprintln(os.Stderr, whatIsOpen(client, name))
+	}
 }
 
 func say(name string, s stat) {
