@@ -1,7 +1,7 @@
 import { type ConnectionSecurity, KafkaClient } from '../../src/client/index.ts';
 import type { ClusterNode } from '../../test/support/system/cluster.ts';
 
-const TIMEOUT_MS = 5_000;
+const TIMEOUT_MS = 10_000;
 
 /** Sends requests of an administrator to some nodes. Rejects if they do not answer in time. */
 export type Admin = <Result>(

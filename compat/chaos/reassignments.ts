@@ -62,13 +62,13 @@ export class Reassignments {
     return accepted.length;
   }
 
-  /** Describes the partitions that are still being moved, or are not where they were sent. */
-  async unfinished(): Promise<string[]> {
+  /** Describes the partitions that are still being moved, or are not where they were sent; undefined: no answer. */
+  async unfinished(): Promise<string[] | undefined> {
     const listed = await this.#admin(this.#cluster.nodes, async (client) =>
       (await client.controller()).ask(listPartitionReassignmentsApi, { topics: null }),
     ).catch(() => undefined);
     const described = await this.#cluster.describe();
-    if (listed?.errorCode !== ErrorCode.NONE || described === undefined) return ['the moves cannot be listed'];
+    if (listed?.errorCode !== ErrorCode.NONE || described === undefined) return undefined;
     const moving = listed.topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, replicas }) => `${name}-${partitionIndex} (moving among ${replicas.join()})`),
     );

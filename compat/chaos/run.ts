@@ -240,18 +240,22 @@ export class ChaosRun {
       node.resume();
       if (!node.running) node.launch();
     }
-    // Retention takes its time after the last record, so these loads end first.
-    for (const load of this.#loads.values()) if (isCleanup(load)) load.stop();
+    // Retention takes its time after the last record, so those writes end first.
+    for (const load of this.#loads.values()) load.rest();
     const began = performance.now();
     await cluster.formed(settleMs);
-    await this.#settled(began + settleMs);
+    await this.#settled();
     this.#event('whole', `whole again after ${(performance.now() - began).toFixed(0)} ms`);
     await this.#awaitTransactions();
   }
 
-  /** Waits until all moves have ended at their targets, and all replicas are in sync. */
-  async #settled(deadline: number): Promise<void> {
+  /**
+   * Waits until all moves have ended at their targets, and all replicas are in sync. The last faults may have left a
+   * whole node to copy, so the time limit begins again whenever less remains.
+   */
+  async #settled(): Promise<void> {
     const { cluster, reassignments, diskLosses } = this.#world;
+    let least = { count: Number.POSITIVE_INFINITY, sinceMs: performance.now() };
     for (;;) {
       const description = await cluster.describe();
       const behind = [...(description?.topics ?? [])].flatMap(([topic, list]) =>
@@ -259,11 +263,15 @@ export class ChaosRun {
           .filter(({ leader, inSync, replicas }) => leader < 1 || inSync.length < replicas.length)
           .map(({ partition, leader, inSync }) => `${topic}-${partition} (leader ${leader}, in sync ${inSync.join()})`),
       );
-      behind.push(...(await reassignments.unfinished()));
+      const moves = await reassignments.unfinished();
+      behind.push(...(moves ?? ['the moves cannot be listed']));
       if (!(await diskLosses.isRepaired())) behind.push('the node whose disk was emptied');
-      if (description !== undefined && behind.length === 0) return;
-      if (performance.now() > deadline)
-        throw new Error(`not settled ${settleMs} ms after the last fault: ${behind.slice(0, 5).join(', ')}`);
+      if (description !== undefined && moves !== undefined) {
+        if (behind.length === 0) return;
+        if (behind.length < least.count) least = { count: behind.length, sinceMs: performance.now() };
+      }
+      if (performance.now() - least.sinceMs > settleMs)
+        throw new Error(`no move or repair has ended for ${settleMs} ms: ${behind.slice(0, 5).join(', ')}`);
       await pause(200);
     }
   }

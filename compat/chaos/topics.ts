@@ -13,7 +13,7 @@ const WEEK_MS = 7 * 24 * 3600 * 1000;
 export const cleanupDefaults: Readonly<Record<string, string>> = {
   'log.retention.ms': `${DEFAULT_RETENTION_MS}`,
   'log.retention.check.interval.ms': '1000',
-  'log.roll.ms': `${4 * ROLL_MS}`,
+  'log.roll.ms': '60000',
   'log.segment.delete.delay.ms': '1000',
   'log.cleaner.backoff.ms': '1000',
 };

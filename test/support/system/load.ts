@@ -206,14 +206,14 @@ export class Load {
     this.#child.stdin!.write('explain\n');
   }
 
-  /** Stops producing, without waiting for the load to end. */
-  stop(): void {
-    if (this.running) this.#child.stdin!.write('finish\n');
+  /** Ends the writes of a cleanup load, which goes on checking. Other loads ignore this. */
+  rest(): void {
+    this.#child.stdin!.write('rest\n');
   }
 
   /** Stops producing and waits until everything is acknowledged. Returns the final statistics. */
   async finish(timeoutMs = 180_000): Promise<LoadStat> {
-    this.stop();
+    if (this.running) this.#child.stdin!.write('finish\n');
     return await this.ended(timeoutMs);
   }
 

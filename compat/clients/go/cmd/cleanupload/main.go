@@ -3,7 +3,8 @@
 //
 //	cleanupload -topic T -partitions P [-compacted] [-retention 20s]     the topic must exist, with this policy
 //
-// Standard input takes "clock SECONDS", how far the foremost clock of a node is ahead from now on, and "finish".
+// Standard input takes "clock SECONDS", how far the foremost clock of a node is ahead from now on; "rest", which
+// ends the writes; and "finish", which starts the time limit of the cleanup.
 // Prints JSON, an object a line, as clusterload does. `failed` counts broken promises, and `error` names the first.
 package main
 
@@ -64,6 +65,8 @@ func connect(more ...kgo.Opt) *kgo.Client {
 func main() {
 	flag.Parse()
 	running, stop := context.WithCancel(context.Background())
+	writing, rest := context.WithCancel(running)
+	defer rest()
 	clocks := &clocks{}
 	producer := connect(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.UnknownTopicRetries(-1))
 	reader := newReader()
@@ -72,7 +75,7 @@ func main() {
 	for partition := range int32(*partitions) {
 		l := &ledger{partition: partition, newest: map[string]int64{}, clocks: clocks}
 		ledgers = append(ledgers, l)
-		work.Go(func() { produce(running, producer, l) })
+		work.Go(func() { produce(writing, producer, l) })
 		work.Go(func() {
 			for ; running.Err() == nil; time.Sleep(checkEvery) {
 				checkReplicas(running, reader, l)
@@ -86,6 +89,9 @@ func main() {
 		}
 	})
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan() && lines.Text() != "finish"; {
+		if lines.Text() == "rest" {
+			rest()
+		}
 		var seconds int
 		if _, err := fmt.Sscanf(lines.Text(), "clock %d", &seconds); err == nil {
 			clocks.setAhead(time.Duration(seconds) * time.Second)
