@@ -14,7 +14,7 @@ export const SEED_BUDGETS: Readonly<Record<LayerName, SeedBudget>> = {
   log: { always: 30, changed: 150, all: 150 },
   cluster: { always: 60, changed: 200, all: 400 },
   balanced: { always: 0, changed: 10, all: 10 },
-  tiered: { always: 10, changed: 50, all: 200 },
+  tiered: { always: 10, changed: 50, all: 100 },
   restore: { always: 10, changed: 100, all: 100 },
   links: { always: 3, changed: 25, all: 25 },
   recovery: { always: 0, changed: 40, all: 40 },

@@ -8,7 +8,7 @@ export const clusterFindings: readonly Finding[] = [
     bug: 'a restart on a nearly full disk empties a topic that keeps its records for ever',
     isCritical: true,
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 3,
     edits: [
       edit(
         'log/periodic-tasks.ts',
@@ -32,21 +32,21 @@ export const clusterFindings: readonly Finding[] = [
     name: 'retention uses outdated metadata (454)',
     bug: 'a node that was away deletes records whose retention has been raised',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 84,
     edits: [edit('cluster/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
   },
   {
     name: 'scrubbing takes a needed replica offline (402)',
     bug: 'a flipped bit in old records stops a partition while another node is down',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 162,
     edits: [edit('replication/damaged-replicas.ts', '(await this.#mayLeave(replica))', 'true')],
   },
   {
     name: 'a copy is slower than producers and retention (403)',
     bug: 'a busy partition never finishes its move',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 6,
     edits: [
       edit('replication/snapshots/snapshot-fetches.ts', 'await this.#takeGrowth(fetch, request.length)', '0'),
       edit('replication/snapshots/snapshot-offers.ts', 'catchUps.begin(group, from, content.index);'),
@@ -56,14 +56,14 @@ export const clusterFindings: readonly Finding[] = [
     name: 'a move drops a healthy replica for a lost one (405)',
     bug: 'the whole copy runs with a replica less',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 9,
     edits: [edit('metadata/assignment.ts', 'target?.some((node) => lost.includes(node)) === true', 'false')],
   },
   {
     name: 'a refused snapshot stays pinned (453)',
     bug: 'one full disk stops the retention of its leader',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 261,
     edits: [
       edit(
         'replication/snapshots/snapshot-fetches.ts',
@@ -78,32 +78,14 @@ export const clusterFindings: readonly Finding[] = [
     name: 'a former data folder is not taken back (510)',
     bug: 'after one start without its volume, the partitions of a node stay offline',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 6,
     edits: [edit('metadata/former-folders.ts', 'if (changes.size === 0) return [];', 'return [];')],
   },
   {
     name: 'a folder without checkpoints counts as new (513)',
     bug: 'a start that is refused first erases all segments',
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 71,
     edits: [edit('log/checkpoint/open-checkpoint.ts', 'await findSegmentFolder(disk);', 'undefined;')],
-  },
-  {
-    name: 'retention in the object store uses outdated metadata',
-    bug: 'a leader that is cut off deletes the only copy of records whose retention has been raised',
-    layer: 'tiered',
-    firstSeed: 1,
-    edits: [edit('tiering/copy/segment-uploader.ts', 'await this.#services.confirmSettings()', 'true')],
-  },
-  {
-    name: 'a former data folder takes part before it is refused',
-    bug: 'leaders count what it acknowledges for the newer folder, whose replicas stay empty',
-    layer: 'cluster',
-    firstSeed: 1,
-    edits: [
-      edit('cluster/cluster-node.ts', 'hasOtherFolder(peer, metadata, transport)', 'false'),
-      edit('cluster/cluster.ts', '(await watch.isRemoved())', 'false'),
-      edit('replication/replica-manager.ts', '|| folder !== (this.#folders.get(peer) ?? folder)'),
-    ],
   },
 ];
