@@ -201,7 +201,9 @@ export class LogReader {
     const isOlder = known.leaderEpoch === -1 && leaderEpoch < terms.lastTerm;
     if (!isOlder || head === undefined) return known;
     // Records that were deleted before their upload lie between the copies and the first local epoch.
-    return endOfRemoteEpoch(head, leaderEpoch, Math.max(head.endOffset, terms.starts[0]!.startOffset));
+    const end = endOfRemoteEpoch(head, leaderEpoch, Math.max(head.endOffset, terms.starts[0]!.startOffset));
+    // Their epochs are unknown. An older one in the answer would tell a consumer that has read them that its log diverges.
+    return end.leaderEpoch < leaderEpoch && end.endOffset <= this.startOffset ? known : end;
   }
 
   /** See RecordLog. */

@@ -257,6 +257,22 @@ describe('a log with copies in an object store', () => {
     await manager.close();
   });
 
+  it('answers with no older epoch for one whose records were deleted before their upload', async () => {
+    const { manager } = await opened();
+    const writer = await Writer.open(manager, ID, SETTINGS);
+    const { log } = writer;
+    for (const term of [1, 2, 3]) {
+      for (let count = 0; count < 30; count++) {
+        await writer.appendBatch(batch({ term, baseOffset: log.logEndOffset, values: ['y'.repeat(900)] }), term);
+      }
+    }
+    await appendHead(writer, { endOffset: 5, epochs: log.epochsIn(0, 5) }, 3);
+    await log.deleteRecordsBefore(85);
+    await manager.runPeriodicTasks();
+    assert.equal(log.endOffsetForEpoch(2).leaderEpoch, -1);
+    await manager.close();
+  });
+
   it('reports aborted transactions of both, each once', async () => {
     const { store, manager } = await opened();
     const writer = await Writer.open(manager, ID, SETTINGS);
