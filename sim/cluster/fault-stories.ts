@@ -66,6 +66,10 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
     const { faults = [], ...needs } = story(random, plan, random.between(500, 2_500));
     plan = { ...plan, ...needs, faults: [...plan.faults, ...faults] };
   }
+  // With a raised retention, a busy partition grows beyond what the limit for moves can copy within a run.
+  if (plan.retention?.isBusy === true && plan.faults.some(({ kind }) => kind === 'retention')) {
+    plan = { ...plan, retention: { ...plan.retention, isBusy: false } };
+  }
   const lastMs = Math.max(0, ...plan.faults.map(({ atMs }) => atMs));
   return { ...plan, chaosMs: Math.max(2_000, lastMs + AFTERMATH_MS) };
 }

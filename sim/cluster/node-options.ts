@@ -7,6 +7,8 @@ import { hostOf } from './sim-network.ts';
 const RAFT_PORT = 9192;
 /** Interval at which metadata and offsets are copied to the object store. */
 const COPY_MS = 200;
+/** Groups and transactional ids expire in the quiet days. */
+const EXPIRY_CHECK_MS = 500;
 
 /** The options of a node, or of a further event loop of `owner`. */
 export function nodeOptions(plan: ClusterPlan, id: number, owner: number | undefined): ServerOptions {
@@ -77,6 +79,10 @@ function settingsOf(plan: ClusterPlan, nodeId: number): Record<string, string> {
   if (nodes.balancer !== undefined) {
     settings['balancer.delay.ms'] = nodes.balancer.delayMs;
     settings['balancer.node.away.ms'] = nodes.balancer.awayMs;
+  }
+  if (plan.quietDays !== undefined) {
+    settings['offsets.retention.check.interval.ms'] = EXPIRY_CHECK_MS;
+    settings['transaction.remove.expired.transaction.cleanup.interval.ms'] = EXPIRY_CHECK_MS;
   }
   if (plan.heldLevel !== undefined) settings['auto.finalize.enable'] = false;
   if (nodes.racks > 0) settings['broker.rack'] = rackOf(nodeId, nodes.racks);

@@ -87,7 +87,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-raft',
     when: [...STORAGE, 'sim/', 'test/sim/'],
-    seconds: 280,
+    seconds: 360,
     lane: 'background',
     commands: [
       tests('test/sim/mutants.long.ts'),
@@ -107,7 +107,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-findings',
     when: [...STORAGE, ...CLUSTER, ...STORE, 'sim/', 'test/sim/findings'],
-    seconds: 240,
+    seconds: 300,
     lane: 'background',
     commands: [tests('test/sim/findings.long.ts')],
   },

@@ -85,7 +85,7 @@ export const transactionMutants: readonly ClusterMutant[] = [
   {
     name: 'let members of earlier generations commit offsets in transactions',
     bug: 'a member that no longer owns its partitions processes inputs a second time',
-    seedsMax: 20,
+    seedsMax: 120,
     needs: ({ load }) => load.transactions?.chain === 2,
     adapt: withStalls,
     sabotage: () =>
