@@ -120,7 +120,8 @@ export class PeriodicTasks implements StateListener {
         const successor = replicas.successor();
         if (successor !== undefined) void transfers.transferTo(successor);
       }
-      return;
+      // With a full disk, this node takes no records, and may be unable to make the snapshot that the move waits for.
+      if (step !== undefined || !replicas.isOwnDiskFull) return;
     }
     const preferred = budget.transfers === 0 ? undefined : replicas.preferredLeader(nowMs);
     if (preferred === undefined || transfers.isUnderWay) return;

@@ -140,6 +140,10 @@ export class ReplicaSet implements StateListener {
     return nextMembershipStep(this.#group.membership, this.#target, this.#context.nodeId, isCaughtUp);
   }
 
+  get isOwnDiskFull(): boolean {
+    return this.#context.disks.isFull(this.#context.nodeId, this.#group.log.id.topic);
+  }
+
   /** See DiskPressure.obstacles. */
   fullNodes(needed: number): readonly NodeId[] | undefined {
     return this.#context.disks.obstacles(this.#group.log.id.topic, this.#voters, needed);
@@ -151,7 +155,7 @@ export class ReplicaSet implements StateListener {
    */
   preferredLeader(nowMs: number): NodeId | undefined {
     const isFull = (id: NodeId): boolean => this.#context.disks.isFull(id, this.#group.log.id.topic);
-    if (isFull(this.#context.nodeId)) {
+    if (this.isOwnDiskFull) {
       return this.#isr.find((id) => !isFull(id) && this.#mayLead(id) && this.#keepingUpMs(id, nowMs) > 0);
     }
     const { preferredLeaderDelayMs, autoLeaderRebalance } = this.#replication();
