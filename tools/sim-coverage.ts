@@ -15,9 +15,13 @@ const { positionals, values } = parseArgs({ allowPositionals: true, options: { l
 const scripts = globSync(join(positionals[0] ?? '', 'coverage-*.json')).flatMap(
   (file) => (JSON.parse(readFileSync(file, 'utf8')) as { result: Profiler.ScriptCoverage[] }).result,
 );
-if (scripts.length === 0) throw new Error('there is no coverage: give the folder that NODE_V8_COVERAGE named');
+if (scripts.length === 0) {
+  console.error(`there is no coverage in "${positionals[0] ?? ''}": give the folder that NODE_V8_COVERAGE named`);
+  process.exit(1);
+}
 const scriptsByUrl = Map.groupBy(scripts, ({ url }) => url);
 
+const summary: string[] = [];
 for (const module of MODULES) {
   let [all, missed] = [0, 0];
   for (const file of globSync(`src/${module}/**/*.ts`).sort()) {
@@ -28,8 +32,9 @@ for (const module of MODULES) {
     missed += unreached.length;
     if (values.lines) for (const { number, text } of unreached) console.log(`${file}:${number}: ${text.trim()}`);
   }
-  console.log(`${module}: ${(100 - (100 * missed) / all).toFixed(1)} % of ${all} lines`);
+  summary.push(`${module}: ${(100 - (100 * missed) / all).toFixed(1)} % of ${all} lines`);
 }
+console.log(summary.join('\n'));
 
 /** `position` is that of the line's first character that is no space. */
 function codeLines(file: string): { number: number; position: number; text: string }[] {

@@ -124,16 +124,21 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   for (const [state, runs] of runsOfState) console.log(`${String(runs).padStart(7)} runs in which ${state}`);
   const unreached = options.requireStates ? [...runsOfState].filter(([, runs]) => runs === 0) : [];
   for (const [state] of unreached) console.log(`FAILED: there was no run in which ${state}`);
-  const failed = failedSeeds.length + unreached.length;
-  console.log(`${passed} passed, ${failed} failed`);
-  return failed === 0;
+  console.log(`${passed} passed, ${failedSeeds.length} failed`);
+  return failedSeeds.length + unreached.length === 0;
 }
 
 function savedPlan(file: string): AnyPlan {
-  return JSON.parse(readFileSync(file, 'utf8')) as AnyPlan;
+  try {
+    const plan = JSON.parse(readFileSync(file, 'utf8')) as AnyPlan;
+    parseLayer(plan.layer);
+    return plan;
+  } catch (error) {
+    return command.error(`error: ${file} is no plan that --save-plan has written: ${(error as Error).message}`);
+  }
 }
 
-const command = new Command('sim')
+const command: Command = new Command('sim')
   .description('Runs Raft groups, or whole clusters, in a deterministic simulator under faults; each seed is one run.')
   .option('--seed <number>', 'replay one seed', parseSeed)
   .option('--plan <file>', 'replay a plan that was saved: unlike a seed it means the same run in later versions')
@@ -155,6 +160,12 @@ const command = new Command('sim')
   .option('--require-states', 'with --seeds: fail if no run reaches one of the rare states of the layer')
   .parse();
 const options = command.opts<Options>();
+const isReplay = options.seed !== undefined || options.plan !== undefined;
+if (isReplay && options.requireStates) command.error('error: --require-states needs --seeds');
+if (!isReplay && options.trace) command.error('error: --trace needs --seed or --plan');
+if (!isReplay && options.savePlan !== undefined && !options.minimize) {
+  command.error('error: --save-plan needs --seed, --plan or --minimize');
+}
 const saved = options.plan === undefined ? undefined : savedPlan(options.plan);
 const layer = await layerOf(saved === undefined ? options.layer : parseLayer(saved.layer));
 const plan = saved ?? (options.seed === undefined ? undefined : layer.makePlan(options.seed));
