@@ -47,6 +47,9 @@ export const SESSIONS_LEVEL = 6;
 /** Data format 4. From this level on, all members understand the events and calls that release 0.3 lacks. */
 export const OPERATIONS_LEVEL = 7;
 
+/** Data format 5. From this level on, all members understand the entries, events and calls that release 0.4 lacks. */
+export const SAFETY_LEVEL = 8;
+
 /**
  * The level from which all members apply a dynamic setting. Older releases ignore it, and refuse to change other
  * settings of the resource while it is stored.

@@ -84,7 +84,7 @@ test('a node of a cluster raises the format of its folder when the feature level
     // Written before the node knew whether members of release 0.1 exist.
     const atStart = await format();
     const { featureLevel } = await server.admin.status().finally(() => server.stop());
-    assert.equal(featureLevel, 7);
+    assert.equal(featureLevel, 8);
     const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
     assert.ok(manual.includes(`| 0.4.0 | 4 | ${featureLevel} |`), 'the manual calls that level data format 4');
     assert.equal(atStart, 'chronik-log 1\n');
