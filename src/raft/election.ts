@@ -1,10 +1,10 @@
 import { assert } from '../base/index.ts';
 import type { Core } from './core.ts';
 import { MessageType, type VoteMessage, type VoteResponseMessage } from './message-types.ts';
-import { appendNoOp, broadcastAppend } from './replication.ts';
+import { appendEntry, appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import { EntryKind, FORCED_TERM_STEP, NO_NODE, type NodeId, type Term } from './types.ts';
-import { isUncertain } from './write-caching.ts';
+import { isUncertain, mayHaveLostEntries } from './write-caching.ts';
 
 // Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
 // every election timer, so without it a node that cannot win could keep the one that can from ever campaigning.
@@ -130,8 +130,11 @@ export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   if (result !== 'won' || !hasSufficientVotes(core)) return;
   if (core.role === 'pre-candidate') startElection(core, false);
   else {
+    // In place of the no-op: any entry of this term makes a node certain, so after a later one the loss is forgotten.
+    const data = mayHaveLostEntries(core) ? core.storage.dataAfterLoss?.(core.term) : undefined;
     becomeLeader(core);
-    if (core.rules.appendsNoOpWhenElected) appendNoOp(core);
+    if (data !== undefined) appendEntry(core, EntryKind.Data, data);
+    else if (core.rules.appendsNoOpWhenElected) appendNoOp(core);
     broadcastAppend(core);
   }
 }

@@ -40,4 +40,9 @@ export interface Storage {
    * later).
    */
   snapshot(): Snapshot | undefined;
+  /**
+   * The data with which a leader begins `term` if it may lack entries that were acknowledged from memory. Undefined: a
+   * no-op. All earlier entries are stored by then.
+   */
+  dataAfterLoss?(term: Term): Buffer | undefined;
 }

@@ -1,6 +1,7 @@
 import type { Core } from './core.ts';
 import { type AppendMessage, type CachedMessage, type LogEndMessage, MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
+import { majority } from './quorum.ts';
 import type { AppendWork } from './ready.ts';
 import { type Index, NO_NODE } from './types.ts';
 
@@ -25,10 +26,17 @@ export function mayCache(core: Core): boolean {
 
 const isReplicating = ({ state }: Progress): boolean => state === 'replicate';
 
-/** Whether this leader counts the entries in its own memory. A sole voter needs no mark: it asks nobody for votes. */
+/** Whether this leader counts the entries in its own memory. */
 export function isLeaderCaching(core: Core): boolean {
-  if (core.role !== 'leader' || !mayCache(core)) return false;
-  return core.caching.markedTerm === core.term || core.tracker.isOnlyVoter(core.id);
+  return core.role === 'leader' && mayCache(core) && core.caching.markedTerm === core.term;
+}
+
+/** For a candidate that has won: whether a majority could have acknowledged an entry without any certain voter of it. */
+export function mayHaveLostEntries({ tracker }: Core): boolean {
+  return [tracker.voters, tracker.votersOutgoing].some((half) => {
+    const others = half.filter(({ vote, isVoteUncertain }) => vote !== true || isVoteUncertain);
+    return others.length >= majority(half.length);
+  });
 }
 
 /** Called before the leader hands out entries. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildBatch } from '../../src/protocol/index.ts';
+import { buildBatch, Compression } from '../../src/protocol/index.ts';
+import { CACHED_OFFSETS_MAX } from '../../src/replication/append/offset-ceiling.ts';
 import { type ClusterOptions, NONE, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];
@@ -24,12 +25,14 @@ function unwritten(cluster: TestCluster, node: number): number {
   return cluster.log(node).lastIndex - cluster.log(node).durableIndex;
 }
 
-async function valuesAfterRecovery(cluster: TestCluster, nodes = NODES): Promise<string[]> {
+/** `skipped`: the number of offsets without a record. */
+async function valuesAfterRecovery(cluster: TestCluster, nodes = NODES, skipped = 0): Promise<string[]> {
   await cluster.until(() => cluster.leader() !== undefined, 30_000, 'a leader');
   await write(cluster, 'last');
   await cluster.runFor(1_000);
   const values = await cluster.values(cluster.leader()!);
   for (const node of nodes) assert.deepEqual(await cluster.values(node), values);
+  assert.equal(cluster.log(cluster.leader()!).logEndOffset, values.length + skipped);
   return values;
 }
 
@@ -43,11 +46,11 @@ test('records are acknowledged and read before any replica has written them, and
   assert.equal(cluster.log(1).committedOffset, 3);
 });
 
-for (const [name, limits] of Object.entries({ bytes: { flushBytes: 250 }, messages: { flushRecords: 4 } })) {
+for (const [name, limits] of Object.entries({ bytes: { flushBytes: 200 }, messages: { flushRecords: 3 } })) {
   test(`flush.${name} ends the wait`, async () => {
     const cluster = await caching([1], {}, limits);
     await write(cluster, 'c');
-    assert.equal(unwritten(cluster, 1), 3);
+    assert.equal(unwritten(cluster, 1), 2);
     await write(cluster, 'd');
     await cluster.runFor(20);
     assert.equal(unwritten(cluster, 1), 0);
@@ -116,7 +119,7 @@ for (const returning of [NODES, [2, 3]]) {
     const cluster = await caching();
     for (const node of NODES) cluster.crash(node);
     for (const node of returning) cluster.restart(node);
-    assert.deepEqual(await valuesAfterRecovery(cluster, returning), ['a', 'last']);
+    assert.deepEqual(await valuesAfterRecovery(cluster, returning, CACHED_OFFSETS_MAX), ['a', 'last']);
   });
 }
 
@@ -128,7 +131,56 @@ test('a majority that crashes replaces records that the old leader has served, o
   await cluster.until(() => (cluster.leader() ?? 1) !== 1, 30_000);
   assert.deepEqual(await cluster.values(1), ['a', 'b']);
   rejoin();
-  assert.deepEqual(await valuesAfterRecovery(cluster), ['a', 'last']);
+  assert.deepEqual(await valuesAfterRecovery(cluster, NODES, CACHED_OFFSETS_MAX), ['a', 'last']);
+});
+
+test('the only replica skips offsets after a crash, but not if it was idle or stopped in order', async () => {
+  for (const end of ['crash', 'idle', 'stop']) {
+    const cluster = await caching([1]);
+    if (end === 'idle') await cluster.runFor(1_000);
+    if (end === 'stop') cluster.nodes.get(1)!.replicas.close();
+    await cluster.runFor(20);
+    cluster.crash(1);
+    cluster.restart(1);
+    const values = await valuesAfterRecovery(cluster, [1], end === 'crash' ? CACHED_OFFSETS_MAX : 0);
+    assert.deepEqual(values, end === 'crash' ? ['a', 'last'] : ['a', 'b', 'last']);
+  }
+});
+
+for (const nodes of [[1], NODES]) {
+  test(`offsets are skipped whenever ${nodes.length} nodes crash again during their start`, async () => {
+    for (let upMs = 0; upMs < 40; upMs++) {
+      const cluster = await caching(nodes);
+      const restartAll = (): void => {
+        for (const node of nodes) cluster.crash(node);
+        for (const node of nodes) cluster.restart(node);
+      };
+      restartAll();
+      await cluster.until(() => cluster.leader() !== undefined);
+      await cluster.runFor(upMs / 4);
+      restartAll();
+      await cluster.until(() => cluster.leader() !== undefined, 30_000);
+      assert.ok((await cluster.append(['last'])).baseOffset > CACHED_OFFSETS_MAX, `after ${upMs / 4} ms`);
+    }
+  });
+}
+
+test('a batch that reaches the ceiling is synced before its acknowledgement', async () => {
+  const cluster = await caching([1], { tailBytesMax: 1 << 24 }, { flushRecords: 2 ** 30, flushBytes: 1 << 24 });
+  const records = Array.from({ length: CACHED_OFFSETS_MAX / 4 }, () => ({ value: null, timestamp: -1 }));
+  const batch = buildBatch(records, { compression: Compression.Zstd });
+  const options = { acks: -1, origin: 'client', timeoutMs: 1_000, apiVersion: 12 } as const;
+  const uncommitted: number[] = [];
+  for (let at = 0; at < 4; at++) {
+    void cluster
+      .partition(1)!
+      .append(Buffer.from(batch), options)
+      .then(({ lastOffset }) => {
+        uncommitted.push(lastOffset + 1 - cluster.log(1).committedOffset);
+      });
+    await cluster.until(() => uncommitted.length > at);
+  }
+  assert.deepEqual(uncommitted, [250_001, 500_001, 750_001, 0]);
 });
 
 test('nodes that were idle, or stopped in order, need not wait for a missing one', async () => {

@@ -10,6 +10,7 @@ import { stamp, validateAppend } from './append-validation.ts';
 import { refused } from './append-verdict.ts';
 import { FirstGaps } from './first-gaps.ts';
 import { linkVerdict } from './link-checks.ts';
+import { isBelowCeiling } from './offset-ceiling.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
 import { TransactionGuards } from './transaction-guards.ts';
 import { UncommittedBytes } from './uncommitted-bytes.ts';
@@ -130,7 +131,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (baseOffset < log.logEndOffset) return Promise.resolve(this.#refused(OFFSET_TAKEN));
     const lastOffset = stamp(batch, baseOffset, group.term);
     const isCacheable =
-      settings.writeCaching !== undefined && options.origin === 'client' && !batchHeader.isTransactional(batch, 0);
+      settings.writeCaching !== undefined &&
+      options.origin === 'client' &&
+      !batchHeader.isTransactional(batch, 0) &&
+      isBelowCeiling(log, lastOffset);
     const placed = group.propose(batch, batch === records ? memory : undefined, isCacheable);
     // Leadership is being transferred or is already lost: the client sends the batch to the next leader.
     if (typeof placed === 'string') return Promise.resolve(this.#refused(NOT_LEADER));

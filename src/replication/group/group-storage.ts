@@ -1,5 +1,6 @@
 import type { PartitionLog } from '../../log/index.ts';
 import type { Entry, Index, MembershipConfig, Snapshot, Storage, Term } from '../../raft/index.ts';
+import { batchToCeiling } from '../append/offset-ceiling.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
@@ -8,6 +9,8 @@ export interface StorageOwner {
   offerSnapshot(): Snapshot | undefined;
   /** Receives the entries that the Raft node reads, to keep their memory as long as it may use them. */
   onRead(entries: readonly Entry[]): void;
+  /** Whether the log is known to have every entry that was acknowledged from memory, whatever its hard state says. */
+  readonly hasAllCached: boolean;
 }
 
 /** Implements the Raft node's `Storage` with the log of a partition. */
@@ -24,6 +27,10 @@ export class GroupStorage implements Storage {
 
   snapshot(): Snapshot | undefined {
     return this.#owner.offerSnapshot();
+  }
+
+  dataAfterLoss(term: Term): Buffer | undefined {
+    return this.#owner.hasAllCached ? undefined : batchToCeiling(this.#log, term);
   }
 
   initialState(): ReturnType<Storage['initialState']> {

@@ -68,6 +68,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly #followerChecks: FollowerChecks;
   readonly #memory: GroupMemory;
   readonly #writes: LogWrites;
+  readonly #termAtOpen: Term;
   /** Created with the first snapshot, which most groups never get. */
   #installer: SnapshotInstaller | undefined;
   /** Created when a follower first needs entries from the disk. */
@@ -109,6 +110,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#committed = this.log.commitIndex;
     if (this.log.lastIndex > 0) this.#emptyUpTo = 0;
     this.#term = this.#node.term;
+    this.#termAtOpen = this.#term;
     this.#failure = this.log.failure;
     // The node may have voted or acknowledged entries because of data that is lost now.
     if (this.#failure !== undefined) this.#node.onStorageFailed();
@@ -580,6 +582,11 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   offerSnapshot(): Snapshot | undefined {
     return this.#snapshots?.offer(this);
+  }
+
+  /** A sole voter that has led since it was opened keeps its cached entries while its disk is full. */
+  get hasAllCached(): boolean {
+    return this.isAlone && this.log.lastTerm > this.#termAtOpen;
   }
 
   onRead(entries: readonly Entry[]): void {
