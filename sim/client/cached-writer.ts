@@ -1,16 +1,15 @@
-import { fetchApi } from '../../src/protocol/generated/fetch.ts';
 import { produceApi } from '../../src/protocol/generated/produce.ts';
-import { buildBatch, ErrorCode, iterateBatches, readRecords } from '../../src/protocol/index.ts';
+import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import type { TimeUs } from '../scheduler.ts';
 import { check } from '../violation.ts';
 import { ignoreNoAnswer } from './broker-connection.ts';
+import { CachedRecords } from './cached-records.ts';
 import type { ClusterHistory } from './history.ts';
 import type { KafkaClient } from './kafka-client.ts';
-import { identityOf, recordOf } from './record-identity.ts';
+import { recordOf } from './record-identity.ts';
 import { CACHED } from './topic-names.ts';
 
-const VERSIONS = { produce: 11, fetch: 12 } as const;
-const BYTES_MAX = 1 << 20;
+const PRODUCE_VERSION = 11;
 
 interface Acknowledged {
   readonly number: number;
@@ -26,6 +25,7 @@ interface Acknowledged {
  */
 export class CachedWriter {
   isDone = false;
+  readonly records = new CachedRecords();
   private readonly history: ClusterHistory;
   private readonly thinkMs: number;
   private readonly lossesSince: (sinceUs: TimeUs) => number;
@@ -57,12 +57,14 @@ export class CachedWriter {
   async verify(client: KafkaClient): Promise<void> {
     for (;;) {
       await client.backOff(CACHED);
-      const logs: (number[] | undefined)[] = [];
-      for (const nodeId of client.partition(CACHED, 0).replicas) logs.push(await readAll(client, nodeId));
+      const logs: (ReadonlyMap<number, number> | undefined)[] = [];
+      for (const nodeId of client.partition(CACHED, 0).replicas) {
+        logs.push((await this.records.read(client, nodeId, 0))?.numbers);
+      }
       const [first] = logs;
-      if (first === undefined || logs.some((log) => `${log}` !== `${first}`)) continue;
+      if (first === undefined || logs.some((log) => log === undefined || `${[...log]}` !== `${[...first]}`)) continue;
       for (const { number, offset, sentUs, majority } of this.acknowledged) {
-        if (first[offset] === number) continue;
+        if (first.get(offset) === number) continue;
         check(this.lossesSince(sentUs) >= majority, 'cached entries survive a minority', () => {
           return `${CACHED}-0 has lost record ${number} at ${offset}, which was sent at ${sentUs} us`;
         });
@@ -79,37 +81,13 @@ export class CachedWriter {
     const records = buildBatch([recordOf({ producer: 0, number }, 50, client.environment.clock.wallMs())], {});
     const topicData = [{ name: CACHED, partitionData: [{ index: 0, records }] }];
     const request = { acks: -1, timeoutMs: client.terms.requestTimeoutMs, topicData };
-    const response = await client.call(leaderId, produceApi, VERSIONS.produce, request).catch(ignoreNoAnswer);
+    const response = await client.call(leaderId, produceApi, PRODUCE_VERSION, request).catch(ignoreNoAnswer);
     const answer = response?.responses[0]?.partitionResponses[0];
     if (answer?.errorCode !== ErrorCode.NONE) return false;
+    this.records.note(answer.baseOffset, number);
     // During a move, the list of replicas has more nodes than vote.
     const majority = Math.min(2, replicas.length);
     this.acknowledged.push({ number, offset: answer.baseOffset, sentUs, majority });
     return true;
-  }
-}
-
-/** The numbers of a replica's records by offset; undefined after an error. */
-async function readAll(client: KafkaClient, nodeId: number): Promise<number[] | undefined> {
-  const numbers: number[] = [];
-  for (;;) {
-    const partitions = [{ partition: 0, fetchOffset: numbers.length, partitionMaxBytes: BYTES_MAX }];
-    const request = { maxWaitMs: 0, minBytes: 1, maxBytes: BYTES_MAX, topics: [{ topic: CACHED, partitions }] };
-    const response = await client.call(nodeId, fetchApi, VERSIONS.fetch, request).catch(ignoreNoAnswer);
-    const answer = response?.responses[0]?.partitions[0];
-    if (answer?.errorCode !== ErrorCode.NONE) return undefined;
-    const bytes = answer.records ?? Buffer.alloc(0);
-    for (const at of iterateBatches(bytes)) {
-      for (const record of readRecords(bytes, at, { uncompressedBytesMax: BYTES_MAX })) {
-        const identity = identityOf(record);
-        check(
-          identity !== undefined,
-          'no phantom record',
-          () => `${CACHED}-0: nobody wrote the bytes at ${record.offset}`,
-        );
-        numbers[record.offset] = identity.number;
-      }
-    }
-    if (numbers.length >= answer.highWatermark) return numbers;
   }
 }

@@ -3,6 +3,7 @@ import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { loadApi } from '../../src/protocol/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import { startServer } from '../../src/server/index.ts';
+import { CachedConsumer } from '../client/cached-consumer.ts';
 import { CachedWriter } from '../client/cached-writer.ts';
 import { ClusterHistory } from '../client/history.ts';
 import { type ClientTerms, KafkaClient } from '../client/kafka-client.ts';
@@ -168,6 +169,10 @@ class ClusterRun {
       const writer = new CachedWriter(history, load.thinkMs, lossesSince);
       this.cachedWriter = writer;
       this.clients.push(['writer of cached records', (client) => writer.using(client)]);
+      this.clients.push([
+        'consumer of cached records',
+        (client, random) => new CachedConsumer(client, history, random, writer),
+      ]);
     }
     // One machine for the administrator and the verifier, and one for each other client.
     this.clientIds = Array.from({ length: 1 + this.clients.length }, (_, at) => machines + 1 + at);

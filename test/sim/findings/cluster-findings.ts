@@ -36,6 +36,13 @@ export const clusterFindings: readonly Finding[] = [
     edits: [edit('cluster/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
   },
   {
+    name: 'the offsets of lost cached records are used again (474)',
+    bug: 'after a crash with write.caching, a group skips records that are synced',
+    layer: 'cluster',
+    firstSeed: 7,
+    edits: [edit('raft/election.ts', 'mayHaveLostEntries(core) ?', 'false ?')],
+  },
+  {
     name: 'scrubbing takes a needed replica offline (402)',
     bug: 'a flipped bit in old records stops a partition while another node is down',
     layer: 'cluster',
