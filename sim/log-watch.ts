@@ -42,7 +42,7 @@ export class LogWatch {
     this.log = log as UnifiedLog;
     const { segments } = this.log;
     log.setStartListener(() => {
-      if (segments.swapping !== undefined) this.listener.reach('retention overtakes compaction');
+      if (segments.isSwapping) this.listener.reach('retention overtakes compaction');
     });
   }
 
@@ -78,11 +78,11 @@ export class LogWatch {
     this.listener.reach(isNew ? 'a follower compacts new records' : 'a follower compacts records again');
   }
 
-  private beforeCommit({ segments, entryLog }: UnifiedLog): void {
+  private beforeCommit({ segments, entryLog, isBeingCompacted }: UnifiedLog): void {
     const { listener, ownEntriesMax } = this;
     if (this.followsUnsyncedCheckpoint) listener.reach('a node writes after a kill that left its checkpoint unsynced');
     this.followsUnsyncedCheckpoint = false;
-    if (segments.isBeingCleaned && entryLog.isBeingReplaced) listener.reach('a snapshot replaces a log in compaction');
+    if (isBeingCompacted && entryLog.isBeingReplaced) listener.reach('a snapshot replaces a log in compaction');
     const { open } = segments;
     if (open === undefined) return;
     let count = open.ownEntries.length;

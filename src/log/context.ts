@@ -3,6 +3,7 @@ import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { ReadBuffers } from './disk/read-buffers.ts';
 import type { EntryLogContext } from './entries/entry-log.ts';
+import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
 import type { LogMetrics } from './metrics.ts';
 import type { LogManagerOptions } from './options.ts';
@@ -24,10 +25,13 @@ export interface LogContext extends EntryLogContext {
   readonly budget: TailBudget;
   readonly producerLimit: ProducerLimit;
   readonly writer: SegmentWriter;
+  readonly removals: DelayedRemovals;
   readonly openRemote: LogManagerOptions['openRemote'];
-  /** Runs a job in the maintenance queue, which orders all changes of segments. */
+  /** Runs a job in the maintenance queue, which orders flushes, checkpoints and changes of files. */
   maintain<T>(job: () => Promise<T>): Promise<T>;
-  /** See Maintenance. */
+  /** Writes a checkpoint, in the maintenance queue. */
+  checkpoint(): Promise<void>;
+  /** Resolves when all frames that were written are on disk, also with sync off. */
   syncWal(): Promise<void>;
   /** Called after a disk error that leaves the contents of the disk unknown; stops the node. */
   onFatal(error: LogError): void;

@@ -16,7 +16,6 @@ import { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import { Flusher } from './maintenance/flusher.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
 import { Retention } from './maintenance/retention.ts';
-import { SegmentRemoval } from './maintenance/segment-removal.ts';
 import { type LogMetrics, newLogMetrics } from './metrics.ts';
 import { DEFAULT_MAINTENANCE, LOG_DEFAULTS, type LogManagerOptions, type MaintenanceSettings } from './options.ts';
 import type { LogManager, PartitionLog, SettingsOf } from './partition-log.ts';
@@ -115,6 +114,7 @@ class NodeLogManager implements LogManager {
       ownEntriesMax: options.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax,
     });
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
+    this.#removals = new DelayedRemovals(clock, logger);
     this.#context = {
       disk,
       clock,
@@ -123,6 +123,7 @@ class NodeLogManager implements LogManager {
       metrics,
       files,
       writer,
+      removals: this.#removals,
       damage: this.damage,
       entryMemory: new EntryMemory(options.buffers ?? new BufferPool()),
       readAhead: new ReadAhead(READ_AHEAD_CHUNKS_MAX),
@@ -136,6 +137,7 @@ class NodeLogManager implements LogManager {
       ),
       defer: options.defer ?? ((callback) => void setImmediate(callback)),
       maintain: (job) => this.#flusher.queue.run(job),
+      checkpoint: () => this.checkpoint(),
       syncWal: () => this.#slots.sync(),
       onFatal: (error) => this.#onFatal(error),
       refusal: () => this.#flusher.diskFull,
@@ -156,7 +158,6 @@ class NodeLogManager implements LogManager {
       hasRoomFor: (bytes) => !this.space.isShort && (this.#walFolder.space ?? this.space).hasRoomFor(bytes),
     });
     this.#walFolder = new WalFolder(options, this.#slots);
-    this.#removals = new DelayedRemovals(clock, logger);
     this.#folders = new LogFolders({ disk, removals: this.#removals, files, writer, slots: this.#slots });
   }
 
@@ -239,6 +240,7 @@ class NodeLogManager implements LogManager {
     );
     await snapshots.abort();
     await this.#periodicTasks?.leave(log);
+    await log.owner.leave();
     await this.#flusher.queue.run(() => this.#folders.setAside(log));
   }
 
@@ -336,7 +338,7 @@ class NodeLogManager implements LogManager {
     await this.#slots.finishRecovery();
     this.#slots.prepareFirst();
     this.#queue = this.#startWal(salt, end);
-    this.#flusher = this.#startFlusher(salt, head.closedAtSequence);
+    this.#flusher = this.#startFlusher(salt);
     await recovery.finish();
     // Otherwise the next start would miss the given-up commits again.
     if (isGivenUp) await this.checkpoint();
@@ -362,7 +364,7 @@ class NodeLogManager implements LogManager {
 
   #startVolatile(): void {
     this.#queue = new VolatileQueue(this.#context.defer);
-    this.#flusher = this.#startFlusher(Buffer.alloc(SALT_BYTES), null);
+    this.#flusher = this.#startFlusher(Buffer.alloc(SALT_BYTES));
   }
 
   #startWal(salt: Buffer, end: ReplayEnd): WriteAheadLog {
@@ -423,7 +425,7 @@ class NodeLogManager implements LogManager {
     return new SmallBatchPolicy({ clock, heavyCommitBytes: this.#directBytesMin / 2, onChanged });
   }
 
-  #startFlusher(salt: Buffer, closedAtSequence: number | null): Flusher {
+  #startFlusher(salt: Buffer): Flusher {
     const { disk, clock, logger } = this.#options;
     const walBytesMax = this.#options.walBytesMax ?? LOG_DEFAULTS.walBytesMax;
     const slotBytes = this.#options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes;
@@ -437,7 +439,6 @@ class NodeLogManager implements LogManager {
       slots: this.#slots,
       checkpoints: this.#checkpoints,
       salt,
-      closedAtSequence,
       logs: this.#logs.byNumber,
       flushLogBytes: this.#flushLogBytes,
       slotsPerCheckpoint: Math.max(1, Math.floor(walBytesMax / slotBytes / 4)),
@@ -457,20 +458,17 @@ class NodeLogManager implements LogManager {
     const { disk, clock, logger, random } = this.#options;
     const { files, defer, writer } = this.#context;
     const flusher = this.#flusher;
-    const slots = this.#slots;
     const removals = this.#removals;
     const { space } = this;
-    const removal = new SegmentRemoval({ disk, removals, files, writer, slots, flusher });
     const settings = (): MaintenanceSettings => this.#maintenanceSettings();
     const tasks = new PeriodicTasks({
       disk,
       clock,
       logger,
-      retention: new Retention({ disk, writer, flusher, removal, removals, space }),
+      retention: new Retention({ disk, writer, flusher, removals, space }),
       removals,
       space,
-      newCompactor: (guard) =>
-        new Compactor({ disk, files, writer, slots, flusher, removal, space, clock, random, settings, defer, guard }),
+      newCompactor: (guard) => new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard }),
       logs: this.#logs.byNumber,
       isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
       currentSettings: () => this.#currentSettings(),

@@ -1,9 +1,8 @@
-import { assert, NO_ITEMS } from '../base/index.ts';
+import { NO_ITEMS } from '../base/index.ts';
 import { type Entry, EntryKind, type HardState, type Index, type MembershipConfig, type Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
 import { EntryLog, type EntryLogEvents, flushedEnd } from './entries/entry-log.ts';
-import { NoteItem } from './entries/log-items.ts';
 import type { LinkNote } from './link-note.ts';
 import { LogReader } from './log-reader.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -18,9 +17,9 @@ import type {
   TimestampOffset,
 } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
-import type { Segment } from './segment/segment.ts';
-import { SegmentSet, type SegmentSwap } from './segment/segment-set.ts';
+import { SegmentSet } from './segment/segment-set.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
+import { SegmentOwner } from './segment-owner.ts';
 import { LogSnapshots } from './snapshot/log-snapshots.ts';
 import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
@@ -28,18 +27,20 @@ import type { ProducerChanges } from './state/producer-table.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
 import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type LogId, type LogSettings, type Offset, type TimestampMs } from './types.ts';
-import { FLAG_REQUESTED } from './wal/wal-format.ts';
 
 /**
  * The log of a partition, on disk or in memory only (Kafka's UnifiedLog). Its parts do the work: `entryLog` appends and
- * commits, `segments` are the files, `reader` reads both, `snapshots` copies the log between nodes.
+ * commits, `segments` are the files, `owner` removes and replaces them, `reader` reads entries and files, `snapshots`
+ * copies the log between nodes.
  */
 export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
+  readonly owner: SegmentOwner;
   readonly reader: LogReader;
   readonly snapshots: LogSnapshots;
   lastCompactionMs = -1;
+  isBeingCompacted = false;
   readonly #context: LogContext;
   #onStartRaised: (() => void) | undefined;
   /** The state on which the last checkpoint was based, to detect changes. */
@@ -52,6 +53,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes);
     this.#context = context;
     this.entryLog = new EntryLog(context, image, tail, state, this);
+    this.owner = new SegmentOwner(context, this.entryLog, this.segments);
     this.reader = new LogReader(context, this.entryLog, this.segments, (offset) => this.expireBefore(offset));
     this.snapshots = new LogSnapshots(context, this);
   }
@@ -349,16 +351,16 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- changes that are durable before they take effect ---
 
   deleteRecordsBefore(offset: Offset): Promise<void> {
-    return this.#raiseStart(offset, this.logStartOffset, FLAG_REQUESTED);
+    return this.#raiseStart(offset, this.logStartOffset, true);
   }
 
   /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */
   expireBefore(offset: Offset): Promise<void> {
-    return this.#raiseStart(offset, this.localStartOffset, 0);
+    return this.#raiseStart(offset, this.localStartOffset, false);
   }
 
-  async #raiseStart(offset: Offset, present: Offset, flags: number): Promise<void> {
-    const { entryLog, segments } = this;
+  async #raiseStart(offset: Offset, present: Offset, isDeletion: boolean): Promise<void> {
+    const { entryLog } = this;
     entryLog.throwIfFailed();
     if (offset > this.committedOffset) {
       const reason = `offset ${offset} is above the high watermark, ${this.committedOffset}`;
@@ -370,28 +372,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     // After a restart, the head must count at once: without it, the records in the object store would seem to be
     // deleted.
     const headIndex = Math.min(entryLog.state.remote.image?.index ?? 0, entryLog.durableIndex);
-    await entryLog.pushNote(
-      (callbacks) => NoteItem.logStart(entryLog, entryLog.number, reached, flags, headIndex, callbacks),
-      () => segments.raiseStart(reached, flags === FLAG_REQUESTED),
-    );
+    await this.owner.raiseStart(reached, isDeletion, headIndex);
     this.#onStartRaised?.();
-  }
-
-  /** Replaces `group` by a compacted segment; returns false if its segments are no longer all in the log, or must stay. */
-  async swapSegments(group: readonly Segment[], result: Omit<SegmentSwap, 'bases' | 'installCount'>): Promise<boolean> {
-    const { entryLog, segments } = this;
-    if (entryLog.removed || entryLog.isBeingReplaced || segments.isPinned || !segments.holds(group)) return false;
-    const swap = { ...result, bases: group.map(({ baseOffset }) => baseOffset), installCount: segments.installCount };
-    segments.swapping = entryLog.pushNote(
-      (callbacks) => NoteItem.swap(entryLog, entryLog.number, swap, callbacks),
-      () => assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay'),
-    );
-    try {
-      await segments.swapping;
-    } finally {
-      segments.swapping = undefined;
-    }
-    return true;
   }
 
   // --- checkpoints ---

@@ -5,7 +5,6 @@ import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger } from '../../src/base/index.ts';
 import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
-import { SegmentRemoval } from '../../src/log/maintenance/segment-removal.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
 import { batch, marker } from './batches.ts';
@@ -357,7 +356,7 @@ test('a crash after retention ran while the frame of a swap was written loses no
   const open: Disk['open'] = async (path, options) => {
     const file = await mounted.open(path, options);
     const write: typeof file.write = async (...args) => {
-      if (options.dataSync === true && (fixture.writer?.log as UnifiedLog)?.segments.swapping !== undefined) {
+      if (options.dataSync === true && (fixture.writer?.log as UnifiedLog)?.segments.isSwapping) {
         reached.resolve();
         await released.promise;
       }
@@ -436,7 +435,7 @@ test('a segment that is begun during a compaction is left out of it', async () =
       const file = await mounted.open(path, options);
       if (!path.endsWith('.log')) return file;
       const read: typeof file.read = async (...args) => {
-        if ((fixture.log as UnifiedLog).segments.isBeingCleaned) {
+        if ((fixture.log as UnifiedLog).isBeingCompacted) {
           reached.resolve();
           await released.promise;
         }
@@ -484,7 +483,7 @@ for (const [step, suffix] of [
     const mounted = fixture.disk.mount();
     let installed: Promise<void> | undefined;
     const install = async (): Promise<void> => {
-      if (installed !== undefined || !(fixture.log as UnifiedLog).segments.isBeingCleaned) return;
+      if (installed !== undefined || !(fixture.log as UnifiedLog).isBeingCompacted) return;
       installed = receive(fixture.log, sent).then(settle);
       await installed;
     };
@@ -506,20 +505,22 @@ for (const [step, suffix] of [
   });
 }
 
-test('removing the files of compacted segments spares those of a snapshot that have their names by then', async (t) => {
+test('removing the files of compacted segments spares those of a snapshot that arrives meanwhile', async () => {
   const small = { segmentBytesMax: 1_000 };
   const sent = await snapshotOf(8, small);
-  const fixture = await new Fixture(small).open();
+  const fixture = new Fixture(small);
+  const mounted = fixture.disk.mount();
+  let installed: Promise<void> | undefined;
+  const rename: Disk['rename'] = async (from, to) => {
+    if (from.endsWith('.cleaned')) installed ??= receive(fixture.log, sent);
+    await settle();
+    await mounted.rename(from, to);
+  };
+  await fixture.open(overridden(mounted, { rename }));
   await fillClosed(fixture, 4);
   fixture.log.updateSettings({ ...(fixture.log as UnifiedLog).segments.settings, segmentBytesMax: 4_000 });
-  const { remove } = SegmentRemoval.prototype;
-  const delayed = t.mock.method(SegmentRemoval.prototype, 'remove');
-  delayed.mock.mockImplementationOnce(async function (this: SegmentRemoval, log, removed) {
-    delayed.mock.restore();
-    await receive(fixture.log, sent).then(settle);
-    await remove.call(this, log, removed);
-  });
   await fixture.turn();
+  await installed!.then(settle);
   fixture.disk.kill();
   await fixture.open();
   assert.equal((await fixture.records()).length, 8);
@@ -640,7 +641,7 @@ test('the compaction of a deleted log ends before another topic can have its fol
   const late: string[] = [];
   const disk = overridden(mounted, {
     open: async (path, options) => {
-      if ((fixture.writer?.log as UnifiedLog | undefined)?.segments.isBeingCleaned) {
+      if ((fixture.writer?.log as UnifiedLog | undefined)?.isBeingCompacted) {
         paused.resolve();
         await resumed.promise;
         if (isDeleted) late.push(path);

@@ -4,9 +4,8 @@ import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
 import { type Disk, DiskError } from '../../src/log/index.ts';
-import { setSegmentAside } from '../../src/log/maintenance/segment-removal.ts';
 import { Segment } from '../../src/log/segment/segment.ts';
-import { finishSwaps, removeReplaced } from '../../src/log/segment/segment-names.ts';
+import { finishSwaps, removeReplaced, setSegmentAside } from '../../src/log/segment/segment-names.ts';
 import { overridden } from './overridden.ts';
 
 const FOLDER = 'orders-0';

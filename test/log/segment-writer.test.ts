@@ -45,6 +45,7 @@ function watched(disk: Disk, writes: Write[]): Disk {
 /** A log whose flushable entries the test sets. */
 class Source implements FlushableLog {
   readonly entryLog = this;
+  readonly lastIndex = Number.MAX_SAFE_INTEGER;
   readonly segments: SegmentSet;
   flushedOffset = 0;
   readonly isReplacing = false;

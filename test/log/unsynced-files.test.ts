@@ -82,20 +82,28 @@ test('remains of unsynced commits after a power loss do not stop a later start w
     const present = new Map<string, Buffer>();
     const before = new Map<string, Buffer>();
     let newest = '';
+    let checkpointBefore: Buffer = Buffer.alloc(0);
     for (let at = 0; at < count; at++) {
+      const checkpoint = Buffer.from(disk.contents('checkpoint'));
       await fill(manager, writer, 1);
       for (const path of disk.paths().filter((each) => each.endsWith('.wal'))) {
         const block = disk.contents(path).subarray(0, BLOCK_BYTES);
         const was = present.get(path);
         if (was?.readDoubleLE(GENERATION_AT) !== block.readDoubleLE(GENERATION_AT)) {
           newest = path;
+          checkpointBefore = checkpoint;
           if (was !== undefined) before.set(path, was);
         }
         present.set(path, block);
       }
     }
-    // Everything in the newest file has reached the disk except its first block.
+    // Everything in the newest file has reached the disk except its first block, so no checkpoint has synced it.
     disk.kill();
+    for (const path of ['checkpoint', 'checkpoint.copy']) {
+      const checkpoint = await disk.mount().open(path, { write: true });
+      await checkpoint.truncate(0);
+      await checkpoint.write(checkpointBefore, 0, checkpointBefore.length, 0);
+    }
     const file = await disk.mount().open(newest, { write: true });
     await file.write(before.get(newest)!, 0, BLOCK_BYTES, 0);
     await file.sync();

@@ -21,7 +21,10 @@ export interface CheckpointHead {
   readonly generation: number;
   readonly firstSequence: number;
   readonly nextLogNumber: number;
-  /** Sequence number of the next WAL commit at the last orderly stop, which replay must reach; null if unknown. */
+  /**
+   * Sequence number of the next WAL commit when the checkpoint was completed, which replay must reach. Releases up to
+   * 0.4 set it only at an orderly stop, and null otherwise.
+   */
   readonly closedAtSequence: number | null;
   readonly logCount: number;
 }

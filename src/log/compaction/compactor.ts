@@ -1,18 +1,15 @@
 import { type Clock, type Random, Steps } from '../../base/index.ts';
 import { batchHeader, scanRecords } from '../../protocol/index.ts';
-import { type Disk, DiskError } from '../disk/disk.ts';
+import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
 import type { Flusher } from '../maintenance/flusher.ts';
-import type { SegmentRemoval } from '../maintenance/segment-removal.ts';
 import type { MaintenanceSettings } from '../options.ts';
-import { SEGMENT_SUFFIXES, Segment } from '../segment/segment.ts';
-import { writeIndexFiles } from '../segment/segment-files.ts';
-import { finishSwaps } from '../segment/segment-names.ts';
+import type { Segment } from '../segment/segment.ts';
+import type { SegmentIndex } from '../segment/segment-index.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
-import type { WalSlots } from '../wal/wal-slots.ts';
 import { asIs, BatchCompactor, UNCOMPRESSED_BYTES_MAX } from './batch-compactor.ts';
 import { dirtiness, groupBySize, isDue, type Plan, planOf } from './compaction-plan.ts';
 import { OffsetMap } from './offset-map.ts';
@@ -23,13 +20,20 @@ const WHAT = 'compaction';
 /** Logs prepared together, because a checkpoint must follow before any of them is compacted. */
 const LOGS_A_CHECKPOINT = 16;
 
+/** A compacted segment before its first batch. */
+const EMPTY = {
+  sizeBytes: 0,
+  maxTimestamp: -1,
+  maxTimestampOffset: -1,
+  firstTimestamp: -1,
+  compacted: true,
+  ownEntries: [],
+};
+
 export interface CompactorOptions {
-  readonly disk: Disk;
   readonly files: FileCache;
   readonly writer: SegmentWriter;
-  readonly slots: WalSlots;
   readonly flusher: Flusher;
-  readonly removal: SegmentRemoval;
   readonly space: DiskSpace;
   readonly clock: Clock;
   readonly random: Random;
@@ -42,8 +46,8 @@ export interface CompactorOptions {
 
 /**
  * Log compaction: keeps the last value of each key, every record's offset, and the order (Kafka's LogCleaner). Reads
- * and rewrites 1 MiB at a time, with turns of the event loop in between; only replacing the files takes a turn in
- * the maintenance queue. A pass ends where its memory for keys is full, even within a segment, and the next one
+ * and rewrites 1 MiB at a time, with turns of the event loop in between; `SegmentOwner` applies each
+ * result. A pass ends where its memory for keys is full, even within a segment, and the next one
  * continues there.
  */
 export class Compactor {
@@ -81,8 +85,8 @@ export class Compactor {
     const due: { readonly log: UnifiedLog; readonly urgency: number }[] = [];
     for (const log of logs) {
       if (steps.isOver) await steps.next();
-      const { isPinned, settings } = log.segments;
-      if (!settings.cleanupCompact || isPinned || log.entryLog.removed || log.failure !== undefined) continue;
+      const { settings } = log.segments;
+      if (!settings.cleanupCompact || log.owner.isPinned || log.entryLog.removed || log.failure !== undefined) continue;
       const { ratio, isOverdue } = dirtiness(log, clock.wallMs());
       if (ratio === 0 || (ratio < settings.minCleanableDirtyRatio && !isOverdue && !ignoresRatio)) continue;
       due.push({ log, urgency: isOverdue ? 1 + ratio : ratio });
@@ -121,24 +125,22 @@ export class Compactor {
   }
 
   async #compact(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
-    let replaced: readonly Segment[];
-    log.segments.isBeingCleaned = true;
+    log.isBeingCompacted = true;
     this.#current = log;
     try {
-      replaced = await this.#rewriteLog(log, covered);
+      await this.#rewriteLog(log, covered);
     } finally {
-      log.segments.isBeingCleaned = false;
+      log.isBeingCompacted = false;
       this.#current = undefined;
     }
-    await this.#options.removal.remove(log, replaced);
   }
 
-  /** Returns the segments that were replaced. Errors: DiskError, LogError. */
-  async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<readonly Segment[]> {
+  /** Errors: DiskError, LogError. */
+  async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
     const nowMs = this.#options.writer.nowMs();
     const { segments } = log;
     const plan = planOf(log, nowMs, covered);
-    if (plan.segments.length === 0) return [];
+    if (plan.segments.length === 0) return;
     segments.forgetCleanedTransactions();
     const { latest, endOffset } = await this.#mapKeys(log, plan);
     const { beginsInStore } = log;
@@ -151,19 +153,24 @@ export class Compactor {
       nowMs,
       deleteRetentionMs: segments.settings.deleteRetentionMs,
     });
-    const replaced: Segment[] = [];
-    const inReach = plan.segments.filter((segment) => segment.baseOffset < endOffset);
-    const groups = groupBySize(inReach, segments.settings.segmentBytesMax);
-    for (const [at, group] of groups.entries()) {
+    // After a change of the policy, segments can leave the node during the pass.
+    const isAllowed = (): boolean =>
+      !log.owner.isPinned && (beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore));
+    let read = plan.segments.filter((segment) => segment.baseOffset < endOffset);
+    for (const group of groupBySize(read, segments.settings.segmentBytesMax)) {
       this.#throwIfStopped();
-      const isLast = at === groups.length - 1;
-      const cleanOffset = isLast ? endOffset : segments.cleanOffset;
-      // After a change of the policy, segments can leave the node during the pass.
-      const isValid = (): boolean => beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore);
-      if (!segments.holds(group) || !(await this.#rewrite(log, group, compactor, cleanOffset, isValid))) break;
-      replaced.push(...group);
+      const isApplied = await log.owner.rewrite({
+        // Records are removed because of newer ones in the segments that follow.
+        read,
+        count: group.length,
+        changes: { ...EMPTY, nextOffset: group[0]!.baseOffset, lastIndex: group.at(-1)!.lastIndex },
+        write: (target) => this.#write(log, group, compactor, target),
+        isAllowed,
+        cleanOffset: group.length === read.length ? endOffset : segments.cleanOffset,
+      });
+      if (!isApplied) return;
+      read = read.slice(group.length);
     }
-    return replaced;
   }
 
   /**
@@ -204,77 +211,29 @@ export class Compactor {
     return { latest, endOffset: segments.at(-1)!.nextOffset };
   }
 
-  /** Replaces `group` by one new segment with what is kept of it. Returns false if the log changed meanwhile. */
-  async #rewrite(
+  /** Writes what is kept of `group` to `target`. */
+  async #write(
     log: UnifiedLog,
     group: readonly Segment[],
     compactor: BatchCompactor,
-    cleanOffset: Offset,
-    isValid: () => boolean,
-  ): Promise<boolean> {
-    const { files, disk, flusher, slots, space } = this.#options;
-    const { folder, settings } = log.segments;
-    const cleanCount = log.segments.cleanCount + 1;
-    const first = group[0]!;
-    const target = new Segment(folder, {
-      ...first.image(),
-      lastIndex: group.at(-1)!.lastIndex,
-      nextOffset: first.baseOffset,
-      sizeBytes: 0,
-      maxTimestamp: -1,
-      maxTimestampOffset: -1,
-      firstTimestamp: -1,
-      sealed: true,
-      compacted: true,
-      swapNumber: cleanCount,
-      ownEntries: [],
-    });
-    const output = new SegmentOutput(target, settings.indexIntervalBytes);
-    let isHandedOver = false;
-    try {
-      await files.use(target.path, { create: true }, async (file) => {
-        await file.truncate(0);
-        for (const segment of group) {
-          await passThrough(files, segment, this.#pace, async (batch) => {
-            // The last batch stays until another follows: readers need it to reach the end of the log.
-            const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.committedOffset;
-            const compacted = (await compactor.compact(batch)) ?? (isEnd ? asIs(batch) : undefined);
-            if (compacted === undefined) return;
-            if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', 'only the disk reserve is left');
-            await output.add(file, compacted);
-          });
-        }
-        await output.finish(file);
-      });
-      if (target.sizeBytes > 0) await writeIndexFiles(files, target, output.index);
-      const result = { replacement: target.sizeBytes > 0 ? target.image() : null, cleanOffset, cleanCount };
-      await disk.syncFolder(folder);
-      isHandedOver = true;
-      if (!isValid() || !(await log.swapSegments(group, result))) {
-        await this.#remove(target);
-        return false;
+    target: Segment,
+  ): Promise<SegmentIndex> {
+    const { files, space } = this.#options;
+    const output = new SegmentOutput(target, log.segments.settings.indexIntervalBytes);
+    await files.use(target.path, { create: true }, async (file) => {
+      for (const segment of group) {
+        await passThrough(files, segment, this.#pace, async (batch) => {
+          // The last batch stays until another follows: readers need it to reach the end of the log.
+          const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.committedOffset;
+          const compacted = (await compactor.compact(batch)) ?? (isEnd ? asIs(batch) : undefined);
+          if (compacted === undefined) return;
+          if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', 'only the disk reserve is left');
+          await output.add(file, compacted);
+        });
       }
-      if (target.sizeBytes === 0) await this.#remove(target);
-      await flusher.queue.run(async () => {
-        // The frame with the swap must not be lost once files are renamed.
-        await slots.sync();
-        await log.segments.reads.whileRenaming(() => finishSwaps(disk, files, log.segments));
-      });
-      return true;
-    } catch (error) {
-      // Even if it failed, the swap may be on disk. Then the file belongs to the log after the next start, so its
-      // number is not reused.
-      if (isHandedOver) log.segments.cleanCount = cleanCount;
-      else await this.#remove(target);
-      throw error;
-    }
-  }
-
-  async #remove(target: Segment): Promise<void> {
-    for (const suffix of SEGMENT_SUFFIXES) {
-      await this.#options.disk.remove(target.filePath(suffix));
-      await this.#options.files.forget(target.filePath(suffix));
-    }
+      await output.finish(file);
+    });
+    return output.index;
   }
 
   #throwIfStopped(): void {

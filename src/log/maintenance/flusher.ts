@@ -41,8 +41,6 @@ export interface FlusherOptions {
   readonly slots: WalSlots;
   readonly checkpoints: CheckpointWriter;
   readonly salt: Buffer;
-  /** The `closedAtSequence` of the checkpoint that the start found. Checkpoints repeat it until the next orderly stop. */
-  readonly closedAtSequence: number | null;
   readonly logs: ReadonlyMap<number, MaintainedLog>;
   /**
    * A log with this many unflushed bytes is flushed, in writes that are as large as possible. With half of them, it is
@@ -73,8 +71,6 @@ export class Flusher {
   /** Queue for flushes and all other changes of segments. */
   readonly queue: MaintenanceQueue;
   readonly #options: FlusherOptions;
-  /** Set by the checkpoint of an orderly stop. One that was due meanwhile can still follow it, and must repeat this. */
-  #closedAtSequence: number | undefined;
   readonly #flushSoon = new Set<MaintainedLog>();
   /**
    * Numbers of the logs that may have entries to flush. After a crash memory is short until thousands of logs know
@@ -311,14 +307,13 @@ export class Flusher {
       },
       (logCount) => {
         const firstSequence = slots.firstSequenceOf(generation);
-        if (state === 'closing') this.#closedAtSequence = walSequence();
         const head = {
           salt: salt.toString('hex'),
           // Without a file of that generation, only future commits are needed.
           generation: firstSequence === undefined ? generation + 1 : generation,
           firstSequence: firstSequence ?? nextSequence,
           nextLogNumber: nextLogNumber(),
-          closedAtSequence: this.#closedAtSequence ?? this.#options.closedAtSequence,
+          closedAtSequence: walSequence(),
           logCount,
         };
         // The checkpoint depends on frames written before it, such as the entry of an applied membership.

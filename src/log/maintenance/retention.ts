@@ -8,13 +8,11 @@ import type { LogSettings, Offset, TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import type { DelayedRemovals } from './delayed-removals.ts';
 import type { Flusher } from './flusher.ts';
-import type { SegmentRemoval } from './segment-removal.ts';
 
 export interface RetentionOptions {
   readonly disk: Disk;
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
-  readonly removal: SegmentRemoval;
   readonly removals: DelayedRemovals;
   readonly space: DiskSpace;
 }
@@ -29,7 +27,7 @@ export class Retention {
 
   /** Removes what was expired at `asOfMs`; without that, only files without readable records. Errors: DiskError, LogError. */
   async apply(log: UnifiedLog, asOfMs: TimestampMs | undefined): Promise<void> {
-    const { writer, disk, flusher, removal, removals, space } = this.#options;
+    const { writer, disk, flusher, removals, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
     if (segments.mayHaveStrays) {
@@ -43,31 +41,31 @@ export class Retention {
     // checkpoint: then only the older ones are removed.
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
     if (isCheckpointDue && flusher.diskFull === undefined) await queue.run(() => flusher.writeCheckpoint('open'));
-    const dropped = await queue.run(async () => segments.dropDead((segment) => writer.isReferenced(segment)));
-    await removal.remove(log, dropped);
+    await log.owner.dropDead();
     if (!space.isShort) return;
     // If this has freed enough, the next logs keep their local copies.
     await removals.hurry();
     await space.measure();
   }
 
-  async #forgetOwnEntries({ segments }: UnifiedLog): Promise<void> {
+  async #forgetOwnEntries({ segments, owner }: UnifiedLog): Promise<void> {
     const { writer, flusher, space } = this.#options;
     // This frees no space, so the extra runs for a full disk leave the entries to their readers.
     if (space.isShort || flusher.diskFull !== undefined) return;
     if (segments.open === undefined || !writer.rollPolicy.isFullOfOwnEntries(segments.open)) return;
-    await flusher.queue.run(async () => segments.forgetEntriesIfEmpty());
+    await owner.forgetOwnEntries();
   }
 
   async #expire(log: UnifiedLog, asOfMs: TimestampMs): Promise<void> {
     const { writer, flusher, space } = this.#options;
-    const { start, isFinal } = await flusher.queue.run(() => decideStart(log, writer, asOfMs, space.isShort));
-    // The log start must be durable before files are removed. Wait for it outside the queue, which the write-ahead log
-    // may need for it.
-    if (start > log.segments.startOffset) {
+    await flusher.queue.run(() => closeExpired(log, writer, asOfMs));
+    const view = log.owner.view();
+    const { start, isFinal } = decideStart(log, asOfMs, space.isShort);
+    if (start <= log.segments.startOffset) return;
+    await log.owner.ifUnchanged(view, async () => {
       if (isFinal) await log.deleteRecordsBefore(start);
       await log.expireBefore(start);
-    }
+    });
   }
 }
 
@@ -77,16 +75,8 @@ interface Start {
   readonly isFinal: boolean;
 }
 
-/**
- * Returns the log start that retention requires. Flushes and rolls segments first, so it runs in the maintenance queue.
- * `isShort`: disk space is short, so segments that an object store has leave the node early.
- */
-async function decideStart(
-  log: UnifiedLog,
-  writer: SegmentWriter,
-  nowMs: TimestampMs,
-  isShort: boolean,
-): Promise<Start> {
+/** Flushes and closes segments, so that they can expire. Runs in the maintenance queue. */
+async function closeExpired(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<void> {
   const { segments } = log;
   try {
     if (isCopied(segments.settings) && log.flushedOffset < log.highWatermark) await writer.rollIfDue(log);
@@ -95,7 +85,14 @@ async function decideStart(
     // On a full disk, segments that exist can still expire, and freeing space is most important then.
     if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
   }
-  const { settings, startOffset, compactedTo } = segments;
+}
+
+/**
+ * Returns the log start that retention requires. `isShort`: disk space is short, so segments that an object store has
+ * leave the node early.
+ */
+function decideStart(log: UnifiedLog, nowMs: TimestampMs, isShort: boolean): Start {
+  const { settings, startOffset, compactedTo } = log.segments;
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
   const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
   const retained = startAfterRetention(log, nowMs, isShort && movesToStore(settings));

@@ -112,7 +112,7 @@ export class DirectSegmentWriter {
         if (entry.nextOffset !== entry.baseOffset) return undefined;
         continue;
       }
-      if (writer.rollPolicy.mustRoll(segments.settings, segment, entry, end)) return undefined;
+      if (writer.rollPolicy.mustRoll(segments.settings, segment, entry, end, false)) return undefined;
       batches.push({ entry, position: end });
       end += entry.sizeBytes;
     }

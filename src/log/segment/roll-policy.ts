@@ -1,8 +1,15 @@
 import { type Clock, type Random, randomBelow } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
-import type { LogSettings } from '../types.ts';
+import type { LogSettings, TimestampMs } from '../types.ts';
 import { baseOffsetFor, type Segment } from './segment.ts';
+
+/** The part of a log that decides whether its open segment may be closed. */
+interface Unflushed {
+  readonly isReplacing: boolean;
+  readonly removed: boolean;
+  unflushed(): Iterable<TailEntry>;
+}
 
 /**
  * Decides when a log begins a new segment (Kafka's segment.bytes, segment.ms, segment.jitter.ms, segment.index.bytes).
@@ -28,8 +35,12 @@ export class RollPolicy {
     return segment.ownEntries.length >= this.#ownEntriesMax;
   }
 
-  /** Whether `entry` must go to the next segment, if `segment` has `sizeBytes` before it. */
-  mustRoll(settings: LogSettings, segment: Segment, entry: TailEntry, sizeBytes: number): boolean {
+  /**
+   * Whether `entry` must go to the next segment, if `segment` has `sizeBytes` before it. `hasMoved`: an entry since its
+   * last batch has moved the end of the log to a later offset.
+   */
+  mustRoll(settings: LogSettings, segment: Segment, entry: TailEntry, sizeBytes: number, hasMoved: boolean): boolean {
+    if (hasMoved && entry.kind === EntryKind.Data) return true;
     if (entry.segmentBase !== -1) return entry.segmentBase !== segment.baseOffset;
     if (entry.kind !== EntryKind.Data) return false;
     // No limit applies before the first batch: the next segment would have the same base offset, and so the same file.
@@ -43,11 +54,25 @@ export class RollPolicy {
       segment.firstTimestamp >= 0 && entry.maxTimestamp >= 0
         ? entry.maxTimestamp - segment.firstTimestamp
         : this.#clock.wallMs() - segment.createdMs;
-    return ageMs > this.ageMsMax(settings, segment);
+    return ageMs > this.#ageMsMax(settings, segment);
+  }
+
+  /** Whether `segment` may be closed without waiting for a batch that must go to the next one. */
+  mayClose(log: Unflushed, segment: Segment): boolean {
+    // Another topic may have the folder of a deleted log. And a crash would bring back references to truncated entries.
+    if (log.removed || log.isReplacing || segment.sizeBytes === 0) return false;
+    for (const { kind, segmentBase } of log.unflushed()) if (kind === EntryKind.Data) return segmentBase === -1;
+    return true;
+  }
+
+  /** When the open segment has been open for `segment.ms`; Infinity if it has no records. */
+  dueMs(settings: LogSettings, open: Segment | undefined): TimestampMs {
+    if (open === undefined || open.sizeBytes === 0) return Number.POSITIVE_INFINITY;
+    return open.createdMs + this.#ageMsMax(settings, open);
   }
 
   /** How long `segment` may be open. */
-  ageMsMax(settings: LogSettings, segment: Segment): number {
+  #ageMsMax(settings: LogSettings, segment: Segment): number {
     const { segmentMsMax, cleanupCompact, maxCompactionLagMs } = settings;
     if (segmentMsMax < 0) return Number.POSITIVE_INFINITY;
     // The open segment is not compacted, so it must not stay open for longer than records may wait for compaction.

@@ -1,7 +1,9 @@
-import type { Disk } from '../disk/disk.ts';
+import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { SEGMENT_SUFFIXES, type Segment } from './segment.ts';
 import type { SegmentSet } from './segment-set.ts';
+
+const REMOVED_SUFFIX = '.deleted';
 
 type Segments = Pick<SegmentSet, 'folder' | 'all'>;
 
@@ -37,11 +39,41 @@ export async function removeReplaced(
   replaced: readonly Segment[],
 ): Promise<void> {
   const present = new Set(segments.all.map((segment) => segment.path));
-  for (const segment of replaced) {
-    if (present.has(segment.path)) continue;
-    for (const suffix of SEGMENT_SUFFIXES) {
-      await disk.remove(segment.filePath(suffix));
-      await files.forget(segment.filePath(suffix));
-    }
+  for (const segment of replaced) if (!present.has(segment.path)) await removeFiles(disk, files, segment);
+}
+
+/** Removes the files of a segment that is not in the log. Errors: DiskError. */
+export async function removeFiles(disk: Disk, files: FileCache, segment: Segment): Promise<void> {
+  for (const suffix of SEGMENT_SUFFIXES) {
+    await disk.remove(segment.filePath(suffix));
+    await files.forget(segment.filePath(suffix));
+  }
+}
+
+/**
+ * Renames the `.log` file of a segment that is no longer in the log, and removes its other files. Returns the new
+ * paths, to be removed when nobody can need them any more.
+ */
+export async function setSegmentAside(disk: Disk, files: FileCache, segment: Segment): Promise<readonly string[]> {
+  const aside: string[] = [];
+  for (const suffix of SEGMENT_SUFFIXES) {
+    const path = segment.filePath(suffix);
+    // A segment from compaction or a snapshot may have taken the name, and been removed since.
+    if (suffix === '.log' && (await exists(disk, path))) {
+      await disk.rename(path, path + REMOVED_SUFFIX);
+      aside.push(path + REMOVED_SUFFIX);
+    } else await disk.remove(path);
+    await files.forget(path);
+  }
+  return aside;
+}
+
+async function exists(disk: Disk, path: string): Promise<boolean> {
+  try {
+    await (await disk.open(path, {})).close();
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError && error.code === 'ENOENT') return false;
+    throw error;
   }
 }

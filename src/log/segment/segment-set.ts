@@ -7,7 +7,7 @@ import type { SegmentImage } from '../state/segment-image.ts';
 import type { MemoryTail } from '../tail/memory-tail.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LeaderEpoch, LogSettings, Offset } from '../types.ts';
-import { Segment } from './segment.ts';
+import { Segment, type Unfinished } from './segment.ts';
 import { StableReads } from './stable-reads.ts';
 
 /**
@@ -40,8 +40,8 @@ export function isNeededWhole({ remote, cleanOffset }: Pick<LogFacts, 'remote' |
 }
 
 /**
- * The segments of one log, and where the log starts. A caller that changes them makes the change durable first:
- * `LogStart`, `Swap` and `Install` frames of the write-ahead log repeat it at the next start.
+ * The segments of one log, and where the log starts. `SegmentWriter` adds segments. Only `SegmentOwner` takes any away,
+ * and replay, which repeats its `LogStart`, `Swap` and `Install` frames.
  */
 export class SegmentSet {
   /** Folder of the files. */
@@ -55,7 +55,7 @@ export class SegmentSet {
   deletedOffset: Offset;
   /** The log is compacted below this offset, and dirty from here on. */
   cleanOffset: Offset;
-  /** Number of compactions so far, which is part of the file names that compaction uses. */
+  /** Grows with each swap, and is at least the number in the names of its files. */
   cleanCount: number;
   /** Number of snapshots installed so far, which is part of the names of their files. */
   installCount: number;
@@ -63,8 +63,6 @@ export class SegmentSet {
   directWrite: Promise<void> | undefined;
   /** Set while `SegmentWriter` writes to the segments; nobody else may then. */
   isBeingFlushed = false;
-  /** Set while compaction writes files for this log. */
-  isBeingCleaned = false;
   /** Set while a snapshot is received for this log. */
   isBeingReceived = false;
   /**
@@ -72,8 +70,8 @@ export class SegmentSet {
    * whether a failed snapshot took effect.
    */
   lastReceived = 0;
-  /** Set while a compacted segment is replacing others. */
-  swapping: Promise<void> | undefined;
+  /** Set while the frame of a swap is written. */
+  isSwapping = false;
   readonly reads = new StableReads();
 
   readonly #tail: MemoryTail;
@@ -85,8 +83,8 @@ export class SegmentSet {
   #earlierBytes = 0;
   #firstIndex: Index;
   #startOffset: Offset;
-  /** For each reader that still needs the files: it does so from this offset on. */
-  #pins: readonly Offset[] = NO_ITEMS;
+  #drafts: readonly number[] = NO_ITEMS;
+  #lastDraft = 0;
 
   /** `tail` and `state` are those of `image`. `blockBytes`: see Disk. */
   constructor(
@@ -171,7 +169,7 @@ export class SegmentSet {
   forgetEntriesIfEmpty(): void {
     const { open } = this;
     if (open === undefined || this.#all.length > 1 || open.sizeBytes > 0 || open.directTo > 0) return;
-    if (this.directWrite !== undefined || this.#pins.length > 0) return;
+    if (this.directWrite !== undefined) return;
     const ownEntries = open.ownEntries.slice(-1);
     this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex, ownEntries })]);
   }
@@ -196,11 +194,8 @@ export class SegmentSet {
 
   /** Removes dead segments from the log, up to the first that is needed. The caller removes their files. */
   dropDead(isNeeded: (segment: Segment) => boolean): readonly Segment[] {
-    // The frame that is being written may name them.
-    if (this.swapping !== undefined) return NO_ITEMS;
     const all = this.dead();
-    const pinnedFrom = Math.min(...this.#pins);
-    const needed = all.findIndex((segment) => segment.nextOffset > pinnedFrom || isNeeded(segment));
+    const needed = all.findIndex(isNeeded);
     const dead = needed === -1 ? all : all.slice(0, needed);
     if (dead.length > 0) this.#replaceAll(this.#all.slice(dead.length));
     return dead;
@@ -269,33 +264,26 @@ export class SegmentSet {
 
   // --- replacing segments ---
 
-  /** Numbers in the names of files that are being written by compaction and for a snapshot; 0 if there are none. */
-  get unfinished(): { readonly clean: number; readonly install: number } {
-    return {
-      clean: this.isBeingCleaned ? this.cleanCount + 1 : 0,
-      install: this.isBeingReceived ? this.lastReceived : 0,
-    };
+  get unfinished(): Unfinished {
+    return { drafts: this.#drafts, install: this.isBeingReceived ? this.lastReceived : 0 };
   }
 
-  /** Whether another node is reading files of the log, so that none may be removed or replaced. */
-  get isPinned(): boolean {
-    return this.#pins.length > 0;
+  /** Returns a new number for the file names of a segment that is to replace others. */
+  beginDraft(): number {
+    this.#lastDraft = Math.max(this.#lastDraft, this.cleanCount) + 1;
+    this.#drafts = [...this.#drafts, this.#lastDraft];
+    return this.#lastDraft;
   }
 
-  /** `from`: segments before this offset can be removed. */
-  pin(from: Offset = 0): void {
-    this.#pins = [...this.#pins, from];
+  /** The files with this number are in the log, or not needed. */
+  endDraft(number: number): void {
+    this.#drafts = this.#drafts.filter((each) => each !== number);
   }
 
-  /** `from`: as given to `pin`. */
-  unpin(from: Offset = 0): void {
-    this.#pins = this.#pins.toSpliced(this.#pins.indexOf(from), 1);
-  }
-
-  /** Whether the log has these very segments, not only ones with their names, as it can after a snapshot. */
+  /** Whether the log has these very neighbours, not only segments with their names. */
   holds(group: readonly Segment[]): boolean {
-    const at = this.#all.indexOf(group[0]!);
-    return at !== -1 && group.every((segment, step) => this.#all[at + step] === segment);
+    const at = this.#all.findIndex(({ id }) => id === group[0]?.id);
+    return group.every(({ id }, step) => this.#all[at + step]?.id === id);
   }
 
   /**
@@ -309,7 +297,7 @@ export class SegmentSet {
     return at !== -1 && bases.every((base, step) => this.#all[at + step]?.baseOffset === base);
   }
 
-  /** Replaces segments by a compacted one; returns false if they are no longer all in the log. */
+  /** Replaces segments by a compacted or repaired one; returns false if they are no longer all in the log. */
   swap(swap: SegmentSwap): boolean {
     if (!this.#canSwap(swap)) return false;
     const { bases, replacement, cleanOffset, cleanCount } = swap;

@@ -1,6 +1,6 @@
 import { assert, type Clock, type Random } from '../../base/index.ts';
-import { EntryKind } from '../../raft/index.ts';
-import type { Disk } from '../disk/disk.ts';
+import { EntryKind, type Index } from '../../raft/index.ts';
+import type { Disk, DiskFile } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
@@ -26,6 +26,7 @@ export type FlushExtent = 'all' | 'whole-blocks';
 
 /** The part of an `EntryLog` that flushes need. */
 interface FlushableEntries {
+  readonly lastIndex: Index;
   readonly flushedOffset: Offset;
   readonly isReplacing: boolean;
   readonly removed: boolean;
@@ -86,9 +87,11 @@ export class SegmentWriter {
    */
   async flush(log: FlushableLog, extent: FlushExtent = 'all'): Promise<void> {
     await this.#alone(log, async () => {
+      // On a slow disk, a busy log would otherwise keep the maintenance queue to itself.
+      const { lastIndex } = log.entryLog;
       for (;;) {
         const entries = log.entryLog.flushable(STAGING_BYTES);
-        if (entries.length === 0) return;
+        if (entries.length === 0 || entries[0]!.index > lastIndex) return;
         const segment = await this.#segmentFor(log, entries[0]!, extent);
         // Cached entries of a busy log are written directly from now on.
         const isAwaited =
@@ -113,17 +116,14 @@ export class SegmentWriter {
    */
   async roll(log: FlushableLog): Promise<void> {
     await this.#alone(log, async () => {
-      // Another topic may have the folder of a deleted log.
-      if (log.entryLog.removed) return;
-      if (log.entryLog.isReplacing || (firstBatch(log)?.segmentBase ?? -1) !== -1) return;
-      if (log.segments.open?.sizeBytes) await this.#seal(log, log.segments.open);
+      const { open } = log.segments;
+      if (open !== undefined && this.rollPolicy.mayClose(log.entryLog, open)) await this.#seal(log, open);
     });
   }
 
-  /** When the open segment has been open for `segment.ms`; Infinity if it has no records. */
+  /** See RollPolicy. */
   dueMs({ open, settings }: SegmentSet): TimestampMs {
-    if (open === undefined || open.sizeBytes === 0) return Number.POSITIVE_INFINITY;
-    return open.createdMs + this.rollPolicy.ageMsMax(settings, open);
+    return this.rollPolicy.dueMs(settings, open);
   }
 
   /**
@@ -145,16 +145,22 @@ export class SegmentWriter {
     }
   }
 
-  async #seal({ entryLog, segments }: FlushableLog, segment: Segment): Promise<void> {
-    // The file is cut at its flushed end, and the write-ahead log has only references to the batches behind that.
+  /** Removes what a crash or truncated entries have left in the file of `segment`, behind its end. */
+  async #cut({ entryLog, segments }: FlushableLog, segment: Segment, file: DiskFile): Promise<void> {
+    const sizeBytes = await file.sizeBytes();
+    const isShared = segments.all.some((other) => other !== segment && other.path === segment.path);
+    assert(!isShared, 'a file that is cut belongs to no other segment');
+    // The write-ahead log has only references to these batches.
     for (const { segmentBase } of entryLog.unflushed())
-      assert(segmentBase !== segment.baseOffset, 'no unflushed entry lies in a segment that is sealed');
+      assert(segmentBase !== segment.baseOffset, 'no unflushed entry lies in a file that is cut');
+    if (sizeBytes > segment.sizeBytes) await file.truncate(segment.sizeBytes);
+  }
+
+  async #seal(log: FlushableLog, segment: Segment): Promise<void> {
+    const { segments } = log;
     const index = await completeIndex(this.#options.files, segment, segments.settings.indexIntervalBytes);
     if (segment.maxTimestamp >= 0) index.addTime(segment.maxTimestamp, segment.maxTimestampOffset);
-    await this.#options.files.use(segment.path, {}, async (file) => {
-      // Bytes behind the end may be left over from before a crash.
-      if ((await file.sizeBytes()) > segment.sizeBytes) await file.truncate(segment.sizeBytes);
-    });
+    await this.#options.files.use(segment.path, {}, (file) => this.#cut(log, segment, file));
     this.unsynced.add(segment.path);
     await writeIndexFiles(this.#options.files, segment, index);
     segment.sealed = true;
@@ -199,8 +205,8 @@ export class SegmentWriter {
     const { segments } = log;
     const { open, folder } = segments;
     if (open !== undefined) {
-      const continues = entry.kind !== EntryKind.Data || open.nextOffset >= log.entryLog.flushedOffset;
-      if (continues && !this.rollPolicy.mustRoll(segments.settings, open, entry, open.sizeBytes)) return open;
+      const hasMoved = open.nextOffset < log.entryLog.flushedOffset;
+      if (!this.rollPolicy.mustRoll(segments.settings, open, entry, open.sizeBytes, hasMoved)) return open;
       await this.#seal(log, open);
     }
     const { clock, disk } = this.#options;
@@ -221,7 +227,7 @@ export class SegmentWriter {
     await disk.makeFolder(folder);
     await this.#options.files.use(segment.path, { create: true }, async (file) => {
       // Otherwise an existing file is left over from before a crash, and not needed.
-      if (referredBase !== baseOffset && (await file.sizeBytes()) > 0) await file.truncate(0);
+      if (referredBase !== baseOffset) await this.#cut(log, segment, file);
     });
     this.unsynced.addFolder('');
     this.unsynced.addFolder(folder);
@@ -238,10 +244,9 @@ export class SegmentWriter {
     let hasMoved = false;
     for (let at = 1; at < entries.length; at++) {
       const before = entries[at - 1]!;
-      // The log continues at a later offset: its segment begins there.
       hasMoved ||= before.kind !== EntryKind.Data && before.nextOffset !== before.baseOffset;
-      if (hasMoved && entries[at]!.kind === EntryKind.Data) return entries.slice(0, at);
-      if (this.rollPolicy.mustRoll(segments.settings, segment, entries[at]!, sizeBytes)) return entries.slice(0, at);
+      if (this.rollPolicy.mustRoll(segments.settings, segment, entries[at]!, sizeBytes, hasMoved))
+        return entries.slice(0, at);
       sizeBytes += entries[at]!.sizeBytes;
     }
     return entries;

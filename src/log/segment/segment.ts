@@ -22,9 +22,14 @@ export function segmentPath(folder: string, baseOffset: Offset): string {
   return `${folder}/${segmentFileName(baseOffset, '.log')}`;
 }
 
-/** Whether the file belongs to a running compaction or import with this number. */
-export function isUnfinished(name: string, number: { readonly clean: number; readonly install: number }): boolean {
-  return name.endsWith(`.${number.clean}${CLEANED}`) || name.endsWith(`.${number.install}${RECEIVED}`);
+/** The numbers in the names of files that are being written: by compaction or repairs, and for a snapshot. */
+export interface Unfinished {
+  readonly drafts: readonly number[];
+  readonly install: number;
+}
+
+export function isUnfinished(name: string, { drafts, install }: Unfinished): boolean {
+  return drafts.some((draft) => name.endsWith(`.${draft}${CLEANED}`)) || name.endsWith(`.${install}${RECEIVED}`);
 }
 
 /**
@@ -35,8 +40,12 @@ export function baseOffsetFor(offset: Offset, batch: TailEntry): Offset {
   return batch.nextOffset - offset <= 0x7fff_ffff ? offset : batch.baseOffset;
 }
 
+let lastId = 0;
+
 /** A segment: a file of whole batches, named after its first offset. */
 export class Segment {
+  /** Never reused in this process, unlike the name, which a compacted or received segment takes over. Not stored. */
+  readonly id = ++lastId;
   readonly baseOffset: Offset;
   readonly firstIndex: Index;
   readonly createdMs: TimestampMs;

@@ -1,5 +1,6 @@
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { BatchPlace, LogReader } from '../log-reader.ts';
+import type { Pin } from '../segment/pins.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { Chunk } from '../segment/segment-chunk.ts';
 import type { SegmentCopy } from '../segment-copies.ts';
@@ -16,6 +17,7 @@ export class CopiedSegment implements SegmentCopy {
   readonly createdMs: TimestampMs;
   readonly abortedTransactions: readonly AbortedRange[];
   readonly #reader: LogReader;
+  readonly #pin: Pin;
   readonly #segment: Segment;
   readonly #start: number;
   readonly #end: BatchPlace;
@@ -24,6 +26,7 @@ export class CopiedSegment implements SegmentCopy {
   /** Copies the batches from `start` to `end`. */
   constructor(
     reader: LogReader,
+    pin: Pin,
     segment: Segment,
     start: BatchPlace,
     end: BatchPlace,
@@ -37,6 +40,7 @@ export class CopiedSegment implements SegmentCopy {
     this.createdMs = segment.createdMs;
     this.abortedTransactions = abortedTransactions;
     this.#reader = reader;
+    this.#pin = pin;
     this.#segment = segment;
     this.#start = start.position;
     this.#end = end;
@@ -46,12 +50,13 @@ export class CopiedSegment implements SegmentCopy {
   async from(offset: Offset): Promise<SegmentCopy> {
     const start = await this.#reader.placeOf(this.#segment, offset);
     const aborted = this.abortedTransactions.filter(({ lastOffset }) => lastOffset >= start.offset);
-    return new CopiedSegment(this.#reader, this.#segment, start, this.#end, aborted);
+    return new CopiedSegment(this.#reader, this.#pin, this.#segment, start, this.#end, aborted);
   }
 
   async read(position: number): Promise<Chunk> {
     const length = Math.min(READ_BYTES_MAX, this.sizeBytes - position);
     await this.#verifyTo(this.#start + position + length);
+    this.#pin.progress();
     return this.#reader.readPiece(this.#segment, this.#start + position, length);
   }
 }

@@ -3,6 +3,7 @@ import type { Index, MembershipConfig, Term } from '../../raft/index.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotSegment } from '../raft-log-storage.ts';
+import type { Pin } from '../segment/pins.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { SnapshotManifest } from './snapshot-manifest.ts';
 
@@ -14,21 +15,15 @@ export class LogExport implements LogSnapshot {
   readonly manifest: Buffer;
   readonly segments: readonly SnapshotSegment[];
   readonly #reader: LogReader;
-  readonly #unpin: () => void;
+  readonly #pin: Pin;
   readonly #files: readonly Segment[];
   readonly #verifiers = new Map<number, (position: number) => Promise<unknown>>();
   #isReleased = false;
 
-  /** `files`: the segments of the manifest, in its order, pinned until `unpin`. `encoded`: the manifest. */
-  constructor(
-    reader: LogReader,
-    unpin: () => void,
-    manifest: SnapshotManifest,
-    files: readonly Segment[],
-    encoded: Buffer,
-  ) {
+  /** `files`: the segments of the manifest, in its order, which `pin` keeps. `encoded`: the manifest. */
+  constructor(reader: LogReader, pin: Pin, manifest: SnapshotManifest, files: readonly Segment[], encoded: Buffer) {
     this.#reader = reader;
-    this.#unpin = unpin;
+    this.#pin = pin;
     this.#files = files;
     this.index = manifest.index;
     this.term = manifest.term;
@@ -55,12 +50,13 @@ export class LogExport implements LogSnapshot {
       piece.bytes.copy(bytes, at);
       piece.release();
     }
+    this.#pin.progress();
     return bytes;
   }
 
   release(): void {
     assert(!this.#isReleased, 'a snapshot is released once');
     this.#isReleased = true;
-    this.#unpin();
+    this.#pin.release();
   }
 }

@@ -2,14 +2,13 @@ import { Steps } from '../../base/index.ts';
 import type { HardState, Index } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
-import { NoteItem } from '../entries/log-items.ts';
 import { toLogError } from '../errors.ts';
 import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
-import { finishSwaps, removeReplaced } from '../segment/segment-names.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
+import type { SegmentOwner } from '../segment-owner.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
@@ -31,6 +30,7 @@ import {
 export interface SnapshottedLog {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
+  readonly owner: SegmentOwner;
   readonly reader: LogReader;
   facts(): LogFacts;
 }
@@ -60,33 +60,28 @@ export class LogSnapshots {
 
   /** See RaftLogStorage.exportSnapshot. */
   async export(): Promise<LogSnapshot> {
-    const { entryLog, segments, reader } = this.#log;
+    const { entryLog, owner, reader } = this.#log;
     entryLog.throwIfFailed();
-    segments.pin();
+    const whole = owner.pin();
     try {
-      await segments.swapping;
+      await owner.settled();
       const { manifest, files } = await this.#context.maintain(() => this.#describe());
       const encoded = await encodeManifest(manifest, this.#newSteps());
       // Otherwise one snapshot after another would keep expired segments for good.
-      const unpin = this.#pin(files[0]?.baseOffset ?? manifest.endOffset);
-      return new LogExport(reader, unpin, manifest, files, encoded);
+      const pin = owner.pin(files[0]?.baseOffset ?? manifest.endOffset);
+      return new LogExport(reader, pin, manifest, files, encoded);
     } catch (error) {
       throw toLogError(error, entryLog.name);
     } finally {
-      segments.unpin();
+      whole.release();
     }
   }
 
   /** See RaftLogStorage.keepEntries. */
   keepEntries(from: Index): () => void {
-    const { entryLog, segments } = this.#log;
-    return this.#pin(segments.all.find(({ lastIndex }) => lastIndex >= from)?.baseOffset ?? entryLog.flushedOffset);
-  }
-
-  #pin(from: Offset): () => void {
-    const { segments } = this.#log;
-    segments.pin(from);
-    return () => segments.unpin(from);
+    const { entryLog, segments, owner } = this.#log;
+    const first = segments.all.find(({ lastIndex }) => lastIndex >= from);
+    return owner.pin(first?.baseOffset ?? entryLog.flushedOffset).release;
   }
 
   /** Returns the state of the log as far as it is flushed, and its segments. */
@@ -119,16 +114,11 @@ export class LogSnapshots {
 
   /** See PartitionLog.copySegments. */
   async copySegments(from: Offset, withOpen = false): Promise<SegmentCopies> {
-    const { entryLog, segments, reader } = this.#log;
+    const { entryLog, segments, owner, reader } = this.#log;
     entryLog.throwIfFailed();
-    segments.pin(from);
-    let isPinned = true;
-    const release = (): void => {
-      if (isPinned) segments.unpin(from);
-      isPinned = false;
-    };
+    const pin = owner.pin(from);
     try {
-      await segments.swapping;
+      await owner.settled();
       const { maintain, writer } = this.#context;
       const mayClose = entryLog.unflushedBytes > segments.settings.segmentBytesMax;
       if (withOpen || mayClose) await maintain(() => writer.flush(this.#log));
@@ -137,11 +127,11 @@ export class LogSnapshots {
         const end = toOffset === whole.offset ? whole : await reader.placeOf(segment, toOffset);
         const start = await reader.placeOf(segment, fromOffset);
         if (start.position >= end.position) break;
-        copies.push(new CopiedSegment(reader, segment, start, end, aborted));
+        copies.push(new CopiedSegment(reader, pin, segment, start, end, aborted));
       }
-      return { segments: copies, release };
+      return { segments: copies, release: pin.release };
     } catch (error) {
-      release();
+      pin.release();
       throw toLogError(error, entryLog.name);
     }
   }
@@ -252,21 +242,12 @@ export class LogSnapshots {
     };
     const image = imageFrom(manifest, own, received);
     const { producers, ...state } = image;
-    let old: readonly Segment[] = [];
     try {
       const payload = await encodeWithProducers(state, producers, this.#newSteps());
-      entryLog.throwIfFailed();
-      await entryLog.pushNote(
-        (callbacks) => NoteItem.install(entryLog, entryLog.number, payload, callbacks),
-        () => {
-          old = segments.all;
-          this.apply(image, received);
-        },
-      );
+      await this.#log.owner.install(payload, () => this.apply(image, received));
     } finally {
       entryLog.isBeingReplaced = false;
     }
-    void this.#takeNames(old);
   }
 
   /** Replaces the state of the log by `image`. `received`: its segments; undefined during replay. */
@@ -285,29 +266,5 @@ export class LogSnapshots {
 
   #newSteps(): Steps {
     return new Steps(this.#context.clock, this.#context.defer);
-  }
-
-  /**
-   * Renames the files of installed segments to their final names, and removes those of `old` that were not replaced.
-   */
-  async #takeNames(old: readonly Segment[]): Promise<void> {
-    const { disk, files, logger, maintain, syncWal, writer } = this.#context;
-    const { entryLog, segments } = this.#log;
-    try {
-      await maintain(async () => {
-        await syncWal();
-        // No file may have unsynced writes when its name changes.
-        await writer.unsynced.sync();
-        await segments.reads.whileRenaming(() => finishSwaps(disk, files, segments));
-        for (const segment of old) writer.forget(segment.path);
-        await removeReplaced(disk, files, segments, old);
-      });
-    } catch (error) {
-      const { topic, partition } = entryLog.id;
-      logger.warn(
-        { topic, partition, err: error },
-        'the files of a snapshot keep their temporary names until the next start',
-      );
-    }
   }
 }

@@ -25,7 +25,7 @@ export interface ReplayStart {
   readonly salt: Buffer;
   readonly generation: number;
   readonly firstSequence: number;
-  /** All commits before this one were synced by an orderly stop; null if none is known. */
+  /** All commits before this one were synced before the checkpoint; null if that is unknown. */
   readonly closedAtSequence: number | null;
 }
 
@@ -57,9 +57,9 @@ interface FoundSlot {
  * Replays the write-ahead log from `start` to its end.
  *
  * An incomplete commit ends the log if no valid one follows: the node died while writing it, and it was never
- * acknowledged. If one follows, or an orderly stop did, the commit had been synced, so it is damaged. That concerns
+ * acknowledged. If one follows, or the checkpoint did, the commit had been synced, so it is damaged. That concerns
  * single logs if its frames can be read, else the node: then it throws LogError('damaged'). Without sync, a power loss
- * can take any commit since that stop: the first incomplete one ends the log, and those behind it are erased.
+ * can take any commit since the checkpoint: the first incomplete one ends the log, and those behind it are erased.
  */
 export async function replayWal(
   disk: Disk,
@@ -125,7 +125,7 @@ class Replay {
         return { found, content };
       }
     }
-    this.#assertStopIsReached();
+    this.#assertCheckpointIsReached();
     await this.#assertNothingFollows(generation);
     return undefined;
   }
@@ -207,7 +207,7 @@ class Replay {
     return readStart(this.#disk, found.slot, this.#content.subarray(0, found.slot.sizeBytes));
   }
 
-  /** Whether an orderly stop, or the next commit, proves that this one had been synced. */
+  /** Whether the checkpoint, or the next commit, proves that this one had been synced. */
   async #wasSynced(found: FoundSlot, content: Buffer, at: number, header: CommitHeader): Promise<boolean> {
     const end = at + commitBytes(header);
     const next = this.#slots.syncsWrites ? this.#headerAt(found, content, end) : undefined;
@@ -226,13 +226,13 @@ class Replay {
     return false;
   }
 
-  #assertStopIsReached(): void {
+  #assertCheckpointIsReached(): void {
     const last = (this.#start.closedAtSequence ?? 0) - 1;
     // Releases up to 0.4.0 begin replay at 0 after a stop without any commit.
     if (Math.max(1, this.#sequence) > last) return;
     throw new LogError(
       'damaged',
-      `the write-ahead log is damaged: it had commits up to ${last} when the server was stopped, but commit ` +
+      `the write-ahead log is damaged: it had commits up to ${last} at the last checkpoint, but commit ` +
         `${this.#sequence} cannot be read in ${this.#disk.description}/${WAL_FOLDER}. ` +
         'Put back files that were removed there, or see "The write-ahead log is refused" in the runbook',
     );

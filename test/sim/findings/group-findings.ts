@@ -12,8 +12,8 @@ const STARTS_IN_TERM_0: Edit = { file: 'sim/placement.ts', from: 'openEmpty(this
 function sealsWhenFull(condition: string): Edit {
   return {
     file: 'src/log/segment/segment-writer.ts',
-    from: 'if (continues && ',
-    to: `if (continues && !(${condition} && this.rollPolicy.isFullOfOwnEntries(open)) && `,
+    from: 'if (!this.rollPolicy.mustRoll(segments.settings, open, ',
+    to: `if (!(${condition} && this.rollPolicy.isFullOfOwnEntries(open)) && !this.rollPolicy.mustRoll(segments.settings, open, `,
   };
 }
 
@@ -81,13 +81,13 @@ export const groupFindings: readonly Finding[] = [
     edits: [
       {
         file: 'src/log/segment/segment-set.ts',
-        from: 'this.#all.indexOf(group[0]!)',
-        to: 'this.#all.findIndex(({ baseOffset }) => baseOffset === group[0]!.baseOffset)',
+        from: '({ id }) => id === group[0]?.id',
+        to: '({ baseOffset }) => baseOffset === group[0]?.baseOffset',
       },
       {
         file: 'src/log/segment/segment-set.ts',
-        from: 'this.#all[at + step] === segment',
-        to: 'this.#all[at + step]?.baseOffset === segment.baseOffset',
+        from: '({ id }, step) => this.#all[at + step]?.id === id',
+        to: '({ baseOffset }, step) => this.#all[at + step]?.baseOffset === baseOffset',
       },
     ],
   },
@@ -97,16 +97,25 @@ export const groupFindings: readonly Finding[] = [
     layer: 'log',
     firstSeed: 26,
     edits: [
-      { file: 'src/log/segment/segment-set.ts', from: 'if (this.swapping !== undefined) return NO_ITEMS;', to: '' },
       {
-        file: 'src/log/unified-log.ts',
+        file: 'src/log/segment-owner.ts',
+        from: 'return this.#inTurn(async () => {\n      const dropped',
+        to: 'return ((change) => change())(async () => {\n      const dropped',
+      },
+      {
+        file: 'src/log/segment-owner.ts',
+        from: 'return this.#inTurn(async () => {\n      if (this.#holds(read))',
+        to: 'return ((change) => change())(async () => {\n      if (this.#holds(read))',
+      },
+      {
+        file: 'src/log/segment-owner.ts',
         from: "assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay')",
         to: 'void segments.swap(swap)',
       },
       {
-        file: 'src/log/unified-log.ts',
-        from: 'segments.swapping = undefined;\n    }\n    return true;',
-        to: 'segments.swapping = undefined;\n    }\n    return segments.cleanCount === swap.cleanCount;',
+        file: 'src/log/segment-owner.ts',
+        from: 'await this.#swap(rewrite, target);',
+        to: 'await this.#swap(rewrite, target);\nmayBeInLog &&= segments.cleanCount >= swapNumber;',
       },
     ],
   },

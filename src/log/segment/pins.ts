@@ -1,0 +1,42 @@
+import { type Clock, NO_ITEMS } from '../../base/index.ts';
+import type { Offset } from '../types.ts';
+
+/** A reader that gets no further for this long must not hold up retention and compaction. */
+export const PIN_IDLE_MS_MAX = 300_000;
+
+/** Keeps segments in the log for a reader. Once it has lapsed, reads of segments that have left fail. */
+export interface Pin {
+  /** Extends the pin. To be called only when bytes of the segments were read. */
+  progress(): void;
+  /** May be called more than once. */
+  release(): void;
+}
+
+/** The readers that need files of a log. */
+export class Pins {
+  readonly #clock: Clock;
+  #all: readonly { readonly from: Offset; readonly untilMs: number }[] = NO_ITEMS;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Segments with records from this offset on must stay; Infinity if nothing is pinned. */
+  get from(): Offset {
+    const nowMs = this.#clock.monotonicMs();
+    return Math.min(...this.#all.filter(({ untilMs }) => nowMs < untilMs).map(({ from }) => from));
+  }
+
+  add(from: Offset): Pin {
+    const pin = { from, untilMs: 0 };
+    const progress = (): void => {
+      pin.untilMs = this.#clock.monotonicMs() + PIN_IDLE_MS_MAX;
+    };
+    const release = (): void => {
+      this.#all = this.#all.filter((each) => each !== pin);
+    };
+    progress();
+    this.#all = [...this.#all, pin];
+    return { progress, release };
+  }
+}
