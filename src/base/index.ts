@@ -11,6 +11,7 @@ export { copyToShared } from './copy-to-shared.ts';
 export { type DiskState, type DiskStatus, describeDisk, isRefusingRecords, leadingTopics } from './disk-status.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
+export { systemErrorCode, volumeSize } from './file-system.ts';
 export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { forwardedFor } from './forwarded-for.ts';

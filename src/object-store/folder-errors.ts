@@ -1,3 +1,4 @@
+import { systemErrorCode } from '../base/index.ts';
 import { ObjectStoreError, type ObjectStoreFailure } from './types.ts';
 
 const CAUSES: Readonly<Record<string, readonly [reason: ObjectStoreFailure, advice: string]>> = {
@@ -16,8 +17,7 @@ const CAUSES: Readonly<Record<string, readonly [reason: ObjectStoreFailure, advi
 /** Explains an error of the file system. */
 export function folderError(error: unknown, doing: string, folder: string): ObjectStoreError {
   if (error instanceof ObjectStoreError) return error;
-  const { code = '', message } = error as NodeJS.ErrnoException;
-  const [reason, advice] = CAUSES[code] ?? ['unreachable', message];
+  const [reason, advice] = CAUSES[systemErrorCode(error) ?? ''] ?? ['unreachable', (error as Error).message];
   return new ObjectStoreError(reason, `Cannot ${doing} in the folder ${folder}: ${advice}.`, { cause: error });
 }
 

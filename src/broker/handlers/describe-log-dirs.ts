@@ -1,5 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { AclOperation, type ApiHandler } from '../../api/index.ts';
+import { volumeSize } from '../../base/index.ts';
 import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
 import {
   type DescribeLogDirsRequest,
@@ -45,8 +46,8 @@ export function describeLogDirsHandler(
 
 async function volumeOf(directory: string): Promise<Volume> {
   try {
-    const stats = await statfs(directory);
-    return { totalBytes: stats.blocks * stats.bsize, usableBytes: stats.bavail * stats.bsize };
+    const { totalBytes, freeBytes } = volumeSize(await statfs(directory));
+    return { totalBytes, usableBytes: freeBytes };
   } catch {
     // Not every file system reports its size; for Kafka's clients -1 means unknown.
     return UNKNOWN_VOLUME;

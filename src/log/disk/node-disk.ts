@@ -1,6 +1,6 @@
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { cannotSyncFolders } from '../../base/index.ts';
+import { cannotSyncFolders, volumeSize } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import {
   type Disk,
@@ -151,7 +151,7 @@ class NodeDisk implements Disk {
   async space(): Promise<DiskSize | undefined> {
     const stats = await fs.promises.statfs(this.#at('')).catch(() => undefined);
     if (stats === undefined || stats.blocks === 0) return undefined;
-    return { totalBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
+    return volumeSize(stats);
   }
 
   async #release(locked: LockedFolder): Promise<void> {

@@ -1,4 +1,5 @@
 import * as fs from 'node:fs';
+import { systemErrorCode } from '../../base/index.ts';
 import { DiskError, type DiskErrorCode, type DiskFile } from './disk.ts';
 
 const DIRECT_UNIT_BYTES = 512;
@@ -10,7 +11,7 @@ const NO_ROOM_CODES: ReadonlySet<string> = new Set(['EDQUOT', 'EMFILE', 'ENFILE'
 export function toDiskError(error: unknown, operation: string, path: string): DiskError {
   const system = error as NodeJS.ErrnoException;
   let code: DiskErrorCode = 'EIO';
-  if (NO_ROOM_CODES.has(system.code ?? '')) code = 'ENOSPC';
+  if (NO_ROOM_CODES.has(systemErrorCode(error) ?? '')) code = 'ENOSPC';
   else if (system.code === 'EPERM' || system.code === 'EROFS') code = 'EACCES';
   else if (system.code !== undefined && KNOWN_CODES.has(system.code)) code = system.code as DiskErrorCode;
   return new DiskError(code, `cannot ${operation} ${path}: ${reasonOf(system)}`, { cause: error });
@@ -18,6 +19,7 @@ export function toDiskError(error: unknown, operation: string, path: string): Di
 
 /** Omits the system call and its path, which may make sense only within this process. */
 export function reasonOf(error: Error): string {
+  if (systemErrorCode(error) === 'EDQUOT') return 'EDQUOT: the disk quota is used up';
   return error.message.replace(/, \w+ '.*'$/s, '');
 }
 

@@ -1,3 +1,5 @@
+import { systemErrorCode } from '../../base/index.ts';
+
 /**
  * Exit codes of the server process. Supervisors restart a process that exits with an error unless they are configured
  * otherwise, so errors that a restart cannot fix have a code of their own. It is 1 because invalid configuration has
@@ -33,7 +35,10 @@ const PASSING_CODES = new Set([
 /** The exit code of a start that failed. */
 export function exitCodeOfStart(error: Error): number {
   // The innermost cause has the error code of the operating system.
-  const code = chain(error).findLast((each) => each.code !== undefined)?.code ?? '';
+  const code =
+    chain(error)
+      .map(systemErrorCode)
+      .findLast((each) => each !== undefined) ?? '';
   return PASSING_CODES.has(code) ? ExitCode.StartAgain : ExitCode.NeedsOperator;
 }
 
@@ -45,7 +50,6 @@ export function exitCodeOfFailure(error: Error): number {
 }
 
 interface Cause {
-  readonly code?: string;
   /** Set by errors that would occur again after a restart. */
   readonly needsOperator?: boolean;
 }

@@ -1,4 +1,5 @@
 import { mkdirSync, statfsSync } from 'node:fs';
+import { volumeSize } from '../../../base/index.ts';
 
 /** Disk space left free for the log: a share of the disk, up to a maximum in bytes. */
 const FREE_SHARE = 0.05;
@@ -23,8 +24,8 @@ export class DiskSpace {
     this.#checkedMs = nowMs;
     // The folder may have been deleted.
     mkdirSync(this.#folder, { recursive: true });
-    const { blocks, bavail, bsize } = statfsSync(this.#folder);
-    const hasRoom = bavail * bsize > Math.min(FREE_BYTES_MAX, blocks * bsize * FREE_SHARE);
+    const { totalBytes, freeBytes } = volumeSize(statfsSync(this.#folder));
+    const hasRoom = freeBytes > Math.min(FREE_BYTES_MAX, totalBytes * FREE_SHARE);
     if (hasRoom !== this.#hasRoom) this.#onChange(hasRoom);
     this.#hasRoom = hasRoom;
     return hasRoom;

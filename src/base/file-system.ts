@@ -1,0 +1,21 @@
+import { constants } from 'node:os';
+
+/** The code of a system error. Node has no name for an exhausted quota: it reports "Unknown system error -122". */
+export function systemErrorCode(error: unknown): string | undefined {
+  const { code, errno } = error as NodeJS.ErrnoException;
+  return errno === -constants.errno.EDQUOT ? 'EDQUOT' : code;
+}
+
+interface Blocks {
+  readonly blocks: number;
+  readonly bavail: number;
+  readonly bsize: number;
+  /** Missing in older releases of Node. */
+  readonly frsize?: number;
+}
+
+/** Converts the result of `statfs`. Its counts are in units of `frsize`; on virtiofs, `bsize` is 256 times that. */
+export function volumeSize({ blocks, bavail, bsize, frsize }: Blocks): { totalBytes: number; freeBytes: number } {
+  const blockBytes = frsize || bsize;
+  return { totalBytes: blocks * blockBytes, freeBytes: bavail * blockBytes };
+}
