@@ -40,6 +40,7 @@ const CLUSTER = [
   'a snapshot could not be fetched',
   'a compaction is running',
   'a snapshot is received during a compaction',
+  'an interrupted snapshot is continued',
   'a moved replica is deleted',
   'a damaged replica is rebuilt',
   'a disk is lost during a move',

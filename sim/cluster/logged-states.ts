@@ -4,6 +4,7 @@ import type { RareState } from '../rare-states.ts';
 const STATES: readonly (readonly [text: string, RareState])[] = [
   ['a snapshot replaced the log', 'a snapshot replaces a log'],
   ['a snapshot could not be fetched', 'a snapshot could not be fetched'],
+  ['an interrupted snapshot was continued', 'an interrupted snapshot is continued'],
   ['deleting the log of', 'a moved replica is deleted'],
   ['is rebuilt from the others', 'a damaged replica is rebuilt'],
   ['came back with its former data folder', 'a node returns with its former data folder'],

@@ -58,7 +58,10 @@ export class LogFolders {
     const { disk } = this.#options;
     for (const name of await disk.list('')) {
       const isPartition = name.endsWith(REMOVED_SUFFIX) || PARTITION_FOLDER.test(name);
-      if (!isPartition || logs.inFolder(name) !== undefined) continue;
+      const log = isPartition ? logs.inFolder(name) : undefined;
+      // Even a log without segments may have the files of an interrupted snapshot.
+      if (log !== undefined) log.segments.hasFolder = true;
+      if (!isPartition || log !== undefined) continue;
       const files = await disk.list(name);
       if (files.length > 0 && files.every((file) => SEGMENT_FILE.test(file))) await disk.removeFolder(name);
     }

@@ -81,6 +81,15 @@ export interface SnapshotInstall {
    * log is unchanged then, and the snapshot must be received again.
    */
   finish(hardState?: HardState): Promise<void>;
+  /**
+   * Batches of interrupted copies that may be the beginning of a segment. The caller has the sender confirm them, and
+   * passes them to `write`.
+   */
+  kept(segment: number): AsyncIterable<Buffer>;
+  /** Size of what interrupted copies have left. That room becomes free as the segments are completed in order. */
+  readonly keptBytes: number;
+  /** Cancels, and keeps what was written for the next snapshot. Does nothing after `finish` was called. */
+  suspend(): Promise<void>;
   /** Cancels, and removes what was written. Does nothing after `finish` was called. */
   abort(): Promise<void>;
 }

@@ -42,6 +42,12 @@ export function replicationFamilies(nodeId: NodeId, metrics: ReplicationMetrics)
       collect: () => [{ labels: { node_id: nodeId }, value: metrics.rebuilds }],
     },
     {
+      name: `${PREFIX}snapshot_reused_bytes_total`,
+      help: 'Bytes of snapshots that this node did not fetch again, because an interrupted copy had left them.',
+      type: 'counter',
+      collect: () => [{ labels: { node_id: nodeId }, value: metrics.snapshotBytesReused }],
+    },
+    {
       name: `${PREFIX}replica_move_bytes_total`,
       help: 'Bytes that this node has copied for new replicas, within replica.move.max.bytes.per.second.',
       type: 'counter',

@@ -59,6 +59,8 @@ export class ReplicationMetrics {
   leadershipTransfers = 0;
   snapshotBytesSent = 0;
   snapshotBytesReceived = 0;
+  /** Bytes of snapshots that an interrupted copy had fetched already. */
+  snapshotBytesReused = 0;
   /** Bytes that counted against the rate limit for new replicas. */
   moveBytes = 0;
   /** Damaged logs that were deleted, to be copied again from the other replicas. */

@@ -34,6 +34,7 @@ export class Retention {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
+    await log.snapshots.expireKeptFiles(space.isShort);
     if (asOfMs !== undefined) await this.#expire(log, asOfMs);
     await this.#forgetOwnEntries(log);
     if (segments.dead().length === 0) return;

@@ -63,11 +63,9 @@ export class SegmentSet {
   directWrite: Promise<void> | undefined;
   /** Set while `SegmentWriter` writes to the segments; nobody else may then. */
   isBeingFlushed = false;
-  /** Set while a snapshot is received for this log. */
-  isBeingReceived = false;
   /**
-   * Number in the names of the newest received files. Numbers are never reused, because only the next start shows
-   * whether a failed snapshot took effect.
+   * Number in the file names of the last snapshot that has ended for good. Its files are left alone, because only the
+   * next start shows whether a failed one took effect.
    */
   lastReceived = 0;
   /** Set while the frame of a swap is written. */
@@ -265,7 +263,7 @@ export class SegmentSet {
   // --- replacing segments ---
 
   get unfinished(): Unfinished {
-    return { drafts: this.#drafts, install: this.isBeingReceived ? this.lastReceived : 0 };
+    return { drafts: this.#drafts, receivedAfter: Math.max(this.lastReceived, this.installCount) };
   }
 
   /** Returns a new number for the file names of a segment that is to replace others. */

@@ -22,14 +22,19 @@ export function segmentPath(folder: string, baseOffset: Offset): string {
   return `${folder}/${segmentFileName(baseOffset, '.log')}`;
 }
 
-/** The numbers in the names of files that are being written: by compaction or repairs, and for a snapshot. */
+/** The numbers in the names of files that are being written by compaction or repairs, and those of snapshots to come. */
 export interface Unfinished {
   readonly drafts: readonly number[];
-  readonly install: number;
+  readonly receivedAfter: number;
 }
 
-export function isUnfinished(name: string, { drafts, install }: Unfinished): boolean {
-  return drafts.some((draft) => name.endsWith(`.${draft}${CLEANED}`)) || name.endsWith(`.${install}${RECEIVED}`);
+export function isUnfinished(name: string, { drafts, receivedAfter }: Unfinished): boolean {
+  return drafts.some((draft) => name.endsWith(`.${draft}${CLEANED}`)) || receivedNumber(name) > receivedAfter;
+}
+
+/** The number of the snapshot that a file was received with; 0 for other files. */
+export function receivedNumber(name: string): number {
+  return name.endsWith(RECEIVED) ? Number(name.split('.').at(-2)) : 0;
 }
 
 /**

@@ -12,6 +12,7 @@ import type { SegmentSet } from '../segment/segment-set.ts';
 import { damaged } from '../segment/segment-walk.ts';
 import { TermHistory } from '../state/term-history.ts';
 import { LogError } from '../types.ts';
+import type { KeptFiles } from './kept-files.ts';
 import type { SnapshotManifest } from './snapshot-manifest.ts';
 
 /** The log that is being replaced. */
@@ -23,8 +24,14 @@ interface ReplacedLog {
 interface ImportEvents {
   /** Replaces the log by the received segments, durably. Errors: LogError; the log is unchanged then. */
   replaceLog(segments: readonly Segment[], hardState: HardState | undefined): Promise<void>;
-  /** Called when the import has ended, successfully or not. */
-  onEnded(): void;
+  /** Called when the import has ended, successfully or not. `isKept`: its files are left for the next one. */
+  onEnded(isKept: boolean): void;
+}
+
+interface ImportFiles {
+  /** Part of the temporary names. */
+  readonly number: number;
+  readonly kept: KeptFiles;
 }
 
 interface Incoming {
@@ -37,8 +44,8 @@ interface Incoming {
 
 /**
  * A snapshot that is being received. Its files are next to the log's, under temporary names, until the write-ahead log
- * says that they are the log; only then are they renamed. If the node crashes before that, retention removes them
- * later, like all files that belong to no segment.
+ * says that they are the log; only then are they renamed. If the copy is interrupted before that, the next one
+ * takes from them what it can.
  */
 export class LogImport implements SnapshotInstall {
   readonly index: Index;
@@ -49,12 +56,21 @@ export class LogImport implements SnapshotInstall {
   readonly #log: ReplacedLog;
   readonly #events: ImportEvents;
   readonly #terms: TermHistory;
+  readonly #kept: KeptFiles;
   readonly #incoming: readonly Incoming[];
   #state: 'open' | 'finishing' | 'ended' = 'open';
+  #stopped: Promise<void> = Promise.resolve();
   /** Writes run one after the other. */
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(context: LogContext, log: ReplacedLog, manifest: SnapshotManifest, events: ImportEvents) {
+  constructor(
+    context: LogContext,
+    log: ReplacedLog,
+    manifest: SnapshotManifest,
+    { number, kept }: ImportFiles,
+    events: ImportEvents,
+  ) {
+    this.#kept = kept;
     this.#context = context;
     this.#log = log;
     this.#events = events;
@@ -64,7 +80,7 @@ export class LogImport implements SnapshotInstall {
     this.membership = manifest.membership;
     this.segments = manifest.segments.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }));
     this.#incoming = manifest.segments.map((image) => ({
-      segment: new Segment(log.segments.folder, { ...image, swapNumber: -log.segments.lastReceived }),
+      segment: new Segment(log.segments.folder, { ...image, swapNumber: -number }),
       file: undefined,
       position: 0,
       isComplete: false,
@@ -82,7 +98,17 @@ export class LogImport implements SnapshotInstall {
         for (const suffix of SEGMENT_SUFFIXES) await disk.remove(segment.filePath(suffix));
       }
       for (const incoming of this.#incoming) if (incoming.segment.sizeBytes === 0) await this.#complete(incoming);
+      await this.#removeUsed();
     });
+  }
+
+  get keptBytes(): number {
+    return this.#kept.sizeBytes;
+  }
+
+  kept(segment: number): AsyncIterable<Buffer> {
+    const { baseOffset, nextOffset } = this.#incoming[segment]!.segment;
+    return this.#kept.batches(baseOffset, nextOffset);
   }
 
   write(segment: number, position: number, bytes: Buffer): Promise<void> {
@@ -109,24 +135,42 @@ export class LogImport implements SnapshotInstall {
       });
     } finally {
       // Keep the files even after an error: the frame that makes them the log may be on disk.
-      this.#end();
+      this.#state = 'ended';
+      this.#events.onEnded(false);
     }
   }
 
-  async abort(): Promise<void> {
-    if (this.#state !== 'open') return;
-    this.#end();
-    await this.#writing;
-    const { disk, files } = this.#context;
-    for (const incoming of this.#incoming) {
-      await incoming.file?.close();
-      incoming.file = undefined;
-      for (const suffix of SEGMENT_SUFFIXES) {
-        const path = incoming.segment.filePath(suffix);
-        // Retention removes later what cannot be removed now.
-        await disk.remove(path).catch(() => undefined);
-        await files.forget(path);
+  suspend(): Promise<void> {
+    return this.#stop(true);
+  }
+
+  abort(): Promise<void> {
+    return this.#stop(false);
+  }
+
+  #stop(isKept: boolean): Promise<void> {
+    if (this.#state === 'open') this.#stopped = this.#closeFiles(isKept);
+    return this.#stopped;
+  }
+
+  async #closeFiles(isKept: boolean): Promise<void> {
+    this.#state = 'ended';
+    try {
+      await this.#writing;
+      const { disk, files } = this.#context;
+      // Retention removes later what cannot be removed now.
+      if (!isKept) await this.#kept.removeAll().catch(() => undefined);
+      for (const incoming of this.#incoming) {
+        await incoming.file?.close();
+        incoming.file = undefined;
+        for (const suffix of SEGMENT_SUFFIXES) {
+          const path = incoming.segment.filePath(suffix);
+          if (!isKept) await disk.remove(path).catch(() => undefined);
+          await files.forget(path);
+        }
       }
+    } finally {
+      this.#events.onEnded(isKept);
     }
   }
 
@@ -144,7 +188,9 @@ export class LogImport implements SnapshotInstall {
     incoming.file ??= await this.#context.disk.open(segment.path, { create: true, write: true });
     await incoming.file.write(bytes, 0, bytes.length, position);
     incoming.position += bytes.length;
-    if (incoming.position === segment.sizeBytes) await this.#complete(incoming);
+    if (incoming.position < segment.sizeBytes) return;
+    await this.#complete(incoming);
+    await this.#removeUsed();
   }
 
   async #complete(incoming: Incoming): Promise<void> {
@@ -168,9 +214,10 @@ export class LogImport implements SnapshotInstall {
     incoming.isComplete = true;
   }
 
-  #end(): void {
-    this.#state = 'ended';
-    this.#events.onEnded();
+  /** Removes kept files as the copy passes them, so that it needs little more room than an uninterrupted one. */
+  #removeUsed(): Promise<void> {
+    const next = this.#incoming.find(({ isComplete }) => !isComplete);
+    return next === undefined ? this.#kept.removeAll() : this.#kept.removeBefore(next.segment.baseOffset);
   }
 
   async #guarded(action: () => Promise<void>): Promise<void> {

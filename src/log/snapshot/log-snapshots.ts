@@ -14,6 +14,7 @@ import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { CopiedSegment } from './copied-segment.ts';
+import { KeptFiles } from './kept-files.ts';
 import { LogExport } from './log-export.ts';
 import { LogImport } from './log-import.ts';
 import { encodeWithProducers } from './producers-json.ts';
@@ -25,6 +26,9 @@ import {
   manifestOf,
   type SnapshotManifest,
 } from './snapshot-manifest.ts';
+
+/** How long the files of an interrupted copy wait for the next one. Its leader may be down meanwhile. */
+const KEPT_MS = 3_600_000;
 
 /** The parts of the log whose snapshots these are. */
 export interface SnapshottedLog {
@@ -50,10 +54,14 @@ export class LogSnapshots {
   readonly #context: LogContext;
   readonly #log: SnapshottedLog;
   #import: LogImport | undefined;
+  #isListing = false;
+  /** Since when the folder may have files of an interrupted copy, as it may after a start. */
+  #keptSinceMs: number | undefined;
 
   constructor(context: LogContext, log: SnapshottedLog) {
     this.#context = context;
     this.#log = log;
+    this.#keptSinceMs = context.clock.monotonicMs();
   }
 
   // --- for another node ---
@@ -192,23 +200,12 @@ export class LogSnapshots {
 
   /** See RaftLogStorage.installSnapshot. */
   async install(encoded: Buffer): Promise<SnapshotInstall> {
-    const { entryLog, segments } = this.#log;
+    const { entryLog } = this.#log;
     entryLog.throwIfFailed();
     const manifest = await decodeManifest(encoded, this.#newSteps());
     entryLog.throwIfFailed();
-    if (this.#import !== undefined) {
-      throw new LogError('busy', `${entryLog.name}: another snapshot is being received`);
-    }
-    segments.lastReceived = Math.max(segments.lastReceived, segments.installCount) + 1;
-    const started = new LogImport(this.#context, this.#log, manifest, {
-      replaceLog: (received, hardState) => this.#replaceLog(manifest, received, hardState),
-      onEnded: () => {
-        this.#import = undefined;
-        segments.isBeingReceived = false;
-      },
-    });
-    this.#import = started;
-    segments.isBeingReceived = true;
+    const started = await this.#withKeptFiles((kept) => this.#newImport(manifest, kept));
+    if (started === undefined) throw new LogError('busy', `${entryLog.name}: another snapshot is being received`);
     try {
       await started.begin();
     } catch (error) {
@@ -216,6 +213,51 @@ export class LogSnapshots {
       throw error;
     }
     return started;
+  }
+
+  #newImport(manifest: SnapshotManifest, kept: KeptFiles): LogImport {
+    const { entryLog, segments } = this.#log;
+    entryLog.throwIfFailed();
+    const number = Math.max(segments.unfinished.receivedAfter, kept.lastNumber) + 1;
+    this.#import = new LogImport(
+      this.#context,
+      this.#log,
+      manifest,
+      { number, kept },
+      {
+        replaceLog: (received, hardState) => this.#replaceLog(manifest, number, received, hardState),
+        onEnded: (isKept) => {
+          this.#import = undefined;
+          this.#keptSinceMs = isKept ? this.#context.clock.monotonicMs() : undefined;
+          if (!isKept) segments.lastReceived = number;
+        },
+      },
+    );
+    return this.#import;
+  }
+
+  /** Removes the files of interrupted copies if none has continued them, or the disk `isShort`. Errors: LogError. */
+  async expireKeptFiles(isShort: boolean): Promise<void> {
+    if (this.#keptSinceMs === undefined || !this.#log.segments.hasFolder) return;
+    if (!isShort && this.#context.clock.monotonicMs() - this.#keptSinceMs < KEPT_MS) return;
+    await this.#withKeptFiles(async (kept) => {
+      await kept.removeAll();
+      this.#keptSinceMs = undefined;
+    });
+  }
+
+  /** Resolves with undefined if the files are in use. Errors: LogError. */
+  async #withKeptFiles<Result>(use: (kept: KeptFiles) => Result | Promise<Result>): Promise<Result | undefined> {
+    const { entryLog, segments } = this.#log;
+    if (this.#import !== undefined || this.#isListing) return undefined;
+    this.#isListing = true;
+    try {
+      return await use(await KeptFiles.find(this.#context.disk, segments.folder, segments.unfinished.receivedAfter));
+    } catch (error) {
+      throw toLogError(error, entryLog.name);
+    } finally {
+      this.#isListing = false;
+    }
   }
 
   /** Aborts a snapshot that is being received, because the log is deleted. */
@@ -226,6 +268,7 @@ export class LogSnapshots {
   /** Replaces the log by the snapshot, durably. Errors: LogError; the log is unchanged then. */
   async #replaceLog(
     manifest: SnapshotManifest,
+    number: number,
     received: readonly Segment[],
     hardState: HardState | undefined,
   ): Promise<void> {
@@ -238,7 +281,7 @@ export class LogSnapshots {
         segments.startOffset,
         isNeededWhole(manifest) ? reader.startOffset : Number.POSITIVE_INFINITY,
       ),
-      installCount: segments.lastReceived,
+      installCount: number,
     };
     const image = imageFrom(manifest, own, received);
     const { producers, ...state } = image;

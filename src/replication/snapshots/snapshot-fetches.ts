@@ -9,6 +9,7 @@ import { Pace } from '../pace.ts';
 import {
   DONE_METHOD,
   type DoneRequest,
+  digestOf,
   GROWTH_METHOD,
   READ_METHOD,
   type ReadRequest,
@@ -34,8 +35,11 @@ interface Fetch {
   readonly isMove: boolean;
   /** Bytes that producers have added since the snapshot, when the leader was last asked, and those fetched in exchange. */
   readonly growth: { bytes: number; askedMs: number; usedBytes: number };
+  reusedBytes: number;
   isCancelled: boolean;
 }
+
+type TakePiece = (position: number, bytes: Buffer) => Promise<void>;
 
 export interface SnapshotFetchesOptions {
   readonly transport: Transport;
@@ -51,8 +55,8 @@ export interface SnapshotFetchesOptions {
 
 /**
  * Fetches snapshots on followers: in pieces, outside the Raft traffic, for a few groups at a time, and at a limited
- * rate. The log stays in use until the snapshot is complete. A fetch that fails leaves nothing behind, and the leader
- * offers the snapshot again.
+ * rate. The log stays in use until the snapshot is complete. If a fetch fails, a leader offers a snapshot again, and
+ * sends only what the follower has not kept.
  */
 export class SnapshotFetches {
   readonly #options: SnapshotFetchesOptions;
@@ -75,7 +79,7 @@ export class SnapshotFetches {
     const isVoter = message.snapshot.membership.voters.includes(message.to);
     const isMove = !isVoter && this.#options.moves.appliesTo(group.log.id.topic);
     const growth = { bytes: 0, askedMs: Number.NEGATIVE_INFINITY, usedBytes: 0 };
-    const fetch: Fetch = { leader: message.from, id, isMove, growth, isCancelled: false };
+    const fetch: Fetch = { leader: message.from, id, isMove, growth, reusedBytes: 0, isCancelled: false };
     this.#fetches.set(group, fetch);
     void this.#running[isMove ? 'moves' : 'others'].run(() => this.#run(group, message, fetch, manifestBytes));
   }
@@ -102,25 +106,30 @@ export class SnapshotFetches {
       if (manifestBytes > MANIFEST_BYTES_MAX) throw new Error(`a manifest of ${manifestBytes} bytes is too large`);
       logger.info({ topic, partition, index, leader: fetch.leader }, 'fetching a snapshot of a partition');
       const manifest: Buffer[] = [];
-      await this.#pieces(fetch, -1, manifestBytes, async (_position, bytes) => {
+      await this.#pieces(fetch, -1, 0, manifestBytes, async (_position, bytes) => {
         manifest.push(bytes);
       });
       if (fetch.isCancelled) return;
       install = await group.log.installSnapshot(Buffer.concat(manifest));
       const received = install;
-      needRoom(totalBytes(received));
+      needRoom(Math.max(0, totalBytes(received) - received.keptBytes));
       for (const [at, { sizeBytes }] of received.segments.entries()) {
-        await this.#pieces(fetch, at, sizeBytes, (position, bytes) => {
+        const write: TakePiece = (position, bytes) => {
           needRoom(bytes.length);
           return received.write(at, position, bytes);
-        });
+        };
+        const from = await this.#reuse(fetch, at, sizeBytes, received.kept(at), write);
+        await this.#pieces(fetch, at, from, sizeBytes, write);
       }
       if (fetch.isCancelled) return;
+      const { reusedBytes } = fetch;
+      if (reusedBytes > 0)
+        logger.info({ topic, partition, index, reusedBytes }, 'an interrupted snapshot was continued');
       group.metrics.noteSnapshot(received.index, totalBytes(received));
       group.install(message, {
         index: received.index,
         finish: (hardState) => received.finish(hardState),
-        abort: () => void received.abort().catch(() => {}),
+        abort: () => void received.suspend().catch(() => {}),
       });
       // From here on, the group owns it.
       install = undefined;
@@ -136,18 +145,45 @@ export class SnapshotFetches {
       };
       if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
       else end();
-      await install?.abort().catch(() => {});
+      await (lacksRoom ? install?.abort() : install?.suspend())?.catch(() => {});
       await this.#tell(fetch, succeeded);
     }
   }
 
-  /** Fetches a segment or manifest in pieces. The next piece is requested while the last one is written. */
-  async #pieces(
+  /**
+   * Fills a segment with bytes of an interrupted copy, for as long as the leader confirms that it has the same. Returns
+   * the position reached.
+   */
+  async #reuse(
     fetch: Fetch,
     segment: number,
     sizeBytes: number,
-    take: (position: number, bytes: Buffer) => Promise<void>,
-  ): Promise<void> {
+    kept: AsyncIterable<Buffer>,
+    take: TakePiece,
+  ): Promise<number> {
+    let position = 0;
+    for await (const batches of kept) {
+      for (let at = 0; at < batches.length; at += PIECE_BYTES) {
+        const own = batches.subarray(at, at + Math.min(PIECE_BYTES, sizeBytes - position));
+        const { length } = own;
+        if (length === 0) return position;
+        const request = { id: fetch.id, segment, position, length, digest: digestOf(own) };
+        const other = await this.#call(fetch, request);
+        await take(position, other.length === 0 ? own : other);
+        position += length;
+        if (other.length > 0) {
+          await this.#waitForTurn(fetch, request);
+          return position;
+        }
+        fetch.reusedBytes += length;
+        this.#options.metrics.snapshotBytesReused += length;
+      }
+    }
+    return position;
+  }
+
+  /** Fetches [from, sizeBytes) of a segment or manifest. The next piece is requested while the last one is written. */
+  async #pieces(fetch: Fetch, segment: number, from: number, sizeBytes: number, take: TakePiece): Promise<void> {
     const ask = (position: number): Promise<Buffer> => {
       const length = Math.min(PIECE_BYTES, sizeBytes - position);
       const asked = this.#read(fetch, { id: fetch.id, segment, position, length });
@@ -155,8 +191,8 @@ export class SnapshotFetches {
       asked.catch(() => {});
       return asked;
     };
-    let next = sizeBytes > 0 ? ask(0) : undefined;
-    for (let position = 0; position < sizeBytes; ) {
+    let next = from < sizeBytes ? ask(from) : undefined;
+    for (let position = from; position < sizeBytes; ) {
       const bytes: Buffer = await next!;
       if (fetch.isCancelled) return;
       const end = position + bytes.length;
@@ -167,17 +203,27 @@ export class SnapshotFetches {
   }
 
   async #read(fetch: Fetch, request: ReadRequest): Promise<Buffer> {
-    const { transport, metrics, moves } = this.#options;
+    await this.#waitForTurn(fetch, request);
+    return await this.#call(fetch, request);
+  }
+
+  async #waitForTurn(fetch: Fetch, request: ReadRequest): Promise<void> {
+    const { moves } = this.#options;
     if (!fetch.isMove) await this.#pace.take(request.length);
     else {
       const counted = request.length - (request.segment === -1 ? 0 : await this.#takeGrowth(fetch, request.length));
       if (counted > 0) await moves.fetch(counted);
     }
+  }
+
+  async #call(fetch: Fetch, request: ReadRequest): Promise<Buffer> {
+    const { transport, metrics } = this.#options;
     for (let attempt = 1; ; attempt++) {
       if (fetch.isCancelled) throw new Error('given up');
       try {
         const payload = Buffer.from(JSON.stringify(request));
         const bytes = await transport.call(fetch.leader, READ_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS });
+        if (bytes.length === 0 && request.digest !== undefined) return bytes;
         if (bytes.length !== request.length) throw new Error(`a piece of ${bytes.length} bytes, not ${request.length}`);
         metrics.snapshotBytesReceived += bytes.length;
         return bytes;

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { Clock, Logger } from '../../base/index.ts';
 import type { LogSnapshot } from '../../log/index.ts';
 import type { NodeId, Snapshot } from '../../raft/index.ts';
@@ -41,6 +42,8 @@ export interface ReadRequest {
   readonly segment: number;
   readonly position: number;
   readonly length: number;
+  /** Of the bytes that the follower has. If the piece has the same, the response is empty. Release 0.4 ignores it. */
+  readonly digest?: string;
 }
 
 export interface DoneRequest {
@@ -190,7 +193,7 @@ export class SnapshotOffers {
     }
   }
 
-  async #read(from: NodeId, { id, segment, position, length }: ReadRequest): Promise<Buffer> {
+  async #read(from: NodeId, { id, segment, position, length, digest }: ReadRequest): Promise<Buffer> {
     const offer = this.#find(id);
     offer.usedMs = this.#options.clock.monotonicMs();
     const bytes = segment === -1 ? 0 : (offer.readers.get(from)?.bytes ?? 0) + length;
@@ -199,9 +202,13 @@ export class SnapshotOffers {
     const sizeBytes = segment === -1 ? content.manifest.length : content.segments[segment]?.sizeBytes;
     const isWithin = sizeBytes !== undefined && position >= 0 && length > 0 && position + length <= sizeBytes;
     if (!isWithin || length > PIECE_BYTES_MAX) throw new Error(`snapshot ${id} has no such piece`);
+    const piece =
+      segment === -1
+        ? content.manifest.subarray(position, position + length)
+        : await content.read(segment, position, length);
+    if (digest !== undefined && digest === digestOf(piece)) return Buffer.alloc(0);
     this.#options.metrics.snapshotBytesSent += length;
-    if (segment === -1) return content.manifest.subarray(position, position + length);
-    return await content.read(segment, position, length);
+    return piece;
   }
 
   #done(from: NodeId, id: number, succeeded: boolean): void {
@@ -229,6 +236,10 @@ export class SnapshotOffers {
 /** Size of a snapshot's segments in bytes. */
 export function totalBytes({ segments }: Pick<LogSnapshot, 'segments'>): number {
   return segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+export function digestOf(piece: Buffer): string {
+  return hash('sha256', piece, 'base64');
 }
 
 function parse<T>(payload: Buffer): T {
