@@ -17,7 +17,7 @@ export function isTransactional({ buffers }: LogRead): boolean {
   return false;
 }
 
-/** Finds the batches of a read. Markers are hidden, and so are the records of the given aborted transactions. */
+/** Finds the batches of a read. Markers and empty batches are hidden, and so are the given aborted transactions. */
 export function readBatches({ buffers }: LogRead, aborted: readonly AbortedTransaction[]): PlacedBatch[] {
   const batches: PlacedBatch[] = [];
   const starting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
@@ -34,7 +34,7 @@ export function readBatches({ buffers }: LogRead, aborted: readonly AbortedTrans
       batches.push({
         first: batchHeader.baseOffset(buffer, at),
         last,
-        isHidden: isMarker || isAborted,
+        isHidden: isMarker || isAborted || batchHeader.recordsCount(buffer, at) === 0,
         buffer,
         from: at,
         to: at + batchHeader.sizeBytes(buffer, at),

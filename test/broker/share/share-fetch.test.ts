@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AcknowledgeType } from '../../../src/broker/share/state/record-state.ts';
 import { LogError } from '../../../src/log/index.ts';
-import { ErrorCode } from '../../../src/protocol/index.ts';
+import { buildEmptyBatch, ErrorCode } from '../../../src/protocol/index.ts';
 import { batchOf } from '../support/batches.ts';
 import { ShareWorld } from './support/share-world.ts';
 
@@ -297,6 +297,21 @@ test('aborted records are not delivered to a group that reads committed ones', a
     await world.produce('c');
     const one = await world.consumer('one');
     assert.deepEqual((await one.fetch(WAIT)).records, ['2=c*1']);
+  } finally {
+    world.stop();
+  }
+});
+
+test('no consumer gets the offsets that a recovery has skipped, however many they are', async () => {
+  const world = await ShareWorld.start();
+  try {
+    await world.produce('a');
+    for (let at = 0; at < 2; at++) world.partition.replicate(buildEmptyBatch(0, 2_000_000_000));
+    await world.produce('b');
+    const one = await world.consumer('one');
+    assert.deepEqual((await one.fetch(WAIT)).records, ['0=a*1']);
+    const next = await one.fetch({ ...WAIT, acknowledge: [[0, 0, Accept]] });
+    assert.deepEqual(next.records, ['4000000001=b*1']);
   } finally {
     world.stop();
   }

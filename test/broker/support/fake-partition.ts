@@ -153,7 +153,7 @@ export class FakePartition implements Partition {
 
   /** Stores a batch as a follower does that gets it from the leader. */
   replicate(records: Buffer): void {
-    const count = records.readInt32BE(57);
+    const count = records.readInt32BE(23) + 1;
     const baseOffset = this.logEndOffset;
     records.writeBigInt64BE(BigInt(baseOffset), 0);
     records.writeInt32BE(this.leaderEpoch, 12);

@@ -8,6 +8,8 @@ import { loadBatches, type StoredBatch, storedBatches } from './stored-batches.t
 
 /** Each unfinished record can take one range, and the finished ones behind it another. */
 const RANGES_PER_LOCK_MAX = 2;
+/** The count is stored in 32 bits, and includes gaps in the offsets. */
+const COMPLETE_COUNT_MAX = 2 ** 31 - 1;
 
 /** A consumer's acknowledgement of consecutive offsets: one type for all of them, or one for each. */
 export interface Acknowledgement extends Run {
@@ -234,7 +236,11 @@ export class Deliveries {
     const batches = storedBatches(this.#ranges);
     if (batches.length === 0 && this.#startOffset === this.#storedStart) return undefined;
     this.#storedStart = this.#startOffset;
-    return { startOffset: this.#startOffset, completeCount: this.#finishedCount(), batches };
+    return {
+      startOffset: this.#startOffset,
+      completeCount: Math.min(this.#finishedCount(), COMPLETE_COUNT_MAX),
+      batches,
+    };
   }
 
   /**
