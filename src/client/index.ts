@@ -131,5 +131,6 @@ export {
   visibleRecords,
 } from './reading/fetched.ts';
 export { Fetcher, LOAD_WAIT_MS } from './reading/fetcher.ts';
+export { gapStart, LONG_GAP_OFFSETS } from './reading/gap-start.ts';
 export type { ReadNetwork } from './reading/leaders.ts';
 export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';

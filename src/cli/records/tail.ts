@@ -1,3 +1,4 @@
+import { gapStart, LONG_GAP_OFFSETS } from '../../client/index.ts';
 import { type Position, type RecordSource, readPartitions } from './partition-reader.ts';
 import type { ConsumedRecord } from './record.ts';
 
@@ -22,8 +23,8 @@ export async function lastRecords(
   ranges: readonly PartitionRange[],
   count: number,
 ): Promise<ConsumedRecord[]> {
-  const tails = ranges.map((range) => ({ ...range, start: range.end, records: [] as ConsumedRecord[] }));
-  for (let width = count; ; width *= WIDENING) {
+  const tails = ranges.map((range) => ({ ...range, start: range.end, width: count, records: [] as ConsumedRecord[] }));
+  for (;;) {
     const open = tails.filter(({ start, first, records }) => start > first && records.length < count);
     if (open.length === 0)
       return newest(
@@ -33,14 +34,24 @@ export async function lastRecords(
     const read = new Map(open.map(({ partition }) => [partition, [] as ConsumedRecord[]]));
     const positions = open.map((tail): Position => {
       const endOffset = tail.start;
-      tail.start = Math.max(endOffset - width, tail.first);
+      tail.start = Math.max(endOffset - tail.width, tail.first);
       return { topic: tail.topic, topicId: tail.topicId, partition: tail.partition, offset: tail.start, endOffset };
     });
     for await (const records of readPartitions(source, positions)) {
       for (const record of records) read.get(record.partition)!.push(record);
       for (const kept of read.values()) if (kept.length > count) kept.splice(0, kept.length - count);
     }
-    for (const tail of open) tail.records = [...read.get(tail.partition)!, ...tail.records].slice(-count);
+    for (const tail of open) {
+      const { topic, topicId, partition, first, start, width } = tail;
+      const found = read.get(partition)!;
+      tail.records = [...found, ...tail.records].slice(-count);
+      if (found.length > 0 || width < LONG_GAP_OFFSETS) tail.width *= WIDENING;
+      else {
+        const between = (offset: number, endOffset: number) =>
+          readPartitions(source, [{ topic, topicId, partition, offset, endOffset }]);
+        tail.start = await gapStart(first, start, between);
+      }
+    }
   }
 }
 

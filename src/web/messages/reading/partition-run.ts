@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { batchRecords } from '../../../client/index.ts';
+import { batchRecords, gapStart, LONG_GAP_OFFSETS } from '../../../client/index.ts';
 import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import { memoryBytes } from './found-record.ts';
@@ -88,7 +88,8 @@ export class PartitionRun {
         pieceOffsets = this.#to - from;
       }
     }
-    this.#to = from;
+    const isInGap = found.length === 0 && this.#to - from >= LONG_GAP_OFFSETS;
+    this.#to = isInGap ? await gapStart(this.#from, from, (low, high) => this.#read(low, high)) : from;
     this.#pieceOffsets = Math.min(pieceOffsets, PIECE_OFFSETS_MAX);
     return found.reverse();
   }
