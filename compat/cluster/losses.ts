@@ -142,7 +142,12 @@ export const losses: Readonly<Record<string, Scenario>> = {
 
       const recover = (flag: string): Promise<string> => run('chronik-server', ['--data-dir', dataOf(survivor), flag]);
       const report = await recover('--recover');
-      contains(report, ['their data: 2, 3.', 'kept-0 ends at 1', 'kept-0 continues at 5', 'Nothing was changed']);
+      contains(report, [
+        'their data: 2, 3.',
+        'kept-0 ends at 1',
+        'kept-0 continues at 1000000005',
+        'Nothing was changed',
+      ]);
       equal(report.match(/transactions-0 from/g)?.length, 2, `aborted transactions in ${report}`);
       contains(await recover('--recover=accept-data-loss'), ['Recovered.']);
       survivor.launch();

@@ -113,14 +113,15 @@ class RecoveryRun {
     cluster.crash(survivor);
 
     await this.write(plan.recordsMissed);
-    const seenEpoch = cluster.replica(await this.leader(), TOPIC)!.status.leaderEpoch;
+    const { leaderEpoch: seenEpoch, highWatermark: seenEnd } = cluster.replica(await this.leader(), TOPIC)!.status;
     const seenProducerId = await this.producerId(lost[0]!);
     for (const id of lost) cluster.crash(id);
 
     await this.recover();
     await this.driver.start([survivor]);
     await this.leader();
-    const epoch = cluster.replica(survivor, TOPIC)!.status.leaderEpoch;
+    const { leaderEpoch: epoch, logEndOffset: end } = cluster.replica(survivor, TOPIC)!.status;
+    check(end >= seenEnd, 'lost offsets are not used again', () => `the log continues at ${end}, below ${seenEnd}`);
     // Without the step, the survivor's own election can reach the epoch of one that it missed, but not many.
     check(epoch > seenEpoch + 100, 'leader epochs rise after a recovery', () => `${epoch} after ${seenEpoch}`);
     const producerId = await this.producerId(survivor);

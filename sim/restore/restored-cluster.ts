@@ -64,7 +64,8 @@ export async function checkRestoredCluster(
   }
   compare(restored, report.transactions);
   for (const { topic, model, endOffset } of restored) {
-    const from = plan.endsQuietly ? lost.bounds.get(model)!.highWatermark : endOffset;
+    const written = model.records.reduce((end, { offset }) => Math.max(end, offset + 1), endOffset);
+    const from = Math.max(written, plan.endsQuietly ? lost.bounds.get(model)!.highWatermark : 0);
     await checkWritable(client, { topic, partition: model.partition }, from);
   }
   return restored;

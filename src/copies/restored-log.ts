@@ -2,6 +2,12 @@ import { batchHeader, buildEmptyBatch, buildTransactionMarker, iterateBatches } 
 import { EMPTY_LEDGER, type Ledger, type Outcome, type Transaction } from './ledger.ts';
 import { type AbortedTransaction, TransactionTracker } from './tracker.ts';
 
+/**
+ * A log that lacks its end skips this many offsets beyond the last known one. The lost nodes may have given them to
+ * records, and whoever has stored such an offset would miss new ones.
+ */
+export const UNKNOWN_OFFSETS = 1_000_000_000;
+
 interface Ending extends Transaction {
   readonly outcome: Outcome;
 }

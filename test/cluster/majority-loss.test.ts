@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { AUDIT_RESOURCE } from '../../src/audit/index.ts';
 import { SurvivorRecovery } from '../../src/cluster/index.ts';
 import { created, ended, withPartitions } from '../../src/coordinator/transaction/core/transitions.ts';
+import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
 import { OPERATIONS_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
@@ -57,7 +58,7 @@ test('two survivors of five continue with the replicas of both, and restart the 
     }
     const survivors = await Promise.all([1, 2].map((id) => nodes.open(id, OPTIONS)));
     await Promise.all(survivors.map((node) => node.start()));
-    assert.deepEqual(await appendToAll([1, 2]), [1, 1, 0, 1]);
+    assert.deepEqual(await appendToAll([1, 2]), [UNKNOWN_OFFSETS + 1, UNKNOWN_OFFSETS + 1, UNKNOWN_OFFSETS, 1]);
     for (const { metadata, state } of survivors) {
       assert.deepEqual([...metadata.state.members.keys()].sort(), [1, 2]);
       assert.equal(state.record.revokedFolders?.length, 3);

@@ -37,6 +37,6 @@ test('a backup keeps the records that a restored cluster has lost', (t) =>
       await done(cluster, `restore ${topic} --from ${folder} --as ${topic}-copy`);
       return done(cluster, `consume ${topic}-copy --format %o=%v,`);
     };
-    assert.equal(await restored('events'), '0=copied,1=saved,3=new,');
+    assert.equal(await restored('events'), '0=copied,1=saved,1000000003=new,');
     assert.equal(await restored('table'), '0=saved,');
   }));

@@ -96,11 +96,14 @@ test('a restored partition has what was stored, and continues behind everything 
     ],
     beginAt: 35,
   });
-  assert.deepEqual([orders.lastKnownEnd, orders.continueAt, orders.log!.isRefilled], [60, 60, true]);
+  assert.deepEqual([orders.lastKnownEnd, orders.continueAt, orders.log!.isRefilled], [60, 1_000_000_060, true]);
   assert.match(orders.problem, /last records/);
   const { log, endOffset, continueAt } = partitions.get('state-0')!;
-  assert.deepEqual([log?.beginAt, log?.kept.length, log?.appended.length, endOffset, continueAt], [0, 0, 1, 7, 9]);
-  assert.equal(partitions.get('local-0')!.continueAt, 300);
+  assert.deepEqual(
+    [log?.beginAt, log?.kept.length, log?.appended.length, endOffset, continueAt],
+    [0, 0, 1, 7, 1_000_000_009],
+  );
+  assert.equal(partitions.get('local-0')!.continueAt, 1_000_000_300);
   assert.deepEqual([partitions.get('local-0')!.startOffset, partitions.get('local-0')!.endOffset], [200, 200]);
   assert.match(partitions.get('local-0')!.problem, /not copied \(remote.storage.enable\)/);
   const registry = partitions.get('_schemas-0')!;

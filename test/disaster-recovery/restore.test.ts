@@ -128,10 +128,11 @@ test('a lost cluster is restored with ids, records, offsets, groups, quotas and 
   assert.ok(replica(cluster, 'orders', 0).status.leaderEpoch > epoch, 'leader epochs go on');
   // The offset of the lost record is not given to another one.
   await command(cluster, ['produce', 'local'], 'next\n');
-  assert.deepEqual(await recordsOf(replica(cluster, 'local', 0)), ['1 null next']);
+  assert.deepEqual(await recordsOf(replica(cluster, 'local', 0)), ['1000000001 null next']);
   await command(cluster, ['produce', 'state', '--key-separator', ':'], 'b:4\n');
-  assert.equal((await recordsOf(replica(cluster, 'state', 0))).at(-1), '3 b 4');
-  assert.match(await command(cluster, ['group', 'describe', 'billing']), /orders +0 +2 +2 +0/);
+  assert.equal((await recordsOf(replica(cluster, 'state', 0))).at(-1), '1000000003 b 4');
+  assert.match(await command(cluster, ['consume', 'state', '--tail', '2', '--format', '%o,']), /^2,1000000003,/);
+  assert.match(await command(cluster, ['group', 'describe', 'billing']), /orders +0 +2 +1000000002 /);
   assert.match(await command(cluster, ['quota', 'list']), /alice.*1048576/s);
   const again = await runInProcess(['cluster', 'restore', ...cluster.options.slice(2)]);
   assert.match(again.stderr, /restored from .* already/);

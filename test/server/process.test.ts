@@ -9,6 +9,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { freePort } from '../support/free-port.ts';
 import { eventually, within } from '../support/patience.ts';
 import { run, startProcess, withFolder } from '../support/process.ts';
+import { runInProcess } from '../support/run-command.ts';
 
 const SERVER = new URL('../../bin/chronik-server', import.meta.url).pathname;
 
@@ -52,6 +53,28 @@ test('acknowledged records survive SIGKILL, and SIGTERM ends the server with exi
     const third = await startProcess(t, folder);
     assert.deepEqual(await read(third.port, 'kept', 3), ['a', 'b', 'c']);
     assert.equal(await third.end('SIGTERM'), 0);
+  });
+});
+
+test('with write.caching, offsets are skipped after SIGKILL, and consumers get past them', async (t) => {
+  await withFolder(async (folder) => {
+    let server = await startProcess(t, folder);
+    const chronik = async (line: string): Promise<string> =>
+      (await runInProcess([...line.split(' '), '--bootstrap', `127.0.0.1:${server.port}`])).stdout;
+    await chronik('topic create cached --partitions 1 --config write.caching=true --config flush.ms=60000');
+    await send(server.port, 'cached', ['a']);
+    assert.equal(await server.end('SIGTERM'), 0);
+
+    server = await startProcess(t, folder);
+    await send(server.port, 'cached', ['b']);
+    await server.end('SIGKILL');
+
+    server = await startProcess(t, folder);
+    await send(server.port, 'cached', ['c']);
+    assert.deepEqual(await read(server.port, 'cached', 3), ['a', 'b', 'c']);
+    // On a slow machine, the partition may have been idle long enough to need no gap.
+    assert.match(await chronik('consume cached --tail 3 --format %o,'), /^0,1,(100000)?2,/);
+    await server.end('SIGTERM');
   });
 });
 

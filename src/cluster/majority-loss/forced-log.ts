@@ -33,7 +33,8 @@ export async function forceSoleVoter(
   add(EntryKind.NoOp, Buffer.alloc(0));
   let offset = log.logEndOffset;
   for (const batch of batches) {
-    batchHeader.setBaseOffset(batch, 0, offset);
+    // An empty batch for a gap that is too large for it takes the last offsets.
+    batchHeader.setBaseOffset(batch, 0, Math.max(offset, batchHeader.baseOffset(batch, 0)));
     batchHeader.setPartitionLeaderEpoch(batch, 0, term);
     offset = batchHeader.lastOffset(batch, 0) + 1;
     add(EntryKind.Data, batch);

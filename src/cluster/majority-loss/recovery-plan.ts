@@ -59,6 +59,8 @@ export interface PlannedPartition extends LogId {
   readonly log: PartitionLog | undefined;
   /** What is wrong with that replica, if several have survived and each has a damaged segment. */
   readonly damage?: string;
+  /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
+  readonly wasCaching?: boolean;
 }
 
 interface Replica {
@@ -157,7 +159,8 @@ async function planPartition(
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
   if (log.logEndOffset < newest.log.logEndOffset) condition = 'behind';
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, ...damage };
+  const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, wasCaching, ...damage };
 }
 
 /**

@@ -70,8 +70,8 @@ export function clusterReport(
 const WITHOUT_LEDGER =
   'Release 0.2 did not record which transactions were open at the end of a copy. In partitions that it copied last and that have lost records, the last committed transactions may be incomplete.';
 
-function lacksRecords({ endOffset, continueAt }: PlannedPartition): boolean {
-  return endOffset < continueAt;
+function lacksRecords({ endOffset, lastKnownEnd }: PlannedPartition): boolean {
+  return endOffset < lastKnownEnd;
 }
 
 function endsWithoutLedger(planned: PlannedPartition): boolean {

@@ -9,7 +9,7 @@ export interface Extent {
   readonly endOffset: Offset;
   /** The ledger at `endOffset`. */
   readonly ledger: Ledger;
-  /** Offsets below this one were assigned to records, and must not be reused. */
+  /** Offsets below this one may have been assigned to records, and must not be reused. */
   readonly continueAt: Offset;
 }
 
@@ -29,7 +29,9 @@ export interface LogPlan extends Extent {
  */
 export function planLog(extent: Extent, appendsAll: boolean): LogPlan {
   const { manifest, startOffset, endOffset, ledger, continueAt } = extent;
-  if (startOffset >= endOffset) return { ...extent, kept: [], appended: [], beginAt: continueAt, isRefilled: false };
+  if (startOffset >= endOffset) {
+    return { ...extent, kept: [], appended: [], beginAt: endOffset, isRefilled: endOffset < continueAt };
+  }
   const present = manifest.segments.filter((each) => each.nextOffset > startOffset && each.baseOffset < endOffset);
   const keptTo = appendsAll ? 0 : Math.min(endOffset, firstHiddenOffset(ledger));
   const kept = present.filter(({ nextOffset }) => nextOffset <= keptTo);

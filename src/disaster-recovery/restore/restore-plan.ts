@@ -9,6 +9,7 @@ import {
   lastCopiedMs,
   ledgerOf,
   type RetentionDefaults,
+  UNKNOWN_OFFSETS,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
@@ -132,7 +133,7 @@ function planPartition(
   if (stored === undefined) {
     const { startOffset, endOffset: lastKnownEnd } = last;
     const problem = lastKnownEnd > startOffset ? whyNotStored(configs) : '';
-    const continueAt = Math.max(startOffset, lastKnownEnd);
+    const continueAt = Math.max(startOffset, lastKnownEnd) + UNKNOWN_OFFSETS;
     return { ...facts, startOffset, endOffset: startOffset, lastKnownEnd, continueAt, problem };
   }
   const { manifest } = stored;
@@ -141,7 +142,7 @@ function planPartition(
   const ledger = ledgerOf(manifest);
   // The ledger may know of batches that are newer than the watermarks.
   const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), last.endOffset);
-  const continueAt = Math.max(endOffset, lastKnownEnd);
+  const continueAt = Math.max(endOffset, lastKnownEnd) + UNKNOWN_OFFSETS;
   const problem = loss || (endOffset < lastKnownEnd ? LATE : '');
   const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
@@ -158,7 +159,7 @@ function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPa
     lastKnownEnd: last.endOffset,
     startOffset: batchHeader.baseOffset(schemas, 0),
     endOffset,
-    continueAt: Math.max(endOffset, last.endOffset),
+    continueAt: Math.max(endOffset, last.endOffset) + UNKNOWN_OFFSETS,
     lostAtStart: 0,
     problem: endOffset < last.endOffset ? LATE : '',
     schemas,

@@ -30,20 +30,19 @@ export async function restoreTopic(
 ): Promise<readonly (readonly Transaction[])[]> {
   const { metadata, controller, attachTopic } = options;
   const { name, id, configs, partitions } = topic;
-  const isRefilled = partitions.some(({ log, schemas }) => log?.isRefilled === true || schemas !== undefined);
   if (metadata.topicById(id) === undefined) {
     const firstHeads: RemoteHead[] = [];
     for (const partition of partitions) firstHeads.push(await prepareHead(options, partition));
-    const wanted = newTopicOf(topic, isRefilled, firstHeads, metadata);
+    const wanted = newTopicOf(topic, firstHeads, metadata);
     const complete = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
     await controller.createTopic(complete, { validateOnly: false });
   }
   if (metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) return [];
   const unverified: (readonly Transaction[])[] = [];
   for (const planned of partitions) {
-    const { partition, log, schemas } = planned;
-    if (schemas !== undefined) await fillSchemas(options, topic, planned, schemas);
-    unverified.push(log?.isRefilled === true ? await fillLog(options, topic, partition, log) : []);
+    const { partition, log } = planned;
+    if (log === undefined) await fillWithoutSegments(options, topic, planned);
+    unverified.push(log === undefined ? [] : await fillLog(options, topic, partition, log));
   }
   await openTopic(controller, name);
   return unverified;
@@ -57,11 +56,9 @@ export async function openTopic(controller: Controller, name: string): Promise<v
 /** Makes sure that the store of this cluster has the objects that the first head names. */
 async function prepareHead(
   { store, ownStore, clock, signal }: RestoreTopicOptions,
-  { log, stored, schemas, leaderEpoch, startOffset, continueAt }: PlannedPartition,
+  { log, stored, leaderEpoch, startOffset }: PlannedPartition,
 ): Promise<RemoteHead> {
-  if (log === undefined || stored === undefined) {
-    return emptyHead(schemas === undefined ? continueAt : startOffset, leaderEpoch);
-  }
+  if (log === undefined || stored === undefined) return emptyHead(startOffset, leaderEpoch);
   if (log.kept.length === 0) return firstHead(log, '', leaderEpoch);
   const isSameStore = store.description === ownStore.description;
   if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
@@ -72,11 +69,11 @@ async function prepareHead(
   return firstHead(log, key, leaderEpoch);
 }
 
-async function fillSchemas(
+/** The log gets the snapshot of the schemas, if it is theirs, and the batch for its lost offsets. */
+async function fillWithoutSegments(
   options: RestoreTopicOptions,
   topic: PlannedTopic,
-  { partition, startOffset, endOffset, continueAt }: PlannedPartition,
-  schemas: Buffer,
+  { partition, startOffset, endOffset, continueAt, schemas = Buffer.alloc(0) }: PlannedPartition,
 ): Promise<void> {
   for (const batches of splitBatches(schemas, 'the copied schemas')) {
     await sendBatches(options, topic, partition, batches);
@@ -95,7 +92,6 @@ function ledgerOfSchemas(schemas: Buffer): Ledger {
 
 function newTopicOf(
   { name, id, configs, partitions, replicationFactor }: PlannedTopic,
-  isRefilled: boolean,
   firstHeads: readonly RemoteHead[],
   metadata: Metadata,
 ): NewTopic {
@@ -103,7 +99,7 @@ function newTopicOf(
   return {
     name,
     id,
-    configs: isRefilled ? new Map([...configs, ['remote.source', RESTORING]]) : configs,
+    configs: configs.has('remote.source') ? configs : new Map([...configs, ['remote.source', RESTORING]]),
     numPartitions: partitions.length,
     replicationFactor: replicationFactor === -1 ? -1 : Math.min(replicationFactor, nodes),
     assignments: new Map(),

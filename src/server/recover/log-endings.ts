@@ -5,18 +5,19 @@ import {
   StoredTransactions,
   type TransactionOutcome,
 } from '../../coordinator/index.ts';
+import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
 import type { ActiveProducer, Offset, TimestampMs } from '../../log/index.ts';
 import { coordinatorTopics, LINK_SOURCE, TRANSACTION_STATE } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
 
-/** The most offsets that one batch can take. A group that is further ahead is out of range, and is told so. */
-const SKIPPED_OFFSETS_MAX = 2 ** 31 - 1;
+/** A group that is further ahead of its partition has committed a wrong offset. It is out of range, and is told so. */
+const GROUP_LEAD_MAX = 2 ** 31 - 1;
 
 /** What a recovery appends to a log, so that it agrees with logs that end at other moments. */
 export interface LogEnding {
   /** All transactions that are open in the log. */
   readonly transactions: readonly TransactionOutcome[];
-  /** Set if groups have passed the log's end: the offset of the next record. They would skip lower ones. */
+  /** The offset of the next record, if lost records may have had the offsets after the log's end. */
   readonly continuesAt: Offset | undefined;
   readonly batches: readonly Buffer[];
 }
@@ -69,11 +70,16 @@ function endingOf(
     }),
   );
   const endOffset = partition.endOffset + markers.length;
-  const continuesAt = progress.furthestOffset(partition);
-  if (continuesAt <= endOffset || continuesAt - endOffset > SKIPPED_OFFSETS_MAX) {
-    return { transactions, continuesAt: undefined, batches: markers };
-  }
+  const readTo = progress.furthestOffset(partition);
+  const knownEnd = readTo - endOffset > GROUP_LEAD_MAX ? endOffset : Math.max(endOffset, readTo);
+  const continuesAt = knownEnd + (mayLackOffsets(partition) ? UNKNOWN_OFFSETS : 0);
+  if (continuesAt === endOffset) return { transactions, continuesAt: undefined, batches: markers };
   return { transactions, continuesAt, batches: [...markers, buildEmptyBatch(endOffset, continuesAt)] };
+}
+
+/** Nobody stores offsets of the coordinators' topics. */
+function mayLackOffsets({ topic, condition, wasCaching }: PlannedPartition): boolean {
+  return !coordinatorTopics.has(topic) && (condition !== 'complete' || wasCaching === true);
 }
 
 function openProducers({ log }: PlannedPartition): readonly ActiveProducer[] {

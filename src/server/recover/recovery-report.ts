@@ -55,7 +55,7 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
     lines.push('', 'All transactional ids are deleted. Restart their producers, which then get new producer ids.');
   }
   section(
-    'Groups have read lost records of these partitions. So that they skip no new ones, the offsets continue later:',
+    'Clients may have read lost records of these partitions. So that they skip no new ones, the offsets continue later:',
     [...endings].flatMap(([partition, { continuesAt }]) =>
       continuesAt === undefined ? [] : [`${nameOf(partition)} continues at ${continuesAt}`],
     ),

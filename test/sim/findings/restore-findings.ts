@@ -3,6 +3,7 @@ import type { Finding } from './finding.ts';
 const RESTORE = 'src/disaster-recovery/restore';
 const OWNED_STORE = 'src/disaster-recovery/copies/owned-store.ts';
 const STORED_TRANSACTIONS = 'src/coordinator/transaction/stored-transactions.ts';
+const NO_UNKNOWN_OFFSETS = { file: 'src/copies/restored-log.ts', from: '= 1_000_000_000;', to: '= 0;' };
 
 export const restoreFindings: readonly Finding[] = [
   {
@@ -103,6 +104,20 @@ export const restoreFindings: readonly Finding[] = [
         }).map((producer) => {`,
       },
     ],
+  },
+  {
+    name: 'a recovery continues at the end of the surviving log',
+    bug: 'Offsets of lost records are used again, so applications that have stored them skip new records.',
+    layer: 'recovery',
+    firstSeed: 1,
+    edits: [NO_UNKNOWN_OFFSETS],
+  },
+  {
+    name: 'a restore continues at the last saved high watermark',
+    bug: 'Offsets of the last records are used again, so applications that have stored them skip new records.',
+    layer: 'restore',
+    firstSeed: 1,
+    edits: [NO_UNKNOWN_OFFSETS],
   },
   {
     name: 'a recovery keeps the transactional ids (472)',
