@@ -33,6 +33,12 @@ export interface LogContext extends EntryLogContext {
   checkpoint(): Promise<void>;
   /** Resolves when all frames that were written are on disk, also with sync off. */
   syncWal(): Promise<void>;
+  /** See LogManagerOptions. */
+  commitsLogStart(): boolean;
+  /** Whether a write has just found no room. */
+  isDiskFull(): boolean;
+  /** A deletion of records is durable on this node, so their segments can be removed. */
+  onDeleted(logNumber: number): void;
   /** Called after a disk error that leaves the contents of the disk unknown; stops the node. */
   onFatal(error: LogError): void;
   /** The log may have entries to flush. Called for every commit, so it must be cheap. */

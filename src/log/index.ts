@@ -13,6 +13,7 @@ export { nodeDisk } from './disk/node-disk.ts';
 export { readText } from './disk/text-file.ts';
 export type { DiskSpace } from './disk-space.ts';
 export { encodeLinkNote, type LinkNote } from './link-note.ts';
+export { encodeLogStart } from './log-start.ts';
 export { openLogManager } from './manager.ts';
 export { type LogGauge, logFamilies, logGauges } from './metric-families.ts';
 export { DEFAULT_LOG_SETTINGS, type LogManagerOptions } from './options.ts';

@@ -137,6 +137,9 @@ class NodeLogManager implements LogManager {
       ),
       defer: options.defer ?? ((callback) => void setImmediate(callback)),
       maintain: (job) => this.#flusher.queue.run(job),
+      commitsLogStart: options.commitsLogStart ?? (() => false),
+      isDiskFull: () => this.space.isFull || this.#flusher.diskFull !== undefined,
+      onDeleted: (number) => this.#periodicTasks?.removeSoon(number),
       checkpoint: () => this.checkpoint(),
       syncWal: () => this.#slots.sync(),
       onFatal: (error) => this.#onFatal(error),
@@ -274,7 +277,7 @@ class NodeLogManager implements LogManager {
     const seal = (log: UnifiedLog): Promise<void> => writer.flush(log).then(() => writer.roll(log));
     for (const log of [...this.#opened.values()])
       await this.#periodicTasks?.guard(log, 'sealing', () => this.#flusher.queue.run(() => seal(log)));
-    await this.#periodicTasks?.retainAll(this.#ownSettings);
+    await this.#periodicTasks?.retainAll(this.#ownSettings, true);
     await this.#periodicTasks?.compactAll(this.#ownSettings, true);
   }
 

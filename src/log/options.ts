@@ -42,6 +42,11 @@ export interface LogManagerOptions {
    */
   readonly raiseFormat?: () => boolean;
   /**
+   * Whether leaders commit the log start as an entry, which release 0.4 would take for a head of an object store.
+   * Called each time. Default: never; each replica applies retention by itself.
+   */
+  readonly commitsLogStart?: () => boolean;
+  /**
    * Reads what an object store has of a partition; `head` returns the newest committed one. Called when such records
    * are first needed, and again after the local start has moved. Without it, they cannot be read, and snapshots include
    * all local segments.

@@ -2,6 +2,7 @@ import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import type { LinkNote } from './link-note.ts';
+import type { LogStart } from './log-start.ts';
 import type { LogMetrics } from './metrics.ts';
 import type { RaftLogStorage } from './raft-log-storage.ts';
 import type { RecordLog } from './record-log.ts';
@@ -62,6 +63,14 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   distrust(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */
   setStartListener(listener: () => void): void;
+  /** See LogManagerOptions.commitsLogStart. */
+  readonly commitsStart: boolean;
+  /** The highest log start that the group has committed, as far as this replica knows. */
+  readonly committedStart: LogStart | undefined;
+  /** Sets the function with which retention asks the group for a new log start. Only a leader acts on it. */
+  setStartProposer(propose: (offset: Offset) => void): void;
+  /** Whether a write of this node has just found no room, so that a new entry would fail too. */
+  readonly isDiskFull: boolean;
   updateSettings(settings: LogSettings): void;
 }
 

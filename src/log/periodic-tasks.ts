@@ -3,6 +3,7 @@ import type { Compactor } from './compaction/compactor.ts';
 import type { Disk } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
+import { basesOf } from './maintenance/basis.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
 import type { MaintenanceSettings } from './options.ts';
@@ -14,6 +15,8 @@ import type { UnifiedLog } from './unified-log.ts';
 const LOST_CHECK_MS = 1_000;
 /** Pause between runs of retention while disk space is short. */
 const SHORT_RETENTION_MS = 3_000;
+/** Segments before a committed log start are removed after this time, for all logs together. */
+const REMOVE_AFTER_MS = 500;
 
 type Interval = 'retentionCheckMs' | 'cleanerBackoffMs' | 'producerCheckMs';
 
@@ -44,6 +47,9 @@ export class PeriodicTasks {
   readonly #running = new Set<Promise<void>>();
   /** The actions in progress, by log: at most one of retention and one of compaction. */
   readonly #actions = new Map<Promise<void>, UnifiedLog>();
+  /** Numbers of the logs that have a new start. */
+  readonly #toRemove = new Set<number>();
+  #removeTimer: Timer | undefined;
   #lostTimer: Timer | undefined;
   #retaining = Promise.resolve();
   #compacting = Promise.resolve();
@@ -69,23 +75,47 @@ export class PeriodicTasks {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#lostTimer?.cancel();
+    this.#removeTimer?.cancel();
     for (const timer of this.#timers.values()) timer.cancel();
     this.#compactor.stop();
     await Promise.all([...this.#running, this.#retaining, this.#compacting]);
   }
 
-  /** Applies retention to every log now, after a run that is in progress. */
-  retainAll(currentSettings = this.#options.currentSettings): Promise<void> {
-    this.#retaining = this.#retaining.then(() => this.#retainAll(currentSettings));
+  /** Applies retention to every log now, after a run that is in progress. `isAlone`: without waiting for leaders. */
+  retainAll(currentSettings = this.#options.currentSettings, isAlone = false): Promise<void> {
+    this.#retaining = this.#retaining.then(async () => {
+      const { clock, logs, retention } = this.#options;
+      const bases = basesOf(logs.values(), clock.wallMs());
+      const settingsOf = await currentSettings();
+      await this.#retainEach(bases.keys(), (log) =>
+        retention.apply(log, this.#takeSettings(log, settingsOf) ? bases.get(log) : undefined, isAlone),
+      );
+    });
     return this.#retaining;
+  }
+
+  /** Removes the segments before the start of a log, without waiting for the next round of retention. */
+  removeSoon(logNumber: number): void {
+    const { clock, logs, retention } = this.#options;
+    if (this.#isStopped) return;
+    this.#toRemove.add(logNumber);
+    this.#removeTimer ??= clock.setTimer(REMOVE_AFTER_MS, () => {
+      this.#retaining = this.#retaining.then(() => {
+        const due = [...this.#toRemove].flatMap((number) => logs.get(number) ?? []);
+        this.#toRemove.clear();
+        this.#removeTimer = undefined;
+        return this.#retainEach(due, (log) => retention.apply(log, undefined));
+      });
+    });
   }
 
   /** Compacts the logs that need it now, after a run that is in progress. */
   compactAll(currentSettings = this.#options.currentSettings, ignoresRatio = false): Promise<void> {
     this.#compacting = this.#compacting.then(async () => {
+      const bases = basesOf(this.#options.logs.values(), this.#options.clock.wallMs());
       const settingsOf = await currentSettings();
-      const logs = [...this.#options.logs.values()].filter((log) => this.#takeSettings(log, settingsOf));
-      await this.#compactor.compactAll(logs, ignoresRatio);
+      for (const log of bases.keys()) if (!this.#takeSettings(log, settingsOf)) bases.delete(log);
+      await this.#compactor.compactAll(bases, ignoresRatio);
     });
     return this.#compacting;
   }
@@ -104,18 +134,11 @@ export class PeriodicTasks {
     this.#freeAgainMs = clock.monotonicMs() + SHORT_RETENTION_MS;
   }
 
-  async #retainAll(currentSettings: PeriodicTasksOptions['currentSettings']): Promise<void> {
-    const { clock, defer, logs, retention } = this.#options;
-    // A retention may be raised during a slow round. What was not expired before the confirmation must stay then.
-    const asOfMs = clock.wallMs();
-    const settingsOf = await currentSettings();
-    const steps = new Steps(clock, defer);
-    for (const log of [...logs.values()]) {
+  async #retainEach(logs: Iterable<UnifiedLog>, retain: (log: UnifiedLog) => Promise<void>): Promise<void> {
+    const steps = new Steps(this.#options.clock, this.#options.defer);
+    for (const log of logs) {
       if (steps.isOver) await steps.next();
-      if (this.#isStopped || log.failure !== undefined) continue;
-      await this.guard(log, 'retention', () =>
-        retention.apply(log, this.#takeSettings(log, settingsOf) ? asOfMs : undefined),
-      );
+      if (!this.#isStopped && log.failure === undefined) await this.guard(log, 'retention', () => retain(log));
     }
   }
 

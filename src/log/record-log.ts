@@ -93,7 +93,7 @@ export interface RecordLog {
   readonly logStartOffset: Offset;
   /** First offset that is on this node. Above `logStartOffset` if older records are only in remote segments. */
   readonly localStartOffset: Offset;
-  /** Records below it were deleted by DeleteRecords, not by retention; 0 if none were. Survives restarts. */
+  /** Records below it were deleted for all replicas and the object store, not only on this node; 0 if none were. Survives restarts. */
   readonly deletedOffset: Offset;
   readonly highWatermark: Offset;
   /** Offset after the last committed record. Below `highWatermark` while records are cached (`write.caching`). */

@@ -5,6 +5,7 @@ import type { LogContext } from './context.ts';
 import { EntryLog, type EntryLogEvents, flushedEnd } from './entries/entry-log.ts';
 import type { LinkNote } from './link-note.ts';
 import { LogReader } from './log-reader.ts';
+import type { LogStart } from './log-start.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { AppendOptions, EntriesRead, LogProgress, LogSnapshot, SnapshotInstall } from './raft-log-storage.ts';
 import type {
@@ -41,7 +42,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   readonly snapshots: LogSnapshots;
   lastCompactionMs = -1;
   isBeingCompacted = false;
+  /** See PartitionLog.setStartProposer. */
+  proposeStart: ((offset: Offset) => void) | undefined;
   readonly #context: LogContext;
+  #isApplyingStart = false;
   #onStartRaised: (() => void) | undefined;
   /** The state on which the last checkpoint was based, to detect changes. */
   #checkpointed: readonly unknown[] = NO_ITEMS;
@@ -75,6 +79,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   onFlushable(): void {
     this.#context.onFlushable(this);
+    if (this.#isApplyingStart || this.#startToApply === undefined) return;
+    // After a failure, the next commit or round of retention tries again.
+    this.applyCommittedStart().catch(() => undefined);
   }
 
   // --- Raft: entries by index ---
@@ -204,7 +211,19 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- Kafka: records by offset ---
 
   get logStartOffset(): Offset {
-    return this.reader.startOffset;
+    return Math.max(this.reader.startOffset, this.committedStart?.offset ?? 0);
+  }
+  get committedStart(): LogStart | undefined {
+    const { state, commitIndex, committedOffset } = this.entryLog;
+    const start = state.remote.image?.start;
+    // A checkpoint or snapshot can name an entry that this replica has yet to get.
+    return start !== undefined && start.index <= commitIndex && start.offset <= committedOffset ? start : undefined;
+  }
+  get commitsStart(): boolean {
+    return this.#context.commitsLogStart();
+  }
+  get isDiskFull(): boolean {
+    return this.#context.isDiskFull();
   }
   get localStartOffset(): Offset {
     return this.segments.startOffset;
@@ -266,6 +285,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   read(request: LogReadRequest): LogRead | Promise<LogRead> {
+    const start = this.committedStart?.offset ?? 0;
+    if (request.offset < start && this.failure === undefined) {
+      const reason = `offset ${request.offset} is not in [${this.logStartOffset}, ${this.logEndOffset}]`;
+      throw new LogError('offset-out-of-range', `${this.entryLog.name}: ${reason}`);
+    }
     return this.reader.read(request);
   }
 
@@ -294,6 +318,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   setStartListener(listener: () => void): void {
     this.#onStartRaised = listener;
+  }
+
+  setStartProposer(propose: (offset: Offset) => void): void {
+    this.proposeStart = propose;
   }
 
   updateSettings(settings: LogSettings): void {
@@ -351,12 +379,43 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- changes that are durable before they take effect ---
 
   deleteRecordsBefore(offset: Offset): Promise<void> {
-    return this.#raiseStart(offset, this.logStartOffset, true);
+    return this.#raiseStart(offset, this.reader.startOffset, true);
   }
 
   /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */
   expireBefore(offset: Offset): Promise<void> {
     return this.#raiseStart(offset, this.localStartOffset, false);
+  }
+
+  /**
+   * Makes the committed log start that of the segments. Its frame tells replay that the entry was committed, and
+   * follows everything before that entry. Errors: LogError.
+   */
+  async applyCommittedStart(): Promise<void> {
+    if (this.#isApplyingStart) return;
+    this.#isApplyingStart = true;
+    try {
+      for (let start = this.#startToApply; start !== undefined; start = this.#startToApply) {
+        await this.owner.raiseStart(start.offset, true, this.#durableRemoteIndex);
+        this.#noteStart(true);
+      }
+    } finally {
+      this.#isApplyingStart = false;
+    }
+  }
+
+  get #startToApply(): LogStart | undefined {
+    const start = this.committedStart;
+    if (start === undefined || start.offset <= this.deletedOffset || start.index > this.durableIndex) return undefined;
+    return this.failure === undefined && !this.entryLog.removed ? start : undefined;
+  }
+
+  /**
+   * After a restart, the entries of kind `Remote` up to this one must count at once. Without its head, the records in
+   * the object store would seem to be deleted.
+   */
+  get #durableRemoteIndex(): Index {
+    return Math.min(this.entryLog.state.remote.image?.index ?? 0, this.durableIndex);
   }
 
   async #raiseStart(offset: Offset, present: Offset, isDeletion: boolean): Promise<void> {
@@ -369,11 +428,13 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     // Not beyond what is written: entries that others committed, but this disk refused, would be missing after a crash.
     const reached = Math.min(offset, entryLog.writtenOffset);
     if (reached <= present) return;
-    // After a restart, the head must count at once: without it, the records in the object store would seem to be
-    // deleted.
-    const headIndex = Math.min(entryLog.state.remote.image?.index ?? 0, entryLog.durableIndex);
-    await this.owner.raiseStart(reached, isDeletion, headIndex);
+    await this.owner.raiseStart(reached, isDeletion, this.#durableRemoteIndex);
+    this.#noteStart(isDeletion);
+  }
+
+  #noteStart(isDeletion: boolean): void {
     this.#onStartRaised?.();
+    if (isDeletion && this.commitsStart) this.#context.onDeleted(this.number);
   }
 
   // --- checkpoints ---

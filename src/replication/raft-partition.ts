@@ -60,6 +60,9 @@ export interface RaftPartitionOptions {
   readonly activeTasks: Set<PeriodicTasks>;
 }
 
+/** A log start that is not committed by then may wait behind records for which the followers have no room. */
+const START_COMMIT_MS_MAX = 2_000;
+
 const DELETED: WaitEnd = { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'the topic was deleted' };
 
 /**
@@ -100,6 +103,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.log = log;
     this.#listeners = new PartitionListeners(log);
     log.setStartListener(() => this.#listeners.advanced());
+    log.setStartProposer((offset) => void this.proposeStart(offset));
     this.#context = context;
     this.#settings = settings;
     this.#deletions = deletions;
@@ -243,9 +247,15 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
     if (offset > this.log.committedOffset && offset <= this.log.highWatermark) await this.#untilCommitted(offset);
-    await this.log.deleteRecordsBefore(offset);
+    const mayCommit = offset > this.log.logStartOffset && offset <= this.log.committedOffset;
+    if (!mayCommit || !(await this.#commitStart(offset))) await this.log.deleteRecordsBefore(offset);
     await this.#deletions?.share(this, offset);
     return this.log.logStartOffset;
+  }
+
+  /** On the leader: deletes the records before `offset` with an entry. Resolves as `proposeRemoteHead` does. */
+  proposeStart(offset: Offset): Promise<boolean> {
+    return this.#remoteHeads.proposeStart(offset);
   }
 
   prepareRead(offset: Offset, bytesMax: number): Promise<void> | undefined {
@@ -361,6 +371,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   onRole(): void {
+    const start = this.isLeader ? this.log.committedStart : undefined;
+    if (start !== undefined && this.replicas.some((node) => this.#context.disks.isAtReserve(node))) {
+      void this.#deletions?.share(this, start.offset);
+    }
     this.#listeners.stateChanged();
   }
 
@@ -370,6 +384,20 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   onIsr(): void {
     this.#listeners.stateChanged();
+  }
+
+  /**
+   * Resolves with false if records must be deleted without an entry: older releases are members, or disks are full.
+   * Rejects with LogError if this node has stopped leading for another reason.
+   */
+  async #commitStart(offset: Offset): Promise<boolean> {
+    if (!this.log.commitsStart || this.log.isDiskFull) return false;
+    const late = Promise.withResolvers<boolean>();
+    const timer = this.#context.clock.setTimer(START_COMMIT_MS_MAX, () => late.resolve(false));
+    const isCommitted = await Promise.race([this.proposeStart(offset), late.promise]);
+    timer.cancel();
+    if (isCommitted || this.isLeader || this.group.failure?.reason === 'disk-full') return isCommitted;
+    throw new LogError('busy', `this node no longer leads ${this.topic}-${this.partition}`);
   }
 
   /** Waits for cached records to be committed. Rejects with LogError if this node stops leading first. */

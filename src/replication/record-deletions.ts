@@ -21,17 +21,18 @@ interface Deletion {
    * that was informed as a voter must be informed again.
    */
   readonly informed: Map<NodeId, 'voter' | 'learner'>;
+  isProposed: boolean;
 }
 
 /**
- * Sends DeleteRecords to the other replicas. This uses calls outside the Raft log, because the log start offset is
- * not part of the replicated state. Members that are unreachable or join later are informed again by the leader of that
- * time, and a new leader is informed by the members that know. Otherwise it would bring the deleted records back.
+ * Sends DeleteRecords by calls to replicas that cannot get it as an entry: beside releases up to 0.4, and where a full
+ * disk holds up the log. Members that are unreachable or join later are informed again by the leader of that time, and a
+ * new leader is informed by the members that know. The leader commits the entry as soon as it can, which ends all that.
  */
 export class RecordDeletions {
   readonly #transport: Transport;
   readonly #find: (id: GroupId) => RaftPartition | undefined;
-  /** Entries are removed when the partition is closed on this node. */
+  /** Entries are removed when the partition is closed on this node, or all members have the entry. */
   readonly #deletions = new Map<RaftPartition, Deletion>();
   readonly #sending = new Set<string>();
 
@@ -46,12 +47,12 @@ export class RecordDeletions {
 
   /**
    * Called when a partition was opened: members that were unreachable when its records were deleted may not have been
-   * informed before this node stopped. Deletions by retention are not sent, because each node applies it by itself. So
-   * the members of idle partitions have nothing to send each other.
+   * informed before this node stopped.
    */
   opened(partition: RaftPartition): void {
     const { deletedOffset, logStartOffset } = partition.log;
-    if (deletedOffset > 0 && deletedOffset === logStartOffset) this.#remember(partition, deletedOffset);
+    if (deletedOffset > committedOffsetOf(partition) && deletedOffset === logStartOffset)
+      this.#remember(partition, deletedOffset);
   }
 
   /** Tells the followers. Resolves when all connected ones have responded or failed. */
@@ -63,15 +64,28 @@ export class RecordDeletions {
   /** Periodic task: tells the members that have not confirmed the deletion yet. */
   retry(): void {
     for (const [partition, deletion] of this.#deletions) {
-      if (this.#find(partition) !== partition) this.#deletions.delete(partition);
-      else for (const id of uninformed(partition, deletion)) void this.#send(partition, deletion, id);
+      const isCommitted = deletion.offset <= committedOffsetOf(partition);
+      const isOver = isCommitted && partition.group.members.every(({ id }) => hasEntry(partition, deletion, id));
+      if (isOver || this.#find(partition) !== partition) {
+        this.#deletions.delete(partition);
+        continue;
+      }
+      if (!isCommitted) void this.#propose(partition, deletion);
+      for (const id of uninformed(partition, deletion)) void this.#send(partition, deletion, id);
     }
+  }
+
+  async #propose(partition: RaftPartition, deletion: Deletion): Promise<void> {
+    const { isLeader, log } = partition;
+    if (deletion.isProposed || !isLeader || !log.commitsStart || log.isDiskFull) return;
+    deletion.isProposed = true;
+    deletion.isProposed = await partition.proposeStart(deletion.offset);
   }
 
   #remember(partition: RaftPartition, offset: Offset): Deletion {
     const known = this.#deletions.get(partition);
     if (known !== undefined && known.offset >= offset) return known;
-    const deletion = { offset, leaderEpoch: partition.leaderEpoch, informed: new Map() };
+    const deletion = { offset, leaderEpoch: partition.leaderEpoch, informed: new Map(), isProposed: false };
     this.#deletions.set(partition, deletion);
     return deletion;
   }
@@ -116,6 +130,17 @@ export class RecordDeletions {
   }
 }
 
+function committedOffsetOf({ log }: RaftPartition): Offset {
+  return log.committedStart?.offset ?? 0;
+}
+
+/** Whether the leader knows that a member has a committed entry that covers the deletion. */
+function hasEntry({ log, group }: RaftPartition, { offset }: Deletion, node: NodeId): boolean {
+  const start = log.committedStart;
+  if (start === undefined || start.offset < offset) return false;
+  return group.members.some(({ id, match }) => id === node && match >= start.index);
+}
+
 function roleOf({ group }: RaftPartition, node: NodeId): 'voter' | 'learner' {
   return group.members.some(({ id, isLearner }) => id === node && isLearner) ? 'learner' : 'voter';
 }
@@ -131,7 +156,7 @@ function uninformed(partition: RaftPartition, deletion: Deletion): readonly Node
   const others = isLeader ? group.members.map(({ id }) => id).filter((id) => id !== leaderId) : [leaderId];
   for (const id of informed.keys()) if (!others.includes(id)) informed.delete(id);
   const knows = (id: NodeId): boolean => informed.get(id) === 'learner' || informed.get(id) === roleOf(partition, id);
-  return others.filter((id): id is NodeId => id !== -1 && !knows(id));
+  return others.filter((id): id is NodeId => id !== -1 && !knows(id) && !hasEntry(partition, deletion, id));
 }
 
 function answer(reached: Offset): Buffer {

@@ -1,5 +1,5 @@
 import { NO_ITEMS } from '../base/index.ts';
-import { encodeRemoteHead, type RemoteHead } from '../log/index.ts';
+import { encodeLogStart, encodeRemoteHead, type Offset, type RemoteHead } from '../log/index.ts';
 import type { Index } from '../raft/index.ts';
 import type { EntryListener, StateListener } from './group/group-types.ts';
 import type { RaftGroup } from './group/raft-group.ts';
@@ -9,7 +9,7 @@ interface Proposal {
   readonly resolve: (isCommitted: boolean) => void;
 }
 
-/** Writes to the partition's log what an object store has of it, and waits until that is committed. */
+/** Writes to the partition's log what an object store has of it, or where it starts, and waits until that is committed. */
 export class RemoteHeads implements EntryListener, StateListener {
   readonly #group: RaftGroup;
   #waiting: readonly Proposal[] = NO_ITEMS;
@@ -20,7 +20,16 @@ export class RemoteHeads implements EntryListener, StateListener {
 
   /** See RaftPartition.proposeRemoteHead. */
   propose(head: RemoteHead): Promise<boolean> {
-    const index = this.#group.proposeHead(encodeRemoteHead(head));
+    return this.#commit(encodeRemoteHead(head));
+  }
+
+  /** See RaftPartition.proposeStart. */
+  proposeStart(offset: Offset): Promise<boolean> {
+    return this.#commit(encodeLogStart(offset));
+  }
+
+  #commit(data: Buffer): Promise<boolean> {
+    const index = this.#group.proposeHead(data);
     if (index === undefined) return Promise.resolve(false);
     return new Promise((resolve) => {
       this.#waiting = [...this.#waiting, { index, resolve }];

@@ -3,6 +3,7 @@ import { batchHeader, scanRecords } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
+import type { Basis } from '../maintenance/basis.ts';
 import type { Flusher } from '../maintenance/flusher.ts';
 import type { MaintenanceSettings } from '../options.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -67,12 +68,12 @@ export class Compactor {
   }
 
   /** Compacts the logs that need it, the dirtiest first, until none needs it or makes progress. */
-  async compactAll(logs: Iterable<UnifiedLog>, ignoresRatio = false): Promise<void> {
-    for (let due = await this.#dueOf(logs, ignoresRatio); due.length > 0; ) {
+  async compactAll(bases: ReadonlyMap<UnifiedLog, Basis>, ignoresRatio = false): Promise<void> {
+    for (let due = await this.#dueOf(bases.keys(), ignoresRatio); due.length > 0; ) {
       // A pass can end before the end of a log.
       const again: UnifiedLog[] = [];
       for (let from = 0; from < due.length && !this.#isStopped; from += LOGS_A_CHECKPOINT) {
-        again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT))));
+        again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT), bases)));
       }
       due = this.#isStopped ? [] : await this.#dueOf(again, ignoresRatio);
     }
@@ -95,14 +96,18 @@ export class Compactor {
   }
 
   /** Returns the logs that made progress. */
-  async #compactSome(logs: readonly UnifiedLog[]): Promise<readonly UnifiedLog[]> {
+  async #compactSome(
+    logs: readonly UnifiedLog[],
+    bases: ReadonlyMap<UnifiedLog, Basis>,
+  ): Promise<readonly UnifiedLog[]> {
     const { flusher, clock, guard } = this.#options;
     const { queue } = flusher;
     const covered = new Set<Segment>();
     for (const log of logs) {
       await guard(log, WHAT, async () => {
         await queue.run(() => this.#seal(log));
-        for (const segment of log.segments.all) if (segment.sealed) covered.add(segment);
+        const { committedOffset } = bases.get(log)!;
+        for (const segment of log.owner.view()) if (segment.nextOffset <= committedOffset) covered.add(segment);
       });
     }
     // Replay replaces the segments that the checkpoint names, so it must name the current ones before files change.

@@ -6,6 +6,7 @@ import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
 import type { LogSettings, Offset, TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
+import type { Basis } from './basis.ts';
 import type { DelayedRemovals } from './delayed-removals.ts';
 import type { Flusher } from './flusher.ts';
 
@@ -25,8 +26,11 @@ export class Retention {
     this.#options = options;
   }
 
-  /** Removes what was expired at `asOfMs`; without that, only files without readable records. Errors: DiskError, LogError. */
-  async apply(log: UnifiedLog, asOfMs: TimestampMs | undefined): Promise<void> {
+  /**
+   * Removes what has expired; without `basis`, only files without readable records. `isAlone`: does not leave the log
+   * start to the leader. Errors: DiskError, LogError.
+   */
+  async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
     const { writer, disk, flusher, removals, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
@@ -35,7 +39,9 @@ export class Retention {
       await queue.run(() => removeStrays(disk, log));
     }
     await log.snapshots.expireKeptFiles(space.isShort);
-    if (asOfMs !== undefined) await this.#expire(log, asOfMs);
+    await log.applyCommittedStart();
+    if (basis !== undefined) await this.#expire(log, basis, isAlone);
+    if (hasDeletedEnd(log)) await queue.run(() => unlessFull(closeDeleted(log, writer)));
     await this.#forgetOwnEntries(log);
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
@@ -57,12 +63,17 @@ export class Retention {
     await owner.forgetOwnEntries();
   }
 
-  async #expire(log: UnifiedLog, asOfMs: TimestampMs): Promise<void> {
+  async #expire(log: UnifiedLog, basis: Basis, isAlone: boolean): Promise<void> {
     const { writer, flusher, space } = this.#options;
-    await flusher.queue.run(() => closeExpired(log, writer, asOfMs));
+    await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
     const view = log.owner.view();
-    const { start, isFinal } = decideStart(log, asOfMs, space.isShort);
+    const { start, isFinal } = decideStart(log, basis, space.isShort);
     if (start <= log.segments.startOffset) return;
+    if (log.commitsStart && (isFinal || start > servedByStoreTo(log))) {
+      if (start > log.logStartOffset && !log.isDiskFull) log.proposeStart?.(start);
+      // A node without room may be unable to get or store that entry.
+      if (!isAlone && !space.isShort && !log.isDiskFull) return;
+    }
     await log.owner.ifUnchanged(view, async () => {
       if (isFinal) await log.deleteRecordsBefore(start);
       await log.expireBefore(start);
@@ -76,27 +87,47 @@ interface Start {
   readonly isFinal: boolean;
 }
 
+/** On a full disk, segments that exist can still be removed, and freeing space is most important then. */
+async function unlessFull(writing: Promise<void>): Promise<void> {
+  try {
+    await writing;
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+  }
+}
+
 /** Flushes and closes segments, so that they can expire. Runs in the maintenance queue. */
 async function closeExpired(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<void> {
   const { segments } = log;
-  try {
-    if (isCopied(segments.settings) && log.flushedOffset < log.highWatermark) await writer.rollIfDue(log);
-    if (hasRetention(segments.settings)) await prepare(log, writer, nowMs);
-  } catch (error) {
-    // On a full disk, segments that exist can still expire, and freeing space is most important then.
-    if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
-  }
+  if (isCopied(segments.settings) && log.flushedOffset < log.highWatermark) await writer.rollIfDue(log);
+  if (hasRetention(segments.settings)) await prepare(log, writer, nowMs);
+}
+
+/** Whether the leader has deleted all records of the open segment. It may have closed its own earlier. */
+function hasDeletedEnd({ commitsStart, segments, flushedOffset }: UnifiedLog): boolean {
+  return commitsStart && (segments.open?.sizeBytes ?? 0) > 0 && flushedOffset <= segments.deletedOffset;
+}
+
+async function closeDeleted(log: UnifiedLog, writer: SegmentWriter): Promise<void> {
+  await writer.flush(log);
+  if (hasDeletedEnd(log)) await writer.roll(log);
+}
+
+/** Removing local segments up to this offset does not move the log start. */
+function servedByStoreTo({ entryLog }: UnifiedLog): Offset {
+  const { head, beginAt } = entryLog.state.remote;
+  return Math.max(head?.endOffset ?? 0, beginAt);
 }
 
 /**
  * Returns the log start that retention requires. `isShort`: disk space is short, so segments that an object store has
  * leave the node early.
  */
-function decideStart(log: UnifiedLog, nowMs: TimestampMs, isShort: boolean): Start {
+function decideStart(log: UnifiedLog, basis: Basis, isShort: boolean): Start {
   const { settings, startOffset, compactedTo } = log.segments;
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
   const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
-  const retained = startAfterRetention(log, nowMs, isShort && movesToStore(settings));
+  const retained = startAfterRetention(log, basis, isShort && movesToStore(settings));
   // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
   // the compacted segments.
   if (movesToStore(settings)) {
@@ -159,12 +190,13 @@ function startWithoutExpired({ segments, remoteHead }: UnifiedLog): Offset {
 /**
  * The log start without the segments that are too old or too many bytes: always the oldest ones, never the open one.
  */
-function startAfterRetention(log: UnifiedLog, nowMs: TimestampMs, dropsCopied: boolean): Offset {
+function startAfterRetention(log: UnifiedLog, basis: Basis, dropsCopied: boolean): Offset {
+  const { nowMs, committedOffset } = basis;
   const { retentionMs, retentionBytes, removableTo } = limitsOf(log);
-  let excessBytes = retentionBytes < 0 ? 0 : log.sizeBytes - retentionBytes;
+  let excessBytes = retentionBytes < 0 ? 0 : Math.min(basis.sizeBytes, log.sizeBytes) - retentionBytes;
   let start = log.segments.startOffset;
   for (const [at, segment] of log.segments.all.entries()) {
-    if (!segment.sealed || segment.nextOffset > removableTo) break;
+    if (!segment.sealed || segment.nextOffset > Math.min(removableTo, committedOffset)) break;
     const tooMuch = dropsCopied || (retentionBytes >= 0 && excessBytes >= segment.sizeBytes);
     const next = log.segments.all[at + 1];
     if (!tooMuch && !isExpired(retentionMs, agesFrom(log, segment, next, nowMs), nowMs)) break;

@@ -51,7 +51,7 @@ export class SegmentSet {
   hasFolder: boolean;
   /** Whether the folder may have files that a crash has left. */
   mayHaveStrays = true;
-  /** Records below it were deleted by DeleteRecords, not by retention. */
+  /** See RecordLog. */
   deletedOffset: Offset;
   /** The log is compacted below this offset, and dirty from here on. */
   cleanOffset: Offset;
@@ -174,7 +174,7 @@ export class SegmentSet {
 
   // --- log start ---
 
-  /** `isRequested`: by DeleteRecords, not by retention. */
+  /** `isRequested`: it raises `deletedOffset` too. */
   raiseStart(offset: Offset, isRequested: boolean): void {
     // Below the start, this concerns only remote segments.
     if (isRequested) this.deletedOffset = Math.max(this.deletedOffset, offset);

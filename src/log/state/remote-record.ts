@@ -1,19 +1,23 @@
 import { NO_ITEMS } from '../../base/index.ts';
 import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
 import type { LinkEntry, LinkNote } from '../link-note.ts';
+import type { LogStart, LogStartEntry } from '../log-start.ts';
 import { decodeRemoteHead, type RemoteHead } from '../remote-head.ts';
 import type { Offset } from '../types.ts';
 
-/** The newest head and the newest note of a link, up to the entry `index`. */
+/** The newest head, note of a link and log start, up to the entry `index`. */
 export interface RemoteImage {
   readonly index: Index;
   readonly head: RemoteHead | undefined;
   readonly link?: LinkNote | undefined;
+  readonly start?: LogStart;
   /** The largest `beginAt` of all heads so far; 0 if none had one. */
   readonly beginAt: Offset;
 }
 
-/** The heads in the entries of a log: the newest committed one counts. */
+const NOTHING: RemoteImage = { index: 0, head: undefined, beginAt: 0 };
+
+/** What the entries of kind `Remote` in a log say: the newest committed one of each sort counts. */
 export class RemoteRecord {
   #committed: RemoteImage | undefined;
   /** Oldest first. */
@@ -45,13 +49,9 @@ export class RemoteRecord {
 
   append({ index, kind, data }: Entry): void {
     if (kind !== EntryKind.Remote || index <= (this.#committed?.index ?? 0)) return;
-    const content = decodeRemoteHead(data) as RemoteHead | LinkEntry;
-    const { head, link, beginAt = 0 } = this.#pending.at(-1) ?? this.#committed ?? {};
-    const image =
-      'link' in content
-        ? { index, head, link: content.link, beginAt }
-        : { index, head: content, ...(link && { link }), beginAt: Math.max(beginAt, content.beginAt ?? 0) };
-    this.#pending = [...this.#pending, image];
+    const before = this.#pending.at(-1) ?? this.#committed ?? NOTHING;
+    const content = decodeRemoteHead(data) as RemoteHead | LinkEntry | LogStartEntry;
+    this.#pending = [...this.#pending, imageAfter({ ...before, index }, content)];
   }
 
   truncateFrom(index: Index): void {
@@ -65,4 +65,12 @@ export class RemoteRecord {
     this.#pending = this.#pending.filter((each) => each.index > index);
     return true;
   }
+}
+
+function imageAfter(image: RemoteImage, content: RemoteHead | LinkEntry | LogStartEntry): RemoteImage {
+  if ('link' in content) return { ...image, link: content.link };
+  if (!('logStart' in content))
+    return { ...image, head: content, beginAt: Math.max(image.beginAt, content.beginAt ?? 0) };
+  const isHigher = content.logStart > (image.start?.offset ?? 0);
+  return isHigher ? { ...image, start: { offset: content.logStart, index: image.index } } : image;
 }

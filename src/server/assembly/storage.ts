@@ -1,5 +1,5 @@
 import type { Disk, LogManager } from '../../log/index.ts';
-import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL } from '../../metadata/index.ts';
+import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
 import { openTiering } from '../node/tiering.ts';
@@ -45,6 +45,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     ...dependencies.walFolders,
     openRemote: tiering?.openRemote,
     directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
+    commitsLogStart: () => features.featureLevel >= SAFETY_LEVEL,
     // A standalone node has no peers to wait for, but its operator may want a way back to the previous release.
     raiseFormat: () =>
       (options.raft === null && config.boolean('auto.finalize.enable')) ||

@@ -34,6 +34,7 @@ export interface LogDependencies {
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly directSegmentWrites: () => boolean;
   readonly raiseFormat: () => boolean;
+  readonly commitsLogStart?: () => boolean;
 }
 
 /** Opens the logs with the settings of the server. Throws StartError. */

@@ -39,6 +39,8 @@ export interface ClusterOptions {
   readonly walBytesMax?: number;
   /** `wal.sync.enable`; default true. */
   readonly sync?: boolean;
+  /** See LogManagerOptions. */
+  readonly commitsLogStart?: () => boolean;
 }
 
 /** One node, from its start until it stops. */
@@ -207,6 +209,7 @@ export class TestCluster {
         walSlotBytes: walBytesMax / 8,
         tailBytesMax: this.#options.tailBytesMax ?? 1 << 24,
         sync: this.#options.sync ?? true,
+        commitsLogStart: this.#options.commitsLogStart ?? (() => false),
         onFatal: (error) => {
           throw error;
         },
