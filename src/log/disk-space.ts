@@ -60,6 +60,7 @@ export class DiskSpace {
   /** Free bytes plus `segmentBytesWritten` and `walBytes` at the last measurement, minus claims since then. */
   #budgetBytes = Number.POSITIVE_INFINITY;
   #isAtReserve = false;
+  #refusedBytes = 0;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
   /** The folder of the write-ahead log, if the last write that found no room was on a disk of its own. */
   #fullWalFolder: string | undefined;
@@ -89,7 +90,21 @@ export class DiskSpace {
 
   /** Whether half of the reserve is left after this much. */
   hasRoomFor(bytes: number): boolean {
-    return this.#leftBytes - bytes >= EXHAUSTED * this.#reserveBytes;
+    const hasRoom = this.#fits(bytes);
+    if (!hasRoom) this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
+    return hasRoom;
+  }
+
+  /** The largest amount that `hasRoomFor` has refused since the last call. */
+  takeRefusedBytes(): number {
+    const bytes = this.#refusedBytes;
+    this.#refusedBytes = 0;
+    return bytes;
+  }
+
+  /** Whether removing files would help: the disk is short of space or full, or this much does not fit. */
+  lacksRoomFor(bytes: number): boolean {
+    return this.isShort || (this.isFull && this.#fullWalFolder === undefined) || !this.#fits(bytes);
   }
 
   /** Whether a quarter of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */
@@ -158,6 +173,10 @@ export class DiskSpace {
       ...this.#outlook(this.#size),
       topics: leadingTopics(topics),
     };
+  }
+
+  #fits(bytes: number): boolean {
+    return this.#leftBytes - bytes >= EXHAUSTED * this.#reserveBytes;
   }
 
   /** Unflushed entries count as used: they will be written to segments whatever happens. */

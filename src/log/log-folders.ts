@@ -1,7 +1,10 @@
-import type { Disk } from './disk/disk.ts';
+import { EntryKind } from '../raft/index.ts';
+import { type Disk, DiskError } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
+import type { KeptFolders } from './kept-folders.ts';
 import type { LogRegistry } from './log-registry.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
+import { segmentPath } from './segment/segment.ts';
 import { PARTITION_FOLDER, SEGMENT_FILE } from './segment/segment-folders.ts';
 import type { SegmentWriter } from './segment/segment-writer.ts';
 import { logKey } from './types.ts';
@@ -13,12 +16,13 @@ const REMOVED_SUFFIX = '.delete';
 export interface LogFoldersOptions {
   readonly disk: Disk;
   readonly removals: DelayedRemovals;
+  readonly kept: KeptFolders;
   readonly files: FileCache;
   readonly writer: SegmentWriter;
   readonly slots: WalSlots;
 }
 
-/** Removes the folders of deleted logs. */
+/** Removes the folders of deleted logs, and hands those of logs that are given up to `KeptFolders`. */
 export class LogFolders {
   readonly #options: LogFoldersOptions;
 
@@ -27,12 +31,40 @@ export class LogFolders {
   }
 
   /**
-   * Renames the folder of a deleted log, so that the name is free at once, and removes it later. Runs in the
-   * maintenance queue. Errors: DiskError.
+   * Writes the batches that only the write-ahead log has, committed or not, to a file beside the segments. Not as a
+   * segment, because the log stays as it is if the node crashes now. Errors: DiskError, but none for a full disk.
    */
-  async setAside(log: UnifiedLog): Promise<void> {
-    const { disk, removals, files, writer, slots } = this.#options;
+  async saveUnflushed({ entryLog, segments }: UnifiedLog): Promise<void> {
+    const { disk } = this.#options;
+    const batches = [...entryLog.unflushed()].filter(({ kind }) => kind === EntryKind.Data);
+    if (batches.length === 0) return;
+    const bytes = Buffer.concat(batches.map(({ data }) => data));
+    const path = segmentPath(segments.folder, batches[0]!.baseOffset).replace(/\.log$/, '.unflushed.log');
+    segments.hasFolder = true;
+    try {
+      await disk.makeFolder(segments.folder);
+      const file = await disk.open(path, { create: true, write: true });
+      try {
+        await file.write(bytes, 0, bytes.length, 0);
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+      await disk.syncFolder(segments.folder);
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+    }
+  }
+
+  /**
+   * Renames the folder of a deleted log, so that the name is free at once, and removes it later. `reason`: why the
+   * program has given it up, if it has. Runs in the maintenance queue. Errors: DiskError.
+   */
+  async setAside(log: UnifiedLog, reason: string | undefined): Promise<void> {
+    const { disk, removals, kept, files, writer, slots } = this.#options;
     const { folder, hasFolder, settings } = log.segments;
+    // Its newest segments must survive a power loss too.
+    if (reason !== undefined) await writer.unsynced.syncFolder(folder);
     writer.forgetFolder(folder);
     if (!hasFolder) return;
     const aside = logKey(log.id) + REMOVED_SUFFIX;
@@ -42,20 +74,22 @@ export class LogFolders {
       return;
     }
     await slots.sync();
-    // The target folder can exist already: a crash may have brought the log back after its folder was renamed once.
-    await disk.removeFolder(aside);
-    await disk.rename(folder, aside);
+    if (reason === undefined) {
+      // The target folder can exist already: a crash may have brought the log back after its folder was renamed once.
+      await disk.removeFolder(aside);
+      await disk.rename(folder, aside);
+      removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
+    } else await kept.keep(folder, reason);
     await files.forgetFolder(folder);
     await disk.syncFolder('');
-    removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
   }
 
   /**
-   * At the start, removes the folders of deleted logs, renamed or not. Keeps those of `logs`, and all folders with
-   * other files than those of a log. Errors: DiskError.
+   * At the start, removes the renamed folders of deleted logs, and gives up those of unknown logs. Leaves the folders of
+   * `logs`, and all with other files than those of a log. Errors: DiskError.
    */
   async removeStrays(logs: LogRegistry): Promise<void> {
-    const { disk } = this.#options;
+    const { disk, kept } = this.#options;
     for (const name of await disk.list('')) {
       const isPartition = name.endsWith(REMOVED_SUFFIX) || PARTITION_FOLDER.test(name);
       const log = isPartition ? logs.inFolder(name) : undefined;
@@ -63,7 +97,12 @@ export class LogFolders {
       if (log !== undefined) log.segments.hasFolder = true;
       if (!isPartition || log !== undefined) continue;
       const files = await disk.list(name);
-      if (files.length > 0 && files.every((file) => SEGMENT_FILE.test(file))) await disk.removeFolder(name);
+      if (files.length === 0 || !files.every((file) => SEGMENT_FILE.test(file))) continue;
+      if (name.endsWith(REMOVED_SUFFIX)) await disk.removeFolder(name);
+      else {
+        await kept.keep(name, 'neither the checkpoint nor the write-ahead log names it');
+        await disk.syncFolder('');
+      }
     }
   }
 }

@@ -10,6 +10,7 @@ import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
 import { DiskSpace } from './disk-space.ts';
 import { NoteItem } from './entries/log-items.ts';
 import { FoundFolders } from './found-folders.ts';
+import { KeptFolders } from './kept-folders.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
 import { DelayedRemovals } from './maintenance/delayed-removals.ts';
@@ -34,7 +35,7 @@ import { LogError, type LogId, type LogSettings, logKey } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
 import { VolatileQueue } from './wal/volatile-queue.ts';
 import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
-import { SALT_BYTES } from './wal/wal-format.ts';
+import { FLAG_KEPT, SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-recovery.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
@@ -67,6 +68,7 @@ class NodeLogManager implements LogManager {
   readonly #walFolder: WalFolder;
   readonly #checkpoints: CheckpointWriter;
   readonly #folders: LogFolders;
+  readonly #kept: KeptFolders;
   readonly #removals: DelayedRemovals;
   readonly #logs: LogRegistry;
   readonly #opened = new Map<string, UnifiedLog>();
@@ -161,7 +163,15 @@ class NodeLogManager implements LogManager {
       hasRoomFor: (bytes) => !this.space.isShort && (this.#walFolder.space ?? this.space).hasRoomFor(bytes),
     });
     this.#walFolder = new WalFolder(options, this.#slots);
-    this.#folders = new LogFolders({ disk, removals: this.#removals, files, writer, slots: this.#slots });
+    this.#kept = new KeptFolders({ disk, clock, logger, space: this.space });
+    this.#folders = new LogFolders({
+      disk,
+      removals: this.#removals,
+      kept: this.#kept,
+      files,
+      writer,
+      slots: this.#slots,
+    });
   }
 
   get found(): readonly LogId[] {
@@ -221,10 +231,18 @@ class NodeLogManager implements LogManager {
     return log;
   }
 
-  async delete(id: LogId): Promise<void> {
+  delete(id: LogId): Promise<void> {
+    return this.#remove(id, undefined);
+  }
+
+  giveUp(id: LogId, reason: string): Promise<void> {
+    return this.#remove(id, this.#options.disk.persistent ? reason : undefined);
+  }
+
+  async #remove(id: LogId, reason: string | undefined): Promise<void> {
     const log = this.#logs.find(id);
     if (log === undefined) return;
-    const deleting = this.#delete(log);
+    const deleting = this.#delete(log, reason);
     // `open` waits for this before it creates a topic of the same name.
     const folder = this.#logs.folderKey(log.segments.folder);
     const settled = deleting.catch(() => undefined).finally(() => this.#deleting.delete(folder));
@@ -232,10 +250,11 @@ class NodeLogManager implements LogManager {
     await deleting;
   }
 
-  async #delete(log: UnifiedLog): Promise<void> {
+  async #delete(log: UnifiedLog, reason: string | undefined): Promise<void> {
     const { entryLog, snapshots } = log;
+    if (reason !== undefined) await this.#folders.saveUnflushed(log);
     await entryLog.pushNote(
-      (callbacks) => NoteItem.delete(entryLog, entryLog.number, callbacks),
+      (callbacks) => NoteItem.delete(entryLog, entryLog.number, reason === undefined ? 0 : FLAG_KEPT, callbacks),
       () => {
         this.#logs.remove(log);
         this.#opened.delete(logKey(log.id));
@@ -244,7 +263,7 @@ class NodeLogManager implements LogManager {
     await snapshots.abort();
     await this.#periodicTasks?.leave(log);
     await log.owner.leave();
-    await this.#flusher.queue.run(() => this.#folders.setAside(log));
+    await this.#flusher.queue.run(() => this.#folders.setAside(log, reason));
   }
 
   /**
@@ -335,7 +354,9 @@ class NodeLogManager implements LogManager {
       );
     }
     const head = isGivenUp ? { ...checkpoint.head, closedAtSequence: null } : checkpoint.head;
-    const found = new FoundFolders(await disk.list(''), this.#logs);
+    const names = await disk.list('');
+    this.#kept.adopt(names);
+    const found = new FoundFolders(names, this.#logs);
     const recovery = new Recovery(this.#context, defaultSettings, this.#logs, found);
     const end = await recovery.replay({ ...checkpoint, head }, this.#slots);
     await this.#slots.finishRecovery();
@@ -347,8 +368,12 @@ class NodeLogManager implements LogManager {
     if (isGivenUp) await this.checkpoint();
     await removeGivenUpFile(disk);
     // If a newer log has the same name, it found the folder free, so everything in there is its own.
-    for (const log of recovery.removed) {
-      if (this.#logs.inFolder(log.segments.folder) === undefined) await this.#folders.setAside(log);
+    for (const { log, isKept } of recovery.removed) {
+      // Its first segment may be newer than the checkpoint.
+      log.segments.hasFolder = true;
+      // `removeStrays` keeps the folder otherwise.
+      if (!isKept && this.#logs.inFolder(log.segments.folder) === undefined)
+        await this.#folders.setAside(log, undefined);
     }
     await this.#folders.removeStrays(this.#logs);
     // Logs without segments are included: the folder may have files of an older log of that name, to be removed with
@@ -470,6 +495,7 @@ class NodeLogManager implements LogManager {
       logger,
       retention: new Retention({ disk, writer, flusher, removals, space }),
       removals,
+      kept: this.#kept,
       space,
       newCompactor: (guard) => new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard }),
       logs: this.#logs.byNumber,

@@ -83,6 +83,11 @@ export interface LogManager {
   open(id: LogId, settings: LogSettings): Promise<PartitionLog>;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
   delete(id: LogId): Promise<void>;
+  /**
+   * Like `delete`, where only the program's own judgement says that the log is not needed: its folder is kept for a day,
+   * unless the disk needs the room. `reason` is for the server's log, as in "it is damaged".
+   */
+  giveUp(id: LogId, reason: string): Promise<void>;
   /** Logs found on disk at the start, which the owner must open or delete. */
   readonly found: readonly LogId[];
   /** Opened logs by `logKey(id)`. */

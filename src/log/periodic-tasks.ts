@@ -3,6 +3,7 @@ import type { Compactor } from './compaction/compactor.ts';
 import type { Disk } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
+import type { KeptFolders } from './kept-folders.ts';
 import { basesOf } from './maintenance/basis.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
@@ -26,6 +27,7 @@ export interface PeriodicTasksOptions {
   readonly logger: Logger;
   readonly retention: Retention;
   readonly removals: DelayedRemovals;
+  readonly kept: KeptFolders;
   readonly space: DiskSpace;
   /** `guard`: see CompactorOptions. */
   readonly newCompactor: (guard: PeriodicTasks['guard']) => Compactor;
@@ -84,7 +86,8 @@ export class PeriodicTasks {
   /** Applies retention to every log now, after a run that is in progress. `isAlone`: without waiting for leaders. */
   retainAll(currentSettings = this.#options.currentSettings, isAlone = false): Promise<void> {
     this.#retaining = this.#retaining.then(async () => {
-      const { clock, logs, retention } = this.#options;
+      const { clock, logs, retention, kept } = this.#options;
+      await kept.removeDue();
       const bases = basesOf(logs.values(), clock.wallMs());
       const settingsOf = await currentSettings();
       await this.#retainEach(bases.keys(), (log) =>
@@ -126,7 +129,8 @@ export class PeriodicTasks {
   }
 
   async #freeSpace(): Promise<void> {
-    const { clock, space, removals } = this.#options;
+    const { clock, space, removals, kept } = this.#options;
+    await kept.removeDue();
     if (!space.isShort || clock.monotonicMs() < this.#freeAgainMs) return;
     this.#freeAgainMs = Number.POSITIVE_INFINITY;
     await removals.hurry();

@@ -13,7 +13,7 @@ import type { InstallImage } from './snapshot/snapshot-manifest.ts';
 import { emptyLogImage, type LogImage } from './state/log-image.ts';
 import { LogError, type LogId, type LogSettings } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
-import { FLAG_CACHING, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
+import { FLAG_CACHING, FLAG_KEPT, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
 import { type ReplayEnd, type ReplayTarget, replayWal } from './wal/wal-recovery.ts';
 import type { WalSlots } from './wal/wal-slots.ts';
 
@@ -26,7 +26,7 @@ const LOAD_COST_OF_LOG = 32;
 /** Restores the logs of a node from the checkpoint and the write-ahead log. */
 export class Recovery implements ReplayTarget {
   /** Logs that were deleted after the checkpoint. */
-  readonly removed: UnifiedLog[] = [];
+  readonly removed: { readonly log: UnifiedLog; readonly isKept: boolean }[] = [];
   readonly #context: LogContext;
   readonly #settings: LogSettings;
   readonly #logs: LogRegistry;
@@ -132,7 +132,7 @@ export class Recovery implements ReplayTarget {
         return this.#install(log, frame);
       case FrameType.Delete:
         this.#logs.remove(log);
-        this.removed.push(log);
+        this.removed.push({ log, isKept: (frame.flags & FLAG_KEPT) !== 0 });
         return undefined;
     }
   }

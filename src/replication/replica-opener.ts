@@ -74,7 +74,7 @@ export class ReplicaOpener {
     let log = await logs.open(id, settings);
     if (log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead)) {
       // The partition was restarted empty since this log was written.
-      await logs.delete(id);
+      await logs.giveUp(id, 'the partition was restarted without its records');
       log = await logs.open(id, settings);
     }
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
@@ -115,7 +115,7 @@ export class ReplicaOpener {
     const { logs } = this.#options;
     const damaged = await logs.open(id, settings);
     const { term, vote } = damaged.hardState;
-    await logs.delete(id);
+    await logs.giveUp(id, 'the replica is rebuilt from the others');
     const log = await logs.open(id, settings);
     if (term > 0) await appendDurably(log, [], { term, vote, commit: 0 });
     if (damaged.failure !== undefined) logs.damage.repaired(id, damaged.failure.message);

@@ -13,6 +13,8 @@ import { forceSoleVoter } from './forced-log.ts';
 import type { PlannedPartition, RecoveryPlan } from './recovery-plan.ts';
 import { REVOKED_FOLDERS, revokedFoldersOf } from './revoked-folders.ts';
 
+const NOT_CHOSEN = 'the recovery continues without this replica';
+
 /** Skipped producer ids; far more than the lost nodes can have handed out without the survivors. */
 const PRODUCER_IDS_SKIPPED = 1_000_000_000;
 /** Number of logs that are written together, and of assignments in a batch of the metadata. */
@@ -54,7 +56,7 @@ export class SurvivorRecovery {
     await this.#deleteReplicas(({ condition }) => condition === 'complete');
     await this.#rewriteMetadata(audit);
     // Last, so that a crash never leaves only an older copy. These members get the metadata again when they start.
-    for (const { logs } of survivors.filter((each) => each !== controller)) await logs.delete(METADATA_ID);
+    for (const { logs } of survivors.filter((each) => each !== controller)) await logs.giveUp(METADATA_ID, NOT_CHOSEN);
     await this.#mark(false);
   }
 
@@ -93,7 +95,7 @@ export class SurvivorRecovery {
         if (partition === undefined) return id.topic !== METADATA_TOPIC;
         return isChosen(partition) && (partition.nodeId !== record.nodeId || partition.condition === 'lost');
       });
-      await Promise.all(obsolete.map((id) => logs.delete(id)));
+      await Promise.all(obsolete.map((id) => logs.giveUp(id, NOT_CHOSEN)));
     }
   }
 

@@ -80,8 +80,9 @@ export class NoteItem implements WalItem {
     return new NoteItem(owner, logNumber, FrameType.Create, { json: id }, callbacks);
   }
 
-  static delete(owner: WalOwner, logNumber: number, callbacks: NoteCallbacks): NoteItem {
-    return new NoteItem(owner, logNumber, FrameType.Delete, {}, callbacks);
+  /** `flags`: FLAG_KEPT or none. */
+  static delete(owner: WalOwner, logNumber: number, flags: number, callbacks: NoteCallbacks): NoteItem {
+    return new NoteItem(owner, logNumber, FrameType.Delete, { flags }, callbacks);
   }
 
   static swap(owner: WalOwner, logNumber: number, swap: unknown, callbacks: NoteCallbacks): NoteItem {

@@ -59,6 +59,9 @@ export const FLAG_REQUESTED = 2;
 /** `HardState.isCaching`. */
 export const FLAG_CACHING = 4;
 
+/** Of a Delete frame: the folder is to be kept for a while. Releases up to 0.4 ignore it. */
+export const FLAG_KEPT = 8;
+
 export interface Frame {
   readonly type: FrameType;
   readonly kind: EntryKind;

@@ -1,0 +1,83 @@
+import type { Clock, Logger } from '../base/index.ts';
+import type { Disk } from './disk/disk.ts';
+import type { DiskSpace } from './disk-space.ts';
+import type { TimestampMs } from './types.ts';
+
+const KEPT_MS = 24 * 3_600_000;
+/** No release takes such a name for that of a partition. */
+const KEPT_NAME = /\.(\d+)\.kept$/;
+/** Leaves room for the suffix in a name of 255 bytes. The end of a name has the partition, so the start is cut. */
+const NAME_LENGTH_MAX = 230;
+
+export interface KeptFoldersOptions {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly space: DiskSpace;
+}
+
+/**
+ * Folders that the program has given up by its own judgement. They stay for a day, as `orders-0.<time>.kept`, so that an
+ * operator can save their records if the judgement was wrong.
+ */
+export class KeptFolders {
+  readonly #options: KeptFoldersOptions;
+  /** When each was given up, oldest first. */
+  readonly #since = new Map<string, TimestampMs>();
+  #removing: Promise<void> | undefined;
+
+  constructor(options: KeptFoldersOptions) {
+    this.#options = options;
+  }
+
+  /** Takes over the kept folders among `names`, which a start has found. */
+  adopt(names: readonly string[]): void {
+    const nowMs = this.#options.clock.wallMs();
+    const found = names.map((name) => ({ name, sinceMs: Number(KEPT_NAME.exec(name)?.[1]) }));
+    const kept = found.filter(({ sinceMs }) => sinceMs >= 0).sort((left, right) => left.sinceMs - right.sinceMs);
+    for (const { name, sinceMs } of kept) this.#since.set(name, Math.min(sinceMs, nowMs));
+  }
+
+  /** Renames `folder`. The caller syncs the data folder. Errors: DiskError. */
+  async keep(folder: string, reason: string): Promise<void> {
+    const { disk, clock, logger } = this.#options;
+    const nameAt = (ms: TimestampMs): string => `${folder.slice(-NAME_LENGTH_MAX)}.${ms}.kept`;
+    let sinceMs = Math.floor(clock.wallMs());
+    while (this.#since.has(nameAt(sinceMs))) sinceMs++;
+    const name = nameAt(sinceMs);
+    await disk.rename(folder, name);
+    this.#since.set(name, sinceMs);
+    logger.warn(
+      { folder: name },
+      `${folder} is no longer used: ${reason}. Its files stay in ${disk.description}/${name} for a day, or until the disk needs the room`,
+    );
+  }
+
+  /** Removes the folders whose time is over, and the oldest others while the disk needs room. Never rejects. */
+  removeDue(): Promise<void> {
+    this.#removing ??= this.#removeDue().finally(() => {
+      this.#removing = undefined;
+    });
+    return this.#removing;
+  }
+
+  async #removeDue(): Promise<void> {
+    const { disk, clock, logger, space } = this.#options;
+    const wantedBytes = space.takeRefusedBytes();
+    for (const [name, sinceMs] of this.#since) {
+      const isEarly = clock.wallMs() - sinceMs < KEPT_MS;
+      if (isEarly && !space.lacksRoomFor(wantedBytes)) return;
+      this.#since.delete(name);
+      try {
+        await disk.removeFolder(name);
+        logger.info(
+          { folder: name },
+          `removed ${name}: ${isEarly ? 'the disk needs the room' : 'it was kept for a day'}`,
+        );
+        if (isEarly) await space.measure();
+      } catch (error) {
+        logger.warn({ folder: name }, `not removed until the next start: ${(error as Error).message}`);
+      }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
+import { SeededRandom } from '../../sim/random.ts';
+import type { Disk, LogManager } from '../../src/log/index.ts';
+import { ManualClock } from './manual-clock.ts';
+import { ID, logId, openIn, openOn, readAll, SMALL, Writer, withFolder } from './opened.ts';
+import { overridden } from './overridden.ts';
+import { settle } from './snapshot-parts.ts';
+
+const HOUR_MS = 3_600_000;
+const RESERVE_BYTES = 100_000;
+
+class Fixture {
+  readonly disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  clock = new ManualClock();
+  manager!: LogManager;
+
+  async open(mounted = this.disk.mount()): Promise<this> {
+    // The timers of the last process end with it.
+    const { nowMs } = this.clock;
+    this.clock = new ManualClock();
+    this.clock.advance(nowMs - this.clock.nowMs);
+    this.manager = await openOn(mounted, {
+      walSlotBytes: 1 << 13,
+      walBytesMax: 1 << 15,
+      clock: this.clock,
+      reserveBytes: () => RESERVE_BYTES,
+    });
+    return this;
+  }
+
+  async fill(id = ID): Promise<void> {
+    const writer = await Writer.open(this.manager, id, { retentionMs: -1 });
+    for (let at = 0; at < 50; at++) await writer.append({ values: ['.'.repeat(1_000)] });
+    await writer.log.closeSegment();
+  }
+
+  async pass(ms: number): Promise<void> {
+    this.clock.advance(ms);
+    await settle();
+  }
+
+  /** The folders of partitions, without the times in their names. */
+  get folders(): string[] {
+    const paths = this.disk.paths().filter((path) => path.endsWith('.log'));
+    return [...new Set(paths.map((path) => path.split('/')[0]!))].map((name) => name.replace(/\.\d+\./, '.')).sort();
+  }
+}
+
+test('a log that is given up is kept for a day, also across starts, and its name is free at once', async () => {
+  const fixture = await new Fixture().open();
+  for (let at = 0; at < 2; at++) {
+    await fixture.fill();
+    await fixture.manager.giveUp(ID, 'it is outdated');
+  }
+  await fixture.fill();
+  await fixture.manager.checkpoint();
+  await fixture.pass(23 * HOUR_MS);
+  fixture.disk.kill();
+  await fixture.open();
+  await fixture.manager.runPeriodicTasks();
+  assert.deepEqual(fixture.folders, ['orders-0', 'orders-0.kept', 'orders-0.kept']);
+  await fixture.pass(HOUR_MS + 1);
+  assert.deepEqual(fixture.folders, ['orders-0']);
+});
+
+test('the kept folder has the records that were in no segment yet', async () => {
+  await withFolder(async (folder) => {
+    const manager = await openIn(folder, SMALL);
+    const id = { ...ID, topic: 'o'.repeat(249) };
+    const writer = await Writer.open(manager, id);
+    await writer.append();
+    await writer.log.closeSegment();
+    await writer.append();
+    const batches = await readAll(writer.log);
+    await manager.giveUp(id, 'it is outdated');
+    await manager.close();
+    const kept = join(folder, (await readdir(folder)).find((name) => name.endsWith('.kept'))!);
+    const names = (await readdir(kept)).filter((name) => name.endsWith('.log')).sort();
+    assert.deepEqual(await Promise.all(names.map((name) => readFile(join(kept, name)))), batches);
+  });
+});
+
+for (const [how, expected] of [
+  ['giveUp', ['orders-0.kept']],
+  ['delete', []],
+] as const) {
+  test(`a start finishes what ${how} has begun`, async () => {
+    const fixture = new Fixture();
+    const mounted = fixture.disk.mount();
+    const rename: Disk['rename'] = (from, to) =>
+      from === 'orders-0' ? new Promise(() => {}) : mounted.rename(from, to);
+    await fixture.open(overridden(mounted, { rename }));
+    await fixture.fill();
+    void fixture.manager[how](ID, 'it is outdated');
+    await settle();
+    fixture.disk.kill();
+    await fixture.open();
+    await fixture.pass(HOUR_MS);
+    assert.deepEqual([fixture.manager.found, fixture.folders], [[], expected]);
+  });
+}
+
+test('a start keeps a folder with segments that it does not know', async () => {
+  const fixture = await new Fixture().open();
+  await fixture.manager.close();
+  const mounted = fixture.disk.mount();
+  await mounted.makeFolder('other-3');
+  await (await mounted.open(`other-3/${'0'.repeat(20)}.log`, { create: true })).close();
+  await fixture.open();
+  assert.deepEqual(fixture.folders, ['other-3.kept']);
+});
+
+for (const need of ['is short of space', 'refuses a large copy']) {
+  test(`the oldest kept folder goes when the disk ${need}`, async () => {
+    const fixture = await new Fixture().open();
+    for (const id of [logId('b'), logId('a')]) {
+      await fixture.fill(id);
+      await fixture.manager.giveUp(id, 'it is outdated');
+      await fixture.pass(1);
+    }
+    fixture.disk.capacityBytes = fixture.disk.usedBytes + 4 * RESERVE_BYTES;
+    await fixture.pass(1_000);
+    assert.deepEqual(fixture.folders, ['a-0.kept', 'b-0.kept']);
+    if (need === 'is short of space') fixture.disk.capacityBytes -= 2 * RESERVE_BYTES + 10_000;
+    else assert.equal(fixture.manager.space.hasRoomFor(3.6 * RESERVE_BYTES), false);
+    await fixture.pass(1_000);
+    assert.deepEqual(fixture.folders, ['a-0.kept']);
+  });
+}
