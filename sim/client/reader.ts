@@ -8,6 +8,7 @@ import type { KafkaClient, TopicView } from './kafka-client.ts';
 import { LEADER_MOVED } from './leader-moved.ts';
 import type { BatchPrint, PartitionHistory } from './record-history.ts';
 import { identityOf, keyOf } from './record-identity.ts';
+import { withoutSkipped } from './restored-end.ts';
 
 const FETCH_VERSION_BY_NAME = 12;
 const FETCH_VERSION_BY_ID = 16;
@@ -191,7 +192,8 @@ export class PartitionCursor {
 
   private skipTo(offset: number, nodeId: number): void {
     if (offset <= this.position) return;
-    this.records.skipped(this.position, offset, `${this.reader} from n${nodeId}`);
+    const to = withoutSkipped(offset);
+    if (to > this.position) this.records.skipped(this.position, to, `${this.reader} from n${nodeId}`);
     this.position = offset;
   }
 

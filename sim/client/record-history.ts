@@ -1,6 +1,7 @@
 import type { TimeUs } from '../scheduler.ts';
 import { check } from '../violation.ts';
 import { isTombstone, KEYS, keyOf, type RecordIdentity } from './record-identity.ts';
+import { withoutSkipped } from './restored-end.ts';
 import type { RetentionHistory } from './retention-history.ts';
 
 type Offset = number;
@@ -165,7 +166,7 @@ export class PartitionHistory {
   /** Checks the log start offset of a replica. Returns whether retention has removed further records. */
   startsAt(start: Offset, replica: string): boolean {
     if (start <= this.deletedTo) return false;
-    for (let offset = this.deletedTo; offset < start; offset++) {
+    for (let offset = this.deletedTo; offset < withoutSkipped(start); offset++) {
       check(this.mayHaveExpired(offset), 'only expired records are deleted', () => {
         return `${this.name}: the log of ${replica} starts at ${start}, but no retention allows to delete the record at ${offset}`;
       });

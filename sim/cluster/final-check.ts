@@ -3,6 +3,7 @@ import { NoAnswer } from '../client/broker-connection.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import type { KafkaClient, TopicView } from '../client/kafka-client.ts';
 import { type FetchTerms, PartitionCursor } from '../client/reader.ts';
+import { withoutSkipped } from '../client/restored-end.ts';
 import { CACHED, EVENTS, INVOICES, ORDERS } from '../client/topic-names.ts';
 import { CommittedCursor } from '../client/transactions/committed-cursor.ts';
 import { check } from '../violation.ts';
@@ -69,7 +70,7 @@ async function verifyPartition(
       for (const nodeId of replicas) {
         const { digest, held, position } = cursors.get(nodeId)!;
         if (records.isCompacted) {
-          records.completeCompacted(position, held, `n${nodeId}`);
+          records.completeCompacted(withoutSkipped(position), held, `n${nodeId}`);
           continue;
         }
         // Retention may have overtaken some of the cursors.
@@ -77,7 +78,8 @@ async function verifyPartition(
           return `${records.name}: the bytes of n${nodeId} up to ${leader.position} are not those of its leader n${leaderId}`;
         });
       }
-      if (!records.isCompacted) records.complete(records.deletedTo, leader.position, `leader n${leaderId}`);
+      if (!records.isCompacted)
+        records.complete(records.deletedTo, withoutSkipped(leader.position), `leader n${leaderId}`);
       return;
     }
     await client.sleep(POLL_MS);
@@ -103,7 +105,7 @@ async function verifyTransactions(
     }
     // A replica that lags knows an older high watermark.
     if (cursor.isAtEnd && cursor.position >= end) {
-      history.ledger.complete(cursor.place, cursor.position, cursor.held, reader);
+      history.ledger.complete(cursor.place, withoutSkipped(cursor.position), cursor.held, reader);
       end = cursor.position;
       at++;
     } else await client.backOff(topic.name);

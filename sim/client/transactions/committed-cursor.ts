@@ -15,6 +15,7 @@ import type { ClusterHistory } from '../history.ts';
 import type { KafkaClient, TopicView } from '../kafka-client.ts';
 import { RETRIABLE_FETCH_ERRORS } from '../reader.ts';
 import { identityOf, keyOf } from '../record-identity.ts';
+import { withoutSkipped } from '../restored-end.ts';
 import type { Input } from './ledger.ts';
 
 const FETCH_VERSION = 16;
@@ -154,8 +155,10 @@ export class CommittedCursor {
 
   private skipTo(offset: number, reader: string): void {
     if (offset <= this.position) return;
-    this.history.ledger.skipped(this.place, this.position, offset, reader);
-    this.history.trace.reach('compaction removes records of a transaction');
+    if (withoutSkipped(offset) > this.position) {
+      this.history.ledger.skipped(this.place, this.position, withoutSkipped(offset), reader);
+      this.history.trace.reach('compaction removes records of a transaction');
+    }
     this.position = offset;
   }
 }
