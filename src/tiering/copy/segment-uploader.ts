@@ -57,6 +57,8 @@ export class SegmentUploader {
   #isSettled = false;
   /** False: rounds let nothing expire, so that uploads go on, until the settings are confirmed again. */
   #wasConfirmed = true;
+  /** The newest manifest lacks records that are to stay, so another one must follow. */
+  #isManifestRefused = false;
   #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
   #hasTransactions = false;
@@ -141,7 +143,7 @@ export class SegmentUploader {
     signal.throwIfAborted();
     const nowMs = clock.wallMs();
     const idleUntilMs = this.#idleCheck.idleUntil(partition, nowMs);
-    if (idleUntilMs !== undefined) {
+    if (idleUntilMs !== undefined && !this.#isManifestRefused) {
       this.#nextMs = Math.min(idleUntilMs, closeMs);
       return false;
     }
@@ -164,13 +166,14 @@ export class SegmentUploader {
       for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
     }
     const hasExpired = round.contents.startOffset > Math.max(previous.startOffset, partition.log.logStartOffset);
-    // The next round keeps everything, or has the new settings.
-    if (hasExpired && !(await this.#confirm(settings))) return true;
+    const mayAgree = async (): Promise<boolean> => !hasExpired || this.#confirm(settings);
+    // A restore would use the manifest even without a head. The next round keeps everything, or has the new settings.
+    if (!(await mayAgree())) return true;
     this.#nextMs = Math.min(round.nextMs, closeMs);
     // Only a new head frees uploads whose records have expired before a manifest named them.
     const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#loose.size > 0;
-    if (hasLeftovers || !isSame(previous, round.contents)) {
-      if (!(await this.#agree(head, previous, round.contents, signal))) return false;
+    if (hasLeftovers || this.#isManifestRefused || !isSame(previous, round.contents)) {
+      if (!(await this.#agree(head, previous, round.contents, mayAgree, signal))) return this.#isManifestRefused;
       this.#compacted?.agreed(previous, round.contents, nowMs);
     }
     if (!round.hasMore) this.#idleCheck.note(partition, round);
@@ -226,11 +229,12 @@ export class SegmentUploader {
     return { startOffset, endOffset, segments: manifest.segments, ledger: manifest.ledger };
   }
 
-  /** Stores a manifest and agrees on it in the partition's log. False if this node no longer leads. */
+  /** Stores a manifest and agrees on it in the partition's log. False if this node no longer leads, or `mayAgree` refuses. */
   async #agree(
     head: RemoteHead | undefined,
     previous: AgreedContents,
     contents: RemoteContents,
+    mayAgree: () => Promise<boolean>,
     signal: AbortSignal,
   ): Promise<boolean> {
     const { partition } = this;
@@ -253,7 +257,10 @@ export class SegmentUploader {
     this.#loose.set(key, { key, sizeBytes: bytes.length });
     await store.put(key, bytes, signal);
     health.succeeded();
+    // The head deletes the expired records, and the store may have taken long.
+    this.#isManifestRefused = !(await mayAgree());
     signal.throwIfAborted();
+    if (this.#isManifestRefused) return false;
     // This round began with something outdated.
     if (partition.leaderEpoch !== this.term || partition.remoteHead !== head) return false;
     this.#release(head, previous);

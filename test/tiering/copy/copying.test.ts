@@ -348,3 +348,22 @@ test('nothing expires in the store while the settings are not confirmed, but upl
   await run();
   assert.deepEqual(await checkCopies(store, partition), []);
 });
+
+test('a retention that is raised while the manifest is written deletes nothing', async (t) => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, { ...SEPARATE, retentionMs: DAY_MS });
+  const { store, run } = newCopier(clock, [partition]);
+  partition.fill(2);
+  await run();
+  clock.advance(DAY_MS + 1);
+  const put = store.put.bind(store);
+  const keys: string[] = [];
+  t.mock.method(store, 'put', (key: string, body: Buffer) => {
+    if (keys.push(key) === 1) partition.settings = { ...partition.settings, retentionMs: -1 };
+    return put(key, body);
+  });
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19']);
+  // A restore takes the newest manifest.
+  assert.equal(partition.remoteHead?.manifest, keys.at(-1));
+});
