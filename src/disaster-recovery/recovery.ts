@@ -22,6 +22,8 @@ import { copyTopic } from './topics/topic-copy.ts';
 
 export interface RecoveryOptions {
   readonly store: ObjectStore;
+  /** The same store, for deletions. */
+  readonly ownedStore: ObjectStore;
   readonly sources: AttachedSources;
   readonly metadata: Metadata;
   readonly controller: Controller;
@@ -62,7 +64,7 @@ export class Recovery implements ClusterRecovery {
   }
 
   restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
-    return this.#alone(copyTopic({ ...this.#options, request, signal }));
+    return this.#alone(copyTopic({ ...this.#options, store: this.#options.ownedStore, request, signal }));
   }
 
   async *#alone(steps: AsyncIterable<RestoreStep>): AsyncIterable<RestoreStep> {

@@ -52,6 +52,14 @@ export { isPlacedByHand, PLACED_RESOURCE } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
 export { RESTORING } from './restoring.ts';
 export { MetadataState } from './state.ts';
+export {
+  GENERATIONS_SKIPPED,
+  overtakeStoreToken,
+  STORE_TOKEN,
+  type StoreToken,
+  storeTokenOf,
+  storeTokenSettings,
+} from './store-token.ts';
 export { TopicController } from './topic-controller.ts';
 export {
   CONSUMER_OFFSETS,

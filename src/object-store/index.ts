@@ -4,7 +4,6 @@ export { memoryStore } from './memory-store.ts';
 export { ObjectStoreMetrics } from './metrics.ts';
 export { type ObjectStoreServices, openObjectStore } from './open.ts';
 export { type ObjectStoreSettings, s3Place } from './settings.ts';
-export { successorsPrefix } from './successors.ts';
 export {
   type ByteRange,
   type ObjectStore,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { successorKey } from '../../src/disaster-recovery/format/keys.ts';
-import { OwnedStore } from '../../src/disaster-recovery/index.ts';
+import { silentLogger } from '../../src/base/index.ts';
+import { successorKey, successorsPrefix } from '../../src/disaster-recovery/format/keys.ts';
 import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
-import { memoryStore, type ObjectStore, ObjectStoreError, successorsPrefix } from '../../src/object-store/index.ts';
+import { memoryStore, type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
+import { Folders, INTERVAL_MS } from './folders.ts';
 import { done, type LostCluster, startCluster } from './lab.ts';
 
 const BODY = Buffer.from('x');
@@ -27,19 +27,17 @@ async function upload(cluster: LostCluster, value: string): Promise<void> {
 
 test('each deletion needs a look for a successor, and a write a recent one', async (t) => {
   const store = memoryStore();
-  let nowMs = 0;
-  const clock = { ...systemClock, monotonicMs: () => nowMs };
-  const metadata = { clusterId: 'old' };
-  const owned = new OwnedStore({ store, metadata, validMs: () => 10, clock, logger: silentLogger });
+  const folders = new Folders(store);
+  const { owned } = folders;
   const list = t.mock.method(store, 'list');
   for (const key of ['topics/a', 'topics/b']) await owned.put(key, BODY);
-  assert.equal(list.mock.callCount(), 1);
+  assert.equal(list.mock.callCount(), 2);
   list.mock.mockImplementationOnce(() => {
     throw new ObjectStoreError('unreachable', 'no answer');
   });
   await assert.rejects(owned.remove(['topics/a']), /no answer/);
   await markSuccessor(store, 'old', 'new', { state: 'begun' });
-  nowMs = 11;
+  folders.nowMs = INTERVAL_MS + 1;
   await assert.rejects(owned.put('topics/c', BODY), /restored as another one/);
   await assert.rejects(owned.remove(['topics/a']), /restored as another one/);
   assert.deepEqual(await keysOf(store, 'topics/'), ['topics/a', 'topics/b']);
@@ -50,16 +48,15 @@ test('each deletion needs a look for a successor, and a write a recent one', asy
 
 test('a look for a successor is repeated if its answer has waited for a paused process', async (t) => {
   const store = memoryStore();
-  let nowMs = 0;
-  const clock = { ...systemClock, monotonicMs: () => nowMs };
-  const metadata = { clusterId: 'old' };
-  const owned = new OwnedStore({ store, metadata, validMs: () => 10, clock, logger: silentLogger });
+  const folders = new Folders(store);
+  const { owned } = folders;
   await store.put('topics/a', BODY);
+  // The first listing is that of the tokens.
   t.mock.method(store, 'list').mock.mockImplementationOnce(async function* () {
     yield* [];
     await markSuccessor(store, 'old', 'new', { state: 'begun' });
-    nowMs = 11;
-  });
+    folders.nowMs = INTERVAL_MS + 1;
+  }, 1);
   await assert.rejects(owned.remove(['topics/a']), /restored as another one/);
   assert.deepEqual(await keysOf(store, 'topics/'), ['topics/a']);
 });

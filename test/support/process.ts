@@ -98,9 +98,14 @@ export async function startProcess(
   t: TestContext,
   folder: string,
   extra: readonly string[] = [],
+  environment: Readonly<Record<string, string>> = {},
 ): Promise<RunningServer> {
   const [port, httpPort] = [await freePort(), await freePort()];
   const args = ['--kafka-port', String(port), '--metrics-port', String(httpPort), '--data-dir', folder];
-  const server = await startServerProcess(t, [...args, '--advertised-addr', '127.0.0.1', ...extra, 'standalone']);
+  const server = await startServerProcess(
+    t,
+    [...args, '--advertised-addr', '127.0.0.1', ...extra, 'standalone'],
+    environment,
+  );
   return { ...server, port, httpPort };
 }

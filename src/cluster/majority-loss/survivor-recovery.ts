@@ -4,6 +4,7 @@ import {
   encodeEventBatch,
   METADATA_TOPIC,
   type MetadataEvent,
+  overtakeStoreToken,
   rememberFactors,
   TRANSACTION_STATE,
 } from '../../metadata/index.ts';
@@ -122,6 +123,7 @@ export class SurvivorRecovery {
       const replicas = [holder];
       return { kind: 'partition-assignment', id, partition, replicas, target: null, holders: replicas, lost: [] };
     });
+    const nowMs = this.#clock.wallMs();
     // One batch, so that no member is forgotten before its folder is revoked.
     const last: MetadataEvent[] = [audit];
     for (const member of state.members.values()) {
@@ -134,9 +136,9 @@ export class SurvivorRecovery {
       { kind: 'metadata-members', voters: [], learners: [] },
       { kind: 'metadata-members', voters: [nodeId], learners: [] },
       { kind: 'producer-ids-allocated', next: this.nextProducerId() },
+      overtakeStoreToken(state, `recovered-${Math.floor(nowMs)}`),
       { kind: 'configs-changed', ...REVOKED_FOLDERS, changes: Object.fromEntries(this.#lostFolders()) },
     );
-    const nowMs = this.#clock.wallMs();
     const batches = [...slices(factors), ...slices(assignments), last].map((events) =>
       encodeEventBatch(events, false, nowMs),
     );

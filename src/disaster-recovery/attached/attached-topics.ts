@@ -3,9 +3,9 @@ import { IntervalTask } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import type { Metadata, MetadataChange } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { decodeManifest, manifestKey, manifestsPrefix, topicPrefix } from '../../tiering/index.ts';
+import type { OwnedStore } from '../copies/owned-store.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
@@ -19,7 +19,7 @@ export interface HeadedPartition extends Partition {
 
 export interface AttachedTopicsOptions {
   /** This cluster's store, which holds duplicates of the sources' manifests. */
-  readonly store: ObjectStore;
+  readonly store: OwnedStore;
   readonly sources: AttachedSources;
   readonly metadata: Metadata;
   readonly partitions: () => Iterable<HeadedPartition>;
@@ -108,6 +108,7 @@ export class AttachedTopics {
 
   async #removeOlder(prefix: string, newest: string): Promise<void> {
     const { store } = this.#options;
+    if (store.isStarting) return;
     const older: string[] = [];
     for await (const { key } of store.list(prefix)) if (key < newest) older.push(key);
     if (older.length > 0) await store.remove(older);

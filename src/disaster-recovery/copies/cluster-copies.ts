@@ -3,7 +3,7 @@ import { IntervalTask } from '../../base/index.ts';
 import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
-import type { Metadata } from '../../metadata/index.ts';
+import { ApiError, type Metadata } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { ControllerCopies } from './controller-copies.ts';
@@ -105,8 +105,9 @@ export class ClusterCopies {
   async #write(signal: AbortSignal): Promise<void> {
     const { store, logger } = this.#options;
     try {
-      if ((await store.lookForSuccessor()) !== undefined) return;
+      if ((await store.lookForOwner()) !== undefined) return;
       try {
+        if (this.#closed === undefined) await this.#renewToken(signal);
         await this.#controllerCopies()?.write(signal);
         await this.#offsets.write(signal);
         await this.#schemas.write(signal);
@@ -126,9 +127,22 @@ export class ClusterCopies {
     }
   }
 
+  async #renewToken(signal: AbortSignal): Promise<void> {
+    const { store, election, logger } = this.#options;
+    if (!election.isActive) return;
+    try {
+      this.#old.push(...(await store.renewToken(signal)));
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      // Snapshots matter most when the metadata cannot be written any more.
+      logger.debug({ err: error }, 'the token of the object store is not replaced');
+    }
+  }
+
   /** One request deletes the old versions of a whole round. After a failure, their series find them again. */
   async #removeOld(): Promise<void> {
-    if (this.#old.length > 0) await this.#options.store.remove(this.#old.splice(0));
+    const { store } = this.#options;
+    if (this.#old.length > 0 && !store.isStarting) await store.remove(this.#old.splice(0));
   }
 
   #controllerCopies(): ControllerCopies | undefined {

@@ -2,7 +2,7 @@ import { type Clock, type Logger, Steps } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RetentionDefaults } from '../../copies/index.ts';
-import type { Metadata, MetadataEvent } from '../../metadata/index.ts';
+import { type Metadata, type MetadataEvent, storeTokenOf } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { encodeAlive } from '../format/alive.ts';
@@ -60,7 +60,8 @@ export class ControllerCopies {
   async #writeMetadata(signal: AbortSignal): Promise<void> {
     const { metadata, config, clock } = this.#options;
     const defaults = commonDefaults([retentionDefaultsOf(config), ...this.#defaults.values()]);
-    const content = JSON.stringify([metadata.appliedEnd, defaults]);
+    // Each new token is one event, which no restore needs.
+    const content = JSON.stringify([metadata.appliedEnd - storeTokenOf(metadata).generation, defaults]);
     if (content === this.#copied) return;
     await this.#metadataCopies.write(await encodeMetadataCopy(await this.#snapshot(), clock, defaults), signal);
     this.#copied = content;

@@ -1,58 +1,66 @@
-import type { Clock, Logger, Uuid } from '../../base/index.ts';
-import {
-  type ByteRange,
-  type ObjectStore,
-  ObjectStoreError,
-  type StoredObject,
-  successorsPrefix,
-} from '../../object-store/index.ts';
+import type { Logger } from '../../base/index.ts';
+import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from '../../object-store/index.ts';
+import { successorsPrefix } from '../format/keys.ts';
+import { StoreTokens, type StoreTokensOptions } from './store-tokens.ts';
 
-export interface OwnedStoreOptions {
-  readonly store: ObjectStore;
-  readonly metadata: { readonly clusterId: Uuid };
-  /** For how long a look permits writes, in milliseconds. Less than the silence that a restore waits for. */
-  readonly validMs: () => number;
-  readonly clock: Clock;
+export interface OwnedStoreOptions extends StoreTokensOptions {
   readonly logger: Logger;
 }
 
+const NOT_PROVEN =
+  'Nothing is deleted soon after a start, until it is certain that no other cluster runs with a copy of these data folders. Try again after three times recovery.copy.interval.ms.';
+
 /**
- * The object store, for work that must end when another cluster was restored from this one and owns the objects. Each
- * deletion looks for such a successor first. Manifests and snapshots, which are written with `put`, need a recent look.
+ * The object store, for work that must end when another cluster owns the objects: one that was restored from this one,
+ * or the original of copied data folders. Every deletion of a node passes here, and looks for such an owner first.
+ * Manifests and snapshots, which are written with `put`, need a look within the last interval, which is less than the
+ * silence that a restore waits for.
  */
 export class OwnedStore implements ObjectStore {
   readonly description: string;
   readonly #options: OwnedStoreOptions;
   readonly #store: ObjectStore;
+  readonly #tokens: StoreTokens;
   #isReplaced = false;
-  /** When the last look began that found no successor. */
+  /** When the last look began that found no other owner. */
   #confirmedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: OwnedStoreOptions) {
     this.#options = options;
     this.#store = options.store;
+    this.#tokens = new StoreTokens(options);
     this.description = options.store.description;
   }
 
-  /** Whether the last look found a successor. False proves nothing: the look may be old. */
+  /** Whether the last look found another owner. False proves nothing: the look may be old. */
   get isReplaced(): boolean {
     return this.#isReplaced;
   }
 
-  /** Returns the key that names a successor, if there is one. Rejects with ObjectStoreError. */
-  async lookForSuccessor(): Promise<string | undefined> {
-    const { metadata, clock, logger } = this.#options;
+  /** Whether `remove` would still refuse because the node has just started. Work that can wait asks this first. */
+  get isStarting(): boolean {
+    return !this.#tokens.isProven && !this.#isReplaced;
+  }
+
+  /** Returns a description of another owner, if there is one. Rejects with ObjectStoreError. */
+  async lookForOwner(): Promise<string | undefined> {
+    const { clock, logger } = this.#options;
     const begunMs = clock.monotonicMs();
-    let found: string | undefined;
-    for await (const { key } of this.#store.list(successorsPrefix(metadata.clusterId))) found = key;
-    if (found !== undefined && !this.#isReplaced) logger.error({ store: this.description }, replacedText(found));
+    const found = await this.#findOwner();
+    if (found !== undefined && !this.#isReplaced) logger.error({ store: this.description }, found);
     this.#isReplaced = found !== undefined;
     this.#confirmedMs = this.#isReplaced ? Number.NEGATIVE_INFINITY : begunMs;
     return found;
   }
 
+  /** See StoreTokens.renew. */
+  renewToken(signal: AbortSignal): Promise<readonly string[]> {
+    return this.#tokens.renew(signal);
+  }
+
   async remove(keys: readonly string[]): Promise<void> {
     await this.#confirm();
+    if (!this.#tokens.isProven) throw new ObjectStoreError('busy', NOT_PROVEN);
     await this.#store.remove(keys);
   }
 
@@ -82,18 +90,23 @@ export class OwnedStore implements ObjectStore {
   }
 
   get #isLookOld(): boolean {
-    const { clock, validMs } = this.#options;
-    return clock.monotonicMs() - this.#confirmedMs > validMs();
+    const { clock, intervalMs } = this.#options;
+    return clock.monotonicMs() - this.#confirmedMs > intervalMs();
   }
 
   async #confirm(): Promise<void> {
-    let found = await this.lookForSuccessor();
+    let found = await this.lookForOwner();
     // The answer may have waited for a paused process. Only one more look, so that a slow store stays usable.
-    if (found === undefined && this.#isLookOld) found = await this.lookForSuccessor();
-    if (found !== undefined) throw new ObjectStoreError('denied', `Nothing is changed, since ${replacedText(found)}.`);
+    if (found === undefined && this.#isLookOld) found = await this.lookForOwner();
+    if (found !== undefined) throw new ObjectStoreError('denied', `Nothing is changed, since ${found}.`);
   }
-}
 
-function replacedText(key: string): string {
-  return `this cluster was lost and restored as another one, which owns its object store now: stop this node. If the restore was a mistake, delete ${key} in the store`;
+  async #findOwner(): Promise<string | undefined> {
+    const token = await this.#tokens.findForeign();
+    for await (const { key } of this.#store.list(successorsPrefix(this.#options.metadata.clusterId))) {
+      return `this cluster was lost and restored as another one, which owns its object store now: stop this node. If the restore was a mistake, delete ${key} in the store`;
+    }
+    if (token === undefined) return undefined;
+    return `another cluster with a copy of these data folders, or their original, owns the object store: stop one of the two. If this one is to go on, then delete all objects in ${token.slice(0, token.lastIndexOf('/') + 1)}`;
+  }
 }

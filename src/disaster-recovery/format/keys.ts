@@ -1,5 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
-import { successorsPrefix } from '../../object-store/index.ts';
+import type { StoreToken } from '../../metadata/index.ts';
 
 /*
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
@@ -8,6 +8,7 @@ import { successorsPrefix } from '../../object-store/index.ts';
  * clusters/<cluster id>/schemas/<number>/<version>      the batches of the schema registry's topic; see schemasNumber
  * clusters/<cluster id>/alive/<version>                 heartbeat, rewritten while the cluster runs
  * clusters/<cluster id>/successors/<cluster id>         another cluster was restored from this one, and owns its topics
+ * clusters/<cluster id>/tokens/<generation>-<id>        tells the cluster from copies of its data folders
  */
 
 /** The folder of all clusters. */
@@ -31,6 +32,11 @@ export function copyPrefix(clusterId: Uuid, kind: CopyKind, partition?: number):
  */
 export function schemasNumber(topicId: Uuid): number {
   return Buffer.from(topicId, 'base64url').readUIntBE(0, 6);
+}
+
+/** The folder that names the clusters restored from this one. */
+export function successorsPrefix(clusterId: Uuid): string {
+  return `${CLUSTERS}${clusterId}/${SUCCESSORS}/`;
 }
 
 /** Shows that the cluster `successorId` was restored from `clusterId`. */
@@ -83,4 +89,19 @@ export function parseCopyKey(key: string): CopyKey | undefined {
 export function parseSuccessorKey(key: string): { clusterId: Uuid; successorId: Uuid } | undefined {
   const [, clusterId, successorId] = SUCCESSOR.exec(key) ?? [];
   return clusterId === undefined || successorId === undefined ? undefined : { clusterId, successorId };
+}
+
+export function tokensPrefix(clusterId: Uuid): string {
+  return `${CLUSTERS}${clusterId}/tokens/`;
+}
+
+/** Keys sort by generation. */
+export function tokenKey(clusterId: Uuid, { generation, id }: StoreToken): string {
+  return `${tokensPrefix(clusterId)}${String(generation).padStart(DIGITS, '0')}-${id}`;
+}
+
+/** Undefined if `key` names no token. */
+export function parseTokenKey(key: string): StoreToken | undefined {
+  const [, generation, id] = /\/tokens\/(\d{16})-([\w-]+)$/.exec(key) ?? [];
+  return id === undefined ? undefined : { generation: Number(generation), id };
 }

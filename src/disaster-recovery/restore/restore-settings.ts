@@ -8,6 +8,7 @@ import {
   type Metadata,
   type MetadataState,
   PLACED_RESOURCE,
+  STORE_TOKEN,
 } from '../../metadata/index.ts';
 import { SecurityResource } from '../../security/index.ts';
 
@@ -36,6 +37,7 @@ export async function restoreSettings(
     if (resourceType === LINK_RESOURCE) continue;
     // Restored partitions are placed anew.
     if ([PLACED_RESOURCE, FORMER_FACTOR_RESOURCE, FORMER_FOLDER_RESOURCE].includes(resourceType)) continue;
+    if (resourceType === STORE_TOKEN.resourceType && resourceName === STORE_TOKEN.resourceName) continue;
     // The user may have signed out after the snapshot.
     if (resourceType === SecurityResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';

@@ -63,6 +63,7 @@ export async function startServices(
   await links.start();
   // Not the audited controller: commits are no administrative changes, and would displace those.
   const iceberg = new IcebergTables({
+    store: recovery?.ownedStore,
     nodeId,
     metadata,
     controller: node.controller,
@@ -89,6 +90,7 @@ async function startUploads(
   const recovery = await openRecovery({
     tiering,
     cluster: node,
+    isNewFolder: link.node.record.restarts === 0,
     partitions: replicas,
     groups,
     config,

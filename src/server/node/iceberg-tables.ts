@@ -1,6 +1,7 @@
 import type { TroubledTable } from '../../api/index.ts';
-import type { Clock, Logger, Timer } from '../../base/index.ts';
+import { assert, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
+import type { OwnedStore } from '../../disaster-recovery/index.ts';
 import { type Controller, ICEBERG_RESOURCE, type Metadata, RESTORING, type TopicImage } from '../../metadata/index.ts';
 import {
   type IcebergQuestions,
@@ -21,6 +22,8 @@ interface Sources {
   readonly nodeId: number;
   readonly metadata: Metadata;
   readonly controller: Pick<Controller, 'alterConfigs'>;
+  /** Undefined without an object store. */
+  readonly store: Pick<OwnedStore, 'isStarting' | 'remove'> | undefined;
   readonly config: LiveConfig;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -80,6 +83,14 @@ export class IcebergTables {
     const entry = (pointer: TablePointer | null) => new Map([[POINTER, pointer && JSON.stringify(pointer)]]);
     const options = { validateOnly: false, basis: entry(from) };
     return this.#sources.controller.alterConfigs(ICEBERG_RESOURCE, id, entry(to), options);
+  }
+
+  async remove(keys: readonly string[]): Promise<boolean> {
+    const { store } = this.#sources;
+    assert(store !== undefined && keys.every((key) => key.startsWith('iceberg/')), 'only files of tables are deleted');
+    if (store.isStarting) return false;
+    await store.remove(keys);
+    return true;
   }
 
   get reports(): ReadonlyMap<string, TableReport> {

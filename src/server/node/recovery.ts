@@ -10,6 +10,8 @@ import type { Tiering } from './tiering.ts';
 export interface NodeRecoveryOptions {
   readonly tiering: Pick<Tiering, 'store' | 'sources'>;
   readonly cluster: ClusterNode;
+  /** This process has created its data folder. */
+  readonly isNewFolder: boolean;
   readonly partitions: ReplicaManager;
   readonly groups: GroupCoordinator;
   readonly config: LiveConfig;
@@ -22,7 +24,7 @@ export interface NodeRecoveryOptions {
 export interface NodeRecovery extends ClusterRecovery {
   /** See BrokerServices. */
   attachTopic(topic: NewTopic): Promise<NewTopic>;
-  /** The store for everything that runs in the background and deletes objects. */
+  /** The store for everything that deletes objects. */
   readonly ownedStore: OwnedStore;
   /** See ClusterCopies.finish. */
   finishCopies(): Promise<void>;
@@ -40,10 +42,10 @@ export async function openRecovery(options: NodeRecoveryOptions): Promise<NodeRe
   const services = { ...options, ...cluster, store, sources };
   sources.follow(metadata);
   const attach = (topic: NewTopic): Promise<NewTopic> => attachTopic(services, topic);
-  const ownedStore = new OwnedStore({ ...services, validMs: () => config.number('recovery.copy.interval.ms') });
+  const ownedStore = new OwnedStore({ ...services, intervalMs: () => config.number('recovery.copy.interval.ms') });
   const copies = new ClusterCopies({ ...services, store: ownedStore, partitions });
   const attached = new AttachedTopics({ ...services, store: ownedStore, partitions: () => partitions.all() });
-  const recovery = new Recovery({ ...services, partitions, attachTopic: attach });
+  const recovery = new Recovery({ ...services, ownedStore, partitions, attachTopic: attach });
   return {
     attachTopic: attach,
     restoreCluster: (request, signal) => recovery.restoreCluster(request, signal),

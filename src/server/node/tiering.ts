@@ -89,6 +89,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
         }),
         confirmSettings,
+        mayDelete: () => !ownedStore.isStarting,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {
           list: () => (metadata.controllerId === nodeId && !ownedStore.isReplaced ? deletedTopics(metadata) : []),

@@ -67,6 +67,7 @@ export function webAnswers({
     },
     icebergTables: (which) => (which === 'all' ? iceberg.all() : iceberg.own()),
     icebergSwap: (change) => iceberg.swap(change),
+    icebergRemove: (keys) => iceberg.remove(keys),
     icebergReport: (report) => {
       iceberg.report(report);
       return null;

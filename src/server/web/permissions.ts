@@ -39,6 +39,7 @@ const PERMISSIONS: Permissions = {
   searchable: () => 'none',
   icebergTables: () => 'none',
   icebergSwap: () => 'none',
+  icebergRemove: () => 'none',
   icebergReport: () => 'none',
   icebergReports: () => 'none',
   localReplicas: () => 'none',

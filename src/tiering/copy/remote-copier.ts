@@ -21,6 +21,8 @@ export interface RemoteCopierOptions
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
   readonly deletedTopics: DeletedTopicsSource;
+  /** False while the store would refuse deletions for a reason that passes. */
+  readonly mayDelete: () => boolean;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -94,7 +96,8 @@ export class RemoteCopier {
     const { clock, defer } = this.#options;
     await runInSteps(clock, this.#lookAtEach(), () => this.#isClosed, defer);
     if (this.#isClosed) return;
-    this.#deletions = Promise.all([this.#services.removals.run(), this.#deletedTopics.run()]);
+    if (this.#options.mayDelete())
+      this.#deletions = Promise.all([this.#services.removals.run(), this.#deletedTopics.run()]);
     this.#startNext();
   }
 

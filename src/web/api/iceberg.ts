@@ -78,6 +78,11 @@ export interface IcebergQuestions {
     readonly parameter: { readonly id: string; readonly from: TablePointer | null; readonly to: TablePointer | null };
     readonly answer: boolean;
   };
+  /**
+   * Deletes files of tables by their keys, once the node has confirmed that the object store is still its cluster's. False
+   * if it has just started, and cannot do that yet.
+   */
+  readonly icebergRemove: { readonly parameter: readonly string[]; readonly answer: boolean };
   readonly icebergReport: { readonly parameter: TableReport; readonly answer: null };
   /** The reports of all nodes that respond. */
   readonly icebergReports: { readonly parameter: null; readonly answer: readonly TableReport[] };

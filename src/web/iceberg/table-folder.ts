@@ -1,12 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
-import { type ObjectStore, ObjectStoreError, successorsPrefix } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 
 const PIECE_BYTES = 4 * 1024 * 1024;
 const DELETIONS_AT_ONCE = 1_000;
 const VERSION_DIGITS = 10;
 const OWN_FILE = new RegExp(`/(?:data|metadata)/(\\d{${VERSION_DIGITS}})-[\\da-f-]{36}\\.[a-z.]+$`);
+
+/** Deletes objects, or returns false if that has to wait; see the request `icebergRemove`. */
+export type Remove = (keys: readonly string[]) => Promise<boolean>;
 
 /** The URL of the folder of a new table. */
 export function newLocation(store: ObjectStore, topic: string, uuid: string): string {
@@ -73,30 +76,15 @@ export class TableFolder {
     }
   }
 
-  /**
-   * Deletes the files that `isGarbage` selects, among those that `newFile` has named. `tableId` begins with the id of
-   * the cluster, which must not have been replaced.
-   */
-  async sweep(tableId: string, isGarbage: (url: string, version: number) => boolean): Promise<void> {
+  /** Deletes the files that `isGarbage` selects, among those that `newFile` has named. False: see `Remove`. */
+  async sweep(remove: Remove, isGarbage: (url: string, version: number) => boolean): Promise<boolean> {
     const keys: string[] = [];
     for await (const { key } of this.#store.list(`${this.#key(this.#location)}/`)) {
       const version = OWN_FILE.exec(key)?.[1];
       if (version !== undefined && isGarbage(`${this.#store.description}/${key}`, Number(version))) keys.push(key);
-      if (keys.length === DELETIONS_AT_ONCE) await this.#remove(tableId, keys.splice(0));
+      if (keys.length === DELETIONS_AT_ONCE && !(await remove(keys.splice(0)))) return false;
     }
-    if (keys.length > 0) await this.#remove(tableId, keys);
-  }
-
-  /** A cluster that was restored from this one serves the table as it was, with files that are unused here by now. */
-  async #remove(tableId: string, keys: readonly string[]): Promise<void> {
-    const clusterId = tableId.slice(0, tableId.lastIndexOf('/'));
-    for await (const { key } of this.#store.list(successorsPrefix(clusterId))) {
-      throw new ObjectStoreError(
-        'denied',
-        `Nothing is deleted, since this cluster was restored as another one: stop this node. If the restore was a mistake, delete ${key} in the store.`,
-      );
-    }
-    await this.#store.remove(keys);
+    return keys.length === 0 || remove(keys);
   }
 
   #key(url: string): string {

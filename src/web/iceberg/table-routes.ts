@@ -45,7 +45,7 @@ export function tableRoutes(app: FastifyInstance, tableStore: TableStore): void 
         if (isMarked !== false) await auditDrop(request, table, isMarked === undefined);
         return swapping;
       };
-      if (!(await dropTable(store, table, swap)))
+      if (!(await dropTable(store, table, swap, (keys) => ownNode.ask('icebergRemove', keys))))
         throw new HttpError(409, 'the table has just been changed: try again');
       return { name: table.name, location: table.pointer!.location, areFilesDeleted: ownsFiles(store, table) };
     },

@@ -38,6 +38,7 @@ async function run({ facts, folder }: WriterStart): Promise<never> {
     new TableWriter(table, {
       ...shared,
       source: new LogSource(network, table, () => ask('localReplicas', table.topicId)),
+      remove: (keys) => ask('icebergRemove', keys),
       swap: (from, to) => ask('icebergSwap', { id: table.id, from, to }),
     });
   let writers = new Map<string, TableWriter>();

@@ -28,8 +28,8 @@ export const restoreFindings: readonly Finding[] = [
     edits: [
       {
         file: OWNED_STORE,
-        from: 'await this.#confirm();\n    await this.#store.remove',
-        to: 'await this.#store.remove',
+        from: 'await this.#confirm();\n    if (!this.#tokens',
+        to: 'if (!this.#tokens',
       },
     ],
   },

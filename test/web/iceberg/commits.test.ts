@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { successorKey } from '../../../src/disaster-recovery/format/keys.ts';
 import { memoryStore } from '../../../src/object-store/index.ts';
 import { dropTable } from '../../../src/web/iceberg/drop-table.ts';
 import { withNames } from '../../../src/web/iceberg/named-tables.ts';
@@ -185,24 +184,27 @@ test('a dropped table loses its files, unless they belong to another cluster, an
   await table.append('{"a":1}');
   const first = table.pointer!;
   const failing = intercepted(table.store, () => Promise.reject(new Error('denied')));
-  await assert.rejects(dropTable(failing, table.table, table.swap), /denied/);
+  await assert.rejects(
+    dropTable(failing, table.table, table.swap, (keys) => table.remove(keys, failing)),
+    /denied/,
+  );
   await table.append('{"a":2}');
   await table.assertComplete();
   const keys = await table.keys();
   assert.ok(!keys.some((key) => key.includes(first.uuid)));
-  assert.ok(await dropTable(table.store, { ...table.table, isForeign: true }, table.swap));
+  assert.ok(await dropTable(table.store, { ...table.table, isForeign: true }, table.swap, table.remove));
   assert.deepEqual([table.pointer, await table.keys()], [null, keys]);
 });
 
-test('a cluster that was replaced deletes no files of its tables', async () => {
+test('files are deleted only by the node, and a table goes on while that has to wait', async () => {
   const table = newTable({ snapshotRetentionMs: 1_000 });
   await table.append('{"a":1}');
-  await table.store.put(successorKey('c', 'new'), Buffer.from('{}'));
+  table.mayRemove = false;
   await table.folder.put(table.folder.newFile(1, 'parquet'), Buffer.from('unused'));
   const before = await table.keys();
   table.send('{"a":2}');
-  assert.match(`${(await table.write()).error}`, /restored as another one/);
-  await assert.rejects(dropTable(table.store, table.table, table.swap), /restored as another one/);
+  assert.equal((await table.write()).error, null);
+  await assert.rejects(dropTable(table.store, table.table, table.swap, table.remove), /just started/);
   const after = await table.keys();
   assert.ok(before.every((key) => after.includes(key)));
 });

@@ -92,6 +92,12 @@ export class TestTable implements TopicSource {
     return { byId: async (id) => this.#schemas[id - 1] };
   }
 
+  mayRemove = true;
+  readonly remove = async (keys: readonly string[], store: ObjectStore = this.store): Promise<boolean> => {
+    if (this.mayRemove) await store.remove(keys);
+    return this.mayRemove;
+  };
+
   readonly swap = async (from: TablePointer | null, to: TablePointer | null): Promise<boolean> => {
     if (JSON.stringify(from) !== JSON.stringify(this.pointer)) return false;
     this.pointer = to;
@@ -105,6 +111,7 @@ export class TestTable implements TopicSource {
       schemas: this.registry,
       source: this,
       swap: this.swap,
+      remove: (keys) => this.remove(keys, parts.store),
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       logger: { warn: (_, message) => void this.warnings.push(message) },
       ...parts,

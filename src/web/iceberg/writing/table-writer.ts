@@ -9,7 +9,7 @@ import { dropTable, type Swap } from '../drop-table.ts';
 import { specFor } from '../format/partition-spec.ts';
 import { emptyMetadata, expiredCount, schemaOf, withSpec } from '../format/table-metadata.ts';
 import type { ParquetEngine } from '../parquet/engine.ts';
-import { newLocation, TableFolder } from '../table-folder.ts';
+import { newLocation, type Remove, TableFolder } from '../table-folder.ts';
 import { Append, type AppendLimits } from './append.ts';
 import { Commit, loadVersion, type TableVersion } from './commit.ts';
 import { Merger } from './merger.ts';
@@ -33,6 +33,7 @@ export interface WriterParts {
   readonly schemas: SchemaSource;
   readonly source: TopicSource;
   readonly swap: Swap;
+  readonly remove: Remove;
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
   readonly logger: Pick<Logger, 'warn'>;
   readonly limits?: AppendLimits;
@@ -137,10 +138,10 @@ export class TableWriter {
 
   /** Loads the version that the pointer names, or creates the table. */
   async #open(bounds: readonly (Bounds | Error)[]): Promise<TableVersion> {
-    const { store, swap } = this.#parts;
+    const { store, swap, remove } = this.#parts;
     let { pointer } = this.#table;
     if (pointer?.isDropped === true) {
-      if (!(await dropTable(store, this.#table, swap))) throw new ConflictError();
+      if (!(await dropTable(store, this.#table, swap, remove))) throw new ConflictError();
       pointer = null;
     }
     pointer ??= await this.#reserve();
@@ -261,8 +262,8 @@ export class TableWriter {
     const { snapshotRetentionMs } = this.#settings;
     if (expiredCount(this.#version!.metadata, clock.wallMs() - snapshotRetentionMs) > 0)
       await this.#publish(new Commit(this.#version!, this.#folder));
-    await removeUnusedFiles(this.#table.id, this.#version!, this.#folder);
-    this.#isTidy = this.#version!.metadata.snapshots.length <= 1;
+    const isSwept = await removeUnusedFiles(this.#parts.remove, this.#version!, this.#folder);
+    this.#isTidy = isSwept && this.#version!.metadata.snapshots.length <= 1;
     this.#tidiedMs = clock.monotonicMs();
   }
 

@@ -1,17 +1,18 @@
 import { avroRecords } from '../format/avro-file.ts';
 import { type Manifest, type ManifestEntry, Status } from '../format/manifests.ts';
-import type { TableFolder } from '../table-folder.ts';
+import type { Remove, TableFolder } from '../table-folder.ts';
 import type { TableVersion } from './commit.ts';
 
 /**
  * Deletes the files of expired snapshots and of failed commits. This needs no clock, and is safe beside other writers
- * and with an outdated version: a file can enter the table only with the commit of the version in its name.
+ * and with an outdated version: a file can enter the table only with the commit of the version in its name. Returns
+ * false if some have to wait.
  */
 export async function removeUnusedFiles(
-  tableId: string,
+  remove: Remove,
   { pointer, metadata }: TableVersion,
   folder: TableFolder,
-): Promise<void> {
+): Promise<boolean> {
   const used = new Set([pointer.metadata!, ...metadata['metadata-log'].map((each) => each['metadata-file'])]);
   for (const { 'manifest-list': list } of metadata.snapshots) {
     used.add(list);
@@ -22,5 +23,5 @@ export async function removeUnusedFiles(
         if (status !== Status.Deleted) used.add(data_file.file_path);
     }
   }
-  await folder.sweep(tableId, (url, version) => version <= pointer.version && !used.has(url));
+  return folder.sweep(remove, (url, version) => version <= pointer.version && !used.has(url));
 }

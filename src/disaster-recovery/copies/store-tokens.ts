@@ -1,0 +1,115 @@
+import { type Clock, newUuid, type Random } from '../../base/index.ts';
+import {
+  ApiError,
+  type Controller,
+  GENERATIONS_SKIPPED,
+  type MetadataView,
+  SAFETY_LEVEL,
+  STORE_TOKEN,
+  type StoreToken,
+  storeTokenOf,
+  storeTokenSettings,
+} from '../../metadata/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { parseTokenKey, tokenKey, tokensPrefix } from '../format/keys.ts';
+
+/** A running cluster replaces its token within this many intervals. */
+const SILENT_INTERVALS = 2;
+
+export interface StoreTokensOptions {
+  readonly store: ObjectStore;
+  readonly metadata: Pick<MetadataView, 'clusterId' | 'featureLevel' | 'dynamicConfigs'>;
+  readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
+  /** This process has created its data folder, which is therefore no copy. */
+  readonly isNewFolder: boolean;
+  /** The time between two tokens, in milliseconds. */
+  readonly intervalMs: () => number;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Compares the tokens in the store with that of the metadata, and replaces them. See StoreToken. */
+export class StoreTokens {
+  readonly #options: StoreTokensOptions;
+  /** The newest generation in the store at this process's first look, and the time of that look. */
+  #first: { readonly generation: number; readonly atMs: number } | undefined;
+  #isProven: boolean;
+  /** Of the last look. */
+  #keys: readonly string[] = [];
+  /** The token that the store has refused last. */
+  #unstoredId: string | undefined;
+
+  constructor(options: StoreTokensOptions) {
+    this.#options = options;
+    this.#isProven = options.isNewFolder;
+  }
+
+  /**
+   * Whether this cluster has stored a token since this process started, or the store has none. Until then, the process
+   * may be part of a fresh copy whose original has not replaced their common token yet.
+   */
+  get isProven(): boolean {
+    return this.#isProven;
+  }
+
+  /** Returns the key of a token that this cluster has not made, if there is one. Rejects with ObjectStoreError. */
+  async findForeign(): Promise<string | undefined> {
+    const { store, metadata, clock } = this.#options;
+    if (metadata.clusterId === '') return undefined;
+    const found: (StoreToken & { readonly key: string })[] = [];
+    for await (const { key } of store.list(tokensPrefix(metadata.clusterId))) {
+      const token = parseTokenKey(key);
+      if (token !== undefined) found.push({ ...token, key });
+    }
+    const generation = found.at(-1)?.generation ?? 0;
+    this.#first ??= { generation, atMs: clock.monotonicMs() };
+    if (generation > storeTokenOf(metadata).generation) await this.#catchUp();
+    const own = storeTokenOf(metadata);
+    const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
+    if (foreign !== undefined) return foreign.key;
+    this.#keys = found.map(({ key }) => key);
+    this.#isProven ||= generation === 0 || generation > this.#first.generation;
+    return undefined;
+  }
+
+  /**
+   * On the controller, right after a look that found no foreign token: stores the next one. Returns the keys of the older
+   * ones. Rejects with ObjectStoreError or ApiError.
+   */
+  async renew(signal: AbortSignal): Promise<readonly string[]> {
+    const { store, metadata, controller, clock, random, intervalMs } = this.#options;
+    // After a return to an older release, nobody would replace the token.
+    if (metadata.featureLevel < SAFETY_LEVEL || this.#first === undefined) return [];
+    const older = this.#keys;
+    let token = storeTokenOf(metadata);
+    // A token that is not in the store yet must not be skipped: generations would overtake those of another cluster.
+    const isStored =
+      older.length === 0 ? token.id !== this.#unstoredId : older.includes(tokenKey(metadata.clusterId, token));
+    if (isStored) {
+      // The original of a copy gets the time to replace the token first.
+      if (!this.#isProven && clock.monotonicMs() - this.#first.atMs < SILENT_INTERVALS * intervalMs()) return [];
+      const options = { validateOnly: false, basis: storeTokenSettings(token) };
+      // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
+      const step = token.generation > 0 && older.length === 0 ? GENERATIONS_SKIPPED : 1;
+      token = { generation: token.generation + step, id: newUuid(random) };
+      const { resourceType, resourceName } = STORE_TOKEN;
+      if (!(await controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options))) return [];
+    }
+    const key = tokenKey(metadata.clusterId, token);
+    this.#unstoredId = token.id;
+    await store.put(key, Buffer.from(`${token.id}\n`), signal);
+    this.#unstoredId = undefined;
+    this.#isProven ||= token.generation > this.#first.generation;
+    return older.filter((each) => each < key);
+  }
+
+  /** A newer token is foreign only if the controller does not know it either. */
+  async #catchUp(): Promise<void> {
+    try {
+      await this.#options.controller.catchUp();
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      throw new ObjectStoreError('busy', `No controller confirms that the store is this cluster's: ${error.message}`);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import type { MetadataEvent } from './events.ts';
+import type { MetadataState } from './state.ts';
+
+/** Stored like the settings of a resource; Kafka has no resources of type 0, so clients cannot name this one. */
+export const STORE_TOKEN = { resourceType: 0, resourceName: 'store-token' } as const;
+const NAME = 'token';
+/** More generations than lost nodes or a copy can have made. */
+export const GENERATIONS_SKIPPED = 1_000_000_000;
+
+/**
+ * Tells a cluster from copies of its data folders, which have the same id. The controller keeps replacing the token, here
+ * and then in the object store. Whoever finds one there that it has not made is a copy.
+ */
+export interface StoreToken {
+  /** 0 before the first token. */
+  readonly generation: number;
+  /** Differs between copies that reach the same generation. */
+  readonly id: string;
+}
+
+export function storeTokenOf(state: Pick<MetadataState, 'dynamicConfigs'>): StoreToken {
+  const stored = state.dynamicConfigs(STORE_TOKEN.resourceType, STORE_TOKEN.resourceName).get(NAME);
+  return stored === undefined ? { generation: 0, id: '' } : (JSON.parse(stored) as StoreToken);
+}
+
+export function storeTokenSettings({ generation, id }: StoreToken): ReadonlyMap<string, string | null> {
+  return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id })]]);
+}
+
+/** For a recovery: the survivors own the store, although they may have missed its newest tokens. */
+export function overtakeStoreToken(state: MetadataState, id: string): MetadataEvent {
+  const generation = storeTokenOf(state).generation + GENERATIONS_SKIPPED;
+  return {
+    kind: 'configs-changed',
+    ...STORE_TOKEN,
+    changes: Object.fromEntries(storeTokenSettings({ generation, id })),
+  };
+}
