@@ -11,12 +11,7 @@ const CROSSING_US = 100_000;
 /** Longer than `file.delete.delay.ms`, so that all removals that wait become due. */
 const LINGER_MS = 1_300;
 
-/**
- * Loses the source cluster, and lets it return to the store that its successor uses.
- *
- * Excluded: a copy of the old data folders that is started beside the original. Both have the same cluster id, and the
- * store has no format yet that tells them apart, so each deletes objects that the other needs.
- */
+/** Loses the source cluster, and lets it return to the store that its successor uses. */
 export class OldCluster {
   /** It has reached the store again. */
   hasReturned = false;
