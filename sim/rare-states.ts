@@ -42,6 +42,8 @@ const CLUSTER = [
   'a snapshot is received during a compaction',
   'an interrupted snapshot is continued',
   'a moved replica is deleted',
+  'two replicas are damaged in different places',
+  'damaged records are repaired',
   'a damaged replica is rebuilt',
   'a disk is lost during a move',
   'a node returns with its former data folder',

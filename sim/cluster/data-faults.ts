@@ -1,9 +1,10 @@
+import { batchHeader } from '../../src/protocol/index.ts';
 import type { SimulatedDisk } from '../disk.ts';
 import type { SimWorld } from '../host.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 import type { FaultTolerance } from './fault-tolerance.ts';
-import type { ReplicaWatch } from './replica-watch.ts';
+import { nameOf, type ReplicaWatch } from './replica-watch.ts';
 
 const SEGMENT = /\/\d{20}\.log$/;
 const CHECKPOINT_OR_WAL = /^(checkpoint|wal\/)/;
@@ -49,7 +50,25 @@ export class DataFaults {
     const path = paths[segment % paths.length];
     if (path !== undefined && !admits(tolerance.admitsDamage(loop, path.split('/')[0]))) return;
     if (isLive !== true) down(loop, downMs, () => loop.kill('is killed, and a segment rots'));
-    if (path !== undefined) disk.rot(path, position % disk.contents(path).length, 1);
+    if (path === undefined) return;
+    const at = position % disk.contents(path).length;
+    if (position % 2 === 1) this.rotElsewhere(loop, path.split('/')[0]!, offsetAt(disk.contents(path), at));
+    disk.rot(path, at, 1);
+  }
+
+  /** Damages another batch in a second replica. Unless they are compacted, the two can repair each other. */
+  private rotElsewhere(first: BrokerNode, folder: string, offset: number | undefined): void {
+    const { world, watch, plan } = this.options;
+    if (offset === undefined || plan.faults.filter(({ kind }) => kind === 'rot').length > 1) return;
+    const [replica, node] =
+      [...watch.replicas()].find(([each, { id }]) => nameOf(each) === folder && id !== first.id) ?? [];
+    if (replica === undefined || node === undefined || replica.settings.cleanupCompact || replica.log.cleanOffset > 0)
+      return;
+    const disk = world.disk(node.id);
+    const path = segmentsOf(disk).find((each) => each.startsWith(`${folder}/`));
+    if (path === undefined || (offsetAt(disk.contents(path), 0) ?? offset) === offset) return;
+    disk.rot(path, batchHeader.HEADER_BYTES - 1, 1);
+    node.onState('two replicas are damaged in different places');
   }
 
   private wipe(node: BrokerNode, { downMs }: FaultOf<'wipe'>): void {
@@ -121,4 +140,14 @@ export class DataFaults {
 
 function segmentsOf(disk: SimulatedDisk): string[] {
   return disk.paths().filter((path) => SEGMENT.test(path) && disk.contents(path).length > 0);
+}
+
+/** The first offset of the batch at a position of a segment; undefined if no whole batch is there. */
+function offsetAt(bytes: Buffer, position: number): number | undefined {
+  for (let at = 0, end = 0; at + batchHeader.HEADER_BYTES <= bytes.length; at = end) {
+    end = at + batchHeader.sizeBytes(bytes, at);
+    if (end < at + batchHeader.HEADER_BYTES || end > bytes.length) break;
+    if (position < end) return batchHeader.baseOffset(bytes, at);
+  }
+  return undefined;
 }

@@ -6,6 +6,7 @@ const STATES: readonly (readonly [text: string, RareState])[] = [
   ['a snapshot could not be fetched', 'a snapshot could not be fetched'],
   ['an interrupted snapshot was continued', 'an interrupted snapshot is continued'],
   ['deleting the log of', 'a moved replica is deleted'],
+  [' from a copy', 'damaged records are repaired'],
   ['is rebuilt from the others', 'a damaged replica is rebuilt'],
   ['came back with its former data folder', 'a node returns with its former data folder'],
   ['the write-ahead log was moved', 'the write-ahead log is moved'],

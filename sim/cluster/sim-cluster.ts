@@ -1,4 +1,4 @@
-import { loopId } from '../../src/metadata/index.ts';
+import { loopId, METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import type { SimWorld } from '../host.ts';
@@ -55,7 +55,7 @@ export class SimCluster {
     this.nodes = nodes;
     this.watch = new ReplicaWatch(nodes, {
       onReplica: (replica, node) => {
-        this.watchScrubbing(replica, node);
+        this.watchDamage(replica, node);
         onReplica(replica, node);
       },
       onMembership: (group, before) => this.tolerance.checkVoters(group, before),
@@ -73,22 +73,25 @@ export class SimCluster {
     this.chaos.trigger(state, nodeId);
   }
 
-  /** Damage that no reader has met must not take a replica offline while its group needs it. */
-  private watchScrubbing(replica: RaftPartition, node: BrokerNode): void {
+  /** Damaged records must not take a replica offline while its group needs it. */
+  private watchDamage(replica: RaftPartition, node: BrokerNode): void {
     const { log } = replica;
-    if (Object.hasOwn(log, 'verifySome')) return;
-    const verifySome = log.verifySome.bind(log);
-    log.verifySome = (bytesMax, dueBeforeMs, mayFail) => {
+    if (Object.hasOwn(log, 'damage')) return;
+    const { damage } = log;
+    Object.defineProperty(log, 'damage', { value: damage });
+    const giveUp = damage.giveUp.bind(damage);
+    damage.giveUp = () => {
       const { voters } = replica.membership;
       const sinceUs = this.options.world.scheduler.nowUs - NOTICED_US;
       const others = this.nodes.filter(
         (each) => each !== node && voters.includes(each.id) && each.hasRunSince(sinceUs),
       );
-      if (mayFail === true && 2 * others.length <= voters.length) {
+      const isNeededMetadata = replica.topic === METADATA_TOPIC && damage.refusedReads > 0;
+      if (!isNeededMetadata && 2 * others.length <= voters.length) {
         const message = `n${node.id} gives up ${nameOf(replica)}, though only ${others.length} other voters of ${voters} run`;
         this.options.onFailure(new InvariantViolation('progress with a healthy majority', message));
       }
-      return verifySome(bytesMax, dueBeforeMs, mayFail);
+      giveUp();
     };
   }
 

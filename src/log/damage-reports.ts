@@ -5,8 +5,8 @@ const REPAIRED_KEPT_MS = 24 * 3_600_000;
 
 /**
  * - `offline`: the replica is out of service. It is rebuilt as soon as the other replicas are a majority.
- * - `unrepaired`: a segment is damaged, but the partition needs this replica. It serves until a read reaches the damage.
- * - `repaired`: the replica was rebuilt, or the object store has replaced the segment.
+ * - `unrepaired`: some records cannot be read. The replica serves all others, and keeps voting.
+ * - `repaired`: the records were restored or skipped, or the replica was rebuilt.
  */
 type DamageState = 'offline' | 'unrepaired' | 'repaired';
 
@@ -24,6 +24,8 @@ export interface DamageReport {
 export class DamageReports {
   /** Damage found since the start; repeated findings in one log count once until it is repaired. */
   foundCount = 0;
+  /** Called for each `unrepaired` report. */
+  onFound: (() => void) | undefined;
   readonly #clock: Clock;
   readonly #reports = new Map<string, { readonly report: DamageReport; readonly isOver: () => boolean }>();
 
@@ -36,6 +38,7 @@ export class DamageReports {
     const known = this.#reports.get(logKey(id));
     if (known === undefined || known.report.state === 'repaired' || known.isOver()) this.foundCount++;
     this.#set(id, state, message, isOver);
+    if (state === 'unrepaired') this.onFound?.();
   }
 
   repaired(id: LogId, message: string): void {

@@ -1,4 +1,5 @@
-export type { DamageReport } from './damage-reports.ts';
+export { type BatchSource, DamagedRecordsError, type LogDamage, type OffsetRange } from './damage/types.ts';
+export type { DamageReport, DamageReports } from './damage-reports.ts';
 export {
   type Disk,
   DiskError,

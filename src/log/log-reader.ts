@@ -1,8 +1,12 @@
 import { assert, type Clock, type Logger } from '../base/index.ts';
 import { batchHeader, buildEmptyBatch } from '../protocol/index.ts';
 import type { Index, Term } from '../raft/index.ts';
+import { isStillDamaged } from './damage/damage-survey.ts';
+import { KnownDamage } from './damage/known-damage.ts';
+import { DamagedRecordsError, type OffsetRange } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import { DiskError } from './disk/disk.ts';
+import { READ_BYTES_MAX } from './disk/read-buffers.ts';
 import type { EntryLog } from './entries/entry-log.ts';
 import { toLogError } from './errors.ts';
 import type { LogManagerOptions } from './options.ts';
@@ -15,7 +19,7 @@ import type { Segment } from './segment/segment.ts';
 import { verifySegment } from './segment/segment-check.ts';
 import type { Chunk } from './segment/segment-chunk.ts';
 import { completeIndex } from './segment/segment-files.ts';
-import { SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
+import { type IntactPart, SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
 import { walkBatches } from './segment/segment-walk.ts';
 import { movesToStore } from './segment/tiered-settings.ts';
@@ -25,6 +29,9 @@ import { type LeaderEpoch, LogError, type Offset, type TimestampMs } from './typ
 
 /** Each check reads up to a megabyte more than it covers, so copies are checked in larger steps. */
 const VERIFY_BYTES_MIN = 16 << 20;
+
+/** Only reads of `records` avoid known damage. */
+type Purpose = 'records' | 'scrub' | 'other';
 
 /** The start of a batch in a segment. */
 export interface BatchPlace {
@@ -42,8 +49,7 @@ export interface LogReaderOptions extends EntryReaderOptions, SegmentReaderOptio
 
 /**
  * Reads a log: from the memory tail if the entries are there, else from segments, and what is older than these from
- * remote segments. Every batch from a segment is checked. Damage takes the log offline, unless the object store has
- * the segment.
+ * remote segments. Every batch from a segment is checked. Damage fails only the reads that need the damaged batches.
  */
 export class LogReader {
   /** Duration of the newest read that was not served from memory; -1 if there was none. */
@@ -55,6 +61,9 @@ export class LogReader {
   /** These two remember positions of sequential readers. Most logs are only read from memory. */
   #segmentReader: SegmentReader | undefined;
   #entryReader: EntryReader | undefined;
+  #damage: KnownDamage | undefined;
+  /** The end of the last damaged segment that was left to the object store. */
+  #leftTo: Offset = 0;
   #remote: RemoteSegments | undefined;
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
@@ -69,6 +78,11 @@ export class LogReader {
     this.#expireBefore = expireBefore;
     this.#entryLog = entryLog;
     this.#segments = segments;
+  }
+
+  get damage(): KnownDamage {
+    this.#damage ??= new KnownDamage(this.#options, this.#entryLog, this.#segments);
+    return this.#damage;
   }
 
   // --- records by offset ---
@@ -112,7 +126,7 @@ export class LogReader {
   }
 
   async #readDisk(request: LogReadRequest): Promise<LogRead> {
-    const read = await this.#stable(() => this.#readSegments(request));
+    const read = await this.#stable(() => this.#readSegments(request), 'records');
     // The log start has moved since the read was requested.
     return read ?? (await this.#readRemote(request));
   }
@@ -126,9 +140,43 @@ export class LogReader {
     const { clock } = this.#options;
     const startedMs = clock.monotonicMs();
     this.#segmentReader ??= new SegmentReader(this.#options);
-    const read = await this.#segmentReader.read(segment, request, settings.indexIntervalBytes);
+    const part = this.#damage?.of(segment) && (await this.#intactPart(segment, request.offset));
+    const read = await this.#segmentReader.read(segment, request, settings.indexIntervalBytes, part);
     this.lastReadMs = clock.monotonicMs() - startedMs;
     return orGap(request, read);
+  }
+
+  /** Throws DamagedRecordsError if the offset is in a damaged range. */
+  async #intactPart(segment: Segment, offset: Offset): Promise<IntactPart | undefined> {
+    const { ranges, cause, message } = this.damage.of(segment)!;
+    const next = ranges.find(({ toOffset }) => toOffset > offset);
+    if (next === undefined || next.fromOffset > offset) {
+      const from = ranges.findLast(({ toOffset }) => toOffset <= offset)?.toPosition ?? 0;
+      return { from, to: next?.fromPosition ?? Number.POSITIVE_INFINITY };
+    }
+    if (await isStillDamaged(this.#options.files, segment, next)) throw new DamagedRecordsError(message);
+    await this.damage.survey(segment, cause);
+    return this.damage.of(segment) && (await this.#intactPart(segment, offset));
+  }
+
+  /** The first batches of a range from memory or the object store, if one of them has it. Errors: LogError. */
+  async readElsewhere({ fromOffset: offset, toOffset: endOffset }: OffsetRange): Promise<Buffer | undefined> {
+    const { tail, state } = this.#entryLog;
+    const { head } = state.remote;
+    const request = { offset, endOffset, bytesMax: READ_BYTES_MAX, atLeastOneBatch: true };
+    let read: LogRead | undefined;
+    if (tail.first !== undefined && tail.first.baseOffset <= offset) read = tail.read(request);
+    else if (head !== undefined && head.startOffset <= offset && offset < head.endOffset) {
+      await this.#remoteSegments().prepare(offset, READ_BYTES_MAX);
+      read = await this.#remoteSegments().read(request, head.endOffset);
+      if (read.nextOffset <= offset) {
+        read.release();
+        throw new LogError('busy', `${this.#entryLog.name}: the object store is slow; try again`);
+      }
+    }
+    const batches = read && Buffer.concat(read.buffers);
+    read?.release();
+    return batches;
   }
 
   #readRemote(request: LogReadRequest): LogRead | Promise<LogRead> {
@@ -291,32 +339,45 @@ export class LogReader {
     let checked = Promise.resolve(from);
     return (position) => {
       checked = checked.then((at) =>
-        at >= position ? at : this.#verify(segment, at, to, Math.max(VERIFY_BYTES_MIN, position - at), true),
+        at >= position ? at : this.#verify(segment, at, to, Math.max(VERIFY_BYTES_MIN, position - at), 'other'),
       );
       return checked;
     };
   }
 
   /** See PartitionLog. */
-  async verifySome(bytesMax: number, dueBeforeMs: TimestampMs, mayFail: boolean): Promise<number> {
+  async verifySome(bytesMax: number, dueBeforeMs: TimestampMs): Promise<number> {
     this.#entryLog.throwIfFailed();
     const { all, startOffset } = this.#segments;
-    const isDue = ({ checkedMs, isDamaged }: Segment): boolean => (isDamaged ? mayFail : checkedMs < dueBeforeMs);
-    const segment = all.find((each) => isDue(each) && each.sizeBytes > 0 && each.nextOffset > startOffset);
+    const segment = all.find(
+      (each) => each.checkedMs < dueBeforeMs && each.sizeBytes > 0 && each.nextOffset > startOffset,
+    );
     if (segment === undefined) return 0;
     const { checkedTo: from, sizeBytes } = segment;
-    const to = await this.#verify(segment, from, sizeBytes, bytesMax, mayFail);
-    segment.isDamaged = false;
-    segment.checkedTo = to < sizeBytes ? to : 0;
-    if (to >= sizeBytes) segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
-    return to - from;
+    const finish = (): void => {
+      segment.checkedTo = 0;
+      segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
+    };
+    try {
+      const to = await this.#verify(segment, from, sizeBytes, bytesMax, 'scrub');
+      segment.checkedTo = to;
+      if (to < sizeBytes) return to - from;
+      finish();
+      const known = this.#damage?.of(segment);
+      if (known !== undefined) await this.#stable(() => this.damage.survey(segment, known.cause));
+      return to - from;
+    } catch (error) {
+      // The survey has read all of it.
+      if (error instanceof DamagedRecordsError) finish();
+      throw error;
+    }
   }
 
-  #verify(segment: Segment, from: number, to: number, bytesMax: number, mayFail: boolean): Promise<number> {
+  #verify(segment: Segment, from: number, to: number, bytesMax: number, purpose: Purpose): Promise<number> {
     return this.#stable(async () => {
       this.#throwIfGone(segment);
       return await verifySegment(this.#options.files, segment, from, to, bytesMax);
-    }, mayFail);
+    }, purpose);
   }
 
   /** The first batch of a segment that ends at or behind `offset`. Errors: LogError. */
@@ -355,48 +416,62 @@ export class LogReader {
     if (!this.#segments.all.includes(segment)) throw new LogError('closed', `${segment.path} left the log`);
   }
 
-  /** Runs a read of segments, again if they were replaced meanwhile. `mayFail`: damage may take the log offline. */
-  async #stable<T>(read: () => Promise<T>, mayFail = true): Promise<T> {
-    try {
-      return await this.#segments.reads.run(read);
-    } catch (error) {
-      this.#entryLog.throwIfRemoved();
-      const failure = isMissing(error)
-        ? new LogError('damaged', error.message)
-        : toLogError(error, this.#entryLog.name);
-      throw failure.reason === 'damaged' ? this.#onDamage(failure, mayFail) : failure;
+  /** Runs a read of segments, again if they were replaced meanwhile, or once it is known where they are damaged. */
+  async #stable<T>(read: () => Promise<T>, purpose: Purpose = 'other'): Promise<T> {
+    const surveyed = new Set<Segment>();
+    for (;;) {
+      try {
+        return await this.#segments.reads.run(read);
+      } catch (error) {
+        this.#entryLog.throwIfRemoved();
+        const refusal = await this.#onError(error, purpose, surveyed);
+        if (refusal instanceof DamagedRecordsError && purpose !== 'scrub') this.damage.refusedReads++;
+        if (refusal !== undefined) throw refusal;
+      }
     }
   }
 
-  /** Returns the error for the reader. */
-  #onDamage(failure: LogError, mayFail: boolean): LogError {
-    const { all } = this.#segments;
-    const segment = all.find(({ path }) => failure.message.includes(path.slice(path.lastIndexOf('/') + 1)));
+  /** Returns the error for the reader; undefined if it is to read again. `surveyed`: for this read, so far. */
+  async #onError(error: unknown, purpose: Purpose, surveyed: Set<Segment>): Promise<LogError | undefined> {
+    const { name } = this.#entryLog;
+    const failure = isMissing(error) ? new LogError('damaged', error.message) : toLogError(error, name);
+    if (failure.reason !== 'damaged' || failure instanceof DamagedRecordsError) return failure;
+    const segment = this.#segments.all.find(({ path }) =>
+      failure.message.includes(path.slice(path.lastIndexOf('/') + 1)),
+    );
     const start = segment && this.#startWithout(segment);
-    if (segment === undefined || (start === undefined && mayFail)) {
+    if (start !== undefined) return this.#leaveToStore(start, failure);
+    const known = segment && this.#damage?.of(segment);
+    const isSurveyed = segment !== undefined && surveyed.has(segment);
+    if (known !== undefined && (isSurveyed || purpose !== 'records')) return new DamagedRecordsError(known.message);
+    // The damage cannot be located, or the log cannot be continued.
+    if (segment === undefined || isSurveyed || (isMissing(error) && !segment.sealed)) {
       this.#entryLog.fail(failure);
       return failure;
     }
+    surveyed.add(segment);
+    return await this.damage.survey(segment, failure.message).then(
+      () => undefined,
+      (cause: unknown) => toLogError(cause, name),
+    );
+  }
+
+  /** Lets the local log begin behind a damaged segment. Returns the error for the reader. */
+  #leaveToStore(start: Offset, { message }: LogError): LogError {
     const { damage, logger } = this.#options;
     const { id } = this.#entryLog;
-    const isOver = (): boolean => this.#entryLog.removed || segment.nextOffset <= this.#segments.startOffset;
-    if (!segment.isDamaged && !isOver()) {
-      segment.isDamaged = true;
-      const isGone = (): boolean => isOver() || !segment.isDamaged || !this.#segments.all.includes(segment);
-      damage.found(id, 'unrepaired', failure.message, isGone);
-      const outcome =
-        start === undefined
-          ? 'The replica stays in use until a majority of other replicas can replace it'
-          : 'The object store replaces it';
-      logger.error({ topic: id.topic, partition: id.partition }, `${failure.message}. ${outcome}`);
+    const isOver = (): boolean => this.#entryLog.removed || start <= this.#segments.startOffset;
+    if (!isOver() && this.#leftTo !== start) {
+      this.#leftTo = start;
+      damage.found(id, 'unrepaired', message, () => isOver() && this.damage.list().length === 0);
+      logger.error({ topic: id.topic, partition: id.partition }, `${message}. The object store replaces it`);
     }
-    if (start === undefined) return failure;
     // If the new start cannot be written, the next read tries again.
     this.#expireBefore(start).then(
-      () => damage.repaired(id, failure.message),
+      () => this.damage.list().length === 0 && damage.repaired(id, message),
       () => {},
     );
-    return new LogError('busy', `${failure.message}; the object store replaces it`);
+    return new LogError('busy', `${message}; the object store replaces it`);
   }
 
   /** The local start at which the object store serves the records of the segment; undefined if it cannot. */

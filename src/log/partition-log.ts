@@ -1,3 +1,4 @@
+import type { LogDamage } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
@@ -55,10 +56,11 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly lastReadMs: number;
   /**
    * Checks about `bytesMax` more bytes of the segments that this process has not created or checked since
-   * `dueBeforeMs`, oldest first. Returns the number of bytes checked; 0 when nothing is left. Without `mayFail`, damage
-   * is only reported, and the log stays in service. Rejects with LogError.
+   * `dueBeforeMs`, oldest first. Returns the number of bytes checked; 0 when nothing is left. Rejects with LogError;
+   * after damage, the next call continues with the next segment.
    */
-  verifySome(bytesMax: number, dueBeforeMs?: TimestampMs, mayFail?: boolean): Promise<number>;
+  verifySome(bytesMax: number, dueBeforeMs?: TimestampMs): Promise<number>;
+  readonly damage: LogDamage;
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
   distrust(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */

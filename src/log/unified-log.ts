@@ -2,6 +2,8 @@ import { NO_ITEMS } from '../base/index.ts';
 import { type Entry, EntryKind, type HardState, type Index, type MembershipConfig, type Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
+import { SegmentRepairs } from './damage/segment-repairs.ts';
+import type { LogDamage } from './damage/types.ts';
 import { EntryLog, type EntryLogEvents, flushedEnd } from './entries/entry-log.ts';
 import type { LinkNote } from './link-note.ts';
 import { LogReader } from './log-reader.ts';
@@ -308,8 +310,12 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.reader.abortedTransactions(from, to);
   }
 
-  verifySome(bytesMax: number, dueBeforeMs = 0, mayFail = true): Promise<number> {
-    return this.reader.verifySome(bytesMax, dueBeforeMs, mayFail);
+  verifySome(bytesMax: number, dueBeforeMs = 0): Promise<number> {
+    return this.reader.verifySome(bytesMax, dueBeforeMs);
+  }
+
+  get damage(): LogDamage {
+    return new SegmentRepairs(this.#context, this);
   }
 
   distrust(message: string): void {

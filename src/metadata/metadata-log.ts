@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { LogError, type LogRead, type Offset } from '../log/index.ts';
+import { DamagedRecordsError, LogError, type LogRead, type Offset } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { ClusterError } from './cluster-error.ts';
@@ -7,6 +7,8 @@ import { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 import type { MetadataEvent } from './events.ts';
 import { ApiError } from './types.ts';
 
+/** A read of damaged records waits until replication has repaired them, or has taken the log offline. */
+const REPAIR_WAIT = { attempts: 100, pauseMs: 100 };
 /** Bytes of `__meta` that one read asks for. */
 const READ_BYTES = 1_048_576;
 /** Maximum number of waiting proposals; further ones are rejected with REQUEST_TIMED_OUT, so that clients retry. */
@@ -248,13 +250,15 @@ export class MetadataLog {
   }
 
   /** Returns undefined if the log was replaced by one that starts later. */
-  async #read(): Promise<LogRead | undefined> {
-    const { partition } = this.#options;
+  async #read(attempt = 1): Promise<LogRead | undefined> {
+    const { partition, clock } = this.#options;
     try {
       return await partition.read(this.#applied, READ_BYTES, true, false);
     } catch (error) {
       if (error instanceof LogError && this.#applied < partition.status.logStartOffset) return undefined;
-      throw error;
+      if (!(error instanceof DamagedRecordsError) || attempt === REPAIR_WAIT.attempts) throw error;
+      await new Promise<void>((resolve) => clock.setTimer(REPAIR_WAIT.pauseMs, resolve));
+      return await this.#read(attempt + 1);
     }
   }
 

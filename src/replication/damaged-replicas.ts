@@ -1,98 +1,161 @@
-import type { Clock } from '../base/index.ts';
-import { type DamageReport, LogError } from '../log/index.ts';
-import { NO_NODE, type NodeId } from '../raft/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
+import { type BatchSource, type DamageReports, LogError, type OffsetRange } from '../log/index.ts';
+import type { NodeId } from '../raft/index.ts';
 import { type GroupId, RpcError, type Transport } from '../transport/index.ts';
+import type { DiskPressure } from './group/disk-pressure.ts';
+import { LeavingReplicas } from './leaving-replicas.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
-const METHOD = 'replication.may-leave';
-const ASK_AGAIN_MS = 1_000;
-/** How long a leader lets no other replica leave. By then, the first one is out of the ISR or of the group. */
-const LEAVING_MS = 30_000;
+const READ_METHOD = 'replication.read-batches';
 const PIECE_BYTES = 1 << 20;
+const PIECE_TIMEOUT_MS = 5_000;
+/** Pause between the attempts for one replica. It doubles, since an attempt may copy a segment. */
+const PAUSE_MS = { first: 250, max: 16_000 };
+/** A node cannot do without its metadata for longer. Its reader waits a little longer. */
+const METADATA_PATIENCE_MS = 5_000;
+
+type ReadRequest = GroupId & OffsetRange;
 
 export interface DamagedReplicasOptions {
   readonly nodeId: NodeId;
-  readonly transport: Transport;
+  /** Undefined on a standalone node. */
+  readonly transport: Transport | undefined;
   readonly directory: Pick<ReplicaDirectory, 'get' | 'find'>;
-  readonly reports: () => readonly DamageReport[];
+  readonly reports: DamageReports;
+  readonly disks: Pick<DiskPressure, 'hasRoomFor'>;
+  readonly metadataTopic: string | undefined;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Runs a callback after a delay, unless the node was closed. */
   readonly after: (delayMs: number, callback: () => void) => void;
 }
 
+/** The attempts to repair one replica. */
+interface Attempts {
+  readonly sinceMs: number;
+  nextMs: number;
+  pauseMs: number;
+  /** Peers that may have the records, but cannot supply the same batches: they are compacted, or of release 0.4. */
+  others: readonly NodeId[];
+  /** See LogDamage. */
+  refusedReads: number;
+}
+
 /**
- * Takes replicas offline in which scrubbing has found damage, so that they are rebuilt. Damage in old records affects
- * neither votes nor the end of the log, so a replica keeps its place until its leader can do without it.
+ * Repairs damaged records with those of other replicas, one segment at a time. Such damage affects neither votes nor the
+ * end of the log, so the replica keeps its place. It is rebuilt only if no peer has the same batches.
  */
 export class DamagedReplicas {
   readonly #options: DamagedReplicasOptions;
-  /** On leaders: the replica that was last allowed to leave. */
-  readonly #leaving = new WeakMap<RaftPartition, { readonly nodeId: NodeId; readonly untilMs: number }>();
-  #isAsking = false;
+  readonly #leaving: LeavingReplicas | undefined;
+  #attempts = new Map<RaftPartition, Attempts>();
+  #isRunning = false;
 
   constructor(options: DamagedReplicasOptions) {
     this.#options = options;
-    options.transport.serve(METHOD, (from, payload) => {
-      const partition = options.directory.find(JSON.parse(payload.toString()) as GroupId);
-      return Buffer.from(JSON.stringify(partition !== undefined && this.#allows(partition, from)));
-    });
+    const { transport } = options;
+    this.#leaving = transport && new LeavingReplicas({ ...options, transport });
   }
 
-  /** Asks the leaders of all damaged replicas, and repeats that while any is left. */
-  async handOver(): Promise<void> {
-    const { directory, reports, after } = this.#options;
-    const damaged = this.#isAsking ? [] : reports().filter(({ state }) => state === 'unrepaired');
-    if (damaged.length === 0) return;
-    this.#isAsking = true;
+  start(): void {
+    const { transport, reports, after } = this.#options;
+    transport?.serve(READ_METHOD, (_from, payload) => this.#serve(JSON.parse(payload.toString()) as ReadRequest));
+    reports.onFound = () => {
+      if (!this.#isRunning) after(0, () => void this.#run());
+      this.#isRunning = true;
+    };
+  }
+
+  /** Attends to all damaged replicas, and repeats that while any is left. */
+  async #run(): Promise<void> {
+    const { directory, reports, clock, after } = this.#options;
+    const damaged = reports.list().filter(({ state }) => state === 'unrepaired');
+    const before = this.#attempts;
+    this.#attempts = new Map();
+    this.#isRunning = damaged.length > 0;
+    if (!this.#isRunning) return;
     for (const { topic, partition } of damaged) {
       const replica = directory.get(topic, partition);
-      if (replica !== undefined && (await this.#mayLeave(replica))) await readDamageAgain(replica);
+      if (replica === undefined) continue;
+      const sinceMs = clock.monotonicMs();
+      const attempts = before.get(replica) ?? { sinceMs, nextMs: sinceMs, pauseMs: 0, others: [], refusedReads: 0 };
+      this.#attempts.set(replica, attempts);
+      if (clock.monotonicMs() >= attempts.nextMs) await this.#repair(replica, attempts);
+      await this.#stepAside(replica, attempts);
     }
-    after(ASK_AGAIN_MS, () => {
-      this.#isAsking = false;
-      void this.handOver();
-    });
+    after(PAUSE_MS.first, () => void this.#run());
   }
 
-  async #mayLeave(replica: RaftPartition): Promise<boolean> {
-    const { nodeId, transport } = this.#options;
-    if (replica.isLeader) return this.#allows(replica, nodeId);
-    if (replica.leaderId === NO_NODE) return false;
-    const payload = Buffer.from(JSON.stringify(replica.group.id));
+  async #repair({ log, group, membership, target }: RaftPartition, attempts: Attempts): Promise<void> {
+    const { nodeId, disks, clock, logger } = this.#options;
+    const { topic, partition } = log.id;
+    const { voters, votersOutgoing, learners } = membership;
+    const peers = new Set([...voters, ...votersOutgoing, ...learners, ...target].filter((peer) => peer !== nodeId));
+    // Who has answered for the last batches asked for.
+    const answering = new Set<NodeId>();
+    const sources = [...peers].map((peer) => this.#source(peer, group.id, answering));
+    attempts.others = [];
     try {
-      const answer = await transport.call(replica.leaderId, METHOD, payload, { timeoutMs: ASK_AGAIN_MS });
-      return answer.toString() === 'true';
+      if (!disks.hasRoomFor(topic, log.damage.sizeBytes)) throw new LogError('disk-full', 'the disk has no room');
+      if (!(await log.damage.repair(sources))) attempts.others = [...answering];
     } catch (error) {
-      if (error instanceof RpcError) return false;
-      throw error;
+      if (!(error instanceof LogError)) throw error;
+      logger.warn({ topic, partition }, `the repair of ${topic}-${partition} is tried again later: ${error.message}`);
+    }
+    attempts.pauseMs = Math.min(PAUSE_MS.max, 2 * attempts.pauseMs || PAUSE_MS.first);
+    attempts.nextMs = clock.monotonicMs() + attempts.pauseMs;
+  }
+
+  /** If the damage stays: has the replica rebuilt, or leaves its readers to another leader. */
+  async #stepAside(replica: RaftPartition, attempts: Attempts): Promise<void> {
+    const { metadataTopic, transport, clock } = this.#options;
+    const { damage } = replica.log;
+    if (damage.ranges.length === 0) return;
+    const isWanted = damage.refusedReads > attempts.refusedReads;
+    attempts.refusedReads = damage.refusedReads;
+    const isLate = transport === undefined || clock.monotonicMs() - attempts.sinceMs >= METADATA_PATIENCE_MS;
+    if (replica.topic === metadataTopic && isWanted && isLate) damage.giveUp();
+    else if (attempts.others.length === 0) return;
+    else if (await this.#leaving!.mayLeave(replica)) damage.giveUp();
+    else if (isWanted && replica.isLeader) {
+      const successor = attempts.others.find((peer) => replica.isr.includes(peer));
+      if (successor !== undefined) void replica.transferLeadership(successor);
     }
   }
 
-  /** Whether the other voters that are up, in sync and not about to leave are a majority. */
-  #allows(partition: RaftPartition, asking: NodeId): boolean {
-    const nowMs = this.#options.clock.monotonicMs();
-    const leaving = this.#leaving.get(partition);
-    if (leaving !== undefined && leaving.nodeId !== asking && nowMs < leaving.untilMs) return false;
-    const { isr, target, replicas, membership } = partition;
-    // A new leader counts all voters as in sync, also those that have not answered it yet.
-    const answering = partition
-      .followerState()
-      .filter(({ isActive, lastCaughtUpMs }) => isActive && lastCaughtUpMs >= 0);
-    const others = answering.filter(
-      ({ nodeId }) => nodeId !== asking && isr.includes(nodeId) && target.includes(nodeId),
-    );
-    if (2 * others.length <= replicas.length || membership.votersOutgoing.length > 0) return false;
-    this.#leaving.set(partition, { nodeId: asking, untilMs: nowMs + LEAVING_MS });
-    return true;
+  #source(peer: NodeId, id: GroupId, answering: Set<NodeId>): BatchSource {
+    return async ({ fromOffset, toOffset }) => {
+      const request: ReadRequest = { ...id, fromOffset, toOffset };
+      const payload = Buffer.from(JSON.stringify(request));
+      answering.add(peer);
+      try {
+        return await this.#options.transport?.call(peer, READ_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS });
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+        // Release 0.4 refuses the method.
+        if (error.code !== 'refused') answering.delete(peer);
+        return undefined;
+      }
+    };
   }
-}
 
-/** The log goes offline if the damage is still there. */
-async function readDamageAgain({ log }: RaftPartition): Promise<void> {
-  try {
-    await log.verifySome(PIECE_BYTES, Number.NEGATIVE_INFINITY, true);
-  } catch (error) {
-    if (!(error instanceof LogError)) throw error;
+  /** Returns the first committed batches of a range; nothing if they are deleted here. */
+  async #serve({ topicId, partition, fromOffset, toOffset }: ReadRequest): Promise<Buffer> {
+    const log = this.#options.directory.find({ topicId, partition })?.log;
+    if (log === undefined || log.committedOffset < toOffset) throw new Error('this node lacks these records');
+    if (fromOffset < log.logStartOffset) return Buffer.alloc(0);
+    await log.prepareRead(fromOffset, PIECE_BYTES);
+    const read = await log.read({
+      offset: fromOffset,
+      endOffset: toOffset,
+      bytesMax: PIECE_BYTES,
+      atLeastOneBatch: true,
+    });
+    try {
+      return Buffer.concat(read.buffers);
+    } finally {
+      read.release();
+    }
   }
 }

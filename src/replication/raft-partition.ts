@@ -4,6 +4,7 @@ import type {
   ActiveProducer,
   EpochEnd,
   LeaderEpoch,
+  LogDamage,
   LogRead,
   Offset,
   PartitionLog,
@@ -256,6 +257,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   /** On the leader: deletes the records before `offset` with an entry. Resolves as `proposeRemoteHead` does. */
   proposeStart(offset: Offset): Promise<boolean> {
     return this.#remoteHeads.proposeStart(offset);
+  }
+
+  get damage(): LogDamage {
+    return this.log.damage;
   }
 
   prepareRead(offset: Offset, bytesMax: number): Promise<void> | undefined {

@@ -1,5 +1,5 @@
 import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
-import type { DamageReport, LogId, LogManager } from '../log/index.ts';
+import type { LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DamagedReplicas } from './damaged-replicas.ts';
@@ -133,11 +133,20 @@ export class ReplicaManager implements PartitionDirectory {
       });
     }
     const intervalMs = (): number => this.#replication().scrubIntervalMs;
-    const reports = (): readonly DamageReport[] => logs.damage.list();
-    const damaged =
-      transport && new DamagedReplicas({ nodeId, transport, directory: this.#directory, reports, clock, after });
-    const onChecked = (): void => void damaged?.handOver();
-    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, onChecked, clock, after });
+    const { metadataTopic } = options;
+    const directory = this.#directory;
+    new DamagedReplicas({
+      nodeId,
+      transport,
+      directory,
+      reports: logs.damage,
+      disks,
+      metadataTopic,
+      clock,
+      logger,
+      after,
+    }).start();
+    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, after });
     scrubber.start(transport === undefined ? 'alone' : 'member');
     this.#opener = new ReplicaOpener({
       logs,

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { LogError } from '../log/index.ts';
+import { DamagedRecordsError, LogError } from '../log/index.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
 /** Little compared with the traffic of clients, but enough for a terabyte a day. */
@@ -14,8 +14,6 @@ export interface ScrubberOptions {
   readonly partitions: () => Iterable<RaftPartition>;
   /** See ReplicationSettings.scrubIntervalMs. */
   readonly intervalMs: () => number;
-  /** Called when a partition has no more to check in this round, or has shown damage. */
-  readonly onChecked: () => void;
   readonly clock: Clock;
   /** Runs a callback after a delay, unless the node was closed. */
   readonly after: (delayMs: number, callback: () => void) => void;
@@ -57,7 +55,6 @@ export class Scrubber {
         return;
       }
       this.#round.pop();
-      this.#options.onChecked();
     }
     this.#startRoundAfter(ROUND_PAUSE_MS);
   }
@@ -66,9 +63,10 @@ export class Scrubber {
 /** Returns the number of bytes checked; 0 if nothing is left to check or the log can no longer be read. */
 async function checkPiece(partition: RaftPartition, dueBeforeMs: number): Promise<number> {
   try {
-    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs, false);
+    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs);
   } catch (error) {
     // The log has reported the damage.
+    if (error instanceof DamagedRecordsError) return PIECE_BYTES;
     if (error instanceof LogError) return 0;
     throw error;
   }

@@ -5,6 +5,7 @@ import type {
   ActiveProducer,
   EpochEnd,
   LeaderEpoch,
+  LogDamage,
   LogError,
   LogRead,
   Offset,
@@ -217,6 +218,8 @@ export interface Partition {
    * 'offset-out-of-range' above the high watermark.
    */
   deleteRecordsBefore(offset: Offset): Promise<Offset>;
+  /** The damaged records of this replica. */
+  readonly damage: Pick<LogDamage, 'find' | 'skip'>;
 
   /**
    * Asks the leader, on this or another node, to transfer leadership to the voter `to`. Resolves with true when `to`

@@ -66,6 +66,10 @@ describe('a replica whose log is damaged', () => {
   };
   const said = (node: TestNode, pattern: RegExp): boolean => node.lines.some((line) => pattern.test(line));
 
+  const isRepaired = (node: TestNode): boolean => said(node, /Restored offsets? .* from a copy/);
+  /** Makes the peers answer as release 0.4 does. */
+  const refuseRepairs = (): void => void nodes.network.refusedMethods.add('replication.read-batches');
+
   beforeEach(async () => {
     nodes = new TestNodes();
     written.length = 0;
@@ -76,7 +80,41 @@ describe('a replica whose log is damaged', () => {
   });
   afterEach(() => nodes.close());
 
-  it('damage in an old segment that nobody reads is found, and the replica is rebuilt', async () => {
+  it('damage that nobody reads is found and repaired, and the replica keeps voting', async () => {
+    await started[1]!.kill();
+    nodes.rot(2, SEGMENT);
+    const node = await nodes.restart(2, MEMBERS);
+    const { membership } = leader()!.status;
+    await nodes.until(() => isRepaired(node), 'the damage is repaired');
+    await write(10);
+    await assertServed(node);
+    assert.deepEqual([node.replicas.metrics.rebuilds, leader()!.status.membership], [0, membership]);
+  });
+
+  it('two replicas that are damaged in different places repair each other, while the third is lost', async () => {
+    await nodes.wipe(3);
+    await nodes.sleep(500);
+    await Promise.all([1, 2].map((id) => nodes.nodes.get(id)!.kill()));
+    nodes.rot(1, SEGMENT, /record 20 /);
+    nodes.rot(2, SEGMENT, /record 21 /);
+    const two = await Promise.all([1, 2].map((id) => nodes.restart(id, MEMBERS)));
+    await write(1);
+    await nodes.until(() => two.every(isRepaired), 'both are repaired');
+    for (const node of two) await assertServed(node);
+  });
+
+  it('replicas that are all damaged in the same place stay in their group', async () => {
+    await nodes.sleep(500);
+    await Promise.all(started.map((node) => node.kill()));
+    for (const id of THREE) nodes.rot(id, SEGMENT);
+    const all = await Promise.all(THREE.map((id) => nodes.restart(id, MEMBERS)));
+    await nodes.sleep(20_000);
+    await write(1);
+    for (const node of all) assert.ok(said(node, /cannot be read/) && !node.partition('t', 0)!.status.failure);
+  });
+
+  it('with peers that cannot supply the batches, the replica is rebuilt', async () => {
+    refuseRepairs();
     await started[1]!.kill();
     nodes.rot(2, SEGMENT);
     const node = await nodes.restart(2, MEMBERS);
@@ -104,14 +142,16 @@ describe('a replica whose log is damaged', () => {
   });
 
   it('a damaged leader transfers leadership before it is rebuilt', async () => {
+    refuseRepairs();
     const first = leader()!.status.target[0]!;
     await nodes.nodes.get(first)!.kill();
-    nodes.rot(first, SEGMENT);
     const node = await nodes.restart(first, MEMBERS);
     const partition = node.partition('t', 0)!;
     await nodes.until(() => partition.status.isLeader, 'leadership came back to it');
     const term = partition.status.leaderEpoch;
+    nodes.rot(first, SEGMENT);
     await assert.rejects(readAll(node), { reason: 'damaged' });
+    await nodes.until(() => !partition.status.isLeader, 'it hands over');
     await write(5);
     await nodes.until(() => node.replicas.metrics.rebuilds === 1 && isWhole(), 'three replicas are in sync');
     assert.ok(leader()!.status.leaderEpoch > term);
@@ -119,6 +159,7 @@ describe('a replica whose log is damaged', () => {
   });
 
   it('scrubbing leaves a damaged replica in its group while another node is down', async () => {
+    refuseRepairs();
     await nodes.wipe(3);
     await started[1]!.kill();
     nodes.rot(2, SEGMENT);
@@ -133,6 +174,7 @@ describe('a replica whose log is damaged', () => {
   });
 
   it('two damaged followers are rebuilt one after the other', async () => {
+    refuseRepairs();
     const followers = THREE.filter((id) => id !== leader()!.status.leaderId);
     await Promise.all(followers.map((id) => nodes.nodes.get(id)!.kill()));
     for (const id of followers) nodes.rot(id, SEGMENT);
@@ -145,22 +187,18 @@ describe('a replica whose log is damaged', () => {
     for (const node of two) await assertServed(node);
   });
 
-  it('a damaged replica that its group needs stays offline, and serves again when its file is restored', async () => {
-    await started[0]!.kill();
-    await started[2]!.kill();
-    const mend = nodes.rot(3, SEGMENT);
-    const node = await nodes.restart(3, MEMBERS);
+  it('a leader that can be neither repaired nor spared leaves its readers to another one', async () => {
+    refuseRepairs();
+    await nodes.sleep(500);
+    await Promise.all(started.map((node) => node.kill()));
+    await Promise.all([1, 2].map((id) => nodes.restart(id, MEMBERS)));
     await write(1);
+    const node = nodes.nodes.get(leader()!.status.leaderId)!;
+    nodes.rot(node.nodeId, SEGMENT);
     await assert.rejects(readAll(node), { reason: 'damaged' });
-    const why = /t-0 stays offline on this node: .* is damaged at position .* cannot be rebuilt/;
-    await nodes.until(() => said(node, why), 'the log says why');
-    assert.equal(leader(), undefined);
-    await node.kill();
-    mend();
-    const mended = await nodes.restart(3, MEMBERS);
+    await nodes.until(() => leader()?.status.leaderId === 3 - node.nodeId, 'the other node leads');
     await write(1);
-    await assertServed(mended);
-    assert.equal(mended.replicas.metrics.rebuilds, 0);
+    await assertServed(nodes.nodes.get(3 - node.nodeId)!);
   });
 
   it('a recovery keeps the intact replica, and says so if there is none', async () => {
@@ -202,6 +240,22 @@ describe('a replica whose log is damaged', () => {
       );
       return false;
     });
+  });
+
+  it('a replica can be added to a partition whose damage was skipped', async () => {
+    await nodes.createTopic('alone', [2]);
+    const options = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;
+    for (let at = 0; at < 9; at++)
+      await nodes.leader('alone')!.append(buildBatch([{ value: Buffer.from(`value ${at}`) }]), options);
+    await started[1]!.replicas.get('alone', 0)!.closeSegment();
+    await started[1]!.kill();
+    nodes.rot(2, 'alone-0/00000000000000000000.log');
+    await nodes.restart(2, MEMBERS);
+    await nodes.until(() => nodes.leader('alone') !== undefined, 'it leads');
+    await nodes.leader('alone')!.damage.skip((ranges) => assert.deepEqual(ranges, [{ fromOffset: 4, toOffset: 5 }]));
+    const moves = [{ topic: 'alone', partition: 0, replicas: [2, 3] }];
+    await nodes.controller().controller.reassign(moves, { allowReplicationFactorChange: true });
+    await nodes.until(() => started[2]!.partition('alone', 0)?.status.highWatermark === 9, 'node 3 has all of it');
   });
 
   it('the only replica of a partition stays offline when damaged, and the log says what to do', async () => {
@@ -256,7 +310,20 @@ describe('a node whose log of the metadata is damaged', () => {
     assert.deepEqual(node.fatal, []);
   };
 
-  it('a node copies a damaged metadata log from the others', async () => {
+  it('nodes whose metadata logs are damaged in different places repair each other at their start', async () => {
+    await nodes.sleep(500);
+    await Promise.all(THREE.map((id) => nodes.nodes.get(id)!.kill()));
+    const path = `${METADATA_TOPIC}-0/00000000000000000000.log`;
+    nodes.rot(1, path, /^.{70}/s);
+    nodes.rot(2, path, /^.*(?=..$)/s);
+    for (const node of await Promise.all([1, 2].map((id) => nodes.restart(id, MEMBERS)))) {
+      assert.equal(node.metadata.topic('t')?.partitions.length, 3);
+      assert.deepEqual([node.fatal, node.replicas.metrics.rebuilds], [[], 0]);
+    }
+  });
+
+  it('a node copies a damaged metadata log from peers that cannot repair it', async () => {
+    nodes.network.refusedMethods.add('replication.read-batches');
     await nodes.nodes.get(2)!.kill();
     nodes.rot(2, `${METADATA_TOPIC}-0/00000000000000000000.log`);
     const node = await nodes.restart(2, MEMBERS);

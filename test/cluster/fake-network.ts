@@ -29,6 +29,8 @@ export class FakeNetwork {
   readonly #cuts = new Set<string>();
   /** Calls of these methods are lost and time out. */
   readonly lostMethods = new Set<string>();
+  /** No node knows these methods. */
+  readonly refusedMethods = new Set<string>();
   /** Runs before a call is answered; may stop the calling or the answering node. */
   onCall: (from: number, to: number, method: string) => void = () => {};
 
@@ -167,7 +169,8 @@ export class FakeTransport implements Transport {
     if (this.#network.between(this.nodeId, peer).node !== node)
       throw new RpcError('unreachable', `node ${peer} is gone`);
     const handler = node.#handlers.get(method);
-    if (handler === undefined) throw new RpcError('refused', `no method ${method}`);
+    if (handler === undefined || this.#network.refusedMethods.has(method))
+      throw new RpcError('refused', `no method ${method}`);
     const answering = (async () => handler(this.nodeId, Buffer.from(payload)))().catch((error: unknown) => {
       throw new RpcError('failed', error instanceof Error ? error.message : String(error));
     });

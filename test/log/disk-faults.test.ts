@@ -216,7 +216,7 @@ test('a failed sync stops the node, is not repeated, and acknowledges nothing', 
   await again.close();
 });
 
-test('damage in a segment takes only its partition offline, and names file and position', async () => {
+test('damage in a segment fails only the reads of its batch, and names file and position', async () => {
   const disk = newDisk();
   let manager = await open(disk);
   const writer = await Writer.open(manager, logId('bad'));
@@ -234,10 +234,8 @@ test('damage in a segment takes only its partition offline, and names file and p
     assert.match(error.message, /bad-0\/0{20}\.log is damaged at position \d+/);
     return true;
   });
-  assert.equal(bad.failure?.reason, 'damaged');
-  assert.throws(() => bad.read({ offset: 100, endOffset: 120, bytesMax: 1000, atLeastOneBatch: true }), {
-    reason: 'damaged',
-  });
+  assert.equal(bad.failure, undefined);
+  assert.equal((await readAll(bad, 100)).length, 10);
   assert.equal((await readAll((await Writer.open(manager, logId('good'))).log)).length, 60);
   await manager.close();
 });
@@ -260,12 +258,12 @@ test('an unreadable position of a segment is damage, for readers and for the scr
   await assert.rejects(async () => {
     while ((await checked!.log.verifySome(1 << 20)) > 0);
   }, damage);
-  for (const { log } of [read!, checked!]) assert.equal(log.failure?.reason, 'damaged');
+  for (const { log } of [read!, checked!]) assert.equal(log.damage.ranges.length, 1);
   assert.equal((await readAll(good!.log)).length, 60);
   await manager.close();
 });
 
-test('damage that is found while a segment is closed takes only its partition offline', async () => {
+test('a damaged header in the open segment does not keep it from being closed', async () => {
   const disk = newDisk();
   let manager = await open(disk);
   const settings = { ...DEFAULT_LOG_SETTINGS, segmentBytesMax: 100_000 };
@@ -280,12 +278,13 @@ test('damage that is found while a segment is closed takes only its partition of
   manager = await open(disk, { onFatal: (error) => fatal.reject(error) });
   const bad = await start('bad');
   const good = await start('good');
-  for (let at = 0; at < 90 && bad.log.failure === undefined; at++) {
-    await bad.append({ values: ['x'.repeat(1000)] }).catch(() => undefined);
+  for (let at = 0; at < 90; at++) {
+    await bad.append({ values: ['x'.repeat(1000)] });
     await tick();
   }
   await Promise.race([fill(manager, good, 400), fatal.promise]);
-  assert.equal(bad.log.failure?.reason, 'damaged');
+  assert.ok(bad.log.segmentCount > 1);
+  assert.equal((await readAll(bad.log, 2)).length, 149);
   assert.equal(good.log.failure, undefined);
   await manager.close();
 });
@@ -475,7 +474,7 @@ test('a damaged leader epoch is detected, although the CRC of a batch does not c
   manager = await open(disk);
   const { log } = await Writer.open(manager);
   await assert.rejects(readAll(log), { reason: 'damaged' });
-  assert.match(log.failure?.message ?? '', /is damaged at position 0: the leader epoch of the batch is not 1/);
+  assert.match(manager.damage.list()[0]!.message, /is damaged at position 0: the leader epoch of the batch is not 1/);
   await manager.close();
 });
 
@@ -494,7 +493,7 @@ test('a damaged base offset is detected, in the first batch of a segment and in 
     manager = await open(disk);
     const { log } = await Writer.open(manager);
     await assert.rejects(readAll(log), { reason: 'damaged' });
-    assert.match(log.failure?.message ?? '', /a batch has offset \d+, not \d+/);
+    assert.match(manager.damage.list()[0]!.message, /a batch has offset \d+, not \d+/);
     await manager.close();
   }
 });
@@ -514,12 +513,12 @@ test('damage in a segment that this process has written and read is found by rea
     else if (reader === 'follower') await assert.rejects(async () => log.entries(1, 5, 1 << 20), damage);
     else if (reader === 'copy') await assert.rejects((await log.copySegments(0)).segments[0]!.read(0), damage);
     else {
-      await assert.rejects(log.verifySome(1 << 20, later, false), damage);
-      assert.equal(manager.damage.list()[0]?.state, 'unrepaired');
-      while ((await log.verifySome(1 << 20, later, false)) > 0);
-      assert.equal((await readAll(log, 200)).length, 50, 'a replica that is needed stays in service');
-      await assert.rejects(log.verifySome(1 << 20, 0, true), damage);
+      await assert.rejects(log.verifySome(1 << 20, later), damage);
+      while ((await log.verifySome(1 << 20, later)) > 0);
     }
+    assert.equal(manager.damage.list()[0]?.state, 'unrepaired');
+    assert.equal((await readAll(log, 200)).length, 50, 'the replica stays in service');
+    log.damage.giveUp();
     assert.deepEqual([manager.damage.list()[0]?.state, manager.damage.foundCount], ['offline', 1], reader);
     await manager.close();
   }
@@ -552,13 +551,13 @@ test('the scrubber checks old segments once, in pieces, and finds damage that no
   manager = await open(disk);
   ({ log } = await Writer.open(manager));
   await assert.rejects(checkAll(), { reason: 'damaged' });
-  assert.match(log.failure?.message ?? '', new RegExp(`${paths[1]} is damaged at position`));
+  assert.match(manager.damage.list()[0]!.message, new RegExp(`${paths[1]} is damaged at position`));
   await manager.close();
 
   disk.removeFile(paths[0]!);
   manager = await open(disk);
   ({ log } = await Writer.open(manager));
   await assert.rejects(checkAll(), { reason: 'damaged' });
-  assert.match(log.failure?.message ?? '', new RegExp(paths[0]!), 'a missing file is damage too');
+  assert.match(manager.damage.list()[0]!.message, new RegExp(paths[0]!), 'a missing file is damage too');
   await manager.close();
 });

@@ -1,7 +1,7 @@
 import { AclOperation } from '../../api/index.ts';
 import type { Uuid } from '../../base/index.ts';
 import type { AbortedTransaction, EpochEnd, LogRead } from '../../log/index.ts';
-import { LogError } from '../../log/index.ts';
+import { DamagedRecordsError, LogError } from '../../log/index.ts';
 import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { epochEnd } from '../partitions/leader-epochs.ts';
@@ -263,6 +263,12 @@ export class PartitionFetch implements PartitionOutcome {
 
   #failRead(error: unknown): undefined {
     if (!(error instanceof LogError)) throw error;
+    if (error instanceof DamagedRecordsError) {
+      // The consumer gets the records before the damage first.
+      if (this.sizeBytes > 0) return undefined;
+      // As in Kafka. Consumers do not retry that, so it is not for damage that another replica will repair.
+      if (this.partition!.status.membership.voters.length === 1) return this.#fail(ErrorCode.CORRUPT_MESSAGE);
+    }
     return this.#fail(
       error.reason === 'offset-out-of-range' ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.KAFKA_STORAGE_ERROR,
     );

@@ -180,7 +180,7 @@ async function replicaToKeep(candidates: readonly Replica[]): Promise<Replica & 
 
 async function damageOf(log: PartitionLog): Promise<string | undefined> {
   try {
-    while ((await log.verifySome(CHECK_PIECE_BYTES, 0, false)) > 0);
+    while ((await log.verifySome(CHECK_PIECE_BYTES)) > 0);
     return undefined;
   } catch (error) {
     if (error instanceof LogError && error.reason === 'damaged') return error.message;

@@ -1,6 +1,7 @@
 import { crc32c } from '@node-rs/crc32';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
+import { LogError } from '../types.ts';
 import type { Segment, SegmentSuffix } from './segment.ts';
 import { SegmentIndex } from './segment-index.ts';
 import { walkBatches } from './segment-walk.ts';
@@ -41,7 +42,7 @@ export async function writeIndexFiles(files: FileCache, segment: Segment, index:
 
 /**
  * Returns the complete index of a segment: from memory, from its files, or from the batches if files are missing or
- * damaged. `indexIntervalBytes` as in noteAppended. Errors: DiskError; LogError('damaged') while reading the batches.
+ * damaged. `indexIntervalBytes` as in noteAppended. Errors: DiskError.
  */
 export async function completeIndex(
   files: FileCache,
@@ -116,6 +117,9 @@ async function indexByWalking(
       maxTimestampOffset = batch.lastOffset;
     }
     return true;
+  }).catch((error: unknown) => {
+    // The index is only sparser without the rest, and the log must be able to close the segment. Readers report damage.
+    if (!(error instanceof LogError)) throw error;
   });
   if (maxTimestamp >= 0) index.addTime(maxTimestamp, maxTimestampOffset);
 }

@@ -33,6 +33,14 @@ interface ReadStart {
   readonly expected: Offset | undefined;
 }
 
+/** The positions [from, to) of a segment, between its damaged batches. */
+export interface IntactPart {
+  readonly from: number;
+  readonly to: number;
+}
+
+const WHOLE: IntactPart = { from: 0, to: Number.POSITIVE_INFINITY };
+
 export interface SegmentReaderOptions {
   readonly disk: Disk;
   readonly files: FileCache;
@@ -62,24 +70,28 @@ export class SegmentReader {
   /**
    * Reads whole batches of one segment, starting with the one that contains `request.offset`. Empty if the first one
    * exceeds `bytesMax` without `atLeastOneBatch`, or ends behind `endOffset`; if it also begins there, `nextOffset` is
-   * `endOffset`. Errors: DiskError, LogError('damaged').
+   * `endOffset`. `part` must contain that batch. Errors: DiskError, LogError('damaged').
    */
-  async read(segment: Segment, request: LogReadRequest, indexIntervalBytes: number): Promise<LogRead> {
+  async read(segment: Segment, request: LogReadRequest, indexIntervalBytes: number, part = WHOLE): Promise<LogRead> {
     const isSequential = this.#cursors.get(request.offset)?.segment === segment;
     const usual = Math.min(READ_BYTES_MAX, Math.max(request.bytesMax, indexIntervalBytes * 4));
-    let start = await this.#locate(segment, request.offset, indexIntervalBytes);
+    let start = Math.max(part.from, await this.#locate(segment, request.offset, indexIntervalBytes));
     // A sequential reader continues exactly at a batch.
     let expected = isSequential ? request.offset : expectedAt(segment, start);
-    let wanted = Math.min(segment.sizeBytes - start, usual);
+    const restFrom = (position: number): number => Math.min(part.to, segment.sizeBytes) - position;
+    let wanted = Math.min(restFrom(start), usual);
     for (;;) {
       const chunk = (await this.#readAhead.take(segment, start)) ?? (await this.#load(segment, start, wanted));
       const from = { position: start, expected };
-      const cut = useChunk(chunk, (bytes) => this.#cut(segment, bytes, from, request));
+      const cut = useChunk(chunk, (bytes) =>
+        this.#cut(segment, bytes.subarray(0, restFrom(from.position)), from, request),
+      );
       if (cut.end === cut.start && cut.largerBatchBytes > 0) {
         chunk.release();
         if (cut.start > 0) expected = undefined;
         start += cut.start;
-        wanted = Math.min(segment.sizeBytes - start, Math.max(usual, cut.largerBatchBytes));
+        wanted = Math.min(restFrom(start), Math.max(usual, cut.largerBatchBytes));
+        if (wanted < batchHeader.HEADER_BYTES) throw damaged(segment, start, `no batch has offset ${request.offset}`);
         continue;
       }
       const sizeBytes = cut.end - cut.start;

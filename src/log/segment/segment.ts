@@ -74,8 +74,6 @@ export class Segment {
   checkedMs: TimestampMs = Number.NEGATIVE_INFINITY;
   /** Where the background check continues. */
   checkedTo = 0;
-  /** Whether that check has found damage, and left the log in service. */
-  isDamaged = false;
   /**
    * Bytes before this position are read past the page cache, because most were written that way. If a batch reaches
    * across it, the rest of the batch is in memory.

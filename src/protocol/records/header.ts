@@ -138,8 +138,9 @@ export function copyProducerId(from: Buffer, to: Buffer): void {
 }
 
 /** Replaces the producer and updates the CRC; -1 for all: none. */
-export function setProducer(buffer: Buffer, at: number, id: number, epoch: number, sequence: number): void {
-  writeInt64(buffer, at + 43, id);
+export function setProducer(buffer: Buffer, at: number, id: number | bigint, epoch: number, sequence: number): void {
+  if (typeof id === 'bigint') buffer.writeBigInt64BE(id, at + 43);
+  else writeInt64(buffer, at + 43, id);
   buffer.writeInt16BE(epoch, at + 51);
   buffer.writeInt32BE(sequence, at + 53);
   updateCrc(buffer, at);

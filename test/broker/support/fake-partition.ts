@@ -245,6 +245,8 @@ export class FakePartition implements Partition {
     return this.producers;
   }
 
+  readonly damage = { find: async () => [], skip: async () => {} };
+
   async deleteRecordsBefore(offset: number): Promise<number> {
     this.logStartOffset = offset;
     this.advance();

@@ -47,7 +47,13 @@ export const clusterFindings: readonly Finding[] = [
     bug: 'a flipped bit in old records stops a partition while another node is down',
     layer: 'cluster',
     firstSeed: 162,
-    edits: [edit('replication/damaged-replicas.ts', '(await this.#mayLeave(replica))', 'true')],
+    edits: [
+      edit(
+        'replication/damaged-replicas.ts',
+        'if (clock.monotonicMs() >= attempts.nextMs)',
+        'replica.log.damage.giveUp(); if (false)',
+      ),
+    ],
   },
   {
     name: 'a copy is slower than producers and retention (403)',

@@ -1,0 +1,67 @@
+import { batchHeader } from '../../protocol/index.ts';
+import type { Segment } from '../segment/segment.ts';
+import { checkBatch, checkedBatchBytes } from '../segment/segment-walk.ts';
+import { type DamagedRange, type Remains, unlessDamaged } from './damage-survey.ts';
+import type { BatchSource } from './types.ts';
+
+/** The CRC of a batch covers what follows it. */
+const CRC_END = 21;
+
+/** No source has the batches that a segment has lost. */
+export class NoSourceError extends Error {}
+
+/**
+ * Fetches the batches that a damaged range held. Other batches with the same offsets will not do: a copy that is
+ * compacted differently could bring back a key whose tombstone this log has removed. Errors: NoSourceError, DiskError.
+ */
+export async function* sameBatches(
+  segment: Segment,
+  remains: Remains,
+  range: DamagedRange,
+  sources: readonly BatchSource[],
+): AsyncGenerator<Buffer> {
+  let rest = range;
+  const take = async (bytes: Buffer): Promise<Buffer> => {
+    let at = 0;
+    while (at + batchHeader.HEADER_BYTES <= bytes.length && rest.fromPosition < rest.toPosition) {
+      const batch = bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at));
+      if (!fits(segment, rest, batch) || !(await isSame(segment, remains, rest, batch))) break;
+      const fromOffset = batchHeader.lastOffset(batch, 0) + 1;
+      rest = { ...rest, fromPosition: rest.fromPosition + batch.length, fromOffset };
+      at += batch.length;
+    }
+    return bytes.subarray(0, at);
+  };
+  while (rest.fromPosition < rest.toPosition) {
+    let taken: Buffer = Buffer.alloc(0);
+    for (const source of sources) {
+      const bytes = rest.fromOffset < rest.toOffset ? await source(rest) : undefined;
+      if (bytes !== undefined) taken = await take(bytes);
+      if (taken.length > 0) break;
+    }
+    if (taken.length === 0) throw new NoSourceError();
+    yield taken;
+  }
+}
+
+/** Whether the batch is intact, and can be the first of the range. */
+function fits(segment: Segment, range: DamagedRange, batch: Buffer): boolean {
+  const { fromPosition, toPosition, fromOffset, toOffset } = range;
+  if (batch.length < batchHeader.HEADER_BYTES || fromPosition + batch.length > toPosition) return false;
+  const isIntact = unlessDamaged(() => {
+    const sizeBytes = checkedBatchBytes(segment, batch, 0, fromPosition, fromOffset);
+    checkBatch(segment, batch, 0, fromPosition);
+    return sizeBytes === batch.length;
+  });
+  return isIntact === true && batchHeader.lastOffset(batch, 0) < toOffset;
+}
+
+async function isSame(segment: Segment, remains: Remains, range: DamagedRange, batch: Buffer): Promise<boolean> {
+  // All replicas have appended the same bytes, and nothing has been removed from either batch.
+  const offsets = batchHeader.lastOffset(batch, 0) + 1 - range.fromOffset;
+  if (!segment.compacted && !segment.hasGaps && batchHeader.recordsCount(batch, 0) === offsets) return true;
+  // Otherwise the damage must have left the CRC, or all that it covers.
+  const old = await remains.from(range.fromPosition, batch.length);
+  const hasSameCrc = batchHeader.crc(old, 0) === batchHeader.crc(batch, 0);
+  return hasSameCrc || old.subarray(CRC_END, batch.length).equals(batch.subarray(CRC_END));
+}
