@@ -13,6 +13,7 @@ import { describeShareGroupOffsetsApi } from '../protocol/generated/describe-sha
 import type { OffsetCommitRequest, OffsetCommitResponseInput } from '../protocol/generated/offset-commit.ts';
 import type { OffsetDeleteRequest, OffsetDeleteResponseInput } from '../protocol/generated/offset-delete.ts';
 import { offsetFetchApi } from '../protocol/generated/offset-fetch.ts';
+import type { SkipDamageRequest, SkipDamageResponseInput } from '../protocol/generated/skip-damage.ts';
 import { ApiKey, ErrorCode } from '../protocol/index.ts';
 import { keyOf } from './moves.ts';
 import type { Describe, Observer, ObserverServices, Observers } from './observer.ts';
@@ -86,8 +87,18 @@ export function offsetObservers(services: ObserverServices): Observers {
     [ApiKey.AlterShareGroupOffsets, resetShare],
     [ApiKey.DeleteShareGroupOffsets, deleteShare],
     [ApiKey.DeleteRecords, deleteRecords],
+    [ApiKey.SkipDamage, skipDamage],
   ];
 }
+
+const skipDamage: Observer<SkipDamageRequest, SkipDamageResponseInput> = async ({ topic, partition, validateOnly }) => {
+  return ({ ranges }) => {
+    if (validateOnly || ranges.length === 0) return [];
+    const lost = ranges.map(({ firstOffset, lastOffset }) => `${firstOffset} to ${lastOffset}`).join(', ');
+    const values = [{ name: `offsets of ${keyOf({ topic, partition })}`, before: lost, after: null }];
+    return [{ kind: 'topic', name: topic, action: 'skip-damage', values }];
+  };
+};
 
 /** Records commits from outside the group, unless they are the progress of a consumer. */
 function commitObserver(services: ObserverServices): Observer<OffsetCommitRequest, OffsetCommitResponseInput> {

@@ -92,6 +92,7 @@ export {
 } from './groups/share-group-state.ts';
 export { type ClientEffects, isRetriable, KafkaClient } from './kafka-client.ts';
 export { nodeClient } from './node-client.ts';
+export { type DamageAnswer, findDamage, skipDamage } from './partitions/damage-skipping.ts';
 export {
   abortInPartition,
   isCoordinated,

@@ -40,8 +40,8 @@ export function storageProblems(
       tone: 'bad',
       text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
       advice: isStandalone
-        ? 'Check this disk. Stop the server and restore the file that its log names, or delete the topic.'
-        : 'Check this disk. A replica is rebuilt once a majority is running and intact. Otherwise restore the file that the status names, or continue with an intact replica: see chronik-server --recover. Without one, see chronik cluster restart-partition.',
+        ? 'Check this disk. Stop the server and restore the file that its log names, or give up the damaged records with chronik topic skip-damage. If the partition is offline, delete the topic instead.'
+        : 'Check this disk. Damage is repaired from the other replicas once they are running. Otherwise restore the file that the status names, or continue with an intact replica: see chronik-server --recover. Without one, see chronik topic skip-damage, or chronik cluster restart-partition if the partition is offline.',
       command: STATUS,
       path: ['nodes'],
     });

@@ -6,6 +6,7 @@ import {
   type AbortedTransaction,
   DEFAULT_LOG_SETTINGS,
   encodeRemoteHead,
+  LogError,
   type LogManager,
   type LogRead,
   type LogReadRequest,
@@ -206,6 +207,29 @@ describe('a log with copies in an object store', () => {
       manager.damage.list().map(({ state }) => state),
       ['repaired'],
     );
+    await manager.close();
+  });
+
+  it('repairs a compacted log from the store, and skips nothing while that does not answer', async () => {
+    const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+    const { store, manager } = await opened(disk.mount());
+    const writer = await filled(manager);
+    const { log } = writer;
+    const batches = await readAll(log);
+    await copy(writer, store);
+    (log as UnifiedLog).entryLog.tail.evict(log.lastIndex - 1);
+    log.updateSettings({ ...(log as UnifiedLog).segments.settings, cleanupCompact: true });
+    disk.rot(disk.paths().filter((path) => path.endsWith('.log'))[1]!, 700, 1);
+    const read = store.read;
+    store.read = () => Promise.reject(new LogError('busy', 'the store is down'));
+    await assert.rejects(
+      log.damage.skip(() => assert.fail()),
+      /the store is down/,
+    );
+    assert.equal(await log.damage.repair([]), false);
+    store.read = read;
+    assert.equal(await log.damage.repair([]), true);
+    assert.deepEqual([await readAll(log), log.localStartOffset], [batches, 0]);
     await manager.close();
   });
 

@@ -47,6 +47,7 @@ import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
 import { shareAcknowledgeHandler } from './share-acknowledge.ts';
 import { shareFetchHandler } from './share-fetch.ts';
+import { skipDamageHandler } from './skip-damage.ts';
 import { updateFeaturesHandler } from './update-features.ts';
 
 /** The handlers of all APIs that this broker supports and advertises. `others`: those of other modules. */
@@ -97,6 +98,7 @@ export function createHandlers(
     getTelemetrySubscriptionsHandler(services),
     pushTelemetryHandler(services),
     restoreRecordsHandler(services),
+    skipDamageHandler(services),
     ...linkHandlers(services),
     describeGroupProgressHandler(services),
     describeHealthHandler(services),

@@ -174,13 +174,14 @@ export class BrokerConnection {
     api: Api<Request, Input, Response, Output>,
     body: Input,
     versionMax?: number,
+    timeoutMs?: number,
   ): Promise<Response> {
     const renewal = this.#renewal;
     if (renewal !== undefined && performance.now() >= renewal.dueMs) {
       renewal.done ??= this.#logIn(this.login!);
       await renewal.done;
     }
-    return this.#askNow(api, body, versionMax);
+    return this.#askNow(api, body, versionMax, timeoutMs);
   }
 
   async #logIn(login: ClientLogin): Promise<void> {
@@ -199,10 +200,11 @@ export class BrokerConnection {
     api: Api<Request, Input, Response, Output>,
     body: Input,
     versionMax?: number,
+    timeoutMs?: number,
   ): Promise<Response> {
     const version = this.versionOf(api as unknown as Api, versionMax);
     if (version === undefined) throw new KafkaError(35, `${this.address} does not support ${api.name}`);
-    return this.#request(api, body, version);
+    return this.#request(api, body, version, timeoutMs);
   }
 
   close(): void {
@@ -220,6 +222,7 @@ export class BrokerConnection {
     api: Api<Request, Input, Response, Output>,
     body: Input,
     version: number,
+    timeoutMs = REQUEST_TIMEOUT_MS,
   ): Promise<Response> {
     if (this.#failure !== undefined) throw this.#failure;
     const correlationId = ++this.#correlationId;
@@ -230,7 +233,7 @@ export class BrokerConnection {
     writer.nullableString(this.#clientId);
     if (api.requestHeaderVersion(version) >= 2) writeHeaderTags(writer);
     api.writeRequest(writer, body, version);
-    const timer = setTimeout(() => this.#fail('silent', `no answer in ${REQUEST_TIMEOUT_MS} ms`), REQUEST_TIMEOUT_MS);
+    const timer = setTimeout(() => this.#fail('silent', `no answer in ${timeoutMs} ms`), timeoutMs);
     try {
       const answer = await new Promise<Buffer>((resolve, reject) => {
         this.#waiting.set(correlationId, { resolve, reject });

@@ -100,6 +100,7 @@ import { deleteLinkApi } from './delete-link.ts';
 import { describeGroupProgressApi } from './describe-group-progress.ts';
 import { describeAuditApi } from './describe-audit.ts';
 import { describeHealthApi } from './describe-health.ts';
+import { skipDamageApi } from './skip-damage.ts';
 
 /** Every API that has a layout, by its key. Loads all of them: a server takes what it needs with `loadApi`. */
 export const apis: ReadonlyMap<number, Api> = new Map<number, Api>([
@@ -202,4 +203,5 @@ export const apis: ReadonlyMap<number, Api> = new Map<number, Api>([
   [255, describeGroupProgressApi],
   [260, describeAuditApi],
   [261, describeHealthApi],
+  [262, skipDamageApi],
 ]);

@@ -122,6 +122,7 @@ export * from './share-acknowledge.ts';
 export * from './share-fetch.ts';
 export * from './share-group-describe.ts';
 export * from './share-group-heartbeat.ts';
+export * from './skip-damage.ts';
 export * from './snapshot-footer-record.ts';
 export * from './snapshot-header-record.ts';
 export * from './streams-group-describe.ts';

@@ -103,6 +103,7 @@ export const ApiKey = {
   DescribeGroupProgress: 255,
   DescribeAudit: 260,
   DescribeHealth: 261,
+  SkipDamage: 262,
 } as const;
 
 /** Loads the codecs of one API; undefined if no API has this key. Takes about 0.3 ms, so that a server starts with those it answers. */
@@ -306,6 +307,8 @@ export async function loadApi(apiKey: number): Promise<Api | undefined> {
       return (await import('./describe-audit.ts')).describeAuditApi;
     case 261:
       return (await import('./describe-health.ts')).describeHealthApi;
+    case 262:
+      return (await import('./skip-damage.ts')).skipDamageApi;
     default:
       return undefined;
   }

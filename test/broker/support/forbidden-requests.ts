@@ -185,6 +185,7 @@ export const FORBIDDEN_REQUESTS: Readonly<Record<number, readonly [body: object,
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ],
   [ApiKey.DescribeHealth]: [{ includeLoads: false }, ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
+  [ApiKey.SkipDamage]: [{ topic: 'secret', partition: 0, validateOnly: true }, ErrorCode.TOPIC_AUTHORIZATION_FAILED],
   [ApiKey.RestoreRecords]: [
     { topic: 'secret', partition: 0, logEndOffset: 0, timeoutMs: 0, records: null },
     ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -46,7 +46,7 @@ function parseLimit({ beforeOffset, beforeTime, all }: DeleteRecordsOptions): Re
   return beforeOffset === undefined ? 'all' : { offset: beforeOffset };
 }
 
-async function confirm(question: string): Promise<void> {
+export async function confirm(question: string): Promise<void> {
   const { ask } = terminal();
   if (ask === undefined) throw new UsageError(`${question} Say so with --yes, where nobody can be asked`);
   const answer = await ask(`${question} [y/N] `);

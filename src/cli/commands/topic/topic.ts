@@ -21,6 +21,7 @@ import { watchable } from '../../output/watch.ts';
 import { attachTopic } from '../backup/topic-attach.ts';
 import { deleteRecords } from './topic-delete-records.ts';
 import { bytesOrNull, describeTopics, partitionsOf, sumOrNull } from './topic-describe.ts';
+import { skipDamaged } from './topic-skip-damage.ts';
 
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -110,6 +111,25 @@ Examples:
   chronik topic delete-records orders --partitions 0 --before-offset 1000 --yes`,
     )
     .action((name: string, _: unknown, command: Command) => deleteRecords(name, command.optsWithGlobals()));
+
+  topic
+    .command('skip-damage')
+    .argument('<name>', 'name of the topic')
+    .argument('<partition>', 'number of the partition', wholeNumber(0))
+    .description('give up the damaged records of a partition with one replica, after showing their offsets')
+    .option('--dry-run', 'only show the damaged offsets')
+    .option('-y, --yes', 'do not ask first')
+    .addHelpText(
+      'after',
+      `
+Consumers pass over these offsets afterwards. If you have a copy of the damaged file, restore that instead.
+
+Example:
+  chronik topic skip-damage orders 0 --dry-run`,
+    )
+    .action((name: string, partition: number, _: unknown, command: Command) =>
+      skipDamaged(name, partition, command.optsWithGlobals()),
+    );
 
   topic
     .command('restore <name>')
