@@ -132,8 +132,8 @@ export class LogReader {
   }
 
   /** Undefined if the offset is below the local start. */
-  async #readSegments(request: LogReadRequest): Promise<LogRead | undefined> {
-    const { all, startOffset, settings } = this.#segments;
+  async #readSegments(request: LogReadRequest, startOffset = this.#segments.startOffset): Promise<LogRead | undefined> {
+    const { all, settings } = this.#segments;
     if (request.offset < startOffset) return undefined;
     const segment = all.find((candidate) => candidate.nextOffset > request.offset);
     if (segment === undefined) return this.#readTail(request);
@@ -157,6 +157,22 @@ export class LogReader {
     if (await isStillDamaged(this.#options.files, segment, next)) throw new DamagedRecordsError(message);
     await this.damage.survey(segment, cause);
     return this.damage.of(segment) && (await this.#intactPart(segment, offset));
+  }
+
+  /** See LogDamage.supply. A segment is repaired as a whole, so this includes its batches below the log start. */
+  async readForPeer({ fromOffset: offset, toOffset: endOffset }: OffsetRange): Promise<Buffer> {
+    this.#entryLog.throwIfFailed();
+    const request = { offset, endOffset, bytesMax: READ_BYTES_MAX, atLeastOneBatch: true };
+    const segments = this.#segments;
+    const readFiles = () => this.#readSegments(request, segments.all[0]?.baseOffset ?? segments.startOffset);
+    let read = offset < this.#entryLog.flushedOffset ? await this.#stable(readFiles, 'records') : undefined;
+    if (read === undefined && offset >= this.startOffset) {
+      await this.prepare(offset, READ_BYTES_MAX);
+      read = await this.read(request);
+    }
+    const batches = Buffer.concat(read?.buffers ?? []);
+    read?.release();
+    return batches;
   }
 
   /** The first batches of a range from memory or the object store, if one of them has it. Errors: LogError. */

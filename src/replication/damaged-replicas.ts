@@ -8,7 +8,6 @@ import type { RaftPartition } from './raft-partition.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 const READ_METHOD = 'replication.read-batches';
-const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 /** Pause between the attempts for one replica. It doubles, since an attempt may copy a segment. */
 const PAUSE_MS = { first: 250, max: 16_000 };
@@ -98,7 +97,11 @@ export class DamagedReplicas {
     attempts.others = [];
     try {
       if (!disks.hasRoomFor(topic, log.damage.sizeBytes)) throw new LogError('disk-full', 'the disk has no room');
-      if (!(await log.damage.repair(sources))) attempts.others = [...answering];
+      let others: readonly NodeId[] | undefined;
+      await log.damage.repair(sources, () => {
+        others = (others ?? [...answering]).filter((peer) => answering.has(peer));
+      });
+      attempts.others = others ?? [];
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
       logger.warn({ topic, partition }, `the repair of ${topic}-${partition} is tried again later: ${error.message}`);
@@ -144,18 +147,6 @@ export class DamagedReplicas {
   async #serve({ topicId, partition, fromOffset, toOffset }: ReadRequest): Promise<Buffer> {
     const log = this.#options.directory.find({ topicId, partition })?.log;
     if (log === undefined || log.committedOffset < toOffset) throw new Error('this node lacks these records');
-    if (fromOffset < log.logStartOffset) return Buffer.alloc(0);
-    await log.prepareRead(fromOffset, PIECE_BYTES);
-    const read = await log.read({
-      offset: fromOffset,
-      endOffset: toOffset,
-      bytesMax: PIECE_BYTES,
-      atLeastOneBatch: true,
-    });
-    try {
-      return Buffer.concat(read.buffers);
-    } finally {
-      read.release();
-    }
+    return await log.damage.supply({ fromOffset, toOffset });
   }
 }

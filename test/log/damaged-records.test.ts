@@ -258,6 +258,22 @@ test('records are readable again when their file is restored, and nothing is ski
   await replica.manager.close();
 });
 
+test('damage below the log start is repaired too, and a segment without a source holds up no other', async () => {
+  const [replica, peer] = [await everything(), await everything()];
+  const last = offsetOf((await readAll(peer.log)).at(-2)!);
+  for (const { log } of [replica, peer]) await log.deleteRecordsBefore(10);
+  for (const offset of [2, last]) replica.rot(offset);
+  await replica.log.damage.find();
+  const supply: BatchSource = (range) => peer.log.damage.supply(range);
+  assert.equal(
+    await replica.log.damage.repair([async (range) => (range.fromOffset > 2 ? supply(range) : undefined)]),
+    false,
+  );
+  assert.deepEqual(replica.log.damage.ranges, [{ fromOffset: 2, toOffset: 4 }]);
+  assert.equal(await replica.log.damage.repair([supply]), true);
+  await Promise.all([replica.manager.close(), peer.manager.close()]);
+});
+
 test('the report ends when the damaged segment is deleted', async () => {
   const replica = await everything();
   replica.rot(2);

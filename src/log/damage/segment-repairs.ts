@@ -63,11 +63,15 @@ export class SegmentRepairs implements LogDamage {
     if (first !== undefined) this.#log.entryLog.fail(new LogError('damaged', first.message));
   }
 
-  repair(sources: readonly BatchSource[]): Promise<boolean> {
+  supply(range: OffsetRange): Promise<Buffer> {
+    return this.#log.reader.readForPeer(range);
+  }
+
+  repair(sources: readonly BatchSource[], onMissing?: () => void): Promise<boolean> {
     const own: BatchSource = (range) => this.#log.reader.readElsewhere(range).catch(unlessLogError);
     return this.#guarded(async () => {
-      for (const damaged of this.#damaged) if (!(await this.#repair(damaged, [own, ...sources]))) return false;
-      return true;
+      for (const damaged of this.#damaged) if (!(await this.#repair(damaged, [own, ...sources]))) onMissing?.();
+      return this.#damaged.length === 0;
     });
   }
 

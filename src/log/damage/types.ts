@@ -25,16 +25,18 @@ export interface LogDamage {
   /** How many reads have failed on them, not counting those of scrubbing. */
   readonly refusedReads: number;
   /**
-   * Replaces damaged batches by the same ones from memory, the object store or `sources`, segment by segment. Resolves
-   * with false if none of them had some batch. Rejects with LogError.
+   * Replaces damaged batches by the same ones from memory, the object store or `sources`, segment by segment. Calls
+   * `onMissing` for a segment when none of them had the batch last asked for. Resolves with whether all are repaired.
+   * Rejects with LogError.
    */
-  repair(sources: readonly BatchSource[]): Promise<boolean>;
+  repair(sources: readonly BatchSource[], onMissing?: () => void): Promise<boolean>;
+  /** For the repair of another replica: the first batches of a range; empty if they are gone. Rejects with LogError. */
+  supply(range: OffsetRange): Promise<Buffer>;
   /** Returns the ranges that are damaged now. Reads all segments if none is known. Rejects with LogError. */
   find(): Promise<readonly OffsetRange[]>;
   /**
-   * Gives up the records that `find` returns and `repair` cannot restore, which readers pass over
-   * from then on. Only for a log without other replicas. `onSkipped` gets the ranges of each segment that is finished.
-   * Rejects with LogError.
+   * Gives up the records that `find` returns and `repair` cannot restore, so that readers pass over them. Only for a log
+   * without other replicas. `onSkipped` gets the ranges of each segment that is finished. Rejects with LogError.
    */
   skip(onSkipped: (ranges: readonly OffsetRange[]) => void): Promise<void>;
   /** Takes the log offline, so that it is rebuilt. Does nothing if no damage is left. */
