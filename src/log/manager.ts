@@ -212,7 +212,7 @@ class NodeLogManager implements LogManager {
     }
   }
 
-  async open(id: LogId, settings: LogSettings): Promise<PartitionLog> {
+  async open(id: LogId, settings: LogSettings, replicaId = 0): Promise<PartitionLog> {
     assert(!this.#closed, 'logs are not opened after close');
     let log = this.#logs.find(id);
     if (log === undefined || this.#deleting.size > 0 || this.#logs.inFolder(log.segments.folder) !== log) {
@@ -221,7 +221,8 @@ class NodeLogManager implements LogManager {
     }
     if (log === undefined) {
       const number = this.#logs.nextNumber++;
-      log = new UnifiedLog(this.#context, emptyLogImage(id, number), settings, this.#logs.newFolder(id, number));
+      const image = emptyLogImage(id, number, replicaId);
+      log = new UnifiedLog(this.#context, image, settings, this.#logs.newFolder(id, number));
       this.#logs.add(log);
       log.entryLog.register();
     } else {

@@ -63,6 +63,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly damage: LogDamage;
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
   distrust(message: string): void;
+  /** Takes the log offline as diverged, until the next start. Nothing rebuilds or cleans it. */
+  halt(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */
   setStartListener(listener: () => void): void;
   /** See LogManagerOptions.commitsLogStart. */
@@ -81,8 +83,8 @@ export type SettingsOf = (id: LogId) => LogSettings | undefined;
 
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {
-  /** Opens the log, which was recovered at the start, or creates it. The same LogId returns the same object. */
-  open(id: LogId, settings: LogSettings): Promise<PartitionLog>;
+  /** Opens the log that was recovered at the start, or creates it with `replicaId`. The same LogId returns the same object. */
+  open(id: LogId, settings: LogSettings, replicaId?: number): Promise<PartitionLog>;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
   delete(id: LogId): Promise<void>;
   /**

@@ -1,4 +1,4 @@
-import type { Entry, HardState, Index, MembershipConfig, Term } from '../raft/index.ts';
+import type { Entry, HardState, Index, MembershipConfig, ReplicaId, Term } from '../raft/index.ts';
 import type { LogError, LogId, Offset } from './types.ts';
 
 /** Consecutive entries of all kinds. Their data are views, valid until `release`, which must be called exactly once. */
@@ -100,6 +100,8 @@ export interface SnapshotInstall {
  */
 export interface RaftLogStorage {
   readonly id: LogId;
+  /** Given when the log was created. Unreliable in a log with a `failure`. */
+  readonly replicaId: ReplicaId;
   /** The error that took this partition offline; reads and writes fail with it. */
   readonly failure: LogError | undefined;
   readonly hardState: HardState;

@@ -150,7 +150,8 @@ export class Recovery implements ReplayTarget {
     if (this.#logs.byNumber.has(frame.logNumber) || frame.logNumber < this.#firstNewNumber) return;
     // A creation that was retried follows those of logs with higher numbers.
     this.#logs.nextNumber = Math.max(this.#logs.nextNumber, frame.logNumber + 1);
-    this.#add(emptyLogImage(parse<LogId>(frame), frame.logNumber));
+    const created = parse<LogId & Pick<LogImage, 'replicaId'>>(frame);
+    this.#add(emptyLogImage(created, frame.logNumber, created.replicaId));
   }
 
   #replayDirectEntry(log: UnifiedLog, frame: Frame, generation: number): Promise<void> | undefined {

@@ -31,10 +31,18 @@ export function logKey(id: LogId): string {
  * - `disk-full`: may pass; see `RaftLogStorage.resume`.
  * - `io-error`: the node's disk cannot be trusted; the server stops.
  * - `damaged`: this partition is offline.
+ * - `diverged`: this partition is offline, but its files are intact and must be kept.
  * - `busy`: not possible at the moment; try again later.
  * - `closed`: the log is no longer open on this node.
  */
-export type LogErrorReason = 'disk-full' | 'io-error' | 'damaged' | 'offset-out-of-range' | 'busy' | 'closed';
+export type LogErrorReason =
+  | 'disk-full'
+  | 'io-error'
+  | 'damaged'
+  | 'diverged'
+  | 'offset-out-of-range'
+  | 'busy'
+  | 'closed';
 
 /** An operating error of a log. `message` names file, position, topic and partition. */
 export class LogError extends Error {

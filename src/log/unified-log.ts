@@ -71,6 +71,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   get number(): number {
     return this.entryLog.number;
   }
+  get replicaId(): number {
+    return this.entryLog.replicaId;
+  }
   get failure(): LogError | undefined {
     return this.entryLog.failure;
   }
@@ -320,6 +323,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   distrust(message: string): void {
     this.entryLog.failForGood(message);
+  }
+
+  halt(message: string): void {
+    this.entryLog.fail(new LogError('diverged', message));
   }
 
   setStartListener(listener: () => void): void {

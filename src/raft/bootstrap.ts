@@ -1,6 +1,7 @@
 import { assert } from '../base/index.ts';
 import { encodeConfChange } from './conf-change-codec.ts';
-import { ConfChangeOp, ConfChangeTransition } from './membership-types.ts';
+import { ConfChangeOp, ConfChangeTransition, type ReplicaIds } from './membership-types.ts';
+import { memberChange, replicaIdOf } from './replica-ids.ts';
 import { type Entry, EntryKind, type HardState, type NodeId, type Term } from './types.ts';
 
 /**
@@ -12,11 +13,12 @@ export function initialLog(
   voters: readonly NodeId[],
   learners: readonly NodeId[] = [],
   term: Term = 1,
+  replicaIds?: ReplicaIds,
 ): { readonly entries: readonly Entry[]; readonly hardState: HardState } {
   assert(voters.length > 0, 'a new group has at least one voter');
   const additions = [
-    ...voters.map((id) => ({ op: ConfChangeOp.AddVoter, id })),
-    ...learners.map((id) => ({ op: ConfChangeOp.AddLearner, id })),
+    ...voters.map((id) => memberChange(ConfChangeOp.AddVoter, id, replicaIdOf({ replicaIds }, id))),
+    ...learners.map((id) => memberChange(ConfChangeOp.AddLearner, id, replicaIdOf({ replicaIds }, id))),
   ];
   const entries = additions.map((addition, at): Entry => {
     const change = { transition: ConfChangeTransition.Auto, changes: [addition], context: Buffer.alloc(0) };

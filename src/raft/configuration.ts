@@ -1,5 +1,6 @@
 import { type ConfChange, ConfChangeOp, ConfChangeTransition, type MembershipConfig } from './membership-types.ts';
-import type { NodeId } from './types.ts';
+import { replicaIdOf, replicaIdsField } from './replica-ids.ts';
+import type { NodeId, ReplicaId } from './types.ts';
 
 /** Result of a membership change: the new configuration, or the reason why it is impossible. */
 export type Reconfiguration =
@@ -34,7 +35,9 @@ export function leavesJoint(change: ConfChange): boolean {
  * Applies a change as its transition and size require (dissertation, chapter 4). Does not modify the given
  * configuration.
  */
-export function reconfigure(membership: MembershipConfig, change: ConfChange): Reconfiguration {
+export function reconfigure(before: MembershipConfig, change: ConfChange): Reconfiguration {
+  const { epoch = 0 } = change;
+  const membership = epoch > (before.epoch ?? 0) ? { ...before, epoch } : before;
   if (leavesJoint(change)) return leaveJoint(membership);
   if (change.transition !== ConfChangeTransition.Auto || change.changes.length > 1) {
     return enterJoint(membership, change.transition !== ConfChangeTransition.JointExplicit, change.changes);
@@ -59,6 +62,9 @@ export function changeSimply(membership: MembershipConfig, changes: Changes): Re
 export function enterJoint(membership: MembershipConfig, autoLeave: boolean, changes: Changes): Reconfiguration {
   if (isJoint(membership)) return refuse('the configuration is joint already');
   if (membership.voters.length === 0) return refuse('a configuration without voters cannot become joint');
+  const isReplaced = ({ op, id, replicaId = 0 }: Changes[number]): boolean =>
+    op !== ConfChangeOp.Remove && membership.voters.includes(id) && replicaId !== replicaIdOf(membership, id);
+  if (changes.some(isReplaced)) return refuse('the two halves would have different replicas on one node');
   const draft = new Draft(membership);
   draft.outgoing = new Set(membership.voters);
   draft.autoLeave = autoLeave;
@@ -90,8 +96,11 @@ class Draft {
   readonly learnersNext: Set<NodeId>;
   autoLeave: boolean;
   readonly #added = new Set<NodeId>();
+  readonly #from: MembershipConfig;
+  readonly #replicaIds = new Map<NodeId, ReplicaId>();
 
   constructor(from: MembershipConfig) {
+    this.#from = from;
     this.voters = new Set(from.voters);
     this.outgoing = new Set(from.votersOutgoing);
     this.learners = new Set(from.learners);
@@ -100,11 +109,20 @@ class Draft {
   }
 
   apply(changes: Changes): void {
-    for (const { op, id } of changes) {
+    for (const { op, id, replicaId = 0 } of changes) {
+      if (op === ConfChangeOp.Remove) {
+        this.#remove(id);
+        continue;
+      }
+      if (!this.#knows(id) || replicaId !== this.#replicaIdOf(id)) this.#added.add(id);
+      this.#replicaIds.set(id, replicaId);
       if (op === ConfChangeOp.AddVoter) this.#addVoter(id);
-      else if (op === ConfChangeOp.AddLearner) this.#addLearner(id);
-      else this.#remove(id);
+      else this.#addLearner(id);
     }
+  }
+
+  #replicaIdOf(id: NodeId): ReplicaId {
+    return this.#replicaIds.get(id) ?? replicaIdOf(this.#from, id);
   }
 
   #knows(id: NodeId): boolean {
@@ -112,14 +130,12 @@ class Draft {
   }
 
   #addVoter(id: NodeId): void {
-    if (!this.#knows(id)) this.#added.add(id);
     this.learners.delete(id);
     this.learnersNext.delete(id);
     this.voters.add(id);
   }
 
   #addLearner(id: NodeId): void {
-    if (!this.#knows(id)) this.#added.add(id);
     this.voters.delete(id);
     // A voter of the outgoing half cannot become a learner yet, because it still counts there.
     if (this.outgoing.has(id)) this.learnersNext.add(id);
@@ -139,6 +155,7 @@ class Draft {
   }
 
   result(): Reconfiguration {
+    const { epoch } = this.#from;
     return {
       ok: true,
       added: this.#added,
@@ -148,6 +165,8 @@ class Draft {
         learners: sorted(this.learners),
         learnersNext: sorted(this.learnersNext),
         autoLeave: this.autoLeave,
+        ...replicaIdsField([...this.voters, ...this.outgoing, ...this.learners], (id) => this.#replicaIdOf(id)),
+        ...(epoch === undefined ? {} : { epoch }),
       },
     };
   }

@@ -2,14 +2,14 @@ import { CachingState } from './caching-state.ts';
 import type { RaftSettings } from './config.ts';
 import { RaftLog } from './log.ts';
 import { MessageBuffer } from './message-buffer.ts';
-import { type Message, MessageType } from './message-types.ts';
+import { type Envelope, type Message, MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { ReadQueue } from './read-queue.ts';
 import type { EntryLoad, Role } from './ready.ts';
 import type { ProtocolRules } from './rules.ts';
 import type { Storage } from './storage.ts';
 import { Tracker } from './tracker.ts';
-import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
+import { type Index, NO_NODE, type NodeId, type ReplicaId, type Term } from './types.ts';
 
 /**
  * The state of one node, without behaviour: the other files act on it, each for one role or part of the protocol.
@@ -17,6 +17,7 @@ import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
  */
 export class Core {
   readonly id: NodeId;
+  readonly replicaId: ReplicaId;
   readonly settings: RaftSettings;
   readonly rules: ProtocolRules;
   readonly storage: Storage;
@@ -70,6 +71,7 @@ export class Core {
 
   constructor(settings: RaftSettings, storage: Storage) {
     this.id = settings.id;
+    this.replicaId = storage.replicaId ?? 0;
     this.settings = settings;
     this.rules = settings.rules;
     this.storage = storage;
@@ -79,27 +81,36 @@ export class Core {
     this.reads = new ReadQueue(Math.floor(settings.random() * 2 ** 48));
   }
 
-  /** This node's progress as a member; undefined if it is none. */
+  /** This replica's progress as a member; undefined if it is none. */
   get self(): Progress | undefined {
-    return this.tracker.get(this.id);
+    return this.member(this.id, this.replicaId);
   }
 
+  /** The progress of a replica; undefined if it is no member, even if another one on its node is. */
+  member(node: NodeId, replicaId: ReplicaId = 0): Progress | undefined {
+    const peer = this.tracker.get(node);
+    return peer !== undefined && this.rules.isSameReplica(peer.replicaId, replicaId) ? peer : undefined;
+  }
+
+  /** Sends a message to the member on the node `message.to`. */
   send(message: Message): void {
-    if (this.rules.waitsForStorage(message.type)) {
-      this.messagesAfterAppend.push(message);
-      this.caching.write = 'now';
-    } else this.messages.push(message);
+    this.#send(message, this.tracker.get(message.to)?.replicaId ?? 0);
+  }
+
+  /** Sends a message to the sender of `request`, which this node may not know as a member. */
+  reply(request: Sender, response: Message): void {
+    this.#send(response, request.fromReplica ?? 0);
   }
 
   /**
    * Responds to an Append or Snapshot message. From a node with a higher term, the response also informs a stale
    * leader.
    */
-  sendAppendResponse(to: NodeId, index: Index): void {
-    this.send({
+  sendAppendResponse(request: Sender, index: Index): void {
+    this.reply(request, {
       type: MessageType.AppendResponse,
       from: this.id,
-      to,
+      to: request.from,
       term: this.term,
       index,
       reject: false,
@@ -107,4 +118,17 @@ export class Core {
       hintTerm: 0,
     });
   }
+
+  #send(content: Message, toReplica: ReplicaId): void {
+    const fromReplica = this.replicaId;
+    const hasNoIds = fromReplica === 0 && toReplica === 0 && content.toReplica === undefined;
+    const message = hasNoIds ? content : { ...content, fromReplica, toReplica };
+    if (this.rules.waitsForStorage(message.type)) {
+      this.messagesAfterAppend.push(message);
+      this.caching.write = 'now';
+    } else this.messages.push(message);
+  }
 }
+
+/** The replica that a message comes from. */
+export type Sender = Pick<Envelope, 'from' | 'fromReplica'>;

@@ -1,9 +1,9 @@
 import { assert } from '../base/index.ts';
-import type { Core } from './core.ts';
+import type { Core, Sender } from './core.ts';
 import { MessageType, type VoteMessage, type VoteResponseMessage } from './message-types.ts';
 import { appendEntry, appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
-import { EntryKind, FORCED_TERM_STEP, NO_NODE, type NodeId, type Term } from './types.ts';
+import { EntryKind, NO_NODE, type Term } from './types.ts';
 import { isUncertain, mayHaveLostEntries } from './write-caching.ts';
 
 // Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
@@ -16,9 +16,7 @@ const UNCERTAIN_WAIT_TIMEOUTS = 10;
 export function campaign(core: Core, transfer: boolean): void {
   if (core.role === 'leader' || core.storageFailed) return;
   if (!core.rules.mayCampaign(core.self, core.log.hasSnapshot, hasUnappliedConfChange(core))) return;
-  // This log ends before a forced membership change. Its members are outdated: new nodes with the ids of the lost
-  // majority could elect one of themselves while they catch up.
-  if (core.term - core.log.lastTerm >= FORCED_TERM_STEP) return;
+  if (core.rules.endsBeforeForcedChange(core.term, core.log.lastTerm)) return;
   // A sole voter has nobody to ask.
   if (!transfer && !core.tracker.isOnlyVoter(core.id)) {
     becomePreCandidate(core);
@@ -60,7 +58,7 @@ function requestVotes(
   const responseType = type === MessageType.Vote ? MessageType.VoteResponse : MessageType.PreVoteResponse;
   for (const { id } of core.tracker.allVoters) {
     // This node's own vote counts when it is durable, like any other.
-    if (id === core.id) grantVote(core, id, responseType, term);
+    if (id === core.id) grantVote(core, { from: id, fromReplica: core.replicaId }, responseType, term);
     else core.send({ type, from: core.id, to: id, term, lastIndex, lastTerm, transfer });
   }
 }
@@ -83,24 +81,24 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
     core.electionElapsed = 0;
     core.vote = from;
   }
-  if (granted) grantVote(core, from, responseType, term);
-  else refuseVote(core, from, responseType);
+  if (granted) grantVote(core, message, responseType, term);
+  else refuseVote(core, message, responseType);
 }
 
 type ResponseType = VoteResponseMessage['type'];
 
-function grantVote(core: Core, to: NodeId, type: ResponseType, term: Term): void {
-  const grant = { type, from: core.id, to, term, reject: false, commit: 0, commitTerm: 0 };
-  core.send(isUncertain(core) ? { ...grant, uncertainTerm: core.caching.uncertainTerm } : grant);
+function grantVote(core: Core, candidate: Sender, type: ResponseType, term: Term): void {
+  const grant = { type, from: core.id, to: candidate.from, term, reject: false, commit: 0, commitTerm: 0 };
+  core.reply(candidate, isUncertain(core) ? { ...grant, uncertainTerm: core.caching.uncertainTerm } : grant);
 }
 
 /** Includes the commit index, for a candidate that cannot win before it knows it. */
-export function refuseVote(core: Core, to: NodeId, type: ResponseType): void {
+export function refuseVote(core: Core, candidate: Sender, type: ResponseType): void {
   const { log } = core;
   const commit = log.committed;
   const commitTerm = log.term(commit);
   assert(commitTerm !== undefined, 'the log knows the term at its commit index');
-  core.send({ type, from: core.id, to, term: core.term, reject: true, commit, commitTerm });
+  core.reply(candidate, { type, from: core.id, to: candidate.from, term: core.term, reject: true, commit, commitTerm });
 }
 
 /**
@@ -120,7 +118,7 @@ export function learnCommit(core: Core, { commit, commitTerm }: VoteResponseMess
 export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   const awaited = core.role === 'pre-candidate' ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   if (message.type !== awaited) return;
-  const peer = core.tracker.get(message.from);
+  const peer = core.member(message.from, message.fromReplica);
   if (peer !== undefined && peer.vote === undefined) {
     peer.vote = !message.reject;
     peer.isVoteUncertain = mayLack(core, message.uncertainTerm);

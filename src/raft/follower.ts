@@ -7,6 +7,7 @@ import {
   type SnapshotMessage,
 } from './message-types.ts';
 import { quiesceAsFollower } from './quiescence.ts';
+import { replicaIdOf } from './replica-ids.ts';
 import { acknowledgeAppend, requestLogEnd } from './write-caching.ts';
 
 // The receiving side of AppendEntries and InstallSnapshot (paper, figure 2 and section 7).
@@ -16,7 +17,7 @@ export function onAppend(core: Core, message: AppendMessage): void {
   const { prevIndex, prevTerm, entries } = message;
   // Committed entries match already, so the response only tells the leader how far they reach.
   if (prevIndex < log.committed) {
-    core.sendAppendResponse(message.from, log.committed);
+    core.sendAppendResponse(message, log.committed);
     return;
   }
   if (!log.matches(prevIndex, prevTerm)) {
@@ -41,7 +42,7 @@ export function onAppend(core: Core, message: AppendMessage): void {
 function refuseAppend(core: Core, message: AppendMessage): void {
   const { log, rules } = core;
   const hint = rules.conflictHint(log, Math.min(message.prevIndex, log.lastIndex), message.prevTerm);
-  core.send({
+  core.reply(message, {
     type: MessageType.AppendResponse,
     from: core.id,
     to: message.from,
@@ -55,9 +56,9 @@ function refuseAppend(core: Core, message: AppendMessage): void {
 
 export function onHeartbeat(core: Core, message: HeartbeatMessage): void {
   core.log.commitTo(message.commit);
-  requestLogEnd(core);
+  requestLogEnd(core, message);
   if (message.quiesce && quiesceAsFollower(core, message.commit)) return;
-  core.send({
+  core.reply(message, {
     type: MessageType.HeartbeatResponse,
     from: core.id,
     to: message.from,
@@ -69,7 +70,7 @@ export function onHeartbeat(core: Core, message: HeartbeatMessage): void {
 
 export function onSnapshot(core: Core, message: SnapshotMessage): void {
   const installed = restore(core, message.snapshot);
-  core.sendAppendResponse(message.from, installed ? core.log.lastIndex : core.log.committed);
+  core.sendAppendResponse(message, installed ? core.log.lastIndex : core.log.committed);
 }
 
 /** Replaces the log by the snapshot. Returns false if the snapshot has nothing new. */
@@ -80,9 +81,10 @@ function restore(core: Core, snapshot: Snapshot): boolean {
   // A membership change among the entries that are being applied belongs to the configuration before the snapshot. The
   // leader tries again.
   if (log.applying > log.applied) return false;
-  // A snapshot of a configuration without this node is not meant for it: the node would not be a member any more.
+  // A snapshot of a configuration without this replica is not meant for it: it would not be a member any more.
   const { voters, votersOutgoing, learners } = membership;
   if (![voters, votersOutgoing, learners].some((half) => half.includes(core.id))) return false;
+  if (!core.rules.isSameReplica(replicaIdOf(membership, core.id), core.replicaId)) return false;
   if (log.matches(index, term)) {
     // The log agrees and reaches further; only the commit index was behind (paper, figure 13, step 6).
     log.commitTo(index);

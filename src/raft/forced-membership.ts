@@ -1,6 +1,7 @@
 import { isJoint, reconfigure } from './configuration.ts';
 import { type ConfChange, ConfChangeOp, ConfChangeTransition, type MembershipConfig } from './membership-types.ts';
-import type { NodeId } from './types.ts';
+import { memberChange, replicaIdOf } from './replica-ids.ts';
+import type { NodeId, ReplicaId } from './types.ts';
 
 /**
  * Returns the changes that make `survivor` the only member of a group whose log has `pending` changes after
@@ -10,6 +11,7 @@ export function changesToSoleVoter(
   membership: MembershipConfig,
   pending: readonly ConfChange[],
   survivor: NodeId,
+  replicaId: ReplicaId = 0,
 ): readonly ConfChange[] {
   let current = pending.reduce(applied, membership);
   const result: ConfChange[] = [];
@@ -19,7 +21,9 @@ export function changesToSoleVoter(
     current = applied(current, change);
   };
   if (isJoint(current)) add([]);
-  if (!current.voters.includes(survivor)) add([{ op: ConfChangeOp.AddVoter, id: survivor }]);
+  if (!current.voters.includes(survivor) || replicaIdOf(current, survivor) !== replicaId) {
+    add([memberChange(ConfChangeOp.AddVoter, survivor, replicaId)]);
+  }
   for (const id of [...current.voters, ...current.learners]) {
     if (id !== survivor) add([{ op: ConfChangeOp.Remove, id }]);
   }

@@ -7,7 +7,9 @@ export {
   type ConfChange,
   ConfChangeOp,
   ConfChangeTransition,
+  type MemberChange,
   type MembershipConfig,
+  type ReplicaIds,
 } from './membership-types.ts';
 export {
   type AppendMessage,
@@ -40,6 +42,7 @@ export type {
   ReplicationState,
 } from './raft-node.ts';
 export type { AppendWork, EntryLoad, ReadState, Ready, Role } from './ready.ts';
+export { memberChange, replicaIdOf, replicaIdsField } from './replica-ids.ts';
 export { type ProtocolRules, protocolRules } from './rules.ts';
 export type { Storage } from './storage.ts';
 export { storedVote, votedFor } from './stored-vote.ts';
@@ -51,5 +54,6 @@ export {
   type Index,
   NO_NODE,
   type NodeId,
+  type ReplicaId,
   type Term,
 } from './types.ts';

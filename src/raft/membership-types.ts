@@ -1,4 +1,7 @@
-import type { NodeId } from './types.ts';
+import type { NodeId, ReplicaId } from './types.ts';
+
+/** Replica ids by node; 0 for a node that is missing. */
+export type ReplicaIds = Readonly<Record<NodeId, ReplicaId>>;
 
 /**
  * The members of a group (dissertation, chapter 4). The configuration is joint while `votersOutgoing` is not empty:
@@ -14,6 +17,10 @@ export interface MembershipConfig {
   readonly learnersNext: readonly NodeId[];
   /** The leader leaves the joint configuration by itself when it is applied. */
   readonly autoLeave: boolean;
+  /** Missing if all are 0. */
+  readonly replicaIds?: ReplicaIds;
+  /** The highest `epoch` of all changes so far. Missing if 0. */
+  readonly epoch?: number;
 }
 
 /** The numbers are on disk: never reuse one. */
@@ -35,10 +42,19 @@ export const ConfChangeTransition = {
 } as const;
 export type ConfChangeTransition = (typeof ConfChangeTransition)[keyof typeof ConfChangeTransition];
 
+export interface MemberChange {
+  readonly op: ConfChangeOp;
+  readonly id: NodeId;
+  /** The replica that is added. It takes the place of another one on the same node. Missing if 0, and for `Remove`. */
+  readonly replicaId?: ReplicaId;
+}
+
 /** A membership change. An empty list of changes leaves a joint configuration. */
 export interface ConfChange {
   readonly transition: ConfChangeTransition;
-  readonly changes: readonly { readonly op: ConfChangeOp; readonly id: NodeId }[];
+  readonly changes: readonly MemberChange[];
+  /** The caller's version of the members that it wants, which the membership keeps. Missing if 0. */
+  readonly epoch?: number;
   /** Opaque to the core, at most 64 KiB. For data of the caller, such as addresses or a request id. */
   readonly context: Buffer;
 }

@@ -1,5 +1,5 @@
 import type { MembershipConfig } from './membership-types.ts';
-import type { Entry, Index, NodeId, Term } from './types.ts';
+import type { Entry, Index, NodeId, ReplicaId, Term } from './types.ts';
 
 /** The numbers are on the wire: never reuse one. */
 export const MessageType = {
@@ -32,9 +32,12 @@ export const MessageType = {
 } as const;
 export type MessageType = (typeof MessageType)[keyof typeof MessageType];
 
-interface Envelope {
+export interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
+  /** The replicas on these nodes. Both are missing if both are 0. */
+  readonly fromReplica?: ReplicaId;
+  readonly toReplica?: ReplicaId;
   /** The sender's term; 0 for requests that followers forward (Propose, ReadIndex). */
   readonly term: Term;
 }

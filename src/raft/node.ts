@@ -16,7 +16,7 @@ import { requestRead } from './reads.ts';
 import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
 import { sendLoaded } from './replication.ts';
 import { becomeFollower } from './roles.ts';
-import { onApplied, step } from './step.ts';
+import { isForThisReplica, onApplied, step } from './step.ts';
 import type { Storage } from './storage.ts';
 import { storedVote, votedFor } from './stored-vote.ts';
 import { tick } from './ticks.ts';
@@ -110,6 +110,15 @@ export class CoreRaftNode implements RaftNode {
 
   get quiesced(): boolean {
     return this.core.quiesced;
+  }
+
+  get isSoleVoter(): boolean {
+    const { self, tracker, id } = this.core;
+    return self !== undefined && tracker.isOnlyVoter(id) && tracker.votersOutgoing.length === 0;
+  }
+
+  accepts(message: Message): boolean {
+    return isForThisReplica(this.core, message);
   }
 
   step(message: Message): void {

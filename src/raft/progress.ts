@@ -1,6 +1,6 @@
 import type { Inflights } from './inflights.ts';
 import type { ReplicationState } from './raft-node.ts';
-import type { Index, NodeId } from './types.ts';
+import type { Index, NodeId, ReplicaId } from './types.ts';
 
 /**
  * A leader's replication progress and flow control for one peer (dissertation, 10.2.1: batching and pipelining).
@@ -8,6 +8,7 @@ import type { Index, NodeId } from './types.ts';
  */
 export class Progress {
   readonly id: NodeId;
+  readonly replicaId: ReplicaId;
   readonly inflights: Inflights;
   isLearner: boolean;
   match: Index = 0;
@@ -16,9 +17,9 @@ export class Progress {
   next: Index;
   state: ReplicationState = 'probe';
   pendingSnapshot: Index = 0;
-  /** The last entry that removed an earlier replica of the peer; 0 if there is none. Undefined until it is needed. */
+  /** For replica id 0: the last entry that removed an earlier replica of the peer, or 0. Undefined until needed. */
   removalIndex: Index | undefined;
-  /** The end of the log when this leader added the peer. Acknowledgements below it may come from an earlier replica. */
+  /** For replica id 0: the end of the log when it was added. Acknowledgements below may be an earlier replica's. */
   addedIndex: Index = 0;
   /** The leader has heard from it since the last check of the quorum. */
   recentlyActive = false;
@@ -36,8 +37,9 @@ export class Progress {
   /** The vote is granted, but the peer may have lost acknowledged entries that this node lacks too. */
   isVoteUncertain = false;
 
-  constructor(id: NodeId, isLearner: boolean, next: Index, inflights: Inflights) {
+  constructor(id: NodeId, isLearner: boolean, next: Index, inflights: Inflights, replicaId: ReplicaId = 0) {
     this.id = id;
+    this.replicaId = replicaId;
     this.isLearner = isLearner;
     this.next = next;
     this.inflights = inflights;

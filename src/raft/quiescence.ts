@@ -78,7 +78,9 @@ export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
  */
 export function wakeVoters(core: Core): void {
   if (core.settings.quiesceAfterTicks === 0) return;
-  for (const peer of core.tracker.peers) if (!peer.isLearner) core.sendAppendResponse(peer.id, 0);
+  for (const { id, replicaId, isLearner } of core.tracker.peers) {
+    if (!isLearner) core.sendAppendResponse({ from: id, fromReplica: replicaId }, 0);
+  }
 }
 
 /** Ends quiescence. Restarts the timers, because no peer could be heard meanwhile. */

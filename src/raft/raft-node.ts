@@ -120,7 +120,11 @@ export interface RaftNode {
   readonly peers: readonly PeerView[];
   /** True: ticks do nothing until there is work or `wake` is called, so the caller can omit them. */
   readonly quiesced: boolean;
+  /** This replica is the only voter, so it needs nobody to be elected or to commit. */
+  readonly isSoleVoter: boolean;
 
+  /** False for a message to an earlier or later replica on this node, which `step` ignores. */
+  accepts(message: Message): boolean;
   /**
    * Handles a message from a peer, or one of `AppendWork.responses` to this node. A message for another node fails an
    * assertion.

@@ -73,7 +73,7 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   const prevTerm = log.term(prevIndex);
   if (prevTerm === undefined || (peer.next <= lastIndex && peer.next < log.firstIndex)) return sendSnapshot(core, peer);
   // An empty voter may have been removed by an entry that this leader has not applied yet.
-  if (peer.isLearner || peer.next === 1) {
+  if (peer.replicaId === 0 && (peer.isLearner || peer.next === 1)) {
     peer.removalIndex ??= lastRemovalOf(core, peer.id);
     if (core.rules.skipsEarlierMemberships(peer.next, peer.removalIndex)) return sendSnapshot(core, peer);
   }

@@ -3,7 +3,7 @@ import { MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { jointIndex, jointVote, majority, type VoteResult } from './quorum.ts';
 import { receivedOf, type Tracker, voteOf } from './tracker.ts';
-import { type Index, NO_NODE, type NodeId, type Term } from './types.ts';
+import { FORCED_TERM_STEP, type Index, NO_NODE, type NodeId, type ReplicaId, type Term } from './types.ts';
 
 /**
  * Raft's safety rules, each in one place and with its source: "paper" is Ongaro and Ousterhout 2014 (extended version),
@@ -19,14 +19,6 @@ export const protocolRules = {
    */
   mayVote(candidate: NodeId, vote: NodeId, leader: NodeId, isPreVoteForLaterTerm: boolean): boolean {
     return vote === candidate || (vote === NO_NODE && leader === NO_NODE) || isPreVoteForLaterTerm;
-  },
-
-  /**
-   * An empty replica grants no vote. It may replace a deleted replica of the same node, which a candidate with an
-   * outdated membership still counts as a voter. Not in the paper, where a member never loses its log.
-   */
-  isAbleToVote(isEmpty: boolean): boolean {
-    return !isEmpty;
   },
 
   /**
@@ -194,11 +186,31 @@ export const protocolRules = {
   },
 
   /**
+   * A replica takes only messages for its own id, counts only responses of members with their ids, and is no member of a
+   * configuration that names its predecessor. The paper assumes that a member never loses its log.
+   */
+  isSameReplica(one: ReplicaId, other: ReplicaId): boolean {
+    return one === other;
+  },
+
+  // --- Below feature level 8, where all replicas of a node have the id 0 (not in the paper) ---
+
+  /** An empty replica grants no vote: a candidate with an outdated membership takes it for its predecessor. */
+  isAbleToVote(isEmpty: boolean): boolean {
+    return !isEmpty;
+  },
+
+  /**
    * A node that was removed before gets a snapshot instead of the entries up to its removal. With them it would pass
-   * through its earlier memberships, and vote in them without what its earlier replica has acknowledged. Not in the paper.
+   * through its earlier memberships, and vote in them without what its predecessor has acknowledged.
    */
   skipsEarlierMemberships(next: Index, removalIndex: Index): boolean {
     return next <= removalIndex;
+  },
+
+  /** Such a replica does not campaign: its members were given up, and their successors would follow it. */
+  endsBeforeForcedChange(term: Term, lastTerm: Term): boolean {
+    return term - lastTerm >= FORCED_TERM_STEP;
   },
 
   // --- Reads ---

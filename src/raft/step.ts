@@ -17,6 +17,7 @@ import { onCached, onLogEndRequest, onLogEndResponse } from './write-caching.ts'
 export function step(core: Core, message: Message): void {
   if (core.storageFailed) return;
   assert(message.to === core.id, 'a message is stepped by the node it is for');
+  if (!isForThisReplica(core, message)) return;
   if (core.quiesced && message.type !== MessageType.StorageAppended) {
     if (message.type !== MessageType.Heartbeat || !message.quiesce) wake(core);
   }
@@ -27,6 +28,11 @@ export function step(core: Core, message: Message): void {
     return;
   }
   dispatch(core, message);
+}
+
+/** Other messages are for an earlier or later replica on this node. */
+export function isForThisReplica({ rules, replicaId }: Core, { type, toReplica = 0 }: Message): boolean {
+  return rules.isSameReplica(toReplica, replicaId) || type === MessageType.StorageAppended;
 }
 
 /** Requests that nodes forward have no term. */
@@ -61,11 +67,11 @@ function ignoresCandidates(core: Core): boolean {
  * it must be told, or this node could neither win nor rejoin.
  */
 function onLowerTerm(core: Core, message: Message): void {
-  const { type, from } = message;
+  const { type } = message;
   if (type === MessageType.Heartbeat || type === MessageType.Append) {
-    core.sendAppendResponse(from, 0);
+    core.sendAppendResponse(message, 0);
   } else if (type === MessageType.PreVote) {
-    refuseVote(core, from, MessageType.PreVoteResponse);
+    refuseVote(core, message, MessageType.PreVoteResponse);
   } else if (type === MessageType.StorageAppended) {
     onStorageAppended(core, message);
   }
@@ -85,7 +91,7 @@ function dispatch(core: Core, message: Message): void {
     case MessageType.AppendResponse:
     case MessageType.Cached:
     case MessageType.HeartbeatResponse: {
-      const peer = core.tracker.get(message.from);
+      const peer = core.member(message.from, message.fromReplica);
       if (core.role !== 'leader' || peer === undefined) break;
       if (message.type === MessageType.AppendResponse) onAppendResponse(core, peer, message);
       else if (message.type === MessageType.Cached) onCached(core, peer, message);

@@ -1,6 +1,6 @@
 import type { MembershipConfig } from './membership-types.ts';
 import type { Snapshot } from './message-types.ts';
-import type { Entry, HardState, Index, Term } from './types.ts';
+import type { Entry, HardState, Index, ReplicaId, Term } from './types.ts';
 
 /**
  * The core's view of what its caller has stored. The core reads it synchronously and never writes it (see
@@ -8,6 +8,8 @@ import type { Entry, HardState, Index, Term } from './types.ts';
  * core does not depend on it.
  */
 export interface Storage {
+  /** Given to the log when it was created. Default 0. */
+  readonly replicaId?: ReplicaId;
   /**
    * Read once, when the node is created: the durable state at the last stop, and the membership as of the applied
    * index. A node that joins starts with the membership before the first entry of the group's log: an empty one if the

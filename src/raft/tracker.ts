@@ -3,6 +3,7 @@ import { EMPTY_MEMBERSHIP } from './configuration.ts';
 import { Inflights } from './inflights.ts';
 import type { MembershipConfig } from './membership-types.ts';
 import { Progress } from './progress.ts';
+import { replicaIdOf } from './replica-ids.ts';
 import type { Index, NodeId } from './types.ts';
 
 const NOBODY: ReadonlySet<NodeId> = new Set();
@@ -62,9 +63,9 @@ export class Tracker {
 
   #newPeer(id: NodeId, lastIndex: Index): Progress {
     const inflights = new Inflights(this.#inflightMessagesMax, this.#inflightBytesMax);
-    const peer = new Progress(id, false, Math.max(lastIndex, 1), inflights);
+    const peer = new Progress(id, false, Math.max(lastIndex, 1), inflights, replicaIdOf(this.membership, id));
     peer.recentlyActive = true;
-    peer.addedIndex = lastIndex;
+    if (peer.replicaId === 0) peer.addedIndex = lastIndex;
     return peer;
   }
 }

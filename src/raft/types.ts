@@ -3,6 +3,11 @@ export type NodeId = number;
 /** Stands for "no node" where a node id is expected, as in Kafka. */
 export const NO_NODE = -1;
 /**
+ * Tells apart the logs that one node has had for a group: a log that starts empty gets a higher id than all before it. A
+ * member is a node id together with this id. The first members of a group have 0, and so have all below feature level 8.
+ */
+export type ReplicaId = number;
+/**
  * A vote as it is stored: the id of the node, or 0 if this node has not voted in the term. A vote for node 0 has a
  * number of its own, see stored-vote.ts.
  */

@@ -1,4 +1,4 @@
-import type { Core } from './core.ts';
+import type { Core, Sender } from './core.ts';
 import { type AppendMessage, type CachedMessage, type LogEndMessage, MessageType } from './message-types.ts';
 import type { Progress } from './progress.ts';
 import { majority } from './quorum.ts';
@@ -65,9 +65,10 @@ export function onCached(core: Core, peer: Progress, { index }: CachedMessage): 
 }
 
 /** The end of a leader's log covers everything that the sender can have acknowledged in this term or before. */
-export function onLogEndRequest(core: Core, { from, requestId }: LogEndMessage): void {
+export function onLogEndRequest(core: Core, request: LogEndMessage): void {
+  const { from, requestId } = request;
   const { id, term, log } = core;
-  core.send({ type: MessageType.LogEndResponse, from: id, to: from, term, requestId, index: log.lastIndex });
+  core.reply(request, { type: MessageType.LogEndResponse, from: id, to: from, term, requestId, index: log.lastIndex });
 }
 
 // --- followers ---
@@ -76,7 +77,7 @@ export function onLogEndRequest(core: Core, { from, requestId }: LogEndMessage):
 export function acknowledgeAppend(core: Core, message: AppendMessage, index: Index): void {
   const { caching } = core;
   const { write } = caching;
-  core.sendAppendResponse(message.from, index);
+  core.sendAppendResponse(message, index);
   if (message.isCached !== true || isUncertain(core)) return;
   if (message.entries.length > 0) {
     if (!core.rules.mayAcknowledgeFromMemory(caching.markedTerm, core.term)) {
@@ -84,7 +85,7 @@ export function acknowledgeAppend(core: Core, message: AppendMessage, index: Ind
       return;
     }
     noteAcknowledged(core);
-    core.send({ type: MessageType.Cached, from: core.id, to: message.from, term: core.term, index });
+    core.reply(message, { type: MessageType.Cached, from: core.id, to: message.from, term: core.term, index });
   }
   caching.write = write === 'now' ? 'now' : 'later';
 }
@@ -110,10 +111,11 @@ export function isUncertain({ caching, log, rules }: Core): boolean {
 }
 
 /** Asks the leader where its log ends, if this node is uncertain and does not know that yet. */
-export function requestLogEnd(core: Core): void {
-  const { id, term, leader, caching } = core;
+export function requestLogEnd(core: Core, leader: Sender): void {
+  const { id, term, caching } = core;
   if (!isUncertain(core) || caching.needed!.term <= term) return;
-  core.send({ type: MessageType.LogEndRequest, from: id, to: leader, term, requestId: caching.requestId, index: 0 });
+  const { requestId } = caching;
+  core.reply(leader, { type: MessageType.LogEndRequest, from: id, to: leader.from, term, requestId, index: 0 });
 }
 
 export function onLogEndResponse({ caching }: Core, { requestId, term, index }: LogEndMessage): void {

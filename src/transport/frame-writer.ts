@@ -9,10 +9,11 @@ import {
   CACHED_APPEND,
   CheckedBy,
   DEFINE_GROUP,
-  DEFINE_GROUP_BYTES,
   DESCRIPTOR_BYTES,
   isBatch,
-  RECORD_HEAD_BYTES,
+  RECORD_HEAD_BYTES_MAX,
+  REPLICA_IDS,
+  SNAPSHOT_WITH_IDS,
 } from './message-fields.ts';
 import type { GroupId } from './types.ts';
 import { FRAME_HEADER_BYTES, FrameType, sealFrame } from './wire.ts';
@@ -122,9 +123,9 @@ export class FrameWriter {
     if (
       this.#openAt < 0 ||
       this.#at - this.#openAt > MESSAGES_BYTES_MAX ||
-      !this.#fits(DEFINE_GROUP_BYTES + RECORD_HEAD_BYTES + FIELDS_BYTES_MAX)
+      !this.#fits(RECORD_HEAD_BYTES_MAX + FIELDS_BYTES_MAX)
     ) {
-      this.#openAt = this.#beginFrame(DEFINE_GROUP_BYTES + RECORD_HEAD_BYTES + FIELDS_BYTES_MAX);
+      this.#openAt = this.#beginFrame(RECORD_HEAD_BYTES_MAX + FIELDS_BYTES_MAX);
     }
     this.#record(group, message);
     switch (message.type) {
@@ -186,7 +187,7 @@ export class FrameWriter {
   #append(group: GroupId, message: Extract<Message, { type: typeof MessageType.Append }>): void {
     const { entries } = message;
     const at = this.#beginFrame(
-      DEFINE_GROUP_BYTES + RECORD_HEAD_BYTES + 28 + entries.length * (8 + DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES),
+      RECORD_HEAD_BYTES_MAX + 28 + entries.length * (8 + DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES),
     );
     this.#record(group, message);
     this.#number(message.prevIndex);
@@ -205,9 +206,7 @@ export class FrameWriter {
 
   #propose(group: GroupId, message: Extract<Message, { type: typeof MessageType.Propose }>): void {
     const { proposals } = message;
-    const at = this.#beginFrame(
-      DEFINE_GROUP_BYTES + RECORD_HEAD_BYTES + 4 + proposals.length * (DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES),
-    );
+    const at = this.#beginFrame(RECORD_HEAD_BYTES_MAX + 4 + proposals.length * (DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES));
     this.#record(group, message);
     this.#count(proposals.length);
     let payloadBytes = 0;
@@ -222,18 +221,13 @@ export class FrameWriter {
   #snapshot(group: GroupId, message: Extract<Message, { type: typeof MessageType.Snapshot }>): void {
     const { index, term, membership, data } = message.snapshot;
     const lists = membershipLists(membership);
-    const ids = lists.reduce((total, list) => total + list.length, 0);
+    const replicaIds = Object.entries(membership.replicaIds ?? {});
+    const numbers = 3 + 2 * replicaIds.length + lists.reduce((total, list) => total + list.length, 0);
     const at = this.#beginFrame(
-      DEFINE_GROUP_BYTES +
-        RECORD_HEAD_BYTES +
-        16 +
-        lists.length * 4 +
-        ids * 8 +
-        1 +
-        DESCRIPTOR_BYTES +
-        BATCH_PREFIX_BYTES,
+      RECORD_HEAD_BYTES_MAX + numbers * 8 + (lists.length + 1) * 4 + 1 + DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES,
     );
-    this.#record(group, message);
+    const hasIds = replicaIds.length > 0 || membership.epoch !== undefined;
+    this.#record(group, message, hasIds ? SNAPSHOT_WITH_IDS : message.type);
     this.#number(index);
     this.#number(term);
     for (const list of lists) {
@@ -241,13 +235,18 @@ export class FrameWriter {
       for (const id of list) this.#number(id);
     }
     this.#flag(membership.autoLeave);
+    if (hasIds) {
+      this.#number(membership.epoch ?? 0);
+      this.#count(replicaIds.length);
+      for (const each of replicaIds.flat()) this.#number(Number(each));
+    }
     this.#describe(-1, data);
     sealFrame(this.#chunk!, at, FrameType.Payload, this.#at, data.length);
     this.#payload(data);
   }
 
   /** Writes type, group and term of a message, after defining the group's number if the receiver does not know it. */
-  #record(group: GroupId, message: Message): void {
+  #record(group: GroupId, message: Message, type: number = message.type): void {
     let number = this.#groups.find(group);
     if (number < 0) {
       number = this.#groups.define(group);
@@ -259,7 +258,13 @@ export class FrameWriter {
       this.#at += 16;
       this.#count(group.partition);
     }
-    this.#byte(message.type === MessageType.Append && message.isCached === true ? CACHED_APPEND : message.type);
+    const { fromReplica = 0, toReplica = 0 } = message;
+    if (fromReplica !== 0 || toReplica !== 0) {
+      this.#byte(REPLICA_IDS);
+      this.#number(fromReplica);
+      this.#number(toReplica);
+    }
+    this.#byte(message.type === MessageType.Append && message.isCached === true ? CACHED_APPEND : type);
     this.#count(number);
     this.#number(message.term);
   }

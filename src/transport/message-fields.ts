@@ -7,15 +7,20 @@ import { EntryKind } from '../raft/index.ts';
 // A record of type 0 defines a group's number on this connection, before its first use:
 //   0 u8 | number u32 | topic id, 16 bytes | partition u32
 // Numbers start at 0. When the table is full, 0 is defined again, which makes all earlier numbers invalid.
+// A record of type 20 precedes a message whose replica ids are not both 0:
+//   20 u8 | fromReplica f64 | toReplica f64
 // The head describes entries, proposals and snapshot data; their bytes follow after the head in the same order:
 //   entry kind u8 | checked by u8 | bytes u32 | CRC-32C u32 | with CheckedBy.Batch: payload bytes [0, 21) again
 
 export const DEFINE_GROUP = 0;
 /** The type of an Append message with `isCached`. */
 export const CACHED_APPEND = 19;
-export const DEFINE_GROUP_BYTES = 1 + 4 + 16 + 4;
-/** Type, group and term. */
-export const RECORD_HEAD_BYTES = 1 + 4 + 8;
+/** Like the next type, sent only from feature level 8 on: before, all replica ids and epochs are 0. */
+export const REPLICA_IDS = 20;
+/** The type of a Snapshot message whose membership is followed by its epoch and a list of (node, replica id). */
+export const SNAPSHOT_WITH_IDS = 21;
+/** Definition of the group, replica ids, and type, group and term. */
+export const RECORD_HEAD_BYTES_MAX = 1 + 4 + 16 + 4 + (1 + 8 + 8) + (1 + 4 + 8);
 /** Limit of group numbers defined on one connection. */
 export const GROUPS_MAX = 65_536;
 export const DESCRIPTOR_BYTES = 10;

@@ -7,6 +7,7 @@ import {
   MessageType,
   type NodeId,
   type Proposal,
+  type ReplicaId,
 } from '../raft/index.ts';
 import type { FrameMemory } from './frame-memory.ts';
 import { HeadReader } from './head-reader.ts';
@@ -20,6 +21,8 @@ import {
   DESCRIPTOR_BYTES,
   GROUPS_MAX,
   isBatch,
+  REPLICA_IDS,
+  SNAPSHOT_WITH_IDS,
 } from './message-fields.ts';
 import type { GroupId } from './types.ts';
 import { FRAME_HEADER_BYTES, WireError } from './wire.ts';
@@ -30,6 +33,13 @@ const PARTITION_MAX = 2 ** 31 - 1;
 
 /** Receives a message. `release` returns the memory of its payloads to the pool. */
 export type Deliver = (group: GroupId, message: Message, release: (() => void) | undefined, sizeBytes: number) => void;
+
+interface RecordHead {
+  readonly type: number;
+  readonly group: GroupId;
+  readonly term: number;
+  readonly ids: { readonly fromReplica: ReplicaId; readonly toReplica: ReplicaId } | undefined;
+}
 
 /** Decodes the frames of one connection into messages. An invalid message throws WireError and is not delivered. */
 export class MessageReader {
@@ -57,9 +67,9 @@ export class MessageReader {
     head.begin(frame, FRAME_HEADER_BYTES, headEnd);
     while (head.remaining > 0) {
       const before = head.remaining;
-      const { type, group, term } = this.#record();
+      const { type, group, term, ids } = this.#record();
       const message = this.#plain(type, term);
-      deliver(group, message, undefined, before - head.remaining);
+      deliver(group, ids === undefined ? message : { ...message, ...ids }, undefined, before - head.remaining);
     }
     head.finish();
   }
@@ -76,7 +86,7 @@ export class MessageReader {
     this.#payloadAt = own === undefined ? 0 : headEnd;
     const head = this.#head;
     head.begin(frame, FRAME_HEADER_BYTES, headEnd);
-    const { type, group, term } = this.#record();
+    const { type, group, term, ids } = this.#record();
     const message = this.#withPayloads(type, term);
     const end = own === undefined ? payloadBytes : frame.length;
     if (head.remaining > 0 || this.#payloadAt !== end)
@@ -84,7 +94,7 @@ export class MessageReader {
     head.finish();
     this.#payloads = NOTHING;
     const release = this.#pool.takesBack(memory) ? this.#releaseOnce(memory) : undefined;
-    deliver(group, message, release, frame.length);
+    deliver(group, ids === undefined ? message : { ...message, ...ids }, release, frame.length);
   }
 
   /** Ignores repeated calls: memory released twice would be used by two messages. */
@@ -97,16 +107,18 @@ export class MessageReader {
   }
 
   /** Reads the fields common to all messages, and any group definitions before them. */
-  #record(): { readonly type: number; readonly group: GroupId; readonly term: number } {
+  #record(): RecordHead {
     const head = this.#head;
     let type = head.byte();
     while (type === DEFINE_GROUP) {
       this.#defineGroup();
       type = head.byte();
     }
+    const ids = type === REPLICA_IDS ? { fromReplica: head.number(), toReplica: head.number() } : undefined;
+    if (ids !== undefined) type = head.byte();
     const group = this.#groups[head.count()];
     if (group === undefined) throw new WireError('protocol', 'a message uses an undefined group number');
-    return { type, group, term: head.number() };
+    return { type, group, term: head.number(), ids };
   }
 
   #defineGroup(): void {
@@ -187,12 +199,15 @@ export class MessageReader {
       case MessageType.Append:
       case CACHED_APPEND:
         return this.#append(type, term, true);
-      case MessageType.Snapshot: {
+      case MessageType.Snapshot:
+      case SNAPSHOT_WITH_IDS: {
         const index = head.number();
         const snapshotTerm = head.number();
-        const membership = this.#membership();
+        const members = this.#membership();
+        const membership = type === SNAPSHOT_WITH_IDS ? { ...members, ...this.#identities() } : members;
         const { data } = this.#described();
-        return { type, from, to, term, snapshot: { index, term: snapshotTerm, membership, data } };
+        const snapshot = { index, term: snapshotTerm, membership, data };
+        return { type: MessageType.Snapshot, from, to, term, snapshot };
       }
       case MessageType.Propose: {
         const count = head.length(DESCRIPTOR_BYTES);
@@ -234,6 +249,13 @@ export class MessageReader {
     const learners = this.#ids();
     const learnersNext = this.#ids();
     return { voters, votersOutgoing, learners, learnersNext, autoLeave: this.#head.flag() };
+  }
+
+  #identities(): Pick<MembershipConfig, 'replicaIds' | 'epoch'> {
+    const head = this.#head;
+    const epoch = head.number();
+    const pairs = Array.from({ length: head.length(16) }, () => [head.number(), head.number()] as const);
+    return { ...(pairs.length > 0 && { replicaIds: Object.fromEntries(pairs) }), ...(epoch > 0 && { epoch }) };
   }
 
   #ids(): readonly NodeId[] {

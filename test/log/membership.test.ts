@@ -38,6 +38,20 @@ function indexes(entries: readonly Entry[]): number[] {
   return entries.map((entry) => entry.index);
 }
 
+test('a log keeps the replica id of its creation, in the write-ahead log and in checkpoints', async () => {
+  const disk = newDisk();
+  const first = await open(disk);
+  await found(new Writer(await first.open(ID, DEFAULT_LOG_SETTINGS, 7)));
+  const goBack = disk.snapshot();
+  await first.close();
+  for (const from of ['the checkpoint', 'the write-ahead log']) {
+    const manager = await open(disk);
+    assert.equal((await manager.open(ID, DEFAULT_LOG_SETTINGS, 8)).replicaId, 7, from);
+    await manager.close();
+    goBack();
+  }
+});
+
 test('a new log returns its membership changes until they are applied', async () => {
   const manager = await openOn(memoryDisk());
   const writer = await Writer.open(manager);

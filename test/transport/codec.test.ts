@@ -71,7 +71,7 @@ const appends = messageOf(MessageType.Append, {
 });
 const refusal = { reject: fc.constant(true), commit: number, commitTerm: number };
 const grant = { reject: fc.constant(false), commit: fc.constant(0), commitTerm: fc.constant(0) };
-const messages: fc.Arbitrary<Message> = fc.oneof(
+const messagesWithoutIds: fc.Arbitrary<Message> = fc.oneof(
   appends,
   appends.map((message) => ({ ...message, isCached: true as const })),
   messageOf(MessageType.Cached, { index: number }),
@@ -107,6 +107,25 @@ const messages: fc.Arbitrary<Message> = fc.oneof(
   messageOf(MessageType.ReadIndex, { requestId: number }),
   messageOf(MessageType.ReadIndexResponse, { requestId: number, index: number }),
 );
+const positive = fc.integer({ min: 1, max: 2 ** 40 });
+const identities = fc.oneof(
+  plain({ epoch: positive }),
+  plain({
+    epoch: positive,
+    replicaIds: fc.array(fc.tuple(fc.nat(), positive), { minLength: 1 }).map(Object.fromEntries),
+  }),
+);
+const replicas = fc.oneof(
+  plain({ fromReplica: positive, toReplica: number }),
+  plain({ fromReplica: number, toReplica: positive }),
+);
+const messages = fc
+  .tuple(messagesWithoutIds, fc.option(replicas), fc.option(identities))
+  .map(([message, addresses, known]): Message => {
+    if (message.type !== MessageType.Snapshot) return { ...message, ...addresses };
+    const membership = { ...message.snapshot.membership, ...known };
+    return { ...message, ...addresses, snapshot: { ...message.snapshot, membership } };
+  });
 const conversations = fc.tuple(
   fc.array(groups, { minLength: 1, maxLength: 4 }),
   fc.array(fc.tuple(fc.nat(3), messages), { maxLength: 12 }),

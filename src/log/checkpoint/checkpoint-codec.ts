@@ -60,17 +60,19 @@ const HAS_FAILURE = 2;
 const HAS_MEMBERSHIP = 4;
 const HAS_REMOTE = 8;
 const IS_CACHING = 16;
+const HAS_REPLICA_ID = 32;
 const IS_SEALED = 1;
 const IS_COMPACTED = 2;
 const HAS_GAPS = 4;
 
 export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
-  const { hardState, failure, membership, transactions, remote } = facts;
+  const { hardState, failure, membership, transactions, remote, replicaId = 0 } = facts;
   writer.uint(
     (facts.isReplacing === true ? IS_REPLACING : 0) |
       (failure === null ? 0 : HAS_FAILURE) |
       (membership === undefined ? 0 : HAS_MEMBERSHIP) |
       (remote === undefined ? 0 : HAS_REMOTE) |
+      (replicaId === 0 ? 0 : HAS_REPLICA_ID) |
       (hardState.isCaching === true ? IS_CACHING : 0),
   );
   writer.uint(hardState.term);
@@ -94,6 +96,7 @@ export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
   for (const segment of facts.segments) writeSegment(writer, segment);
   writeTransactions(writer, transactions);
   if (remote !== undefined) writer.text(JSON.stringify(remote));
+  if (replicaId !== 0) writer.uint(replicaId);
 }
 
 export function readLogFacts(reader: NumberReader, { topic, topicId, partition }: LogId, number: number): LogFacts {
@@ -131,6 +134,7 @@ export function readLogFacts(reader: NumberReader, { topic, topicId, partition }
     committedIndex,
     transactions: readTransactions(reader),
     remote: (flags & HAS_REMOTE) === 0 ? undefined : (JSON.parse(reader.text()) as RemoteImage),
+    replicaId: (flags & HAS_REPLICA_ID) === 0 ? undefined : reader.uint(),
     membership,
     cleanOffset,
     cleanCount,

@@ -7,6 +7,7 @@ import {
   type HardState,
   type Index,
   type MembershipConfig,
+  type ReplicaId,
   type Term,
 } from '../../raft/index.ts';
 import type { DamageReports } from '../damage-reports.ts';
@@ -48,6 +49,7 @@ const COPYING: AppendOptions = {};
 /** Entries up to an index, and the state as of that index, that a checkpoint stores. */
 type EntryFacts = Pick<
   LogFacts,
+  | 'replicaId'
   | 'hardState'
   | 'flushedIndex'
   | 'flushedTerm'
@@ -68,6 +70,7 @@ type EntryFacts = Pick<
 export class EntryLog implements WalOwner {
   readonly id: LogId;
   readonly number: number;
+  readonly replicaId: ReplicaId;
   /** Topic and partition, as in `orders-0`. */
   readonly name: string;
   readonly tail: MemoryTail;
@@ -116,6 +119,7 @@ export class EntryLog implements WalOwner {
     this.#events = events;
     this.id = { topic: image.topic, topicId: image.topicId, partition: image.partition };
     this.number = image.number;
+    this.replicaId = image.replicaId ?? 0;
     this.name = `${image.topic}-${image.partition}`;
     this.tail = tail;
     this.state = state;
@@ -406,7 +410,8 @@ export class EntryLog implements WalOwner {
     this.failure = error;
     const { topic, partition } = this.id;
     this.#context.logger.error({ topic, partition, reason: error.reason }, error.message);
-    if (error.reason === 'damaged') this.#context.damage.found(this.id, 'offline', error.message, () => this.removed);
+    if (error.reason === 'damaged' || error.reason === 'diverged')
+      this.#context.damage.found(this.id, 'offline', error.message, () => this.removed);
     // Synchronously, so that the owner assigns no offset to another entry that this log will not store.
     this.#listener?.onFailed(error);
   }
@@ -459,6 +464,7 @@ export class EntryLog implements WalOwner {
     const { index, term, nextOffset } = this.tail.flushed;
     const derived = this.state.facts(index, this.#durableIndex, this.#commitIndex);
     return {
+      replicaId: this.replicaId || undefined,
       hardState: this.#durableHardState,
       flushedIndex: index,
       flushedTerm: term,

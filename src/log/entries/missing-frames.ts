@@ -1,4 +1,5 @@
 import { NO_ITEMS } from '../../base/index.ts';
+import type { ReplicaId } from '../../raft/index.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LogId, Offset } from '../types.ts';
@@ -9,6 +10,7 @@ import { NoteItem } from './log-items.ts';
 interface IncompleteLog extends WalOwner {
   readonly id: LogId;
   readonly number: number;
+  readonly replicaId: ReplicaId;
   readonly state: DerivedState;
 }
 
@@ -72,9 +74,10 @@ export class MissingFrames {
   pushCreation(): void {
     if (!this.#needsCreation) return;
     this.#needsCreation = false;
-    const { id, number } = this.#log;
+    const { id, number, replicaId } = this.#log;
+    const created = replicaId === 0 ? id : { ...id, replicaId };
     const onFailed = (): void => this.addCreation();
-    this.#queue.push(NoteItem.create(this.#log, number, id, { onDurable: () => undefined, onFailed }));
+    this.#queue.push(NoteItem.create(this.#log, number, created, { onDurable: () => undefined, onFailed }));
   }
 
   #pushMembership(): void {

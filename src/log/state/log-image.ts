@@ -1,4 +1,4 @@
-import type { HardState, Index, Term } from '../../raft/index.ts';
+import type { HardState, Index, ReplicaId, Term } from '../../raft/index.ts';
 import type { LogId, Offset } from '../types.ts';
 import type { MembershipImage } from './membership-record.ts';
 import type { ProducerFactsById } from './producer-state.ts';
@@ -16,6 +16,8 @@ export interface LogFacts {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
+  /** Missing if 0. */
+  readonly replicaId?: ReplicaId | undefined;
   readonly hardState: HardState;
   readonly firstIndex: Index;
   readonly logStartOffset: Offset;
@@ -60,12 +62,13 @@ export interface LogImage extends LogFacts {
 }
 
 /** The state of an empty log. */
-export function emptyLogImage(id: LogId, number: number): LogImage {
+export function emptyLogImage(id: LogId, number: number, replicaId?: ReplicaId): LogImage {
   return {
     number,
     topic: id.topic,
     topicId: id.topicId,
     partition: id.partition,
+    replicaId,
     hardState: { term: 0, vote: 0, commit: 0 },
     firstIndex: 1,
     logStartOffset: 0,

@@ -34,7 +34,7 @@ export const FrameType = {
   Entry: 1,
   /** index: commit, term: term, extra: vote; flags: FLAG_CACHING or none. */
   HardState: 2,
-  /** Payload: JSON of the log's id. */
+  /** Payload: JSON of the log's id, with `replicaId` unless that is 0. */
   Create: 3,
   Delete: 4,
   /** extra: the new log start offset; flags: FLAG_REQUESTED or none; index: a hint of the commit index, or 0. */
