@@ -59,11 +59,11 @@ export class Delivery {
       return;
     }
     if (erasures < replica.erasures) {
-      if (fillsSuccessor(message, replica.node)) return;
+      if (fillsSuccessor(message, replica)) return;
       this.world.reach('a message for an erased replica reaches its successor', replica);
     }
     const { term, commitIndex } = replica.node;
-    const isCopied = message.type === MessageType.Snapshot && message.term >= term;
+    const isCopied = message.type === MessageType.Snapshot && message.term >= term && replica.node.accepts(message);
     if (isCopied && message.snapshot.index > commitIndex) this.copy(replica, message, moves.copyMsMax);
     else replica.receive(message);
   }

@@ -1,4 +1,4 @@
-import { type ConfChange, ConfChangeOp, type MembershipConfig, type NodeId } from '../src/raft/index.ts';
+import { type ConfChange, ConfChangeOp, type MembershipConfig, type NodeId, replicaIdOf } from '../src/raft/index.ts';
 import { check } from './violation.ts';
 
 /** Whether `granted` is true for a majority of the voters, and in a joint configuration also of the outgoing voters. */
@@ -36,7 +36,9 @@ export function isSameMembership(left: MembershipConfig, right: MembershipConfig
     isSameList(left.votersOutgoing, right.votersOutgoing) &&
     isSameList(left.learners, right.learners) &&
     isSameList(left.learnersNext, right.learnersNext) &&
-    left.autoLeave === right.autoLeave
+    left.autoLeave === right.autoLeave &&
+    left.epoch === right.epoch &&
+    membersOf(left).every((id) => replicaIdOf(left, id) === replicaIdOf(right, id))
   );
 }
 

@@ -29,11 +29,20 @@ export function withMoves(plan: Plan, random: SeededRandom): Plan {
   // A log that is whole and travels in small pieces lets a new replica stop in any earlier membership.
   const wholeLog = random.permille(500) ? { compactEveryEntries: 0, messageBytesMax: 64 } : {};
   const members = { voters, learners: 0, spares, startIndex: 0 };
+  const lateCopyPermille = random.pick([0, 10, 50]);
+  const identitiesFromMs = random.pick([undefined, undefined, 0, 0, random.below(chaosMs)]);
   return {
     ...plan,
-    group: { ...plan.group, ...members, ...wholeLog, moves, checkQuorum: true, forwardProposals: false },
+    group: {
+      ...plan.group,
+      ...members,
+      ...wholeLog,
+      moves: { ...moves, identitiesFromMs },
+      checkQuorum: true,
+      forwardProposals: false,
+    },
     storage: { ...plan.storage, storesMembership: true },
-    linkQuality: { ...plan.linkQuality, lateCopyPermille: random.pick([0, 10, 50]) },
+    linkQuality: { ...plan.linkQuality, lateCopyPermille },
     chaosMs,
     faults,
   };

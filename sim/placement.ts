@@ -1,3 +1,4 @@
+import { targetOf } from '../src/cluster/local-replica.ts';
 import {
   type Assignment,
   completed,
@@ -9,13 +10,13 @@ import {
   standInsOf,
   wantedMembers,
   withLost,
+  withNextEpoch,
   without,
   withoutLost,
 } from '../src/metadata/assignment.ts';
-import type { NodeId, RaftNode, Term } from '../src/raft/index.ts';
+import { type NodeId, type RaftNode, replicaIdOf, type Term } from '../src/raft/index.ts';
 import { IsrTracker } from '../src/replication/members/isr-tracker.ts';
 import { nextMembershipStep } from '../src/replication/members/membership-plan.ts';
-import { isMoveToLostReplicas } from './known-gaps.ts';
 import type { MovesPlan } from './plan.ts';
 import type { SeededRandom } from './random.ts';
 import type { Replica, ReplicaWorld } from './replica.ts';
@@ -66,13 +67,12 @@ export class Placement {
   }
 
   move(target: readonly NodeId[]): void {
-    if (isMoveToLostReplicas(this.assignment, target)) return;
     const { holders } = this.assignment;
     for (const replica of this.views.keys()) {
       const isBack = replica.hasLog && target.includes(replica.id) && !holders.includes(replica.id);
       if (isBack) this.world.reach('a node keeps its log while it is removed and added again', replica);
     }
-    this.assignment = reassigned(this.assignment, target);
+    this.change(reassigned(this.assignment, target));
   }
 
   /** Whether each target towards which a leader may change the members has a majority without the node. */
@@ -87,7 +87,7 @@ export class Placement {
   wipe(replica: Replica): void {
     const isMoving = this.assignment.target !== undefined && holds(this.assignment, replica.id);
     if (isMoving) this.world.reach('a replica loses its disk during a move', replica);
-    this.assignment = withLost(this.assignment, replica.id);
+    this.change(withLost(this.assignment, replica.id));
     replica.erase();
   }
 
@@ -96,6 +96,12 @@ export class Placement {
     const { target, lost } = this.assignment;
     if (lost.length > 0) return `the lost replica ${lost} has not left the group`;
     return target === undefined ? undefined : `the move to ${target} is not complete`;
+  }
+
+  /** See MetadataState. */
+  private change(changed: Assignment, emptied?: readonly NodeId[]): void {
+    const hasIdentities = this.world.scheduler.nowUs / 1000 >= (this.plan.identitiesFromMs ?? Number.POSITIVE_INFINITY);
+    this.assignment = hasIdentities ? withNextEpoch(this.assignment, changed, emptied) : changed;
   }
 
   private repeat({ machine }: Replica, delayMs: () => number, act: () => void): void {
@@ -112,8 +118,13 @@ export class Placement {
   private reconcile(replica: Replica, view: View): void {
     if (replica.isLeader) this.report(replica, view.assignment);
     view.assignment = this.assignment;
-    if (replica.hasLog && !this.assignment.holders.includes(replica.id)) replica.erase();
-    else if (!replica.hasLog && holds(this.assignment, replica.id)) replica.openEmpty(this.leaderEpoch);
+    const replicaId = replicaIdOf(this.assignment, replica.id);
+    const isReplaced = replica.replicaId < replicaId;
+    if (replica.hasLog && (isReplaced || !this.assignment.holders.includes(replica.id))) replica.erase();
+    else if (!replica.hasLog && holds(this.assignment, replica.id)) {
+      // The id must be enough, without the term that a server gives to an empty log.
+      replica.openEmpty(replicaId === 0 ? this.leaderEpoch : 0, replicaId);
+    }
   }
 
   /** See LeaderReportHandler. */
@@ -123,11 +134,12 @@ export class Placement {
     this.leaderEpoch = term;
     const { voters, votersOutgoing, learners } = membership;
     if (known !== this.assignment || votersOutgoing.length > 0 || learners.length > 0) return;
+    if ((membership.epoch ?? 0) < (known.epoch ?? 0)) return;
     const wanted = wantedMembers(known)!;
     if (!sameSet(wanted, without(voters, without(standInsOf(known), wanted)))) return;
     // As in LeaderReporter.
     if ((known.target !== undefined || known.lost.length > 0) && !leader.isMembershipDurable) return;
-    if (known.lost.length > 0) this.assignment = withoutLost(known, known.lost);
+    if (known.lost.length > 0) this.change(withoutLost(known, known.lost), known.lost);
     else if (known.target !== undefined) this.assignment = completed(known, known.target);
   }
 
@@ -145,11 +157,10 @@ export class Placement {
     const members = node.peers.map(({ id, received }) => ({ id, match: received, isAlive: isAlive(id) }));
     tracker.check(members, lastIndex, nowMs);
     const isCaughtUp = (id: NodeId): boolean => tracker.keepingUpMs(id, nowMs) > 0;
-    const voters = wantedMembers(view.assignment)!;
-    const target = { voters, learners: [], replicationFactor: voters.length, standIns: standInsOf(view.assignment) };
+    const target = targetOf(view.assignment)!;
     const step = nextMembershipStep(membership, target, self, isCaughtUp);
     if (step?.kind === 'change') replica.change(step.change);
-    const successor = step?.kind === 'transfer-leadership' ? voters.find(isCaughtUp) : undefined;
+    const successor = step?.kind === 'transfer-leadership' ? target.voters.find(isCaughtUp) : undefined;
     if (successor !== undefined) replica.transferTo(successor);
   }
 }

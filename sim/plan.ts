@@ -57,6 +57,8 @@ export interface MovesPlan {
   readonly metadataLagMsMax: number;
   /** Maximum time for the copy of a snapshot. */
   readonly copyMsMax: number;
+  /** When the cluster reaches the feature level with replica ids. Missing: never. */
+  readonly identitiesFromMs?: number | undefined;
 }
 
 export interface StoragePlan {

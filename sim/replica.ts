@@ -69,6 +69,8 @@ export class Replica implements Witness {
   isDamaged = false;
   /** False: the machine runs without a replica of the group. */
   hasLog = true;
+  /** Of its present log. */
+  replicaId = 0;
   /** How often it has erased its log. */
   erasures = 0;
   /** It stays down, whatever else would start it. */
@@ -166,8 +168,9 @@ export class Replica implements Witness {
   }
 
   /** Opens a replica without entries on a running machine; see ReplicaOpener. */
-  openEmpty(leaderEpoch: Term): void {
-    this.note('open empty', leaderEpoch);
+  openEmpty(leaderEpoch: Term, replicaId: number): void {
+    this.note('open empty', leaderEpoch, replicaId);
+    this.replicaId = replicaId;
     this.disk.erase(leaderEpoch);
     this.hasLog = true;
     this.open();
@@ -245,6 +248,7 @@ export class Replica implements Witness {
       this.call(() => {
         this.note('receive', message.from, message.term, message.type, () => describeMessage(message));
         if (this.node.lastIndex === 0 && !this.admitsWhileEmpty(message)) return;
+        if (!this.node.accepts(message)) return;
         this.world.checker.asked(this, message);
         this.node.step(message);
       });
@@ -370,7 +374,9 @@ export class Replica implements Witness {
     this.ticksDone = 0;
     this.install(storage.startSnapshot);
     const random = this.machine.random;
-    const config = configOf(group, this.id, storage.forCore, () => random.next());
+    const config = configOf(group, this.id, Object.assign(storage.forCore, { replicaId: this.replicaId }), () =>
+      random.next(),
+    );
     const isGone = (peer: NodeId): boolean => group.caching?.seesGone === true && !world.hears(peer, this.id);
     this.core = world.createNode({ ...config, isGone, applied: storage.startsApplied ? this.applied : 0 });
     if (storage.startsApplied) this.catchUpMembership(storage);

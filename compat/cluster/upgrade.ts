@@ -127,7 +127,7 @@ function succeeding(cluster: Cluster): (line: string, input?: string) => Promise
   };
 }
 
-/** Release 0.3.0 could not change any setting of a broker or topic that has one which it does not know. */
+/** An older release could not change any setting of a broker or topic that has one which it does not know. */
 async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string): Promise<void> {
   const known = new Set(olderSettings.split(/\s+/));
   const resources = [
@@ -142,16 +142,16 @@ async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string)
   }
 }
 
-/** Upgrades all nodes from 0.3.0 with a held feature level, goes back, upgrades again and finalizes. */
-function heldUpgrade(nodes: number): Scenario {
+/** Upgrades all nodes from a release with a held feature level, goes back, upgrades again and finalizes. */
+function heldUpgrade(nodes: number, from: Release): Scenario {
   return {
-    shows: `${nodes} node(s) go from 0.3.0 to this release, back, and forward again; after finalize 0.3.0 is refused`,
+    shows: `${nodes} node(s) go from ${from.version} to this release, back, and forward again; after finalize ${from.version} is refused`,
     chronikOnly: true,
     run: async (stage) => {
-      const older = unpackRelease(RELEASE_3.version, join(stage.directory, RELEASE_3.version));
+      const older = unpackRelease(from.version, join(stage.directory, from.version));
       const cluster = await stage.plan({ nodes });
       const start = async (node: ClusterNode, program: string | undefined): Promise<void> => {
-        // Killed on the way back, so that 0.3.0 replays the write-ahead log of this release.
+        // Killed on the way back, so that the older release replays the write-ahead log of this release.
         if (node.running) await (program === older && node.id === 1 ? node.kill() : node.stop());
         node.program = program;
         // Release 0.3.0 refuses settings that it does not know.
@@ -180,18 +180,19 @@ function heldUpgrade(nodes: number): Scenario {
         await write(`after-round-${round}`);
         await run(`config set broker: log.retention.ms=${86_400_000 + round}`);
         if (round === 0) await expectNewSettingsRefused(cluster, olderSettings);
-        if (nodes > 1) await run(`cluster reassign kept:0=${round === 1 ? '1,2,3' : '3,2,1'}`);
+        if (nodes > 1)
+          for (const to of ['2,1', round === 1 ? '1,2,3' : '3,2,1']) await run(`cluster reassign kept:0=${to}`);
         contains(await run('cluster finalize --dry-run'), [
-          `level ${program === older ? '' : 'would rise from '}${RELEASE_3.level}`,
+          `level ${program === older ? '' : 'would rise from '}${from.level}`,
         ]);
       }
 
       const findings = async (): Promise<string> => (await chronik(cluster, ['doctor'])).output;
       contains(await findings(), ['The upgrade is not finalized', 'Next: chronik cluster finalize']);
-      contains(await run('cluster finalize'), [`has risen from ${RELEASE_3.level}`]);
+      contains(await run('cluster finalize'), [`has risen from ${from.level}`]);
       await until(10_000, 'no finding on the upgrade', async () => !(await findings()).includes('not finalized'));
-      // The entry of the first round has outlasted the return to 0.3.0.
-      contains(await run('audit'), [`feature level: ${RELEASE_3.level} ->`, 'log.retention.ms: none -> 86400000']);
+      // The entry of the first round has outlasted the return to the older release.
+      contains(await run('audit'), [`feature level: ${from.level} ->`, 'log.retention.ms: none -> 86400000']);
       await write('after-finalize');
       await run('config set broker: log.scrub.interval.ms=60000');
       const { known, finalized } = await levels(cluster);
@@ -199,11 +200,42 @@ function heldUpgrade(nodes: number): Scenario {
       contains(await run('consume kept'), written);
       const first = cluster.node(1);
       await start(first, older);
-      equal((await first.exited(20_000)).code, 1, 'exit code of 0.3.0');
-      contains(first.log(), [`its cluster uses level ${finalized}`]);
+      equal((await first.exited(20_000)).code, 1, `exit code of ${from.version}`);
+      expect(TOO_OLD.test(first.log()), `${from.version} says why it refuses the data: ${first.log()}`);
     },
   };
 }
+
+const upgradeDuringMove: Scenario = {
+  shows: 'a move that 0.4.0 has begun ends after the upgrade, and the replica moves back with an id',
+  chronikOnly: true,
+  run: async (stage) => {
+    const older = unpackRelease(RELEASE_4.version, join(stage.directory, RELEASE_4.version));
+    const cluster = await stage.plan();
+    for (const node of cluster.nodes) node.program = older;
+    await cluster.launch();
+    const run = succeeding(cluster);
+    await run('topic create moved --partitions 1 --replication-factor 2');
+    await run('cluster reassign moved:0=1,2');
+    await run('produce moved', 'before\n');
+    // The move cannot end while its new replica is down.
+    await cluster.node(3).stop();
+    await run('cluster reassign --no-wait moved:0=1,3');
+    await run('produce moved', 'during\n');
+    for (const node of cluster.nodes) {
+      if (node.running) await node.stop();
+      node.program = undefined;
+      node.launch();
+    }
+    await cluster.formed(60_000);
+    await until(10_000, 'the level has risen', async () => (await levels(cluster)).finalized > RELEASE_4.level);
+    for (const to of ['1,3', '2,3', '1,2']) {
+      await run(`cluster reassign moved:0=${to}`);
+      await run('produce moved', `at-${to}\n`);
+    }
+    contains(await run('consume moved'), ['before', 'during', 'at-1,3', 'at-2,3', 'at-1,2']);
+  },
+};
 
 const mixedReleases: Scenario = {
   shows: 'beside two nodes of 0.4.0, a node of this release sends and receives replicas, and applies retention',
@@ -231,8 +263,10 @@ const mixedReleases: Scenario = {
 export const upgrades: Readonly<Record<string, Scenario>> = {
   'rolling-upgrade': rollingUpgrade(RELEASE_4),
   'mixed-releases': mixedReleases,
-  'held-upgrade': heldUpgrade(3),
-  'held-upgrade-standalone': heldUpgrade(1),
+  'held-upgrade': heldUpgrade(3, RELEASE_4),
+  'held-upgrade-standalone': heldUpgrade(1, RELEASE_4),
+  'upgrade-during-move': upgradeDuringMove,
+  'held-upgrade-from-0.3': { ...heldUpgrade(3, RELEASE_3), isExtra: true },
   'upgrade-0.3-to-0.4': { ...rollingUpgrade(RELEASE_3, RELEASE_4), isExtra: true },
   'upgrade-0.2-to-0.3': { ...rollingUpgrade(RELEASE_2, RELEASE_3), isExtra: true },
   'upgrade-from-0.1': { ...rollingUpgrade(RELEASE_1), isExtra: true },

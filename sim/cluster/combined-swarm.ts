@@ -104,5 +104,5 @@ function withHeldUpgrade(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
   // The older level has the older format of checkpoints, but none of these features.
   const needsNewer = load.transactions || load.shareConsumers || tiering || nodes.firstId === 0 || nodes.loops !== 1;
   const finalize: ClusterFault = { atMs: random.between(500, chaosMs), kind: 'finalize' };
-  return { ...plan, heldLevel: needsNewer ? 6 : 3, faults: [...plan.faults, finalize] };
+  return { ...plan, heldLevel: random.pick([needsNewer ? 6 : 3, 7]), faults: [...plan.faults, finalize] };
 }

@@ -1,9 +1,9 @@
 import type { Clock, Logger } from '../base/index.ts';
 import { ApiError, ClusterError, nextEvent } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, ReplicaId } from '../raft/index.ts';
 import { RpcError, type Transport } from '../transport/index.ts';
 import { lostMetadataProblem } from './lost-metadata.ts';
-import { isFinalRefusal, type JoinRequest } from './member-requests.ts';
+import { isFinalRefusal, type JoinRequest, type JoinResponse } from './member-requests.ts';
 import type { NodeCalls } from './node-calls.ts';
 import type { InitialMember, NodeState } from './node-state.ts';
 
@@ -52,8 +52,8 @@ export interface BootstrapOptions {
 export type BootstrapResult =
   /** This node is one of the initial members of the cluster. */
   | { readonly kind: 'created'; readonly members: readonly InitialMember[] }
-  /** An existing cluster has accepted this node. */
-  | { readonly kind: 'joined' };
+  /** An existing cluster has accepted this node, whose log of `__meta` gets this id. */
+  | { readonly kind: 'joined'; readonly replicaId: ReplicaId };
 
 /**
  * Creates or joins a cluster, for a node without metadata.
@@ -112,7 +112,8 @@ export class Bootstrap {
       }
       this.#report(hellos, settled.size > 0);
       if (settled.size > 0) {
-        if (await this.#join(settled, 'cluster.join')) return { kind: 'joined' };
+        const replicaId = await this.#join(settled, 'cluster.join');
+        if (replicaId !== undefined) return { kind: 'joined', replicaId };
       } else if (hellos.size === node.members.length) {
         const again = await this.#askAll();
         const isSame = sameFolders(hellos, again);
@@ -127,17 +128,18 @@ export class Bootstrap {
 
   /**
    * Asks the group of `__meta` to remove this node, whose log of it is damaged or missing, and to add it again as a new
-   * member. Resolves when the group has removed it and is about to add it. Waits for missing peers without a time
-   * limit. Rejects with ClusterError if this can never succeed.
+   * member. Resolves with the id of its new log when the group has removed the old one. Waits for missing peers without
+   * a time limit. Rejects with ClusterError if this can never succeed.
    */
-  async rejoin(): Promise<void> {
+  async rejoin(): Promise<ReplicaId> {
     const { transport, clock, isClosed } = this.#options;
     this.#loggedMs = clock.monotonicMs();
     this.#hasMetadata = false;
     while (!isClosed()) {
       const hellos = await this.#askAll();
       this.#report(hellos, true);
-      if (await this.#join(hellos, 'cluster.rejoin')) return;
+      const replicaId = await this.#join(hellos, 'cluster.rejoin');
+      if (replicaId !== undefined) return replicaId;
       await nextEvent(clock, RETRY_MS, (done) => transport.onPeer(done));
     }
     throw new ClusterError('The server was stopped before it received the metadata.');
@@ -233,8 +235,8 @@ export class Bootstrap {
     }
   }
 
-  /** Asks the controller to accept this node. Returns false if the caller should try again later. */
-  async #join(hellos: Hellos, method: 'cluster.join' | 'cluster.rejoin'): Promise<boolean> {
+  /** Asks the controller to accept this node. Returns its replica id; undefined if the caller should try again later. */
+  async #join(hellos: Hellos, method: 'cluster.join' | 'cluster.rejoin'): Promise<ReplicaId | undefined> {
     const { node, calls, raftAddress, owner, logger } = this.#options;
     const { nodeId, directoryId } = node.record;
     const { host: raftHost, port: raftPort } = raftAddress;
@@ -245,17 +247,17 @@ export class Bootstrap {
     for (const peer of hellos.keys()) {
       if (peer === nodeId) continue;
       try {
-        await calls.call(peer, method, request, JOIN_TIMEOUT_MS);
+        const response = await calls.call<JoinRequest, JoinResponse>(peer, method, request, JOIN_TIMEOUT_MS);
         this.#isSettled = true;
         this.#hasMetadata = true;
-        return true;
+        return response?.replicaId ?? 0;
       } catch (error) {
         if (error instanceof ApiError && isFinalRefusal(error)) throw new ClusterError(error.message);
         if (!(error instanceof RpcError || error instanceof ApiError)) throw error;
         logger.debug({ peer, err: error }, 'the controller has not accepted this node yet');
       }
     }
-    return false;
+    return undefined;
   }
 
   #waitingFor(hellos: Hellos): string {

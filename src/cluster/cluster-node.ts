@@ -21,7 +21,7 @@ import type { JoinRequest } from './member-requests.ts';
 import { MembershipWatch } from './membership-watch.ts';
 import type { OpenMetadata } from './metadata-opener.ts';
 import type { NodeCalls } from './node-calls.ts';
-import { hasOtherFolder } from './old-copy.ts';
+import { hasOtherFolder, refuseReplacedMetadata } from './old-copy.ts';
 import { OutdatedMetadata } from './outdated-metadata.ts';
 import { Registrar } from './registrar.ts';
 import { ReplicaReconciler } from './replica-reconciler.ts';
@@ -123,6 +123,7 @@ export function createComponents(
     partition,
     transport,
     clock,
+    checkReplica: (known) => refuseReplacedMetadata(options, known),
     onFatal,
   });
   if (transport !== undefined) {
@@ -192,14 +193,19 @@ function newCluster({ node, peers }: ClusterOptions): NewCluster {
 }
 
 /**
- * Stops the node when its metadata log is damaged, since its metadata would become outdated. The next start rebuilds
- * the log.
+ * Stops the node when its metadata log is offline, since its metadata would become outdated. The next start rebuilds
+ * a damaged log.
  */
 function stopWhenDamaged(partition: Partition, { logs, onFatal }: ClusterOptions): () => void {
   const check = (): void => {
     const { failure } = partition.status;
-    if (failure?.reason !== 'damaged') return;
+    if (failure?.reason !== 'damaged' && failure?.reason !== 'diverged') return;
     stop();
+    if (failure.reason === 'diverged') {
+      const remedy = 'Keep a copy of the data folder, and start this node with an empty one';
+      onFatal(new ClusterError(`The metadata of this node contradicts that of its controller. ${remedy}.`));
+      return;
+    }
     const message = `${failure.message}. The next start rebuilds it from the other nodes.`;
     const end = (): void => onFatal(new ClusterError(message, { needsOperator: false }));
     // The next start cannot see by itself that a log lacks acknowledged entries.

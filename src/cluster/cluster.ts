@@ -10,12 +10,11 @@ import {
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import type { Transport } from '../transport/index.ts';
-import { Bootstrap, refusedError } from './bootstrap.ts';
+import { Acceptance } from './acceptance.ts';
+import { Bootstrap } from './bootstrap.ts';
 import { saveClusterId } from './cluster-id.ts';
 import { type ClusterComponents, type ClusterNode, createComponents } from './cluster-node.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import type { ControllerChannel } from './controller-channel.ts';
 import { isCutOff } from './cut-off.ts';
 import { FolderCheck } from './folder-check.ts';
 import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
@@ -25,8 +24,6 @@ import { NodeCalls } from './node-calls.ts';
 import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited } from './old-copy.ts';
 
 const STARTING = 'the node is starting';
-/** How long a starting node waits until a peer accepts it, unless all peers are dead. */
-const ACCEPTANCE_MS = 1_000;
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
 const POSITION_TIMEOUT_MS = 5_000;
 const STOPPING_TIMEOUT_MS = 2_000;
@@ -152,17 +149,20 @@ export class Cluster {
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
     disposers.defer(saveRevokedFolders(metadata, node, onFatal));
-    const { reconciler, channel, watch } = components;
+    const { reconciler, watch } = components;
     // The folder may be an earlier one of this node. Only current metadata says which of its replicas count as lost.
     const isDoubted = opened.isRebuilt !== true && this.#hasMetadata && (await watch.isRemoved());
-    if (opened.isRebuilt === true || isDoubted) await this.#catchUp(channel);
+    if (opened.isRebuilt === true || isDoubted) await this.#catchUp(components);
     if (isDoubted) await refuseFormerFolder(this.#options, metadata);
     if (isOldCopy) await distrustOldReplicas(this.#options, metadata);
     folderCheck?.start();
     const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {
-      await this.#checkAcceptance(transport);
-      await this.#catchUp(channel);
+      const acceptance = new Acceptance(this.#options, transport, metadata);
+      if (disposers.disposed) acceptance.close();
+      else disposers.defer(() => acceptance.close());
+      await acceptance.start();
+      await this.#catchUp(components);
     }
     await replicasOpen;
     await rejoinIfAwaited(this.#options, metadata);
@@ -238,28 +238,8 @@ export class Cluster {
     this.#disposers.dispose();
   }
 
-  /**
-   * Throws ClusterError if the other nodes refuse this one. Its data may belong to another cluster, and nobody would
-   * notice if this node served it.
-   */
-  async #checkAcceptance(transport: Transport): Promise<void> {
-    const { node, peers, clock } = this.#options;
-    const { nodeId } = node.record;
-    const others = [...peers.keys()].filter((peer) => peer !== nodeId);
-    const untilMs = clock.monotonicMs() + ACCEPTANCE_MS;
-    for (;;) {
-      const statuses = others.map((peer) => transport.peer(peer));
-      const refused = statuses.find(({ state }) => state === 'refused');
-      const isOver = clock.monotonicMs() >= untilMs;
-      if (this.#disposers.disposed || statuses.some(({ state }) => state === 'up')) return;
-      if (refused !== undefined && isOver) throw refusedError(nodeId, refused.reason);
-      if (isOver || statuses.every(({ state }) => state === 'dead')) return;
-      await nextEvent(clock, untilMs - clock.monotonicMs(), (done) => transport.onPeer(done));
-    }
-  }
-
   /** Waits until this node has applied everything that the controller has applied. */
-  async #catchUp(channel: ControllerChannel): Promise<void> {
+  async #catchUp({ channel, watch }: ClusterComponents): Promise<void> {
     const { logger } = this.#options;
     for (;;) {
       if (this.#disposers.disposed) throw stoppedError();
@@ -270,6 +250,8 @@ export class Cluster {
         if (!(error instanceof ApiError)) throw error;
         this.#waitingFor = `waiting for the controller of the cluster: ${error.message}`;
         logger.info({}, this.#waitingFor);
+        // Rejects if no controller will ever send to this log.
+        await watch.isRemoved();
       }
     }
   }

@@ -33,6 +33,7 @@ interface KnownGroup {
   readonly learners: readonly NodeId[];
   readonly joint: boolean;
   readonly target: readonly NodeId[] | undefined;
+  readonly epoch: number;
   /** End offset of the metadata that the leader had applied. */
   readonly appliedEnd: number;
 }
@@ -105,12 +106,12 @@ export class LeaderReportHandler implements ControllerTask {
       news.set(topicId, ofTopic);
       ofTopic.push(leader);
     };
-    for (const [topicId, partition, leaderEpoch, isr, voters, learners, joint, target] of reports) {
+    for (const [topicId, partition, leaderEpoch, isr, voters, learners, joint, target, epoch = 0] of reports) {
       const image = state.topicById(topicId)?.partitions[partition];
       const key = groupKey(topicId, partition);
       const known = this.#groups.get(key);
       if (image === undefined || leaderEpoch < image.leaderEpoch || leaderEpoch < (known?.leaderEpoch ?? 0)) continue;
-      this.#groups.set(key, { leaderEpoch, isr, voters, learners, joint, target, appliedEnd });
+      this.#groups.set(key, { leaderEpoch, isr, voters, learners, joint, target, epoch, appliedEnd });
       // An earlier report with another ISR may still be on its way into the metadata. So a changed ISR is always
       // written.
       const isKnownIsr = known === undefined || sameOrder(known.isr, isr);
@@ -208,6 +209,8 @@ export class LeaderReportHandler implements ControllerTask {
 function nextStep(id: Uuid, partition: number, assignment: Assignment, group: KnownGroup): MetadataEvent | undefined {
   const { target, lost } = assignment;
   if ((target === undefined && lost.length === 0) || group.joint || group.learners.length > 0) return undefined;
+  // An older membership proves nothing: a leader may still change it towards an earlier target.
+  if (group.epoch < (assignment.epoch ?? 0)) return undefined;
   const wanted = wantedMembers(assignment);
   if (wanted === undefined || !sameSet(wanted, group.target ?? wanted)) return undefined;
   const standIns = without(standInsOf(assignment), wanted);

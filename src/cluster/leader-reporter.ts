@@ -167,8 +167,8 @@ function leaderlessReport({ topicId, partition, status }: Partition): Leaderless
 /** A membership that is not stored yet is reported as still changing. */
 function report({ topicId, partition, status }: Partition, isStored: boolean): LeaderReport {
   const { leaderEpoch, isr, membership, target } = status;
-  const { voters, votersOutgoing, learners, learnersNext } = membership;
+  const { voters, votersOutgoing, learners, learnersNext, epoch = 0 } = membership;
   const all = [...new Set([...voters, ...votersOutgoing])];
   const learning = [...learners, ...learnersNext];
-  return [topicId, partition, leaderEpoch, isr, all, learning, votersOutgoing.length > 0 || !isStored, target];
+  return [topicId, partition, leaderEpoch, isr, all, learning, votersOutgoing.length > 0 || !isStored, target, epoch];
 }

@@ -14,6 +14,8 @@ export type LeaderReport = readonly [
   joint: boolean,
   /** The members that the leader is changing its group to. Missing in reports of release 0.1. */
   target?: readonly NodeId[],
+  /** The epoch of the assignment that the group has committed. Missing in reports before release 0.5. */
+  epoch?: number,
 ];
 
 /** The reports that a node sends to the controller in one call. */

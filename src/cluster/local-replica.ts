@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import { epochBefore, type RemoteHead } from '../log/index.ts';
 import {
   type Assignment,
@@ -8,8 +9,8 @@ import {
   standInsOf,
   wantedMembers,
 } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
-import type { Partition } from '../replication/index.ts';
+import type { ReplicaId } from '../raft/index.ts';
+import type { MembershipTarget, Partition } from '../replication/index.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
 export interface LocalReplicaEvents {
@@ -28,12 +29,19 @@ export interface LocalReplicaEvents {
   readonly onReleased: (partition: Partition) => void;
 }
 
-/** The target with which a replica was opened. */
+/** The members that the group of a partition should have; undefined if all its replicas are lost. */
+export function targetOf(assignment: Assignment): MembershipTarget | undefined {
+  const voters = wantedMembers(assignment);
+  if (voters === undefined) return undefined;
+  const { replicaIds, epoch } = assignment;
+  const replicationFactor = replicationFactorOf(assignment);
+  return { voters, learners: NO_ITEMS, replicationFactor, standIns: standInsOf(assignment), replicaIds, epoch };
+}
+
+/** What the metadata said when a replica was opened. */
 export interface ReplicaTarget {
-  /** The members that its group should have. */
-  readonly members: readonly NodeId[];
-  readonly standIns: readonly NodeId[];
-  readonly replicationFactor: number;
+  readonly target: MembershipTarget;
+  readonly replicaId: ReplicaId;
   /** Whether the replica has initial voters, so that it may start its group. */
   readonly mayStartGroup: boolean;
   /** See NewTopic.firstHeads. */
@@ -44,13 +52,12 @@ export interface ReplicaTarget {
 export class LocalReplica {
   readonly partition: Partition;
   readonly mayStartGroup: boolean;
+  readonly replicaId: ReplicaId;
   /** Changes when the partition is restarted empty. */
   readonly formerEpoch: number;
   readonly #events: LocalReplicaEvents;
   readonly #stopWatching: () => void;
-  #members: readonly NodeId[];
-  #standIns: readonly NodeId[];
-  #replicationFactor: number;
+  #target: MembershipTarget;
   /** `reported`: the controller is being told. `released`: the group has given up this replica. */
   #damage: 'none' | 'reported' | 'released' = 'none';
 
@@ -58,12 +65,15 @@ export class LocalReplica {
     this.partition = partition;
     this.mayStartGroup = target.mayStartGroup;
     this.formerEpoch = epochBefore(target.firstHead);
-    this.#members = target.members;
-    this.#standIns = target.standIns;
-    this.#replicationFactor = target.replicationFactor;
+    this.replicaId = target.replicaId;
+    this.#target = target.target;
     this.#events = events;
     this.#stopWatching = this.#watch();
     this.#checkDamage();
+  }
+
+  get isDamaged(): boolean {
+    return this.#damage !== 'none';
   }
 
   /** Whether the log is damaged and the group has given it up, so that an empty one may replace it. */
@@ -73,17 +83,10 @@ export class LocalReplica {
 
   /** Tells the group which members it should have, if that has changed. */
   retarget(assignment: Assignment, opener: ReplicaOpener): void {
-    const members = wantedMembers(assignment);
-    const replicationFactor = replicationFactorOf(assignment);
-    const standIns = standInsOf(assignment);
-    if (members === undefined) return;
-    const isSame = sameOrder(members, this.#members) && sameOrder(standIns, this.#standIns);
-    if (isSame && replicationFactor === this.#replicationFactor) return;
-    this.#members = members;
-    this.#standIns = standIns;
-    this.#replicationFactor = replicationFactor;
-    const { topic, partition } = this.partition;
-    opener.setTarget(topic, partition, { voters: members, learners: [], replicationFactor, standIns });
+    const target = targetOf(assignment);
+    if (target === undefined || isSameTarget(target, this.#target)) return;
+    this.#target = target;
+    opener.setTarget(this.partition.topic, this.partition.partition, target);
   }
 
   close(): void {
@@ -122,4 +125,9 @@ export class LocalReplica {
 export function leaderStateOf({ partition, status }: Partition): LeaderState {
   const { leaderId, leaderEpoch, isr } = status;
   return { partition, leaderId, leaderEpoch, isr };
+}
+
+function isSameTarget(a: MembershipTarget, b: MembershipTarget): boolean {
+  const hasSameNodes = sameOrder(a.voters, b.voters) && sameOrder(a.standIns ?? NO_ITEMS, b.standIns ?? NO_ITEMS);
+  return hasSameNodes && a.replicationFactor === b.replicationFactor && a.epoch === b.epoch;
 }

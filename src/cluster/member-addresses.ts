@@ -3,6 +3,7 @@ import type { Metadata } from '../metadata/index.ts';
 import { ApiError } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import { type PeerAddress, RpcError, type Transport } from '../transport/index.ts';
+import { hasOneNode } from './acceptance.ts';
 import type { ControllerElection } from './controller-election.ts';
 import type { NodeCalls } from './node-calls.ts';
 
@@ -64,7 +65,9 @@ export class MemberAddresses {
 
   #known(): Map<NodeId, PeerAddress> {
     const members = this.#members();
-    return members.size === 0 ? new Map(this.#options.peers) : members;
+    const { peers, metadata } = this.#options;
+    // Only the configured peers can tell a cluster of one node that it is in the wrong place; see Acceptance.
+    return members.size === 0 || hasOneNode(metadata.state) ? new Map([...peers, ...members]) : members;
   }
 
   #members(): Map<NodeId, PeerAddress> {

@@ -8,15 +8,16 @@ import {
   isFolderAwaited,
   METADATA_TOPIC_ID,
   nextEvent,
+  SAFETY_LEVEL,
   unsupportedLevel,
   without,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { type NodeId, replicaIdOf } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { Transport } from '../transport/index.ts';
 import { otherFolderText } from './folder-check.ts';
-import type { JoinRequest, Registration, RegistrationRequest } from './member-requests.ts';
+import type { JoinRequest, JoinResponse, Registration, RegistrationRequest } from './member-requests.ts';
 import { isIn, METADATA_VOTERS_MAX, mayVote } from './metadata-voters.ts';
 import { lostPartitions } from './partition-restart.ts';
 
@@ -45,10 +46,10 @@ export class MemberController {
   }
 
   /**
-   * Makes a node a member, fenced until it registers. Resolves when the node may open `__meta` with an empty log.
-   * Rejects with ApiError.
+   * Makes a node a member, fenced until it registers. Resolves when the node may open `__meta` with an empty log
+   * of the returned id. Rejects with ApiError.
    */
-  async join(request: JoinRequest): Promise<void> {
+  async join(request: JoinRequest): Promise<JoinResponse> {
     const { nodeId, directoryId, raftHost, raftPort, owner } = request;
     await this.#queue.run('members', async () => {
       const { metadata, logger } = this.#options;
@@ -63,19 +64,28 @@ export class MemberController {
           fenced: true,
           ...(owner === undefined ? {} : { owner }),
         } as const;
-        await metadata.propose([{ kind: 'broker-registered', nodeId, directoryId, raftHost, raftPort, ...joined }]);
+        await metadata.propose([
+          { kind: 'broker-registered', nodeId, directoryId, raftHost, raftPort, ...joined },
+          ...this.#nextReplica(nodeId),
+        ]);
       } else if (member.directoryId !== directoryId) await this.#replace(member, request);
     });
     // Not queued, so that other requests do not wait for a membership change of the group.
     await this.#waitUntilLostLeft();
-    await this.#queue.run('members', async () => {
+    return this.#queue.run('members', async () => {
+      const { state } = this.#options.metadata;
+      // Another folder has joined meanwhile, and the id belongs to that one.
+      if (state.members.get(nodeId)?.directoryId !== directoryId) {
+        throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `The data folder of node ${nodeId} has changed again.`);
+      }
       await this.#forgetLost();
       await this.#addToMetadata(nodeId);
+      return { replicaId: this.#replicaIdOf(nodeId) };
     });
   }
 
   /** Like `join`, for a member whose log of `__meta` is damaged: the group removes it first. */
-  async rejoin(request: JoinRequest): Promise<void> {
+  async rejoin(request: JoinRequest): Promise<JoinResponse> {
     const { nodeId, directoryId } = request;
     await this.#queue.run('members', async () => {
       const { metadata, logger } = this.#options;
@@ -83,9 +93,12 @@ export class MemberController {
       if (members.get(nodeId)?.directoryId !== directoryId || metadataMembers.lost.includes(nodeId)) return;
       if (featureLevel < DAMAGED_REPLICAS_LEVEL) throw damagedReplicasUnsupported();
       logger.warn({ nodeId }, `the metadata log of node ${nodeId} is damaged: it is rebuilt from the others`);
-      await metadata.propose([{ kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId }]);
+      await metadata.propose([
+        { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId },
+        ...this.#nextReplica(nodeId),
+      ]);
     });
-    await this.join(request);
+    return this.join(request);
   }
 
   /** Registers a member that serves clients. Writes nothing if nothing has changed. Rejects with ApiError. */
@@ -240,6 +253,7 @@ export class MemberController {
     await metadata.propose([
       { kind: 'broker-registered', nodeId, host, port, rack, raftHost, raftPort, fenced: true },
       { kind: 'broker-replaced', nodeId, directoryId },
+      ...this.#nextReplica(nodeId),
       ...changeFolder(metadata.state, nodeId, directoryId),
     ]);
     const lost = lostPartitions(metadata.state);
@@ -248,6 +262,17 @@ export class MemberController {
       { nodeId },
       `all replicas of ${lost.length} partition(s) are lost, among them ${lost.slice(0, 5).join(', ')}. They stay offline until you restart the node with its former data folder, or give up their records with: chronik cluster restart-partition`,
     );
+  }
+
+  #replicaIdOf(nodeId: NodeId): number {
+    return replicaIdOf({ replicaIds: this.#options.metadata.state.metadataReplicaIds }, nodeId);
+  }
+
+  /** The event that gives the node's next log of `__meta` an id of its own. */
+  #nextReplica(nodeId: NodeId): readonly MetadataEvent[] {
+    const present = this.#replicaIdOf(nodeId);
+    if (present === 0 && this.#options.metadata.featureLevel < SAFETY_LEVEL) return [];
+    return [{ kind: 'metadata-replica', nodeId, replicaId: present + 1 }];
   }
 
   /** Waits until the nodes that lost their data have left the group of `__meta`. Rejects after `LEAVE_TIMEOUT_MS`. */

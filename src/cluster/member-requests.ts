@@ -1,7 +1,7 @@
 import type { Uuid } from '../base/index.ts';
 import type { ApiError } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, ReplicaId } from '../raft/index.ts';
 
 /** A node without metadata asks to become a member, or to be added to the group of `__meta` again. */
 export interface JoinRequest {
@@ -15,6 +15,9 @@ export interface JoinRequest {
   readonly featureLevelMin?: number;
   readonly featureLevelMax?: number;
 }
+
+/** The response to a JoinRequest; null from releases before 0.5. */
+export type JoinResponse = { readonly replicaId: ReplicaId } | null;
 
 /** A member announces the address at which it serves clients. */
 export interface Registration {

@@ -1,8 +1,8 @@
 import type { Clock, Timer, Uuid } from '../base/index.ts';
 import type { LiveConfig } from '../config/index.ts';
 import type { Metadata } from '../metadata/index.ts';
-import { ApiError, ClusterError } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { ApiError, ClusterError, isFolderAwaited } from '../metadata/index.ts';
+import type { NodeId, ReplicaId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { RpcError, type Transport } from '../transport/index.ts';
 import type { ControllerElection } from './controller-election.ts';
@@ -27,11 +27,18 @@ export interface MembershipWatchOptions {
   /** Undefined on a standalone node, which has no other nodes to ask. */
   readonly transport: Transport | undefined;
   readonly clock: Clock;
+  /** Rejects with ClusterError if this node's log of `__meta` is not the one that the cluster knows. */
+  readonly checkReplica: (known: Membership | undefined) => Promise<void>;
   readonly onFatal: (error: Error) => void;
 }
 
-interface Membership {
+/** What another node knows of this one and its data folder. */
+export interface Membership {
   readonly isMember: boolean;
+  /** The id that its log of `__meta` should have. This field and the next are missing before release 0.5. */
+  readonly replicaId?: ReplicaId;
+  /** See `isFolderAwaited`. */
+  readonly isAwaited?: boolean;
   /** End offset of the metadata that the responding node has applied. */
   readonly end: number;
 }
@@ -50,8 +57,10 @@ export class MembershipWatch {
     this.#options = options;
     const { calls, metadata } = options;
     calls.serve('cluster.membership', ({ nodeId, directoryId }: { nodeId: NodeId; directoryId: Uuid }): Membership => {
-      const member = metadata.state.members.get(nodeId);
-      return { isMember: member !== undefined && member.directoryId === directoryId, end: metadata.appliedEnd };
+      const { state, appliedEnd: end } = metadata;
+      const isMember = state.members.get(nodeId)?.directoryId === directoryId;
+      const isAwaited = !isMember && isFolderAwaited(state, nodeId, directoryId);
+      return { isMember, replicaId: state.metadataReplicaIds[nodeId] ?? 0, isAwaited, end };
     });
   }
 
@@ -59,7 +68,7 @@ export class MembershipWatch {
     const { clock, config } = this.#options;
     // Longer than several elections take.
     const everyMs = 2 * config.number('broker.session.timeout.ms');
-    this.#timer = clock.setTimer(everyMs, () => void this.#check());
+    this.#timer = clock.setTimer(everyMs, () => void this.#check().catch(this.#options.onFatal));
   }
 
   close(): void {
@@ -67,7 +76,7 @@ export class MembershipWatch {
     this.#timer?.cancel();
   }
 
-  /** Asks the other nodes whether this one was removed, since its own metadata may never contain that. */
+  /** Asks the other nodes whether this one was removed, since its own metadata may never contain that. Rejects as `checkReplica`. */
   async isRemoved(): Promise<boolean> {
     const { metadata, partition, transport, nodeId, peers } = this.#options;
     const others = new Set([...metadata.state.members.keys(), ...peers]);
@@ -75,6 +84,7 @@ export class MembershipWatch {
     const up = [...others].filter((id) => transport?.peer(id).state === 'up');
     const answers = await Promise.all(up.map((id) => this.#ask(id)));
     const newest = answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
+    await this.#options.checkReplica(newest);
     // After a start, this node may not know how much of its log is committed. A node that has applied less than this
     // log contains may not know yet that this node joined.
     return newest?.isMember === false && newest.end > partition.status.logEndOffset;

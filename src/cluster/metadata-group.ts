@@ -1,6 +1,6 @@
 import type { Metadata } from '../metadata/index.ts';
 import { METADATA_TOPIC, sameOrder, without } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, ReplicaIds } from '../raft/index.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
@@ -13,7 +13,7 @@ export class MetadataGroup implements ControllerTask {
   readonly #opener: ReplicaOpener;
   readonly #nodeId: NodeId;
   #stopListening: (() => void) | undefined;
-  #last: readonly [voters: readonly NodeId[], learners: readonly NodeId[]] = [[], []];
+  #last: readonly [voters: readonly NodeId[], learners: readonly NodeId[], ids?: ReplicaIds] = [[], []];
 
   constructor(metadata: Metadata, opener: ReplicaOpener, nodeId: NodeId) {
     this.#metadata = metadata;
@@ -42,8 +42,9 @@ export class MetadataGroup implements ControllerTask {
   }
 
   #set(voters: readonly NodeId[], learners: readonly NodeId[]): void {
-    if (sameOrder(voters, this.#last[0]) && sameOrder(learners, this.#last[1])) return;
-    this.#last = [voters, learners];
-    this.#opener.setTarget(METADATA_TOPIC, 0, { voters, learners, replicationFactor: voters.length });
+    const replicaIds = this.#metadata.state.metadataReplicaIds;
+    if (sameOrder(voters, this.#last[0]) && sameOrder(learners, this.#last[1]) && replicaIds === this.#last[2]) return;
+    this.#last = [voters, learners, replicaIds];
+    this.#opener.setTarget(METADATA_TOPIC, 0, { voters, learners, replicationFactor: voters.length, replicaIds });
   }
 }

@@ -58,10 +58,10 @@ export async function openMetadata(options: MetadataOpenerOptions): Promise<Open
     const { topic, partition } = METADATA_ID;
     logger.error({ topic, partition }, `${error.message}. It is rebuilt from the other nodes.`);
   }
-  await bootstrap.rejoin();
+  const replicaId = await bootstrap.rejoin();
   await options.onOldCopyAccepted?.();
   const settings = metadataTopicSettings(config);
-  await replicas.rebuild(METADATA_ID, settings);
+  await replicas.rebuild(METADATA_ID, settings, replicaId);
   return { ...(await readMetadata(await replicas.open(METADATA_ID, settings, [], []), options)), isRebuilt: true };
 }
 
@@ -80,7 +80,10 @@ async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
   if (hasMetadata) return replicas.open(METADATA_ID, settings, [], []);
   if (bootstrap === undefined) return replicas.open(METADATA_ID, settings, [nodeId], [nodeId]);
   const result = await bootstrap.run();
-  const voters = result.kind === 'joined' ? [] : initialVoters(result.members.map((member) => member.nodeId));
+  if (result.kind === 'joined') {
+    return replicas.open(METADATA_ID, settings, [], [], { replicaIds: { [nodeId]: result.replicaId } });
+  }
+  const voters = initialVoters(result.members.map((member) => member.nodeId));
   // A learner receives its log from the voters.
   const members = voters.includes(nodeId) ? voters : [];
   return replicas.open(METADATA_ID, settings, members, members);

@@ -1,10 +1,11 @@
 import { listed } from '../base/index.ts';
 import { logKey } from '../log/index.ts';
 import { ClusterError, isFolderAwaited, METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { type NodeId, replicaIdOf } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { otherFolderText } from './folder-check.ts';
+import type { Membership } from './membership-watch.ts';
 import { METADATA_ID } from './metadata-opener.ts';
 
 /**
@@ -24,9 +25,11 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
   }
   for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
     for (const { partition } of partitions) {
-      const holders = metadata.state.assignment(topicId, partition)?.holders ?? [];
+      const assignment = metadata.state.assignment(topicId, partition)!;
+      const { holders } = assignment;
       if (!holders.includes(nodeId)) continue;
-      const log = await logs.open({ topic: name, topicId, partition }, config.topicSettings(configs));
+      const replicaId = replicaIdOf(assignment, nodeId);
+      const log = await logs.open({ topic: name, topicId, partition }, config.topicSettings(configs), replicaId);
       const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
       if (holders.length > 2 || !hasSameMembers)
         log.distrust(`${name}-${partition} is from an old copy of the data folder`);
@@ -43,10 +46,29 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
  * Throws ClusterError if the node has had another folder meanwhile, but partitions wait for this one. Its next start then
  * joins as an old copy does, and the controller takes the folder back. `metadata` must be current.
  */
-export async function rejoinIfAwaited({ node, logs }: ClusterOptions, metadata: Metadata): Promise<void> {
-  const { nodeId, directoryId } = node.record;
-  if (!isFolderAwaited(metadata.state, nodeId, directoryId)) return;
-  const message = `Node ${nodeId} ran with another data folder meanwhile`;
+export async function rejoinIfAwaited(options: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { nodeId, directoryId } = options.node.record;
+  if (isFolderAwaited(metadata.state, nodeId, directoryId))
+    await rejoinAtNextStart(options, ranWithOtherFolder(nodeId));
+}
+
+/**
+ * Throws ClusterError if the cluster has given this node a later log of `__meta` than the one in its folder. That one
+ * receives nothing any more, so only the other nodes can tell.
+ */
+export async function refuseReplacedMetadata(options: ClusterOptions, known: Membership | undefined): Promise<void> {
+  const { nodeId } = options.node.record;
+  if (known === undefined || (known.replicaId ?? 0) <= options.logs.logs.get(logKey(METADATA_ID))!.replicaId) return;
+  if (known.isMember) await rejoinAtNextStart(options, `The cluster has replaced the metadata log of node ${nodeId}`);
+  if (known.isAwaited === true) await rejoinAtNextStart(options, ranWithOtherFolder(nodeId));
+  throw new ClusterError(otherFolderText(nodeId));
+}
+
+function ranWithOtherFolder(nodeId: NodeId): string {
+  return `Node ${nodeId} ran with another data folder meanwhile`;
+}
+
+async function rejoinAtNextStart({ logs }: ClusterOptions, message: string): Promise<never> {
   logs.logs.get(logKey(METADATA_ID))!.distrust(message);
   await logs.checkpoint();
   throw new ClusterError(`${message}. The next start takes this one back.`, { needsOperator: false });

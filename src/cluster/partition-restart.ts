@@ -6,7 +6,7 @@ import {
   OPERATIONS_LEVEL,
   rememberFactors,
   type TopicPartition,
-  wantedMembers,
+  without,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { FORCED_TERM_STEP } from '../raft/index.ts';
@@ -51,6 +51,6 @@ export function planRestart({ topic, partition, offset }: RestartRequest, state:
 /** Names of the partitions whose replicas have all lost their data. */
 export function lostPartitions(state: MetadataState): readonly string[] {
   return [...state.unsettled()]
-    .filter(({ assignment }) => wantedMembers(assignment) === undefined)
+    .filter(({ assignment: { replicas, target = [], lost } }) => without([...replicas, ...target], lost).length === 0)
     .map(({ topic, partition }) => `${topic.name}-${partition}`);
 }

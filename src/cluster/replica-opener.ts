@@ -1,6 +1,6 @@
 import type { TopicSettings } from '../config/index.ts';
 import type { LogId } from '../log/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, ReplicaId } from '../raft/index.ts';
 import type { MembershipTarget, OpenDetails, Partition } from '../replication/index.ts';
 
 /** Opens and deletes the replicas of this node; implemented by the replica manager. */
@@ -18,7 +18,7 @@ export interface ReplicaOpener {
   /** Stops taking part in the group at once. The log stays. */
   retire(id: LogId): void;
   /** Like `retire`, and replaces the damaged log with an empty one. See ReplicaManager.rebuild. */
-  rebuild(id: LogId, settings: TopicSettings): Promise<void>;
+  rebuild(id: LogId, settings: TopicSettings, replicaId: ReplicaId): Promise<void>;
   /** Like `retire`, and deletes the log. */
   delete(id: LogId): Promise<void>;
   updateSettings(topic: string, settings: TopicSettings): void;

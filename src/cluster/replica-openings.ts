@@ -66,10 +66,14 @@ export class ReplicaOpenings {
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
     const { opener, logger } = this.#options;
-    const { partition, members, initialVoters } = replica;
+    const { partition, target, initialVoters, firstHead, leaderEpoch } = replica;
     const id: LogId = { topic, topicId, partition };
     try {
-      const opened = await opener.open(id, settings, members, initialVoters, replica);
+      const opened = await opener.open(id, settings, target.voters, initialVoters, {
+        ...target,
+        firstHead,
+        leaderEpoch,
+      });
       if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];
     } catch (error) {

@@ -8,14 +8,11 @@ import {
   METADATA_TOPIC,
   type Metadata,
   type MetadataChange,
-  replicationFactorOf,
-  standInsOf,
   type TopicImage,
-  wantedMembers,
 } from '../metadata/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { type NodeId, type ReplicaId, replicaIdOf } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
-import { LocalReplica, type LocalReplicaEvents, leaderStateOf } from './local-replica.ts';
+import { LocalReplica, type LocalReplicaEvents, leaderStateOf, targetOf } from './local-replica.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 import { ReplicaOpenings, type ReplicaToOpen } from './replica-openings.ts';
 import { StrayLogs } from './stray-logs.ts';
@@ -258,9 +255,9 @@ export class ReplicaReconciler {
     const initialVoters = this.#initialVotersOf(assignment);
     return {
       partition,
-      members: wantedMembers(assignment) ?? assignment.replicas,
-      standIns: standInsOf(assignment),
-      replicationFactor: replicationFactorOf(assignment),
+      // This node holds a replica, so not all are lost.
+      target: targetOf(assignment)!,
+      replicaId: replicaIdOf(assignment, this.#options.nodeId),
       initialVoters,
       mayStartGroup: initialVoters.length > 0,
       firstHead: state.firstHead(topicId, partition),
@@ -274,30 +271,35 @@ export class ReplicaReconciler {
   }
 
   /**
-   * Closes a replica that has to be opened again, and returns whether it did. This concerns a replica that was opened
-   * with an empty log before it was known whether it may start its group, and a damaged one that its group has removed,
-   * which gets an empty log, and one from before its partition was restarted empty.
+   * Closes a replica that has to be opened again, and returns whether it did: one that the metadata has replaced by a
+   * later one, a damaged one that its group has removed, and one that was opened with an empty log before it was known
+   * whether it may start its group.
    */
   async #closedToReopen(replica: LocalReplica, assignment: Assignment, topic: TopicImage): Promise<boolean> {
-    const { metadata, nodeId } = this.#options;
+    const { metadata, nodeId, opener } = this.#options;
+    if (!holds(assignment, nodeId)) return false;
     const id = idOf(replica.partition);
-    const isHeld = holds(assignment, nodeId);
-    if (!isHeld || replica.formerEpoch === epochBefore(metadata.state.firstHead(id.topicId, id.partition))) {
-      if (replica.mustBeRebuilt && isHeld) return this.#rebuild(replica, topic);
-      if (replica.mayStartGroup || this.#initialVotersOf(assignment).length === 0) return false;
-      const { isEmpty, membership } = replica.partition.status;
-      if (!isEmpty || membership.voters.length > 0) return false;
+    const replicaId = replicaIdOf(assignment, nodeId);
+    const isRestarted = replica.formerEpoch !== epochBefore(metadata.state.firstHead(id.topicId, id.partition));
+    if (!isRestarted) {
+      if (replica.isDamaged) return replica.mustBeRebuilt && this.#rebuild(replica, topic, replicaId);
+      if (replica.replicaId === replicaId && !this.#mayStartGroupNow(replica, assignment)) return false;
     }
     this.#forget(id);
-    this.#options.opener.retire(id);
+    opener.retire(id);
     return true;
   }
 
-  async #rebuild(replica: LocalReplica, topic: TopicImage): Promise<boolean> {
+  #mayStartGroupNow({ mayStartGroup, partition }: LocalReplica, assignment: Assignment): boolean {
+    if (mayStartGroup || this.#initialVotersOf(assignment).length === 0) return false;
+    return partition.status.isEmpty && partition.status.membership.voters.length === 0;
+  }
+
+  async #rebuild(replica: LocalReplica, topic: TopicImage, replicaId: ReplicaId): Promise<boolean> {
     const { opener, config, clock, logger } = this.#options;
     const id = idOf(replica.partition);
     try {
-      await opener.rebuild(id, config.topicSettings(topic.configs));
+      await opener.rebuild(id, config.topicSettings(topic.configs), replicaId);
       this.#forget(id);
       return true;
     } catch (error) {

@@ -1,5 +1,5 @@
 import { NO_ITEMS } from '../base/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import { type NodeId, type ReplicaIds, replicaIdOf, replicaIdsField } from '../raft/index.ts';
 
 /**
  * The replicas of a partition, now and after the reassignment in progress. Immutable; each event creates a new one.
@@ -24,6 +24,10 @@ export interface Assignment {
    * `replicas` that has no log and is not in `lost` has never had one, so it creates the log with `replicas` as initial voters.
    */
   readonly hasInitialVoters: boolean;
+  /** Counts the changes that the group must follow, from feature level 8 on. Missing if 0. */
+  readonly epoch?: number;
+  /** The id of each holder's replica: the epoch in which it was assigned. Missing if all are 0. */
+  readonly replicaIds?: ReplicaIds;
 }
 
 export function newAssignment(replicas: readonly NodeId[]): Assignment {
@@ -31,13 +35,29 @@ export function newAssignment(replicas: readonly NodeId[]): Assignment {
 }
 
 /**
- * Returns the members that the group should have now: the target without lost replicas or, if that is empty, `replicas`
- * without lost ones. Undefined if all of them lost their data, so that nothing can be done.
+ * Gives `changed` the epoch after that of `from`, and new replica ids to the nodes that start with an empty log: those
+ * that did not hold a replica before, and `emptied`.
  */
-export function wantedMembers({ replicas, target, lost }: Assignment): readonly NodeId[] | undefined {
+export function withNextEpoch(from: Assignment, changed: Assignment, emptied: readonly NodeId[] = []): Assignment {
+  if (changed === from) return from;
+  const epoch = (from.epoch ?? 0) + 1;
+  const keepsLog = (node: NodeId): boolean => from.holders.includes(node) && !emptied.includes(node);
+  const { replicaIds: _, ...rest } = changed;
+  return {
+    ...rest,
+    epoch,
+    ...replicaIdsField(rest.holders, (node) => (keepsLog(node) ? replicaIdOf(from, node) : epoch)),
+  };
+}
+
+/**
+ * Returns the members that the group should have now: the target without lost replicas or, if that is empty, `replicas`
+ * or else the holders without lost ones. Undefined if all of them lost their data, so that nothing can be done.
+ */
+export function wantedMembers({ replicas, target, holders, lost }: Assignment): readonly NodeId[] | undefined {
   const wanted = target ?? replicas;
   if (lost.length === 0) return wanted;
-  return [wanted, replicas].map((nodes) => without(nodes, lost)).find((whole) => whole.length > 0);
+  return [wanted, replicas, holders].map((nodes) => without(nodes, lost)).find((whole) => whole.length > 0);
 }
 
 /**
@@ -87,7 +107,10 @@ export function isOvertaken({ target, lost }: Assignment, replicas: readonly Nod
 
 export function completed(from: Assignment, replicas: readonly NodeId[]): Assignment {
   const hasInitialVoters = from.hasInitialVoters && from.lost.length === 0 && sameSet(from.replicas, replicas);
-  return { replicas, target: undefined, holders: replicas, lost: [], hasInitialVoters };
+  const { epoch } = from;
+  const identities =
+    epoch === undefined ? {} : { epoch, ...replicaIdsField(replicas, (node) => replicaIdOf(from, node)) };
+  return { replicas, target: undefined, holders: replicas, lost: [], hasInitialVoters, ...identities };
 }
 
 /** Marks the replica of a node as lost. */

@@ -1,6 +1,6 @@
 import type { Uuid } from '../base/index.ts';
 import type { RemoteHead } from '../log/index.ts';
-import type { NodeId, Term } from '../raft/index.ts';
+import type { NodeId, ReplicaId, Term } from '../raft/index.ts';
 import type { Assignment } from './assignment.ts';
 import { ClusterError } from './cluster-error.ts';
 
@@ -54,6 +54,8 @@ export type MetadataEvent =
   | { readonly kind: 'broker-removed'; readonly nodeId: NodeId }
   /** The members that the group of `__meta` should have. */
   | { readonly kind: 'metadata-members'; readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[] }
+  /** The node starts with an empty log of `__meta`, which gets this id. From feature level 8 on. */
+  | { readonly kind: 'metadata-replica'; readonly nodeId: NodeId; readonly replicaId: ReplicaId }
   | { readonly kind: 'leaders-changed'; readonly topics: readonly LeadersOfTopic[] }
   /** Starts a reassignment of the partition to these replicas, the preferred leader first. */
   | {
@@ -75,6 +77,8 @@ export type MetadataEvent =
       readonly id: Uuid;
       readonly partition: number;
       readonly nodes: readonly NodeId[];
+      /** The nodes have their logs again instead, which keep their replica ids. */
+      readonly isBack?: boolean;
     }
   /** Gives up all replicas of a partition. It continues with a new log on this node, which begins with `head`. */
   | {
@@ -152,6 +156,7 @@ const KINDS: ReadonlySet<string> = new Set<EventKind>([
   'broker-draining',
   'broker-removed',
   'metadata-members',
+  'metadata-replica',
   'leaders-changed',
   'partition-reassigned',
   'reassignment-completed',

@@ -37,7 +37,9 @@ export function changeFolder(state: MetadataState, nodeId: NodeId, directoryId: 
     changed(nodeId, Object.fromEntries(changes)),
     ...waiting
       .filter((each) => each.directoryId === directoryId)
-      .map(({ id, partition }) => ({ kind: 'lost-replicas-left', id, partition, nodes: [nodeId] }) as const),
+      .map(
+        ({ id, partition }) => ({ kind: 'lost-replicas-left', id, partition, nodes: [nodeId], isBack: true }) as const,
+      ),
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { Uuid } from '../base/index.ts';
-import type { NodeId } from '../raft/index.ts';
+import type { NodeId, ReplicaId, ReplicaIds } from '../raft/index.ts';
 import { without } from './assignment.ts';
 import { readListeners } from './broker-endpoints.ts';
 import { type EventLoop, ownerOf } from './event-loops.ts';
@@ -41,6 +41,7 @@ export class Members {
   #serving: ReadonlyMap<NodeId, BrokerImage> = new Map();
   #fenced: ReadonlyMap<NodeId, BrokerImage> = new Map();
   #metadata = NO_MEMBERS;
+  #replicaIds: ReplicaIds = {};
 
   get all(): ReadonlyMap<NodeId, Member> {
     return this.#all;
@@ -53,6 +54,9 @@ export class Members {
   }
   get metadata(): MetadataMembers {
     return this.#metadata;
+  }
+  get replicaIds(): ReplicaIds {
+    return this.#replicaIds;
   }
 
   /** The node that a member belongs to: usually itself. */
@@ -114,10 +118,17 @@ export class Members {
     this.#metadata = { voters, learners, lost };
   }
 
+  setReplicaId(nodeId: NodeId, replicaId: ReplicaId): void {
+    this.#replicaIds = { ...this.#replicaIds, [nodeId]: replicaId };
+  }
+
   /** Returns the state as events that all members of a cluster with this feature level support. */
   *snapshot(featureLevel: number): Iterable<MetadataEvent> {
     const { voters, learners, lost } = this.#metadata;
     if (voters.length > 0) yield { kind: 'metadata-members', voters, learners };
+    for (const [node, replicaId] of Object.entries(this.#replicaIds)) {
+      yield { kind: 'metadata-replica', nodeId: Number(node), replicaId };
+    }
     for (const nodeId of lost) {
       if (featureLevel >= DAMAGED_REPLICAS_LEVEL)
         yield { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId };

@@ -3,6 +3,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import { FORCED_TERM_STEP, type NodeId } from '../raft/index.ts';
 import { sameOrder } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
+import { SAFETY_LEVEL } from './feature-level.ts';
 import type { MetadataState } from './state.ts';
 import { ApiError, type PartitionMove } from './types.ts';
 
@@ -34,8 +35,9 @@ export function planReassignment(
     return sameOrder(target, current) ? undefined : event(current);
   }
   checkReplicas(replicas, assignment.holders, state);
-  // A node that is down may have the log from before the restart, and uses it until its metadata is current.
-  const isRestarted = epochBefore(state.firstHead(topic.id, partition)) >= FORCED_TERM_STEP;
+  // A node that is down may have the log from before the restart, which only a replica id tells from its successor.
+  const isRestarted =
+    state.featureLevel < SAFETY_LEVEL && epochBefore(state.firstHead(topic.id, partition)) >= FORCED_TERM_STEP;
   const down = replicas.find((node) => state.members.get(node)!.fenced && !assignment.holders.includes(node));
   if (isRestarted && down !== undefined) {
     throw new ApiError(

@@ -1,15 +1,23 @@
 import type { Uuid } from '../base/index.ts';
 import { ResourceType } from '../config/index.ts';
 import type { RemoteHead } from '../log/index.ts';
-import type { NodeId } from '../raft/index.ts';
-import { type Assignment, completed, isOvertaken, reassigned, withDamaged, withoutLost } from './assignment.ts';
+import type { NodeId, ReplicaIds } from '../raft/index.ts';
+import {
+  type Assignment,
+  completed,
+  isOvertaken,
+  reassigned,
+  withDamaged,
+  withNextEpoch,
+  withoutLost,
+} from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
-import { OVERTAKEN_MOVES_LEVEL } from './feature-level.ts';
+import { OVERTAKEN_MOVES_LEVEL, SAFETY_LEVEL } from './feature-level.ts';
 import { FORMER_FACTOR_RESOURCE } from './former-factors.ts';
 import { type Member, Members, type MetadataMembers } from './members.ts';
 import { PLACED_RESOURCE } from './placed-by-hand.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
-import { Topics } from './topics.ts';
+import { type NextEpoch, Topics } from './topics.ts';
 import type { BrokerImage, MetadataChange, TopicImage } from './types.ts';
 
 const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
@@ -32,6 +40,9 @@ export class MetadataState {
   /** Dynamic settings of brokers and groups, by configKey. Those of topics are in their images. */
   readonly #configs = new Map<string, ReadonlyMap<string, string>>();
   readonly #topicsWithObjects = new Map<Uuid, string>();
+  /** A recovery can leave an epoch in metadata whose level is from before the upgrade. */
+  readonly #next: NextEpoch = (from, changed, emptied) =>
+    this.#featureLevel >= SAFETY_LEVEL || from.epoch !== undefined ? withNextEpoch(from, changed, emptied) : changed;
 
   get clusterId(): string {
     return this.#clusterId;
@@ -52,6 +63,10 @@ export class MetadataState {
   }
   get metadataMembers(): MetadataMembers {
     return this.#members.metadata;
+  }
+  /** The latest replica of `__meta` on each node, also on nodes that were removed. */
+  get metadataReplicaIds(): ReplicaIds {
+    return this.#members.replicaIds;
   }
   get featureLevel(): number {
     return this.#featureLevel;
@@ -153,12 +168,12 @@ export class MetadataState {
         return [
           ...BROKERS_CHANGED,
           ...this.#topics.removeLeader(event.nodeId),
-          ...this.#topics.loseReplicas(event.nodeId),
+          ...this.#topics.loseReplicas(event.nodeId, this.#next),
         ];
       case 'replica-damaged':
         if (event.id !== METADATA_TOPIC_ID) {
-          return this.#topics.assign(event.id, [event.partition], (assignment) =>
-            withDamaged(assignment, event.nodeId),
+          return this.#topics.assign(event.id, [event.partition], (from) =>
+            this.#next(from, withDamaged(from, event.nodeId)),
           );
         }
         this.#members.loseMetadata(event.nodeId);
@@ -172,10 +187,15 @@ export class MetadataState {
       case 'metadata-members':
         this.#members.setMetadata(event.voters, event.learners);
         return BROKERS_CHANGED;
+      case 'metadata-replica':
+        this.#members.setReplicaId(event.nodeId, event.replicaId);
+        return BROKERS_CHANGED;
       case 'leaders-changed':
         return event.topics.flatMap(({ id, partitions }) => this.#topics.changeLeaders(id, partitions));
       case 'partition-reassigned':
-        return this.#topics.assign(event.id, [event.partition], (assignment) => reassigned(assignment, event.replicas));
+        return this.#topics.assign(event.id, [event.partition], (from) =>
+          this.#next(from, reassigned(from, event.replicas)),
+        );
       case 'reassignment-completed':
         return this.#topics.assign(event.id, [event.partition], (assignment) => {
           const mayIgnore = this.#featureLevel >= OVERTAKEN_MOVES_LEVEL;
@@ -184,12 +204,23 @@ export class MetadataState {
             : completed(assignment, event.replicas);
         });
       case 'lost-replicas-left':
-        return this.#topics.assign(event.id, [event.partition], (assignment) => withoutLost(assignment, event.nodes));
+        return this.#topics.assign(event.id, [event.partition], (from) => {
+          const emptied = event.isBack === true ? [] : event.nodes.filter((node) => from.lost.includes(node));
+          return this.#next(from, withoutLost(from, event.nodes), emptied);
+        });
       case 'partition-restarted':
-        return this.#topics.restart(event);
+        return this.#topics.restart(event, this.#next);
       case 'partition-assignment': {
-        const { replicas, target, holders, lost, founding = false } = event;
-        const assignment = { replicas, target: target ?? undefined, holders, lost, hasInitialVoters: founding };
+        const { replicas, target, holders, lost, founding = false, epoch, replicaIds } = event;
+        const identities = { ...(epoch && { epoch }), ...(replicaIds && { replicaIds }) };
+        const assignment = {
+          replicas,
+          target: target ?? undefined,
+          holders,
+          lost,
+          hasInitialVoters: founding,
+          ...identities,
+        };
         return this.#topics.assign(event.id, [event.partition], () => assignment);
       }
       case 'feature-level':

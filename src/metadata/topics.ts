@@ -9,6 +9,7 @@ import {
   sameOrder,
   visibleReplicas,
   withLost,
+  type withNextEpoch,
 } from './assignment.ts';
 import type { LeaderTuple, MetadataEvent } from './events.ts';
 import { collisionKey } from './topic-names.ts';
@@ -16,6 +17,9 @@ import type { MetadataChange, PartitionImage, TopicImage } from './types.ts';
 
 /** Partitions in one `leaders-changed` event of a snapshot. */
 const LEADERS_PER_EVENT = 500;
+
+/** `withNextEpoch`, or nothing below its feature level. */
+export type NextEpoch = typeof withNextEpoch;
 
 /**
  * The topics with their partitions, as a part of the metadata state. Images of topics are immutable and are replaced,
@@ -157,21 +161,21 @@ export class Topics {
   }
 
   /** Marks all replicas of a node as lost. */
-  loseReplicas(nodeId: NodeId): readonly MetadataChange[] {
+  loseReplicas(nodeId: NodeId, next: NextEpoch): readonly MetadataChange[] {
     return [...this.#topics.values()].flatMap(({ id, partitions }) => {
       const numbers = partitions.map(({ partition }) => partition);
-      return this.assign(id, numbers, (assignment) => withLost(assignment, nodeId));
+      return this.assign(id, numbers, (from) => next(from, withLost(from, nodeId)));
     });
   }
 
   /** Gives a partition a new group of one replica. Ignores a partition that does not exist any more. */
-  restart(event: Extract<MetadataEvent, { kind: 'partition-restarted' }>): readonly MetadataChange[] {
+  restart(event: Extract<MetadataEvent, { kind: 'partition-restarted' }>, next: NextEpoch): readonly MetadataChange[] {
     const { id, partition, nodeId, head } = event;
     const partitions = this.byId(id)?.partitions;
     if (partitions?.[partition] === undefined) return [];
     const heads = partitions.map((_, at) => (at === partition ? head : (this.firstHead(id, at) ?? null)));
     this.#firstHeads.set(id, heads);
-    return this.assign(id, [partition], () => newAssignment([nodeId]));
+    return this.assign(id, [partition], (from) => next(from, newAssignment([nodeId]), [nodeId]));
   }
 
   /** Changes the assignments of some partitions of a topic. Ignores partitions that do not exist any more. */

@@ -429,7 +429,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
    * logged by the log itself.
    */
   #logFailure(error: LogError): void {
-    if (!this.#isFailing && error.reason !== 'damaged') {
+    if (!this.#isFailing && error.reason !== 'damaged' && error.reason !== 'diverged') {
       const { topic, partition } = this;
       this.#context.logger.error(
         { topic, partition, term: this.leaderEpoch, offset: this.log.logEndOffset, err: error },

@@ -1,6 +1,6 @@
 import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
 import type { LogId, LogManager } from '../log/index.ts';
-import type { Message, NodeId } from '../raft/index.ts';
+import type { Message, NodeId, ReplicaId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DamagedReplicas } from './damaged-replicas.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
@@ -206,8 +206,8 @@ export class ReplicaManager implements PartitionDirectory {
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
-      const { replicationFactor = replicas.length, standIns = NO_ITEMS } = details;
-      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns };
+      const { replicationFactor = replicas.length, standIns = NO_ITEMS, replicaIds, epoch } = details;
+      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns, replicaIds, epoch };
       opening = this.#opener
         .open(id, settings, target, initialVoters, details)
         .finally(() => this.#opening.delete(key));
@@ -255,13 +255,13 @@ export class ReplicaManager implements PartitionDirectory {
   }
 
   /**
-   * Rebuilds a damaged replica: replaces the log by an empty one that keeps only term and vote, so that this node does
-   * not vote twice in a term. The group must have removed the replica before. After `open`, the leader sends it
+   * Rebuilds a damaged replica: replaces the log by an empty one with a new id. That keeps term and vote, since its id
+   * is 0 again below feature level 8. The group must have removed the replica before. After `open`, the leader sends it
    * everything. Rejects with LogError.
    */
-  async rebuild(id: LogId, settings: PartitionSettings): Promise<void> {
+  async rebuild(id: LogId, settings: PartitionSettings, replicaId: ReplicaId = 0): Promise<void> {
     this.retire(id);
-    await this.#opener.replaceLog(id, settings);
+    await this.#opener.replaceLog(id, settings, replicaId);
     this.metrics.rebuilds++;
   }
 

@@ -7,7 +7,17 @@ import {
   type PartitionLog,
   type RemoteHead,
 } from '../log/index.ts';
-import { type Entry, EntryKind, type HardState, initialLog, NO_NODE, type NodeId, type Term } from '../raft/index.ts';
+import {
+  type Entry,
+  EntryKind,
+  type HardState,
+  initialLog,
+  NO_NODE,
+  type NodeId,
+  type ReplicaId,
+  replicaIdOf,
+  type Term,
+} from '../raft/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
@@ -36,11 +46,9 @@ export interface ReplicaOpenerOptions {
 }
 
 /** What the metadata knows of a partition besides its replicas. */
-export interface OpenDetails {
+export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'replicaIds' | 'epoch'> {
   /** Larger than the number of replicas while one that lost its data is left out. */
   readonly replicationFactor?: number;
-  /** See MembershipTarget. */
-  readonly standIns?: readonly NodeId[];
   /** What an object store has of the partition before a new log begins; see RemoteHead.beginAt. */
   readonly firstHead?: RemoteHead | undefined;
   /**
@@ -71,16 +79,16 @@ export class ReplicaOpener {
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
-    let log = await logs.open(id, settings);
-    if (log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead)) {
-      // The partition was restarted empty since this log was written.
-      await logs.giveUp(id, 'the partition was restarted without its records');
-      log = await logs.open(id, settings);
+    const replicaId = replicaIdOf(target, context.nodeId);
+    let log = await logs.open(id, settings, replicaId);
+    if (isSucceeded(log, replicaId, firstHead)) {
+      await logs.giveUp(id, 'the partition has a later replica on this node');
+      log = await logs.open(id, settings, replicaId);
     }
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
     // durable.
     if (log.failure === undefined && !isDurable(log)) await log.resume();
-    if (initialVoters.length > 0) await writeInitialVoters(log, initialVoters, firstHead);
+    if (initialVoters.length > 0) await writeInitialVoters(log, initialVoters, target, firstHead);
     else if (log.failure === undefined && log.lastIndex === 0 && log.hardState.term < leaderEpoch) {
       await appendDurably(log, [], { term: leaderEpoch, vote: 0, commit: 0 });
     }
@@ -111,12 +119,12 @@ export class ReplicaOpener {
   }
 
   /** See ReplicaManager.rebuild. */
-  async replaceLog(id: LogId, settings: PartitionSettings): Promise<void> {
+  async replaceLog(id: LogId, settings: PartitionSettings, replicaId: ReplicaId): Promise<void> {
     const { logs } = this.#options;
     const damaged = await logs.open(id, settings);
     const { term, vote } = damaged.hardState;
     await logs.giveUp(id, 'the replica is rebuilt from the others');
-    const log = await logs.open(id, settings);
+    const log = await logs.open(id, settings, replicaId);
     if (term > 0) await appendDurably(log, [], { term, vote, commit: 0 });
     if (damaged.failure !== undefined) logs.damage.repaired(id, damaged.failure.message);
   }
@@ -127,11 +135,27 @@ export class ReplicaOpener {
   }
 }
 
+/**
+ * Whether the metadata has given the node a later replica than this log. It does so only after the group has committed
+ * the removal of this one, or when an operator has restarted the partition empty. A damaged log may have lost its id.
+ */
+function isSucceeded(log: PartitionLog, replicaId: ReplicaId, firstHead: RemoteHead | undefined): boolean {
+  if (log.failure === undefined && log.replicaId < replicaId) return true;
+  // A restart below feature level 8 changes no id.
+  return log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead);
+}
+
 /** Writes the first members to a new log. With other voters, that is durable before they can count on this node. */
-async function writeInitialVoters(log: PartitionLog, voters: readonly NodeId[], head?: RemoteHead): Promise<void> {
+async function writeInitialVoters(
+  log: PartitionLog,
+  voters: readonly NodeId[],
+  { replicaIds }: MembershipTarget,
+  head?: RemoteHead,
+): Promise<void> {
   // All nodes must write the same entries, in whatever order the members are given.
   const { entries, hardState } = firstEntries(
     [...voters].sort((a, b) => a - b),
+    replicaIds,
     head,
   );
   if (log.failure !== undefined || log.hardState.term > hardState.term || log.lastIndex >= entries.length) return;
@@ -144,9 +168,13 @@ async function writeInitialVoters(log: PartitionLog, voters: readonly NodeId[], 
 }
 
 /** The first entries of a log. With `head`, it continues another log, whose epochs are lower than its own. */
-function firstEntries(voters: readonly NodeId[], head: RemoteHead | undefined): ReturnType<typeof initialLog> {
-  if (head === undefined) return initialLog(voters);
-  const { entries, hardState } = initialLog(voters, [], epochBefore(head) + 1);
+function firstEntries(
+  voters: readonly NodeId[],
+  replicaIds: MembershipTarget['replicaIds'],
+  head: RemoteHead | undefined,
+): ReturnType<typeof initialLog> {
+  const { entries, hardState } = initialLog(voters, [], epochBefore(head) + 1, replicaIds);
+  if (head === undefined) return { entries, hardState };
   const index = entries.length + 1;
   const entry = { index, term: hardState.term, kind: EntryKind.Remote, data: encodeRemoteHead(head) };
   return { entries: [...entries, entry], hardState: { ...hardState, commit: index } };

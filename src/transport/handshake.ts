@@ -87,6 +87,11 @@ export function identityProblem(own: NodeIdentity, peer: NodeIdentity): string |
   return undefined;
 }
 
+/** Whether this is the reason of `identityProblem` for nodes of different clusters, as all releases word it. */
+export function isOtherCluster(reason: string | undefined): boolean {
+  return reason?.includes(' belongs to cluster ') === true;
+}
+
 function asObject(value: unknown): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null)
     throw new WireError('protocol', 'a field of a Hello is missing or invalid');

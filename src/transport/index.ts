@@ -1,4 +1,5 @@
 export { createEncryptedNetwork } from './encrypted-network.ts';
+export { isOtherCluster } from './handshake.ts';
 export { defaultLimits, type TransportLimits } from './limits.ts';
 export { transportFamilies } from './metric-families.ts';
 export type { RpcCounters, RpcStatus, RpcType, TransportMetrics } from './metrics.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ResourceType } from '../../src/config/index.ts';
-import { MetadataState, type NewTopic, OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
+import { MetadataState, type NewTopic, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import { type NodeOptions, type TestNode, TestNodes } from './nodes.ts';
 
@@ -12,7 +12,7 @@ const AWAY_MS = 4_000;
 const LONG_MS = 4_000;
 const settings = { 'balancer.delay.ms': '500', 'balancer.node.away.ms': String(AWAY_MS) };
 /** The level at which the balancer's settings can be changed live. */
-const CURRENT = { featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
+const CURRENT = { featureLevel: { min: 1, max: SAFETY_LEVEL } };
 const now = { validateOnly: false };
 
 function topic(fields: Partial<NewTopic> = {}): NewTopic {
@@ -67,7 +67,7 @@ describe('the balancer', () => {
   }
 
   async function setEnabled(value: string): Promise<boolean> {
-    await nodes.until(() => nodes.controller().metadata.state.featureLevel >= OPERATIONS_LEVEL, 'the level has risen');
+    await nodes.until(() => nodes.controller().metadata.state.featureLevel >= SAFETY_LEVEL, 'the level has risen');
     const changes = new Map([['balancer.enable', value]]);
     return nodes.controller().controller.alterConfigs(ResourceType.Broker, '', changes, now);
   }
@@ -128,7 +128,7 @@ describe('the balancer', () => {
   });
 
   it('waits while the feature level is below that of a node', async () => {
-    await threeWith(topic());
+    await threeWith(topic(), { featureLevel: { min: 1, max: 1 } });
     await join({ featureLevel: { min: 1, max: 2 } });
     await nodes.sleep(LONG_MS);
     assert.equal(held(4), 0);

@@ -52,10 +52,7 @@ describe('bootstrap of a cluster', () => {
     const other = await start(3, { members: [3], foundAlone: true });
     await other.kill();
     await nodes.found([1, 2]);
-    await refused(
-      () => start(3, { members: THREE }),
-      /refuse node 3: node 1 belongs to another cluster|refuse node 3: node 2/,
-    );
+    await refused(() => start(3, { members: THREE }), /refuse node 3: node 3 belongs to cluster/);
   });
 
   it('a node does not start on the data folder of another node', async () => {

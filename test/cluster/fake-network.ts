@@ -1,5 +1,6 @@
 import type { Clock } from '../../src/base/index.ts';
 import type { Message } from '../../src/raft/index.ts';
+import { identityProblem } from '../../src/transport/handshake.ts';
 import {
   type CallHandler,
   type GroupId,
@@ -75,12 +76,11 @@ export class FakeNetwork {
     if (this.#cuts.has(link(from, to))) return { state: 'silent' };
     if (source === undefined || node === undefined) return { state: 'dead' };
     const [mine, theirs] = [source.identified, node.identified];
-    const ids = [mine.identity().clusterId, theirs.identity().clusterId];
-    const differ = ids[0] !== '' && ids[1] !== '' && ids[0] !== ids[1];
     const unknown: PeerStatus = { state: 'connecting', lastHeardMs: 0, identity: undefined, reason: undefined };
-    const reason = differ
-      ? `node ${to} belongs to another cluster`
-      : (mine.admit(theirs.identity(), unknown) ?? theirs.admit(mine.identity(), unknown));
+    const reason =
+      identityProblem(mine.identity(), theirs.identity()) ??
+      mine.admit(theirs.identity(), unknown) ??
+      theirs.admit(mine.identity(), unknown);
     return reason === undefined ? { state: 'up', node } : { state: 'refused', reason };
   }
 

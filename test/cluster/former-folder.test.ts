@@ -2,99 +2,101 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { TestNodes } from './nodes.ts';
 
-const OPTIONS = { members: [1, 2, 3], featureLevel: { min: 1, max: 7 } };
+const OPTIONS = { members: [1, 2, 3] };
 const TOPICS = { one: [3], two: [3, 1], three: [3, 1, 2] };
 
-describe('a node that has started with an empty folder by mistake', () => {
-  let nodes: TestNodes;
-  beforeEach(async () => {
-    nodes = new TestNodes();
-    await nodes.found(OPTIONS.members, OPTIONS);
-    for (const [name, replicas] of Object.entries(TOPICS)) {
-      await nodes.createTopic(name, replicas);
-      await nodes.write(name, 20, 10);
+for (const level of [7, 8])
+  describe(`a node that has started with an empty folder by mistake, at level ${level}`, () => {
+    const OPTIONS = { members: [1, 2, 3], featureLevel: { min: 1, max: level } };
+    let nodes: TestNodes;
+    beforeEach(async () => {
+      nodes = new TestNodes();
+      await nodes.found(OPTIONS.members, OPTIONS);
+      for (const [name, replicas] of Object.entries(TOPICS)) {
+        await nodes.createTopic(name, replicas);
+        await nodes.write(name, 20, 10);
+      }
+      await nodes.sleep(500);
+      await startWithFolder(4);
+      await nodes.write('three', 1, 10);
+    });
+    afterEach(() => nodes.close());
+
+    /** Starts node 3 with the disk of that machine, and again if it announces that the next start repairs it. */
+    async function startWithFolder(machine: number): Promise<void> {
+      await nodes.nodes.get(3)!.kill();
+      await nodes.sleep(100);
+      nodes.lendFolder(machine, 3);
+      for (let starts = 1; ; starts++) {
+        const node = await nodes.open(3, OPTIONS);
+        void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
+        const endMs = nodes.nowMs + 3_000;
+        await nodes.until(() => node.fatal.length > 0 || nodes.nowMs > endMs, 'the node has settled');
+        if (node.fatal.length === 0) return;
+        assert.match(node.fatal[0]!.message, /The next start/);
+        assert.equal(starts, 1);
+        await node.kill();
+      }
     }
-    await nodes.sleep(500);
-    await startWithFolder(4);
-    await nodes.write('three', 1, 10);
-  });
-  afterEach(() => nodes.close());
 
-  /** Starts node 3 with the disk of that machine, and again if it announces that the next start repairs it. */
-  async function startWithFolder(machine: number): Promise<void> {
-    await nodes.nodes.get(3)!.kill();
-    await nodes.sleep(100);
-    nodes.lendFolder(machine, 3);
-    for (let starts = 1; ; starts++) {
-      const node = await nodes.open(3, OPTIONS);
-      void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
-      const endMs = nodes.nowMs + 3_000;
-      await nodes.until(() => node.fatal.length > 0 || nodes.nowMs > endMs, 'the node has settled');
-      if (node.fatal.length === 0) return;
-      assert.match(node.fatal[0]!.message, /The next start/);
-      assert.equal(starts, 1);
-      await node.kill();
+    async function assertWhole(ends: Record<string, number>): Promise<void> {
+      const { state } = nodes.controller().metadata;
+      for (const [name, end] of Object.entries(ends)) {
+        const size = TOPICS[name as keyof typeof TOPICS].length;
+        await nodes.until(() => nodes.leader(name)?.status.isr.length === size, `${name} is in sync`);
+        assert.deepEqual(state.assignment(state.topic(name)!.id, 0)!.lost, []);
+        await nodes.until(
+          () => nodes.nodes.get(3)!.partition(name, 0)!.status.highWatermark === end,
+          `node 3 has ${name}`,
+        );
+      }
     }
-  }
 
-  async function assertWhole(ends: Record<string, number>): Promise<void> {
-    const { state } = nodes.controller().metadata;
-    for (const [name, end] of Object.entries(ends)) {
-      const size = TOPICS[name as keyof typeof TOPICS].length;
-      await nodes.until(() => nodes.leader(name)?.status.isr.length === size, `${name} is in sync`);
-      assert.deepEqual(state.assignment(state.topic(name)!.id, 0)!.lost, []);
-      await nodes.until(
-        () => nodes.nodes.get(3)!.partition(name, 0)!.status.highWatermark === end,
-        `node 3 has ${name}`,
-      );
-    }
-  }
+    it('gets its partitions back with the right folder, also after a restart', async () => {
+      assert.equal(nodes.leader('one'), undefined);
+      await startWithFolder(3);
+      await nodes.write('one', 1, 10);
+      await startWithFolder(3);
+      await assertWhole({ one: 21, two: 20, three: 21 });
+    });
 
-  it('gets its partitions back with the right folder, also after a restart', async () => {
-    assert.equal(nodes.leader('one'), undefined);
-    await startWithFolder(3);
-    await nodes.write('one', 1, 10);
-    await startWithFolder(3);
-    await assertWhole({ one: 21, two: 20, three: 21 });
+    it('gets them back after a second wrong folder', async () => {
+      await startWithFolder(5);
+      await startWithFolder(3);
+      await assertWhole({ one: 20, two: 20, three: 21 });
+    });
+
+    it('gets them back if the other nodes were restarted too', async () => {
+      for (const node of nodes.nodes.values()) await node.kill();
+      await Promise.all([1, 2].map((id) => nodes.restart(id, OPTIONS)));
+      await startWithFolder(3);
+      await assertWhole({ one: 20, two: 20, three: 21 });
+    });
+
+    it('does not serve the old records of a partition that was restarted empty meanwhile', async () => {
+      await nodes.controller().running.admin.restartPartition({ topic: 'one', partition: 0 }, 100);
+      await nodes.write('one', 1, 10);
+      await nodes.sleep(500);
+      await startWithFolder(3);
+      assert.equal(nodes.leader('one'), undefined);
+      await startWithFolder(4);
+      await assertWhole({ one: 101 });
+    });
   });
-
-  it('gets them back after a second wrong folder', async () => {
-    await startWithFolder(5);
-    await startWithFolder(3);
-    await assertWhole({ one: 20, two: 20, three: 21 });
-  });
-
-  it('gets them back if the other nodes were restarted too', async () => {
-    for (const node of nodes.nodes.values()) await node.kill();
-    await Promise.all([1, 2].map((id) => nodes.restart(id, OPTIONS)));
-    await startWithFolder(3);
-    await assertWhole({ one: 20, two: 20, three: 21 });
-  });
-
-  it('does not serve the old records of a partition that was restarted empty meanwhile', async () => {
-    await nodes.controller().running.admin.restartPartition({ topic: 'one', partition: 0 }, 100);
-    await nodes.write('one', 1, 10);
-    await nodes.sleep(500);
-    await startWithFolder(3);
-    assert.equal(nodes.leader('one'), undefined);
-    await startWithFolder(4);
-    await assertWhole({ one: 101 });
-  });
-});
 
 it('a partition gets its folder back that the metadata took for spare, since another replica was still being rebuilt', async (t) => {
   const nodes = new TestNodes();
   t.after(() => nodes.close());
-  const options = { ...OPTIONS, settings: { 'replica.move.max.bytes.per.second': '1048576' } };
+  const options = {
+    ...OPTIONS,
+    settings: { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' },
+  };
   await nodes.found(options.members, options);
   await nodes.createTopic('t', [1, 2, 3]);
   await nodes.write('t', 20, 500_000);
   await nodes.wipe(2);
   await nodes.restart(2, options);
-  await nodes.until(
-    () => nodes.said(2, /fetching a snapshot/) && nodes.nodes.get(2)!.partition('t', 0) !== undefined,
-    'node 2 is being filled',
-  );
+  await nodes.until(() => nodes.nodes.get(2)!.partition('t', 0)?.status.isEmpty === false, 'node 2 is being filled');
   await nodes.sleep(500);
   for (const machine of [5, 3]) {
     await nodes.nodes.get(3)!.kill();

@@ -53,8 +53,24 @@ describe('a reassignment that is cancelled as it completes', () => {
     assert.deepEqual(assignment().holders, [1, 2], 'what the group has on node 2 is still needed');
   });
 
-  function leaderSays(voters: readonly number[]): Promise<void> {
-    const report: LeaderReport = [id, 0, 2, [2], voters, [], false, [2]];
+  it('members from before the latest target complete nothing', async () => {
+    commit();
+    await cluster.metadata.propose([
+      { kind: 'feature-level', level: 8 },
+      { kind: 'partition-reassigned', id, partition: 0, replicas: [2] },
+    ]);
+    const settle = () => cluster.metadata.propose([{ kind: 'confirmed' }]);
+    await settle();
+    await leaderSays([2], 0);
+    await settle();
+    assert.deepEqual(assignment().target, [2]);
+    await leaderSays([2], 1);
+    await settle();
+    assert.equal(assignment().target, undefined);
+  });
+
+  function leaderSays(voters: readonly number[], epoch = 0): Promise<void> {
+    const report: LeaderReport = [id, 0, 2, [2], voters, [], false, [2], epoch];
     return intake.handle(2, { reports: [report], appliedEnd: cluster.metadata.appliedEnd });
   }
 

@@ -4,7 +4,7 @@ import { AUDIT_RESOURCE } from '../../src/audit/index.ts';
 import { SurvivorRecovery } from '../../src/cluster/index.ts';
 import { created, ended, withPartitions } from '../../src/coordinator/transaction/core/transitions.ts';
 import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
-import { OPERATIONS_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
+import { SAFETY_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
 import { recoveryReport } from '../../src/server/recover/recovery-report.ts';
@@ -14,7 +14,7 @@ import { TestNodes } from './nodes.ts';
 const FIVE = [1, 2, 3, 4, 5];
 const OPTIONS = {
   members: FIVE,
-  featureLevel: { min: 1, max: OPERATIONS_LEVEL },
+  featureLevel: { min: 1, max: SAFETY_LEVEL },
   settings: { 'balancer.delay.ms': '500' },
 };
 const APPEND = { acks: -1, origin: 'client', timeoutMs: 5_000, apiVersion: 9 } as const;

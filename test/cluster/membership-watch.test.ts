@@ -11,6 +11,7 @@ it('a node takes itself for removed only if a peer with newer metadata says so',
     // As after a start, before the node knows how much of its log is committed.
     metadata: { state: { members: new Map() }, appliedEnd: 0 },
     partition: { status: { logEndOffset: 159 } },
+    checkReplica: () => Promise.resolve(),
     transport: { peer: () => ({ state: 'up' }) },
   };
   const watch = new MembershipWatch(options as unknown as MembershipWatchOptions);

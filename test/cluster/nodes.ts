@@ -6,7 +6,7 @@ import { Cluster, type ClusterNode, diskNodeStateStore, NodeState } from '../../
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
 import { DEFAULT_MAINTENANCE, LOG_DEFAULTS } from '../../src/log/options.ts';
-import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import { METADATA_TOPIC, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import { type Partition, ReplicaManager } from '../../src/replication/index.ts';
 import { type RecoverOptions, recoverFolders } from '../../src/server/recover/recover-folders.ts';
@@ -177,7 +177,7 @@ export class TestNodes {
   async open(nodeId: number, options: NodeOptions = {}): Promise<TestNode> {
     this.#time ??= this.#advance();
     const { members = [nodeId], alone = false, foundAlone = alone, rack = null } = options;
-    const { featureLevel = { min: 1, max: 1 } } = options;
+    const { featureLevel = { min: 1, max: SAFETY_LEVEL } } = options;
     const given = { ...SETTINGS, ...options.settings };
     const config = new ServerConfig(new Map(Object.entries(given)));
     const clock = this.#clock;

@@ -4,7 +4,7 @@ import { ReplicaReconciler } from '../../src/cluster/replica-reconciler.ts';
 import { ServerConfig, type TopicSettings } from '../../src/config/index.ts';
 import type { LogId } from '../../src/log/index.ts';
 import { followDynamicConfigs } from '../../src/metadata/dynamic-configs.ts';
-import { METADATA_TOPIC, METADATA_TOPIC_ID, TRANSACTIONS_LEVEL } from '../../src/metadata/index.ts';
+import { METADATA_TOPIC, METADATA_TOPIC_ID, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { Metadata } from '../../src/metadata/metadata.ts';
 import { TopicController } from '../../src/metadata/topic-controller.ts';
 import type { MembershipTarget, Partition } from '../../src/replication/index.ts';
@@ -94,7 +94,7 @@ export function openMetadata(
   return Metadata.open({
     partition,
     nodeId: 1,
-    featureLevels: { min: 1, max: TRANSACTIONS_LEVEL },
+    featureLevels: { min: 1, max: SAFETY_LEVEL },
     onUnreadable: (error) => {
       throw error;
     },

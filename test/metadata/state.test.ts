@@ -40,7 +40,8 @@ const event: fc.Arbitrary<MetadataEvent> = fc.oneof(
   fc.record({ kind: fc.constant('broker-draining'), nodeId: node, draining: fc.boolean() } as const),
   fc.record({ kind: fc.constant('broker-removed'), nodeId: node } as const),
   fc.record({ kind: fc.constant('metadata-members'), voters: replicas, learners: fc.constant([]) } as const),
-  fc.record({ kind: fc.constant('feature-level'), level: fc.integer({ min: 1, max: 3 }) } as const),
+  fc.record({ kind: fc.constant('feature-level'), level: fc.constantFrom(1, 2, 3, 8, 8) } as const),
+  fc.record({ kind: fc.constant('metadata-replica'), nodeId: node, replicaId: node } as const),
   fc.record({
     kind: fc.constant('broker-registered'),
     nodeId: node,
@@ -88,6 +89,7 @@ describe('the state of the metadata', () => {
         for (const other of [followed, rebuilt]) {
           assert.deepEqual([...other.members], [...state.members]);
           assert.deepEqual(other.metadataMembers, state.metadataMembers);
+          assert.deepEqual(other.metadataReplicaIds, state.metadataReplicaIds);
           assert.deepEqual(other.topics(), state.topics());
           assert.equal(other.featureLevel, state.featureLevel);
           for (const topic of state.topics()) {
@@ -99,6 +101,37 @@ describe('the state of the metadata', () => {
       }),
       { examples: [[replacedAndBack], [movedTwice]] },
     );
+  });
+
+  it('a node that starts with an empty log gets a replica id that it never had, from feature level 8 on', () => {
+    const state = withTopics();
+    const place = { id: 'a', partition: 0 };
+    const idsAfter = (...events: MetadataEvent[]) => {
+      for (const each of events) state.apply(each);
+      return state.assignment('a', 0)!.replicaIds;
+    };
+    const move = (replicas: number[]): MetadataEvent[] => [
+      { kind: 'partition-reassigned', ...place, replicas },
+      { kind: 'reassignment-completed', ...place, replicas },
+    ];
+    const lose: MetadataEvent = { kind: 'broker-replaced', nodeId: 3, directoryId: 'x' };
+    const left: MetadataEvent = { kind: 'lost-replicas-left', ...place, nodes: [3] };
+    assert.equal(idsAfter(...move([1, 2, 4])), undefined);
+    assert.deepEqual(idsAfter({ kind: 'feature-level', level: 8 }, ...move([1, 2, 3])), { 3: 1 });
+    assert.equal(idsAfter(...move([1, 2])), undefined);
+    assert.deepEqual(idsAfter(...move([1, 2, 3])), { 3: 3 });
+    assert.deepEqual(idsAfter(lose, { ...left, isBack: true }), { 3: 3 });
+    assert.deepEqual(idsAfter(lose, left), { 3: 7 });
+    const head = { startOffset: 0, endOffset: 0, sizeBytes: 0, manifest: '', epochs: [] };
+    assert.deepEqual(idsAfter({ kind: 'partition-restarted', ...place, nodeId: 1, head }), { 1: 8 });
+  });
+
+  it('a move that is cancelled after all former replicas were lost keeps those that have the records', () => {
+    const state = withTopics();
+    state.apply({ kind: 'partition-reassigned', id: 'a', partition: 2, replicas: [4] });
+    state.apply({ kind: 'broker-replaced', nodeId: 1, directoryId: 'x' });
+    state.apply({ kind: 'partition-reassigned', id: 'a', partition: 2, replicas: [1] });
+    assert.deepEqual(wantedMembers(state.assignment('a', 2)!), [4]);
   });
 
   it('nodes that may be in a group remain holders until the group equals the target', () => {

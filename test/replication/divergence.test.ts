@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { NONE, TestCluster } from './support/cluster.ts';
 
-test('a replica with other committed entries than its leader keeps them, says so, and is not in sync', async () => {
+test('a replica with other committed entries than its leader stops, keeps them, and says so', async () => {
   const errors: string[] = [];
   const logger = { ...silentLogger, error: (_: unknown, message: string) => void errors.push(message) };
   const cluster = new TestCluster(1, { nodes: [1, 2, 3], logger });
@@ -23,7 +23,13 @@ test('a replica with other committed entries than its leader keeps them, says so
   reconnect();
   await cluster.runFor(15_000);
 
-  assert.deepEqual(await cluster.values(3), ['a', 'b', 'c']);
+  assert.equal(cluster.partition(3)!.status.failure?.reason, 'diverged');
   assert.deepEqual(cluster.partition(cluster.leader()!)!.status.isr, [1, 2]);
   assert.equal(errors.filter((each) => /orders-0 has other committed records here/.test(each)).length, 1);
+
+  cluster.isolate(3);
+  cluster.crash(3);
+  cluster.restart(3);
+  await cluster.until(() => cluster.partition(3) !== undefined);
+  assert.equal(cluster.partition(3)!.status.logEndOffset, 3);
 });

@@ -33,6 +33,33 @@ test('a new member starts as a learner, and replaces the old voter when it has c
   ]);
 });
 
+test('a leader with outdated metadata changes nothing, and one with a newer epoch commits it', () => {
+  const membership = { ...plain, voters: [1, 2, 4], epoch: 2, replicaIds: { 4: 2 } };
+  assert.equal(nextMembershipStep(membership, { ...target([1, 2, 3]), epoch: 1 }, 1, always), undefined);
+  const same = { ...target([1, 2, 4]), replicaIds: { 4: 2 } };
+  assert.equal(nextMembershipStep(membership, { ...same, epoch: 2 }, 1, always), undefined);
+  const step = nextMembershipStep(membership, { ...same, epoch: 3 }, 4, always);
+  assert.ok(step?.kind === 'change');
+  assert.deepEqual([step.change.epoch, step.change.changes], [3, [{ op: ConfChangeOp.AddVoter, id: 4, replicaId: 2 }]]);
+});
+
+test('a member leaves before its successor on the same node is added', () => {
+  const wanted = { ...target([1, 2, 3]), epoch: 5, replicaIds: { 3: 5 } };
+  const changes = (membership: MembershipConfig) => {
+    const step = nextMembershipStep(membership, wanted, 1, always);
+    return step?.kind === 'change' && step.change.changes;
+  };
+  assert.deepEqual(changes(plain), [{ op: ConfChangeOp.Remove, id: 3 }]);
+  assert.deepEqual(changes({ ...plain, voters: [1, 2] }), [{ op: ConfChangeOp.AddLearner, id: 3, replicaId: 5 }]);
+});
+
+test('a voter stays while the others could not commit without it', () => {
+  assert.equal(
+    nextMembershipStep(plain, target([1, 2]), 1, (id) => id !== 2),
+    undefined,
+  );
+});
+
 test('a leader that should be removed stays until another replica leads', () => {
   const step = nextMembershipStep({ ...plain, voters: [1, 2, 3, 4] }, target([2, 3, 4]), 1, always);
   assert.deepEqual(step, { kind: 'transfer-leadership' });

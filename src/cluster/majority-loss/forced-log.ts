@@ -26,7 +26,7 @@ export async function forceSoleVoter(
     entries.push({ index: log.lastIndex + entries.length + 1, term, kind, data });
   };
   const pending = log.confChangesAfter(log.membershipIndex).map(({ data }) => decodeConfChange(data));
-  for (const change of changesToSoleVoter(log.membership, pending, survivor)) {
+  for (const change of changesToSoleVoter(log.membership, pending, survivor, log.replicaId)) {
     add(EntryKind.ConfChange, encodeConfChange(change));
   }
   // The term needs an entry even if the members stay the same.

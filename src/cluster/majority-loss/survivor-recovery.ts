@@ -6,9 +6,10 @@ import {
   type MetadataEvent,
   overtakeStoreToken,
   rememberFactors,
+  SAFETY_LEVEL,
   TRANSACTION_STATE,
 } from '../../metadata/index.ts';
-import { FORCED_TERM_STEP, type Term } from '../../raft/index.ts';
+import { decodeConfChange, FORCED_TERM_STEP, replicaIdsField, type Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { forceSoleVoter } from './forced-log.ts';
 import type { PlannedPartition, RecoveryPlan } from './recovery-plan.ts';
@@ -18,6 +19,8 @@ const NOT_CHOSEN = 'the recovery continues without this replica';
 
 /** Skipped producer ids; far more than the lost nodes can have handed out without the survivors. */
 const PRODUCER_IDS_SKIPPED = 1_000_000_000;
+/** Skipped epochs of assignments, and with them replica ids that the lost nodes may have given out. */
+const EPOCHS_SKIPPED = 100_000;
 /** Number of logs that are written together, and of assignments in a batch of the metadata. */
 const PARTITIONS_AT_ONCE = 500;
 
@@ -119,10 +122,8 @@ export class SurvivorRecovery {
     const { controller, state, partitions, lostMembers } = this.#plan;
     const { nodeId } = controller.record;
     const factors = state.topics().flatMap((topic) => rememberFactors(state, topic.id, [...topic.partitions.keys()]));
-    const assignments = partitions.map(({ topicId: id, partition, nodeId: holder }): MetadataEvent => {
-      const replicas = [holder];
-      return { kind: 'partition-assignment', id, partition, replicas, target: null, holders: replicas, lost: [] };
-    });
+    const assignments = partitions.map((partition) => this.#assignment(partition));
+    const log = await controller.logs.open(METADATA_ID, this.#settings);
     const nowMs = this.#clock.wallMs();
     // One batch, so that no member is forgotten before its folder is revoked.
     const last: MetadataEvent[] = [audit];
@@ -139,11 +140,34 @@ export class SurvivorRecovery {
       overtakeStoreToken(state, `recovered-${Math.floor(nowMs)}`),
       { kind: 'configs-changed', ...REVOKED_FOLDERS, changes: Object.fromEntries(this.#lostFolders()) },
     );
+    if (log.replicaId !== (state.metadataReplicaIds[nodeId] ?? 0)) {
+      last.push({ kind: 'metadata-replica', nodeId, replicaId: log.replicaId });
+    }
     const batches = [...slices(factors), ...slices(assignments), last].map((events) =>
       encodeEventBatch(events, false, nowMs),
     );
-    const log = await controller.logs.open(METADATA_ID, this.#settings);
     await forceSoleVoter(log, nodeId, this.termFor(log, 0), batches);
+  }
+
+  /** The kept log keeps its replica id, which may be newer or older than the one in the surviving metadata. */
+  #assignment({ topicId: id, partition, nodeId, log }: PlannedPartition): MetadataEvent {
+    const { state } = this.#plan;
+    const replicas = [nodeId];
+    const event = {
+      kind: 'partition-assignment',
+      id,
+      partition,
+      replicas,
+      target: null,
+      holders: replicas,
+      lost: [],
+    } as const;
+    const pending = log?.confChangesAfter(log.membershipIndex).map(({ data }) => decodeConfChange(data)) ?? [];
+    const known = [state.assignment(id, partition), log?.membership, ...pending].map((each) => each?.epoch ?? 0);
+    const replicaId = log?.replicaId ?? 0;
+    const last = Math.max(...known, replicaId);
+    if (last === 0 && state.featureLevel < SAFETY_LEVEL) return event;
+    return { ...event, epoch: last + EPOCHS_SKIPPED, ...replicaIdsField(replicas, () => replicaId) };
   }
 }
 

@@ -80,12 +80,10 @@ export class FollowerChecks {
   }
 
   /** The log is not rebuilt, because it may have the only copy of acknowledged records. */
-  #onDiverged({ from, term }: Message): void {
-    this.#ignoredTerm = term;
+  #onDiverged({ from }: Message): void {
     const { topic, partition } = this.#log.id;
-    this.#context.logger.error(
-      { topic, partition, term, leader: from },
-      `${topic}-${partition} has other committed records here than on its leader, node ${from}. This replica keeps its files and does not follow. Copy its folder, then move the replica to another node`,
+    this.#log.halt(
+      `${topic}-${partition} has other committed records here than on its leader, node ${from}. This replica has stopped and keeps its files. Copy its folder, then move the replica to another node`,
     );
   }
 

@@ -1,5 +1,5 @@
 import type { PartitionLog } from '../../log/index.ts';
-import type { Entry, Index, MembershipConfig, Snapshot, Storage, Term } from '../../raft/index.ts';
+import type { Entry, Index, MembershipConfig, ReplicaId, Snapshot, Storage, Term } from '../../raft/index.ts';
 import { batchToCeiling } from '../append/offset-ceiling.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
@@ -36,6 +36,10 @@ export class GroupStorage implements Storage {
   initialState(): ReturnType<Storage['initialState']> {
     const { hardState, commitIndex, lastIndex } = this.#log;
     return { hardState: { ...hardState, commit: Math.min(commitIndex, lastIndex) }, membership: this.#membership };
+  }
+
+  get replicaId(): ReplicaId {
+    return this.#log.replicaId;
   }
 
   get firstIndex(): Index {

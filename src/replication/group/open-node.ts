@@ -54,17 +54,12 @@ export interface NodeOptions {
  * open. That does not hold after an uncommitted membership change, which may require a larger quorum.
  */
 export function openNode(options: NodeOptions): RaftNode {
-  const { log, nodeId } = options;
+  const { log } = options;
   const node = makeNode(options);
-  if (log.commitIndex === log.lastIndex || !isSoleVoter(node.membership, nodeId)) return node;
+  if (log.commitIndex === log.lastIndex || !node.isSoleVoter) return node;
   if (log.confChangesAfter(log.commitIndex).length > 0) return node;
   log.commitTo(log.lastIndex);
   return makeNode(options);
-}
-
-/** Whether this node is the only voter. */
-export function isSoleVoter({ voters, votersOutgoing }: MembershipConfig, nodeId: NodeId): boolean {
-  return voters.length === 1 && voters[0] === nodeId && votersOutgoing.length === 0;
 }
 
 function makeNode({ log, nodeId, newNode, owner }: NodeOptions): RaftNode {

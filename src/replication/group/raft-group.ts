@@ -33,7 +33,7 @@ import { GroupTimes } from './group-times.ts';
 import type { EntryListener, GroupContext, GroupOptions, StateListener } from './group-types.ts';
 import { LeadershipChecks } from './leadership-checks.ts';
 import { LogWrites, type WritesOwner } from './log-writes.ts';
-import { isSoleVoter, openNode } from './open-node.ts';
+import { openNode } from './open-node.ts';
 import { peerNextIndex } from './peer-next-index.ts';
 import { StorageRetry } from './storage-retry.ts';
 import { isSuperseded } from './superseded.ts';
@@ -171,7 +171,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     return this.isLeader ? this.#node.peers : NO_MEMBERS;
   }
   get isAlone(): boolean {
-    return isSoleVoter(this.#node.membership, this.#context.nodeId);
+    return this.#node.isSoleVoter;
   }
   get #takesPart(): boolean {
     return this.#failure === undefined && !this.#closed;
@@ -306,7 +306,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
 
   /** Handles a message from a peer. For `release`, see the transport's `MessageHandler`. */
   step(received: Message, release: (() => void) | undefined): void {
-    const message = this.#takesPart ? this.#followerChecks.admit(received, this.#node) : undefined;
+    const isAccepted = this.#takesPart && this.#node.accepts(received);
+    const message = isAccepted ? this.#followerChecks.admit(received, this.#node) : undefined;
     if (message === undefined) {
       release?.();
       return;

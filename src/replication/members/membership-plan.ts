@@ -2,8 +2,12 @@ import {
   type ConfChange,
   ConfChangeOp,
   ConfChangeTransition,
+  type MemberChange,
   type MembershipConfig,
+  memberChange,
   type NodeId,
+  type ReplicaIds,
+  replicaIdOf,
 } from '../../raft/index.ts';
 
 /** The next step towards the wanted membership. */
@@ -22,6 +26,10 @@ export interface MembershipTarget {
   readonly replicationFactor: number;
   /** Nodes that are not added, but stay if they are voters. */
   readonly standIns?: readonly NodeId[];
+  /** The replica that is meant on each node. */
+  readonly replicaIds?: ReplicaIds | undefined;
+  /** Rises with each change of the target. The membership records it, so that no leader returns to an older target. */
+  readonly epoch?: number | undefined;
 }
 
 /** The voters that a group should have, given its present ones. */
@@ -31,6 +39,22 @@ export function wantedVoters(
 ): readonly NodeId[] {
   if (standIns === undefined || standIns.length === 0) return wanted;
   return [...wanted, ...standIns.filter((id) => present.includes(id) && !wanted.includes(id))];
+}
+
+/** Whether the group has committed exactly the members of this target. */
+export function isReached(membership: MembershipConfig, target: MembershipTarget): boolean {
+  const { voters, votersOutgoing, learners, epoch = 0 } = membership;
+  const wanted = wantedVoters(target, voters);
+  if (voters.length !== wanted.length || !wanted.every((id) => voters.includes(id))) return false;
+  if (votersOutgoing.length > 0 || learners.length !== target.learners.length) return false;
+  return epoch === (target.epoch ?? 0) && replacedMember(membership, target) === undefined;
+}
+
+/** A member on whose node the target wants a later replica. */
+function replacedMember(membership: MembershipConfig, target: MembershipTarget): NodeId | undefined {
+  if (target.replicaIds === undefined) return undefined;
+  const isReplaced = (id: NodeId): boolean => replicaIdOf(membership, id) < replicaIdOf(target, id);
+  return membership.voters.find(isReplaced) ?? membership.learners.find(isReplaced);
 }
 
 /**
@@ -43,31 +67,45 @@ export function nextMembershipStep(
   membership: MembershipConfig,
   target: MembershipTarget,
   self: NodeId,
-  isCaughtUp: (learner: NodeId) => boolean,
+  isCaughtUp: (member: NodeId) => boolean,
 ): MembershipStep | undefined {
-  const { voters, votersOutgoing, learners } = membership;
+  const { voters, votersOutgoing, learners, epoch: committedEpoch = 0 } = membership;
+  const { epoch = 0 } = target;
   // The Raft node leaves a joint configuration by itself. A target without voters means that there is none.
   if (votersOutgoing.length > 0 || target.voters.length === 0 || voters.length === 0) return undefined;
+  // This node's metadata is behind. The replicas that it wants may be deleted by now.
+  if (epoch < committedEpoch) return undefined;
+  const change = (changes: readonly MemberChange[]): MembershipStep => ({
+    kind: 'change',
+    change: { transition: ConfChangeTransition.Auto, changes, context: NO_CONTEXT, ...(epoch > 0 && { epoch }) },
+  });
+  const asMember = (op: ConfChangeOp, id: NodeId): MemberChange => memberChange(op, id, replicaIdOf(membership, id));
+
+  const replaced = replacedMember(membership, target);
+  if (replaced === self) return { kind: 'transfer-leadership' };
+  if (replaced !== undefined) return change([{ op: ConfChangeOp.Remove, id: replaced }]);
   const newcomer = [...target.voters, ...target.learners].find((id) => !voters.includes(id) && !learners.includes(id));
-  if (newcomer !== undefined) return change([{ op: ConfChangeOp.AddLearner, id: newcomer }]);
+  if (newcomer !== undefined) {
+    return change([memberChange(ConfChangeOp.AddLearner, newcomer, replicaIdOf(target, newcomer))]);
+  }
   const staying = wantedVoters(target, voters);
   const staysLeader = staying.includes(self);
   const wanted = staysLeader ? staying : [...staying, self];
   const promoted = wanted.filter((id) => !voters.includes(id));
   if (!promoted.every(isCaughtUp)) return undefined;
   const leaving = [...voters, ...learners].filter((id) => !wanted.includes(id));
-  const demoted = leaving.filter((id) => voters.includes(id) && target.learners.includes(id));
-  const removed = leaving.filter((id) => !target.learners.includes(id));
-  if (promoted.length + demoted.length + removed.length > 0) {
-    return change([
-      ...promoted.map((id) => ({ op: ConfChangeOp.AddVoter, id })),
-      ...demoted.map((id) => ({ op: ConfChangeOp.AddLearner, id })),
-      ...removed.map((id) => ({ op: ConfChangeOp.Remove, id })),
-    ]);
-  }
-  return staysLeader ? undefined : { kind: 'transfer-leadership' };
-}
-
-function change(changes: ConfChange['changes']): MembershipStep {
-  return { kind: 'change', change: { transition: ConfChangeTransition.Auto, changes, context: NO_CONTEXT } };
+  // Without the voters that leave, those that stay must be able to commit.
+  const working = wanted.filter((id) => id === self || isCaughtUp(id));
+  if (leaving.some((id) => voters.includes(id)) && 2 * working.length <= wanted.length) return undefined;
+  const changes = [
+    ...promoted.map((id) => asMember(ConfChangeOp.AddVoter, id)),
+    ...leaving
+      .filter((id) => voters.includes(id) && target.learners.includes(id))
+      .map((id) => asMember(ConfChangeOp.AddLearner, id)),
+    ...leaving.filter((id) => !target.learners.includes(id)).map((id) => ({ op: ConfChangeOp.Remove, id })),
+  ];
+  if (changes.length > 0) return change(changes);
+  if (!staysLeader) return { kind: 'transfer-leadership' };
+  // Changes no member, but proves to the controller that no leader will act on an older target.
+  return epoch > committedEpoch ? change([asMember(ConfChangeOp.AddVoter, self)]) : undefined;
 }

@@ -5,7 +5,7 @@ import type { RaftGroup } from '../group/raft-group.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { FollowerState } from '../types.ts';
 import { IsrTracker } from './isr-tracker.ts';
-import { type MembershipStep, type MembershipTarget, nextMembershipStep, wantedVoters } from './membership-plan.ts';
+import { isReached, type MembershipStep, type MembershipTarget, nextMembershipStep } from './membership-plan.ts';
 
 export interface ReplicaSetOptions {
   readonly group: RaftGroup;
@@ -68,15 +68,12 @@ export class ReplicaSet implements StateListener {
   }
   /** Whether the members are those that the metadata wants. */
   get isAsWanted(): boolean {
-    const { voters, votersOutgoing, learners } = this.#group.membership;
-    const wanted = wantedVoters(this.#target, voters);
-    const isEqual = voters.length === wanted.length && wanted.every((id) => voters.includes(id));
-    return isEqual && votersOutgoing.length === 0 && learners.length === this.#target.learners.length;
+    return isReached(this.#group.membership, this.#target);
   }
 
-  /** Returns true if the wanted voters or their order have changed. */
+  /** Returns true if the wanted voters, their order or the epoch have changed. */
   setTarget(target: MembershipTarget): boolean {
-    const hasChanged = !isSame(target.voters, this.#target.voters);
+    const hasChanged = !isSame(target.voters, this.#target.voters) || target.epoch !== this.#target.epoch;
     this.#target = target;
     this.onMembership();
     return hasChanged;

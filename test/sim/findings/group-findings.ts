@@ -7,7 +7,7 @@ const REPLAYS_MEMBERSHIPS: Edit = {
   to: 'return false;',
 };
 /** These layers do not run ReplicaOpener, so this edits their copy of its rule. */
-const STARTS_IN_TERM_0: Edit = { file: 'sim/placement.ts', from: 'openEmpty(this.leaderEpoch)', to: 'openEmpty(0)' };
+const STARTS_IN_TERM_0: Edit = { file: 'sim/placement.ts', from: '=== 0 ? this.leaderEpoch : 0', to: '=== 0 ? 0 : 0' };
 
 function sealsWhenFull(condition: string): Edit {
   return {
@@ -25,6 +25,14 @@ export const groupFindings: readonly Finding[] = [
     layer: 'core',
     firstSeed: 17,
     edits: [VOTES_WHILE_EMPTY, REPLAYS_MEMBERSHIPS, STARTS_IN_TERM_0],
+  },
+  {
+    name: 'replica ids are ignored (400)',
+    bug: 'a former replica is elected with the votes of emptied ones',
+    isCritical: true,
+    layer: 'core',
+    firstSeed: 1,
+    edits: [{ file: 'src/raft/rules.ts', from: 'return one === other;', to: 'return true;' }],
   },
   {
     name: 'an empty replica votes (400)',

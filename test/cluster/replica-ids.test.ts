@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, it } from 'node:test';
+import { TestNodes } from './nodes.ts';
+
+const THREE = { members: [1, 2, 3] };
+
+let nodes: TestNodes;
+beforeEach(() => {
+  nodes = new TestNodes();
+});
+afterEach(() => nodes.close());
+
+const node = (id: number) => nodes.nodes.get(id)!;
+const idsOf = (topic: string) => nodes.leader(topic)?.status.membership.replicaIds;
+
+async function found(options = {}): Promise<void> {
+  await nodes.found(THREE.members, options);
+  await nodes.until(() => nodes.controller().metadata.featureLevel > 1, 'the level has risen');
+}
+
+async function moveTo(...replicas: number[]): Promise<void> {
+  const { controller, metadata } = nodes.controller();
+  const [outcome] = await controller.reassign([{ topic: 't', partition: 0, replicas }]);
+  assert.equal(outcome!.errorMessage ?? null, null);
+  await nodes.until(() => [...metadata.state.unsettled()].length === 0, `the move to ${replicas} is complete`);
+}
+
+it('a node that missed a move away and back replaces its log, and needs no snapshot', async () => {
+  await found();
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await node(3).kill();
+  await moveTo(1, 2);
+  await nodes.write('t', 5, 10);
+  const moving = moveTo(1, 2, 3);
+  await nodes.sleep(2_000);
+  await nodes.restart(3, THREE);
+  await moving;
+  assert.deepEqual(idsOf('t'), { 3: 2 });
+  assert.equal(node(3).partition('t', 0)!.status.logEndOffset, 10);
+  assert.equal(nodes.said(3, /fetching a snapshot/), false);
+});
+
+it('a new disk gets new replica ids, also in the metadata, and keeps them over restarts', async () => {
+  await found();
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await nodes.wipe(3);
+  await nodes.restart(3, THREE);
+  await nodes.until(() => nodes.leader('t')?.status.isr.length === 3 && idsOf('t') !== undefined, 'it is rebuilt');
+  await nodes.sleep(1_000);
+  assert.deepEqual([idsOf('t'), idsOf('__meta')], [{ 3: 2 }, { 3: 1 }]);
+  await node(3).kill();
+  await nodes.restart(3, THREE);
+  await node(1).kill();
+  await nodes.write('t', 1, 10);
+});
+
+it('a former folder elects no controller that lacks metadata', async () => {
+  await found();
+  await node(3).kill();
+  nodes.lendFolder(4, 3);
+  await nodes.restart(3, THREE);
+  await nodes.until(() => idsOf('__meta')?.[3] === 1 && nodes.leader('__meta')!.status.isr.length === 3, 'it votes');
+  await nodes.sleep(2_000);
+  await node(2).kill();
+  await nodes.sleep(2_000);
+  await nodes.createTopic('u', [1, 3]);
+  nodes.network.isolate(1);
+  await Promise.all([1, 3].map((id) => node(id).kill()));
+  nodes.network.heal();
+  nodes.lendFolder(3, 3);
+  for (const id of [3, 2]) {
+    nodes.restart(id, THREE).catch(() => {});
+    await nodes.sleep(1_500);
+  }
+  await nodes.sleep(3_000);
+  assert.equal(nodes.leader('__meta'), undefined);
+});
+
+it('a move that began before the upgrade ends, and later ones get ids', async () => {
+  const settings = { 'replica.move.max.bytes.per.second': '1048576' };
+  await found({ settings, featureLevel: { min: 1, max: 7 } });
+  await nodes.createTopic('t', [1]);
+  await nodes.write('t', 30, 500_000);
+  await nodes.controller().controller.reassign([{ topic: 't', partition: 0, replicas: [2] }]);
+  for (const id of THREE.members) {
+    await node(id).stop();
+    await nodes.restart(id, { ...THREE, settings });
+  }
+  await nodes.until(() => node(1).metadata.featureLevel === 8, 'the level has risen');
+  assert.deepEqual(nodes.leader('t')!.status.membership.voters, [1]);
+  await moveTo(2);
+  assert.equal(idsOf('t'), undefined);
+  await moveTo(1);
+  assert.deepEqual(idsOf('t'), { 1: 1 });
+  assert.equal(nodes.leader('t')!.status.highWatermark, 30);
+});
+
+it('a partition that was restarted empty may move to a node that is down with its old log', async () => {
+  await found();
+  await nodes.createTopic('t', [3]);
+  await nodes.write('t', 5, 10);
+  await node(3).kill();
+  await nodes.until(() => !node(1).metadata.state.brokers.has(3), 'node 3 is fenced');
+  await nodes.controller().running.admin.restartPartition({ topic: 't', partition: 0 }, 100);
+  await nodes.write('t', 1, 10);
+  const moving = moveTo(3);
+  await nodes.sleep(1_000);
+  await nodes.restart(3, THREE);
+  await moving;
+  const { logStartOffset, highWatermark } = node(3).partition('t', 0)!.status;
+  assert.deepEqual([logStartOffset, highWatermark], [100, 101]);
+});
