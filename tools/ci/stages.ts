@@ -50,7 +50,7 @@ const allSeeds = (layer: LayerName): string =>
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
 const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
-const WAY_BACK = 'held-upgrade,held-upgrade-standalone,mixed-releases';
+const WAY_BACK = 'held-upgrade,held-upgrade-standalone,mixed-releases,upgrade-during-move';
 
 export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
@@ -73,6 +73,13 @@ export const STAGES: readonly Stage[] = [
     commands: LAYERS.filter((layer) => SEED_BUDGETS[layer].always > 0).map(firstSeeds),
   },
 
+  {
+    name: 'model',
+    when: 'always',
+    seconds: 80,
+    needs: ['debian'],
+    commands: ['npm run --silent model'],
+  },
   { name: 'manual', when: 'always', seconds: 60, needs: ['debian'], commands: ['node compat/manual.ts'] },
   { name: 'promise', when: 'always', seconds: 330, needs: ['python'], commands: ['bash .ci/stages/promise.sh'] },
   {

@@ -1,0 +1,85 @@
+// Checks replicas.pml with Spin: `npm run model`. Needs `spin` and `gcc`. See docs/internals/model.md.
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+interface Search {
+  readonly name: string;
+  readonly bounds: Readonly<Record<string, number>>;
+  /** The rules that are removed, and the assertion that must fail then. */
+  readonly without?: { readonly rules: readonly string[]; readonly violates: RegExp };
+}
+
+const MOVES = { N: 3, FIRST: 3, ENTRIES: 5, TERMS: 2, EPOCHS: 2, WIPES: 1, WRITES: 0 };
+const CACHING = { ...MOVES, TERMS: 3, EPOCHS: 0, WIPES: 0, WRITES: 2 };
+const CACHING_AND_MOVE = { ...CACHING, TERMS: 2, EPOCHS: 1, WRITES: 1 };
+/** The assertions of `replicate` and `acknowledge`, and that of `checkVoters`, as Spin prints them. */
+const LOSS = /\.commit|acknowledged/;
+const DELETED_VOTER = /wiped/;
+
+const SEARCHES: readonly Search[] = [
+  { name: 'moves and a lost disk', bounds: MOVES },
+  { name: 'write caching', bounds: CACHING },
+  { name: 'write caching and a move', bounds: CACHING_AND_MOVE },
+  {
+    name: 'with the rules of 0.4.0, an emptied replica elects a former member',
+    bounds: { ...MOVES, WIPES: 0 },
+    without: { rules: ['NO_IDS', 'NO_EPOCHS', 'FORMER_MEMBER'], violates: LOSS },
+  },
+  {
+    name: 'without epochs, a voter deletes its log',
+    bounds: { ...MOVES, WIPES: 0 },
+    without: { rules: ['NO_EPOCHS'], violates: DELETED_VOTER },
+  },
+  {
+    name: 'without uncertain votes, cached records are lost',
+    bounds: CACHING,
+    without: { rules: ['NO_UNCERTAINTY'], violates: LOSS },
+  },
+];
+
+/** Returns what the verifier prints. */
+function verify({ bounds, without }: Search): string {
+  const cwd = mkdtempSync(join(tmpdir(), 'chronik-model-'));
+  const run = (command: string, ...args: string[]): string => execFileSync(command, args, { cwd, encoding: 'utf8' });
+  try {
+    copyFileSync(join(import.meta.dirname, 'replicas.pml'), join(cwd, 'replicas.pml'));
+    const defines = [...Object.entries(bounds).map(([name, value]) => `${name}=${value}`), ...(without?.rules ?? [])];
+    run('spin', ...defines.map((each) => `-D${each}`), '-a', 'replicas.pml');
+    // A search that ends at its first violation is over before an optimizing compiler would be.
+    run(
+      'gcc',
+      without === undefined ? '-O2' : '-O0',
+      '-w',
+      '-DSAFETY',
+      '-DNOREDUCE',
+      '-DMEMLIM=2000',
+      '-o',
+      'pan',
+      'pan.c',
+    );
+    return run('./pan', '-m100000', '-w22', '-n');
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+function isAsExpected({ without }: Search, output: string): boolean {
+  const violation = /assertion violated (.*)/.exec(output)?.[1];
+  if (without !== undefined) return violation !== undefined && without.violates.test(violation);
+  return output.includes('errors: 0') && !/not completed|depth too small|MEMLIM/.test(output);
+}
+
+let failed = 0;
+for (const search of SEARCHES) {
+  const output = verify(search);
+  const isPassed = isAsExpected(search, output);
+  const states = Number(/([\d.e+]+) states, stored/.exec(output)?.[1]);
+  console.log(`${isPassed ? 'ok    ' : 'FAILED'} ${search.name}: ${states.toLocaleString('en')} states`);
+  if (isPassed) continue;
+  console.log(output);
+  failed++;
+}
+console.log(`${SEARCHES.length - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
