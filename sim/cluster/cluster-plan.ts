@@ -40,7 +40,7 @@ export type ClusterFault = {
   | { readonly kind: 'wipe'; readonly node: ClusterTarget; readonly downMs: number }
   /**
    * kill -9, and a bit of a segment flips before the restart. `segment` and `position` are taken modulo the number of
-   * segments and the size of the segment. With an odd `position`, another batch of a second replica may be damaged too.
+   * segments and the size of the segment. Another batch of a second replica may be damaged too.
    */
   | {
       readonly kind: 'rot';

@@ -52,7 +52,7 @@ export class DataFaults {
     if (isLive !== true) down(loop, downMs, () => loop.kill('is killed, and a segment rots'));
     if (path === undefined) return;
     const at = position % disk.contents(path).length;
-    if (position % 2 === 1) this.rotElsewhere(loop, path.split('/')[0]!, offsetAt(disk.contents(path), at));
+    if (position % 4 !== 0) this.rotElsewhere(loop, path.split('/')[0]!, offsetAt(disk.contents(path), at));
     disk.rot(path, at, 1);
   }
 
@@ -65,9 +65,13 @@ export class DataFaults {
     if (replica === undefined || node === undefined || replica.settings.cleanupCompact || replica.log.cleanOffset > 0)
       return;
     const disk = world.disk(node.id);
-    const path = segmentsOf(disk).find((each) => each.startsWith(`${folder}/`));
-    if (path === undefined || (offsetAt(disk.contents(path), 0) ?? offset) === offset) return;
-    disk.rot(path, batchHeader.HEADER_BYTES - 1, 1);
+    const [path, position] =
+      segmentsOf(disk)
+        .filter((each) => each.startsWith(`${folder}/`))
+        .flatMap((each) => [[each, 0] as const, [each, disk.contents(each).length - 1] as const])
+        .find(([each, at]) => (offsetAt(disk.contents(each), at) ?? offset) !== offset) ?? [];
+    if (path === undefined || position === undefined) return;
+    disk.rot(path, position, 1);
     node.onState('two replicas are damaged in different places');
   }
 
