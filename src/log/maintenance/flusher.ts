@@ -185,18 +185,9 @@ export class Flusher {
     if (this.#options.budget.isFull) this.#isMemoryShort = true;
   }
 
-  /**
-   * Flushes `log`. Damage found on the way (sealing a segment needs its whole index) takes only that log offline; its
-   * unflushed entries stay in the write-ahead log. Errors: DiskError.
-   */
+  /** The unflushed entries of a damaged log stay in the write-ahead log. Errors: DiskError. */
   async #flush(log: MaintainedLog, extent?: FlushExtent): Promise<void> {
-    if (log.entryLog.failure?.reason === 'damaged') return;
-    try {
-      await this.#options.writer.flush(log, extent);
-    } catch (error) {
-      if (!(error instanceof LogError) || error.reason !== 'damaged') throw error;
-      log.entryLog.fail(error);
-    }
+    if (log.entryLog.failure?.reason !== 'damaged') await this.#options.writer.flush(log, extent);
   }
 
   /** Flushes the logs with the most unflushed bytes, until a quarter of the limit is left. */
