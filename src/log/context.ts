@@ -37,6 +37,8 @@ export interface LogContext extends EntryLogContext {
   commitsLogStart(): boolean;
   /** Whether a write has just found no room. */
   isDiskFull(): boolean;
+  /** Called when the files of a snapshot have found no room. */
+  onDiskFull(): void;
   /** A deletion of records is durable on this node, so their segments can be removed. */
   onDeleted(logNumber: number): void;
   /** Called after a disk error that leaves the contents of the disk unknown; stops the node. */

@@ -141,6 +141,7 @@ class NodeLogManager implements LogManager {
       maintain: (job) => this.#flusher.queue.run(job),
       commitsLogStart: options.commitsLogStart ?? (() => false),
       isDiskFull: () => this.space.isFull || this.#flusher.diskFull !== undefined,
+      onDiskFull: () => this.space.noteFull(),
       onDeleted: (number) => this.#periodicTasks?.removeSoon(number),
       checkpoint: () => this.checkpoint(),
       syncWal: () => this.#slots.sync(),

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import type { Disk, LogManager } from '../../src/log/index.ts';
+import { type Disk, type LogManager, logKey } from '../../src/log/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openIn, openOn, readAll, SMALL, Writer, withFolder } from './opened.ts';
 import { overridden } from './overridden.ts';
-import { settle } from './snapshot-parts.ts';
+import { MEMBERS, receive, send, settle } from './snapshot-parts.ts';
 
 const HOUR_MS = 3_600_000;
 const RESERVE_BYTES = 100_000;
@@ -131,3 +131,20 @@ for (const need of ['is short of space', 'refuses a large copy']) {
     assert.deepEqual(fixture.folders, ['a-0.kept']);
   });
 }
+
+test('a kept folder goes when a snapshot exceeds a quota, which the free space does not show', async () => {
+  const sender = await new Fixture().open();
+  await sender.fill();
+  const source = sender.manager.logs.get(logKey(ID))!;
+  source.setMembership(1, MEMBERS);
+  const sent = await send(await source.exportSnapshot());
+  const fixture = new Fixture();
+  await fixture.open(overridden(fixture.disk.mount(), { space: async () => ({ totalBytes: 1e12, freeBytes: 1e12 }) }));
+  await fixture.fill();
+  await fixture.manager.giveUp(ID, 'it is damaged');
+  const { log } = await Writer.open(fixture.manager);
+  fixture.disk.capacityBytes = fixture.disk.usedBytes + 30_000;
+  await assert.rejects(receive(log, sent), { reason: 'disk-full' });
+  await fixture.pass(1_000);
+  assert.ok(!fixture.folders.includes('orders-0.kept'));
+});

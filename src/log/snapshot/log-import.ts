@@ -225,6 +225,8 @@ export class LogImport implements SnapshotInstall {
       await action();
     } catch (error) {
       const failure = toLogError(error, `${this.#log.entryLog.name}: a snapshot could not be installed`);
+      // A quota does not show in the free space, and a kept folder may be using it up.
+      if (failure.reason === 'disk-full') this.#context.onDiskFull();
       if (isFatal(error)) this.#context.onFatal(failure);
       throw failure;
     }
