@@ -40,9 +40,8 @@ export class LogWatch {
   /** Called when the log of the group is recovered. */
   follow(log: PartitionLog): void {
     this.log = log as UnifiedLog;
-    const { segments } = this.log;
     log.setStartListener(() => {
-      if (segments.isSwapping) this.listener.reach('retention overtakes compaction');
+      if (this.log!.isBeingCompacted) this.listener.reach('retention overtakes compaction');
     });
   }
 

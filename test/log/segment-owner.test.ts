@@ -155,3 +155,21 @@ test('after a crash, a write-ahead log that ends before the checkpoint is refuse
   for (const name of await mounted.list('wal')) await mounted.remove(`wal/${name}`);
   await assert.rejects(fixture.open(mounted), /had commits up to \d+ at the last checkpoint/);
 });
+
+test('a flush ends although its log keeps growing, so that other jobs get their turn', async () => {
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  let appendsLeft = 100;
+  const open: Disk['open'] = async (path, options) => {
+    const file = await mounted.open(path, options);
+    const write: typeof file.write = async (...args) => {
+      if (path.endsWith('.log') && appendsLeft-- > 0) await fixture.writer.append();
+      return await file.write(...args);
+    };
+    return overridden(file, { write });
+  };
+  await fixture.open(overridden(mounted, { open }));
+  await fixture.writer.append();
+  (await fixture.log.copySegments(0, true)).release();
+  assert.equal(appendsLeft, 99);
+});

@@ -103,7 +103,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'retention drops a segment while its swap is written (455)',
     bug: 'after a crash, records that have not expired cannot be read',
     layer: 'log',
-    firstSeed: 26,
+    firstSeed: 5,
     edits: [
       {
         file: 'src/log/segment-owner.ts',
@@ -119,6 +119,11 @@ export const groupFindings: readonly Finding[] = [
         file: 'src/log/segment-owner.ts',
         from: "assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay')",
         to: 'void segments.swap(swap)',
+      },
+      {
+        file: 'src/log/segment-owner.ts',
+        from: 'segments.isSwapping = false;\n    }',
+        to: 'segments.isSwapping = false;\n    }\nif (segments.cleanCount < swap.cleanCount) return;',
       },
       {
         file: 'src/log/segment-owner.ts',
