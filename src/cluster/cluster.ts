@@ -5,6 +5,7 @@ import {
   followDynamicConfigs,
   METADATA_TOPIC,
   type Metadata,
+  metadataTopicSettings,
   NODE_ZERO_LEVEL,
   nextEvent,
 } from '../metadata/index.ts';
@@ -19,9 +20,10 @@ import { isCutOff } from './cut-off.ts';
 import { FolderCheck } from './folder-check.ts';
 import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
 import type { Registration, RegistrationRequest } from './member-requests.ts';
-import { openMetadata } from './metadata-opener.ts';
+import { askMembership, isKnownAsOther, type Membership } from './membership-watch.ts';
+import { METADATA_ID, openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
-import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited } from './old-copy.ts';
+import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './old-copy.ts';
 
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
@@ -130,11 +132,13 @@ export class Cluster {
     transport?.setPeers(peers);
     const folderCheck = this.#folderCheck;
     const isOldCopy = folderCheck !== undefined && (await folderCheck.isOldCopy());
+    const known = this.#hasMetadata ? await this.#askMembership() : undefined;
     if (disposers.disposed) throw stoppedError();
     const opened = await openMetadata({
       ...this.#options,
       bootstrap: this.#bootstrap,
       hasMetadata: this.#hasMetadata,
+      replaced: replacedMetadata(this.#options, known),
       onOldCopyAccepted: isOldCopy ? () => folderCheck.noteOldCopy() : undefined,
       onUnreadable: this.#unreadable.reject,
     });
@@ -149,9 +153,9 @@ export class Cluster {
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
     disposers.defer(saveRevokedFolders(metadata, node, onFatal));
-    const { reconciler, watch } = components;
+    const { reconciler } = components;
     // The folder may be an earlier one of this node. Only current metadata says which of its replicas count as lost.
-    const isDoubted = opened.isRebuilt !== true && this.#hasMetadata && (await watch.isRemoved());
+    const isDoubted = opened.isRebuilt !== true && isKnownAsOther(known, opened.partition);
     if (opened.isRebuilt === true || isDoubted) await this.#catchUp(components);
     if (isDoubted) await refuseFormerFolder(this.#options, metadata);
     if (isOldCopy) await distrustOldReplicas(this.#options, metadata);
@@ -236,6 +240,14 @@ export class Cluster {
 
   close(): void {
     this.#disposers.dispose();
+  }
+
+  async #askMembership(): Promise<Membership | undefined> {
+    const { node, transport, peers, logs, config } = this.#options;
+    if (transport === undefined) return undefined;
+    // The answer is compared with the id of this log.
+    await logs.open(METADATA_ID, metadataTopicSettings(config));
+    return askMembership({ ...node.record, calls: this.#calls, transport }, peers.keys());
   }
 
   /** Waits until this node has applied everything that the controller has applied. */

@@ -1,7 +1,7 @@
 import type { Clock, Timer, Uuid } from '../base/index.ts';
 import type { LiveConfig } from '../config/index.ts';
 import type { Metadata } from '../metadata/index.ts';
-import { ApiError, ClusterError, isFolderAwaited } from '../metadata/index.ts';
+import { ApiError, ClusterError } from '../metadata/index.ts';
 import type { NodeId, ReplicaId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { RpcError, type Transport } from '../transport/index.ts';
@@ -37,8 +37,8 @@ export interface Membership {
   readonly isMember: boolean;
   /** The id that its log of `__meta` should have. This field and the next are missing before release 0.5. */
   readonly replicaId?: ReplicaId;
-  /** See `isFolderAwaited`. */
-  readonly isAwaited?: boolean;
+  /** The node is a member, but with another data folder. */
+  readonly hasOtherFolder?: boolean;
   /** End offset of the metadata that the responding node has applied. */
   readonly end: number;
 }
@@ -58,9 +58,10 @@ export class MembershipWatch {
     const { calls, metadata } = options;
     calls.serve('cluster.membership', ({ nodeId, directoryId }: { nodeId: NodeId; directoryId: Uuid }): Membership => {
       const { state, appliedEnd: end } = metadata;
-      const isMember = state.members.get(nodeId)?.directoryId === directoryId;
-      const isAwaited = !isMember && isFolderAwaited(state, nodeId, directoryId);
-      return { isMember, replicaId: state.metadataReplicaIds[nodeId] ?? 0, isAwaited, end };
+      const member = state.members.get(nodeId);
+      const isMember = member?.directoryId === directoryId;
+      const replicaId = state.metadataReplicaIds[nodeId] ?? 0;
+      return { isMember, replicaId, hasOtherFolder: member !== undefined && !isMember, end };
     });
   }
 
@@ -78,16 +79,10 @@ export class MembershipWatch {
 
   /** Asks the other nodes whether this one was removed, since its own metadata may never contain that. Rejects as `checkReplica`. */
   async isRemoved(): Promise<boolean> {
-    const { metadata, partition, transport, nodeId, peers } = this.#options;
-    const others = new Set([...metadata.state.members.keys(), ...peers]);
-    others.delete(nodeId);
-    const up = [...others].filter((id) => transport?.peer(id).state === 'up');
-    const answers = await Promise.all(up.map((id) => this.#ask(id)));
-    const newest = answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
-    await this.#options.checkReplica(newest);
-    // After a start, this node may not know how much of its log is committed. A node that has applied less than this
-    // log contains may not know yet that this node joined.
-    return newest?.isMember === false && newest.end > partition.status.logEndOffset;
+    const { metadata, partition, peers, checkReplica } = this.#options;
+    const known = await askMembership(this.#options, [...metadata.state.members.keys(), ...peers]);
+    await checkReplica(known);
+    return isKnownAsOther(known, partition);
   }
 
   async #check(): Promise<void> {
@@ -114,14 +109,34 @@ export class MembershipWatch {
     const onlyLearns = partition.status.membership.learners.includes(nodeId);
     return hasCluster() && (election.leaderId === -1 || onlyLearns || !isIn(partition, nodeId));
   }
+}
 
-  async #ask(peer: NodeId): Promise<Membership | undefined> {
-    const { nodeId, directoryId, calls } = this.#options;
+/** Returns the answer with the newest metadata from those of `nodes` that are up. */
+export async function askMembership(
+  {
+    nodeId,
+    directoryId,
+    calls,
+    transport,
+  }: Pick<MembershipWatchOptions, 'nodeId' | 'directoryId' | 'calls' | 'transport'>,
+  nodes: Iterable<NodeId>,
+): Promise<Membership | undefined> {
+  const ask = async (peer: NodeId): Promise<Membership | undefined> => {
     try {
       return await calls.call(peer, 'cluster.membership', { nodeId, directoryId }, ASK_TIMEOUT_MS);
     } catch (error) {
       if (error instanceof RpcError || error instanceof ApiError) return undefined;
       throw error;
     }
-  }
+  };
+  const up = [...new Set(nodes)].filter((id) => id !== nodeId && transport?.peer(id).state === 'up');
+  const answers = await Promise.all(up.map(ask));
+  return answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
+}
+
+/** Whether the answer proves that this node, with this data folder, is no member. `partition`: its `__meta`. */
+export function isKnownAsOther(known: Membership | undefined, { status }: Partition): boolean {
+  // After a start, this node may not know how much of its log is committed. A node that has applied less than this
+  // log contains may not know yet that this node joined.
+  return known?.isMember === false && known.end > status.logEndOffset;
 }

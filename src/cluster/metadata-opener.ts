@@ -24,6 +24,8 @@ export interface MetadataOpenerOptions {
   readonly bootstrap: Bootstrap | undefined;
   /** Whether the data folder contains the metadata log. */
   readonly hasMetadata: boolean;
+  /** Why the cluster does not use that log any more; undefined if it does. */
+  readonly replaced: string | undefined;
   /** Set if the data folder is an old copy. Called when the cluster has agreed to rebuild it, before any change. */
   readonly onOldCopyAccepted: (() => Promise<void>) | undefined;
   readonly replicas: ReplicaOpener;
@@ -72,6 +74,7 @@ async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
     const remedy = 'if a majority of the folders was restored from copies, stop all nodes and then start them';
     throw new LogError('damaged', `${oldCopyText(nodeId)} (${remedy})`);
   }
+  if (options.replaced !== undefined) throw new LogError('damaged', options.replaced);
   if (clusterId !== '' && !hasMetadata) {
     throw new LogError('damaged', `The data folder of node ${nodeId} lacks the log of the metadata`);
   }

@@ -53,15 +53,22 @@ export async function rejoinIfAwaited(options: ClusterOptions, metadata: Metadat
 }
 
 /**
- * Throws ClusterError if the cluster has given this node a later log of `__meta` than the one in its folder. That one
- * receives nothing any more, so only the other nodes can tell.
+ * Why the log of `__meta` in this folder must be rebuilt, if the cluster has given this node a later one. It receives
+ * nothing any more, so only the other nodes can tell. A former folder is then taken back as a new disk would be, except
+ * that the partitions which have waited for it continue.
  */
+export function replacedMetadata({ node, logs }: ClusterOptions, known: Membership | undefined): string | undefined {
+  const { nodeId } = node.record;
+  const own = logs.logs.get(logKey(METADATA_ID));
+  if (known === undefined || own === undefined || (known.replicaId ?? 0) <= own.replicaId) return undefined;
+  if (known.hasOtherFolder === true) return ranWithOtherFolder(nodeId);
+  return known.isMember ? `The cluster has replaced the metadata log of node ${nodeId}` : undefined;
+}
+
+/** Throws ClusterError if a node finds out only after its start that its log of `__meta` is replaced. */
 export async function refuseReplacedMetadata(options: ClusterOptions, known: Membership | undefined): Promise<void> {
-  const { nodeId } = options.node.record;
-  if (known === undefined || (known.replicaId ?? 0) <= options.logs.logs.get(logKey(METADATA_ID))!.replicaId) return;
-  if (known.isMember) await rejoinAtNextStart(options, `The cluster has replaced the metadata log of node ${nodeId}`);
-  if (known.isAwaited === true) await rejoinAtNextStart(options, ranWithOtherFolder(nodeId));
-  throw new ClusterError(otherFolderText(nodeId));
+  const reason = replacedMetadata(options, known);
+  if (reason !== undefined) await rejoinAtNextStart(options, reason);
 }
 
 function ranWithOtherFolder(nodeId: NodeId): string {

@@ -34,7 +34,7 @@ for (const level of [7, 8])
         await nodes.until(() => node.fatal.length > 0 || nodes.nowMs > endMs, 'the node has settled');
         if (node.fatal.length === 0) return;
         assert.match(node.fatal[0]!.message, /The next start/);
-        assert.equal(starts, 1);
+        assert.deepEqual([starts, level], [1, 7]);
         await node.kill();
       }
     }
@@ -102,19 +102,41 @@ it('a partition gets its folder back that the metadata took for spare, since ano
     await nodes.nodes.get(3)!.kill();
     await nodes.sleep(100);
     nodes.lendFolder(machine, 3);
-    await nodes.restart(3, options).catch((error: Error) => {
-      assert.match(error.message, /The next start takes this one back/);
-      return nodes.restart(3, options);
-    });
+    await nodes.restart(3, options);
     await nodes.sleep(1_000);
   }
   await nodes.write('t', 1, 10);
 });
 
-it('a former folder that no partition waits for is refused before its replicas take part', async (t) => {
+it('a former folder that no partition waits for is taken back in one start, and filled again', async (t) => {
   const nodes = new TestNodes();
   t.after(() => nodes.close());
   await nodes.found(OPTIONS.members, OPTIONS);
+  await nodes.createTopic('t', [1, 2, 3]);
+  for (const [round, machine] of [4, 3].entries()) {
+    await nodes.write('t', 10, 10);
+    await nodes.sleep(1_000);
+    await nodes.nodes.get(3)!.kill();
+    await nodes.sleep(100);
+    nodes.lendFolder(machine, 3);
+    const node = await nodes.restart(3, OPTIONS);
+    await nodes.until(
+      () =>
+        node.partition('t', 0)?.status.membership.voters.length === 3 &&
+        nodes.leader('t')?.status.isr.length === 3 &&
+        node.partition('t', 0)!.status.highWatermark === 10 * (round + 1),
+      'node 3 is rebuilt',
+    );
+    assert.deepEqual(node.fatal, []);
+  }
+  assert.deepEqual(nodes.leader('t')!.status.membership.replicaIds, { 3: 4 });
+});
+
+it('below feature level 8, a former folder that no partition waits for is refused before its replicas take part', async (t) => {
+  const options = { ...OPTIONS, featureLevel: { min: 1, max: 7 } };
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(OPTIONS.members, options);
   await nodes.createTopic('t', [1, 2, 3]);
   await nodes.write('t', 20, 10);
   const exchange = async (machine: number): Promise<void> => {
@@ -124,10 +146,10 @@ it('a former folder that no partition waits for is refused before its replicas t
     nodes.lendFolder(machine, 3);
   };
   await exchange(4);
-  await nodes.restart(3, OPTIONS);
+  await nodes.restart(3, options);
   await nodes.until(() => nodes.nodes.get(3)!.partition('t', 0)?.status.highWatermark === 20, 'node 3 is rebuilt');
   await exchange(3);
-  const node = await nodes.open(3, OPTIONS);
+  const node = await nodes.open(3, options);
   void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
   await nodes.until(() => node.fatal.length > 0, 'node 3 is refused');
   assert.match(node.fatal[0]!.message, /has another data folder than the member/);
