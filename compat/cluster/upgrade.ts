@@ -201,7 +201,8 @@ function heldUpgrade(nodes: number, from: Release): Scenario {
       const first = cluster.node(1);
       await start(first, older);
       equal((await first.exited(20_000)).code, 1, `exit code of ${from.version}`);
-      expect(TOO_OLD.test(first.log()), `${from.version} says why it refuses the data: ${first.log()}`);
+      // At the feature level it would stop too, but only after writing a checkpoint without the replica ids.
+      contains(first.log(), ['format says "chronik-log 3"']);
     },
   };
 }

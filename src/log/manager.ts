@@ -196,6 +196,11 @@ class NodeLogManager implements LogManager {
     return this.#flusher.queue.run(() => this.#flusher.writeCheckpoint('open'));
   }
 
+  async excludeRelease4(): Promise<void> {
+    if (!this.#options.disk.persistent || this.#checkpoints.hasVersion3 || this.#closed) return;
+    await this.#flusher.queue.run(() => this.#checkpoints.raiseToVersion3());
+  }
+
   async start(): Promise<void> {
     const { disk } = this.#options;
     this.#lock = await disk.lock(LOCK_FILE);
@@ -215,6 +220,7 @@ class NodeLogManager implements LogManager {
 
   async open(id: LogId, settings: LogSettings, replicaId = 0): Promise<PartitionLog> {
     assert(!this.#closed, 'logs are not opened after close');
+    if (replicaId > 0 && this.#logs.find(id) === undefined) await this.excludeRelease4();
     let log = this.#logs.find(id);
     if (log === undefined || this.#deleting.size > 0 || this.#logs.inFolder(log.segments.folder) !== log) {
       await this.#untilFolderIsFree(id);

@@ -85,6 +85,11 @@ export type SettingsOf = (id: LogId) => LogSettings | undefined;
 export interface LogManager {
   /** Opens the log that was recovered at the start, or creates it with `replicaId`. The same LogId returns the same object. */
   open(id: LogId, settings: LogSettings, replicaId?: number): Promise<PartitionLog>;
+  /**
+   * Makes releases up to 0.4 refuse the data folder before they change it. Rejects with DiskError; a later checkpoint
+   * does it then.
+   */
+  excludeRelease4(): Promise<void>;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
   delete(id: LogId): Promise<void>;
   /**

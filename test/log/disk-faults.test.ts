@@ -458,8 +458,8 @@ test('missing and damaged index files are rebuilt from the segment', async () =>
 test('a folder of an unknown format version is rejected with an error that names the version', async () => {
   const disk = newDisk();
   await (await open(disk)).close();
-  disk.rot('format', 'chronik-log '.length, 1);
-  await assert.rejects(open(disk), /simulated\/format says "chronik-log 3"/);
+  disk.rot('format', 'chronik-log '.length, 4);
+  await assert.rejects(open(disk), /simulated\/format says "chronik-log 6"/);
 });
 
 test('a damaged leader epoch is detected, although the CRC of a batch does not cover it', async () => {

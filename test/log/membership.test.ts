@@ -42,6 +42,7 @@ test('a log keeps the replica id of its creation, in the write-ahead log and in 
   const disk = newDisk();
   const first = await open(disk);
   await found(new Writer(await first.open(ID, DEFAULT_LOG_SETTINGS, 7)));
+  assert.equal(`${disk.contents('format')}`, 'chronik-log 3\n', 'release 0.4 would drop the id');
   const goBack = disk.snapshot();
   await first.close();
   for (const from of ['the checkpoint', 'the write-ahead log']) {

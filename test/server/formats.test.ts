@@ -14,9 +14,9 @@ import { withFolder } from '../support/process.ts';
 /** A file of a data folder as a later release would write it: intact, but with another version. */
 const LATER: Readonly<Record<string, { readonly edit: (bytes: Buffer) => Buffer; readonly message: RegExp }>> = {
   format: {
-    edit: () => Buffer.from('chronik-log 3\n'),
+    edit: () => Buffer.from('chronik-log 4\n'),
     message:
-      /format says "chronik-log 3"; this program reads "chronik-log 1" and "chronik-log 2" only: use the program that wrote it$/,
+      /format says "chronik-log 4"; this program reads "chronik-log 1" to "chronik-log 3" only: use the program that wrote it$/,
   },
   'node.json': {
     edit: (bytes) => Buffer.from(JSON.stringify({ ...JSON.parse(bytes.toString()), version: 2 })),
@@ -48,11 +48,11 @@ test('files of a later release are rejected at startup with one line that names 
     const written = join(folder, 'written');
     const settings = { 'wal.file.bytes': 1 << 20, 'wal.bytes': 16 << 20 };
     const chronik = await Chronik.start({ storage: { folder: written }, settings });
-    assert.equal(await readFile(join(written, 'format'), 'utf8'), 'chronik-log 2\n');
     // Copied while the server is running, so that the write-ahead log has to be replayed.
     const filter = (path: string): boolean => !/\.(new|next)$/.test(path);
     const copies = Object.keys(LATER).map((file) => cp(written, join(folder, file), { recursive: true, filter }));
     await Promise.all(copies).finally(() => chronik.stop());
+    assert.equal(await readFile(join(written, 'format'), 'utf8'), 'chronik-log 3\n');
     for (const [file, { edit, message }] of Object.entries(LATER)) {
       const path = join(folder, file, file);
       await writeFile(path, edit(await readFile(path)));
@@ -86,8 +86,8 @@ test('a node of a cluster raises the format of its folder when the feature level
     const { featureLevel } = await server.admin.status().finally(() => server.stop());
     assert.equal(featureLevel, 8);
     const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
-    assert.ok(manual.includes(`| 0.4.0 | 4 | ${featureLevel} |`), 'the manual calls that level data format 4');
+    assert.ok(manual.includes(`| 0.5.0 | 5 | ${featureLevel} |`), 'the manual calls that level data format 5');
     assert.equal(atStart, 'chronik-log 1\n');
-    assert.equal(await format(), 'chronik-log 2\n');
+    assert.equal(await format(), 'chronik-log 3\n');
   });
 });

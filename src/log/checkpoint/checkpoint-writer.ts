@@ -52,6 +52,8 @@ export class CheckpointWriter {
   readonly #turn: () => Promise<void>;
   readonly #mayRaiseFormat: () => boolean;
   #format: Format = { version: 1, isWalOutside: false };
+  /** The version that the folder gets with the next new checkpoint file at the latest. */
+  #wantedVersion: 2 | 3 = 2;
   #written: Written | undefined;
 
   /** Number of the newest file. It distinguishes two copies of one file from two different files. */
@@ -78,6 +80,16 @@ export class CheckpointWriter {
   /** Records in the format whether the write-ahead log is outside of the data folder. Errors: DiskError. */
   noteWalOutside(isWalOutside: boolean): Promise<void> {
     return this.#changeFormat({ isWalOutside });
+  }
+
+  get hasVersion3(): boolean {
+    return this.#format.version === 3;
+  }
+
+  /** Must not be called during `write`. Errors: DiskError. */
+  async raiseToVersion3(): Promise<void> {
+    this.#wantedVersion = 3;
+    if (!this.hasVersion3) await this.#changeFormat({ version: 3 });
   }
 
   async #changeFormat(change: Partial<Format>): Promise<void> {
@@ -119,7 +131,7 @@ export class CheckpointWriter {
     });
     if (isNew) {
       // Before the first file that release 0.1 cannot read.
-      if (this.#format.version === 1) await this.#changeFormat({ version: 2 });
+      if (this.#format.version < this.#wantedVersion) await this.#changeFormat({ version: this.#wantedVersion });
       await putInPlace(disk, CHECKPOINT_FILE);
     }
     await copyCheckpoint(disk, isNew ? 0 : before.sizeBytes, lastPosition, sizeBytes);

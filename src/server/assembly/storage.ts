@@ -14,7 +14,7 @@ export interface StoragePart {
   /** Undefined without an object store. */
   readonly tiering: Tiering | undefined;
   /** The metadata is itself stored in a log, so the logs use the oldest formats until this is called. */
-  useFeaturesOf(metadata: Pick<Metadata, 'featureLevel'>): void;
+  useFeaturesOf(metadata: Pick<Metadata, 'featureLevel' | 'onChange'>): void;
 }
 
 /** Opens the data folder and the object store, and recovers the logs. */
@@ -60,6 +60,16 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     tiering,
     useFeaturesOf(metadata) {
       features = metadata;
+      const follow = (): void => {
+        if (metadata.featureLevel < SAFETY_LEVEL) return;
+        logs.excludeRelease4().catch((err: unknown) => loggerOf('log').debug({ err }, 'cannot raise the format now'));
+      };
+      disposers.defer(
+        metadata.onChange(({ kind }) => {
+          if (kind === 'brokers-changed' || kind === 'replaced') follow();
+        }),
+      );
+      follow();
     },
   };
 }
