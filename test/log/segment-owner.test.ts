@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
-import type { Disk, LogManager } from '../../src/log/index.ts';
+import { type Disk, LogError, type LogManager } from '../../src/log/index.ts';
 import { PIN_IDLE_MS_MAX } from '../../src/log/segment/pins.ts';
 import { checkReceivedSegment } from '../../src/log/segment/segment-check.ts';
 import type { SegmentWrite } from '../../src/log/segment-owner.ts';
@@ -172,4 +172,15 @@ test('a flush ends although its log keeps growing, so that other jobs get their 
   await fixture.writer.append();
   (await fixture.log.copySegments(0, true)).release();
   assert.equal(appendsLeft, 99);
+});
+
+test('retention removes deleted segments even if it cannot write the next log start', async (t) => {
+  const fixture = await new Fixture().open();
+  await fixture.fill();
+  const { log, manager } = fixture;
+  await log.deleteRecordsBefore(1);
+  log.updateSettings({ ...log.segments.settings, retentionBytes: 0 });
+  t.mock.method(log.owner, 'raiseStart', () => Promise.reject(new LogError('disk-full', 'no room')));
+  await manager.runPeriodicTasks();
+  assert.equal(log.segmentCount, 2);
 });

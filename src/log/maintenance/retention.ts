@@ -31,7 +31,7 @@ export class Retention {
    * start to the leader. Errors: DiskError, LogError.
    */
   async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
-    const { writer, disk, flusher, removals, space } = this.#options;
+    const { writer, disk, flusher, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
     if (segments.mayHaveStrays) {
@@ -39,10 +39,21 @@ export class Retention {
       await queue.run(() => removeStrays(disk, log));
     }
     await log.snapshots.expireKeptFiles(space.isShort);
-    await log.applyCommittedStart();
-    if (basis !== undefined) await this.#expire(log, basis, isAlone);
-    if (hasDeletedEnd(log)) await queue.run(() => unlessFull(closeDeleted(log, writer)));
-    await this.#forgetOwnEntries(log);
+    try {
+      await log.applyCommittedStart();
+      if (basis !== undefined) await this.#expire(log, basis, isAlone);
+      if (hasDeletedEnd(log)) await queue.run(() => unlessFull(closeDeleted(log, writer)));
+      await this.#forgetOwnEntries(log);
+    } finally {
+      // Even the frame of a new start may find no room until this is done.
+      await this.#removeDead(log);
+    }
+  }
+
+  async #removeDead(log: UnifiedLog): Promise<void> {
+    const { writer, flusher, removals, space } = this.#options;
+    const { queue } = flusher;
+    const { segments } = log;
     if (segments.dead().length === 0) return;
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
