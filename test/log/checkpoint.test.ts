@@ -105,7 +105,7 @@ class Node {
 }
 
 /** Fields that checkpoints of version 1 leave out when they have no value. */
-const UNSAID = { isReplacing: undefined, membership: undefined, remote: undefined };
+const UNSAID = { isReplacing: undefined, membership: undefined, remote: undefined, replicaId: undefined };
 
 function byNumber(images: readonly LogImage[]): ReadonlyMap<number, unknown> {
   return new Map(
