@@ -69,7 +69,11 @@ export class ShareStates {
   }
 
   async #initialize(groupId: string, { stateEpoch, partitions }: Initialization): Promise<void> {
-    const outcomes = await this.#create(groupId, stateEpoch, partitions, () => -1);
+    const created = await this.#create(groupId, stateEpoch, partitions, () => -1);
+    // A newer state exists if the group's log has lost records, as in a recovery. The group continues with it.
+    const outcomes = created.map((each) =>
+      each.errorCode === ErrorCode.FENCED_STATE_EPOCH ? { ...each, errorCode: ErrorCode.NONE } : each,
+    );
     const failure = outcomes.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
     if (failure !== undefined) {
       const { runtime, logger } = this.#options;

@@ -11,6 +11,9 @@ const STATES_MAX = 100_000;
 /** The leader epoch before any leader has read the state, and the offset that the first one has to choose. */
 const UNINITIALIZED = -1;
 
+const NOT_INITIALIZED =
+  'This partition is not initialized for the share group. If its state was lost with a node, stop the consumers and run chronik share-group reset.';
+
 export interface Outcome {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -38,7 +41,8 @@ export function initializeState(
   }
   const before = core.get(key)?.value;
   if (before !== undefined && before.stateEpoch > stateEpoch) {
-    reply(refuse(ErrorCode.FENCED_STATE_EPOCH, `The state has the newer epoch ${before.stateEpoch}.`));
+    const message = `The state has the newer epoch ${before.stateEpoch}. If that lasts, delete the share group first.`;
+    reply(refuse(ErrorCode.FENCED_STATE_EPOCH, message));
     return;
   }
   if (before === undefined && core.size >= STATES_MAX) {
@@ -173,7 +177,7 @@ function stateFor(core: ShareStateCore, key: SharePartition, leaderEpoch: number
   if (fault !== undefined) return fault;
   const state = core.get(key);
   if (state === undefined) {
-    return refuse(ErrorCode.INVALID_REQUEST, 'This partition is not initialized for the share group.');
+    return refuse(ErrorCode.INVALID_REQUEST, NOT_INITIALIZED);
   }
   const known = state.value.leaderEpoch;
   if (known <= leaderEpoch) return state;

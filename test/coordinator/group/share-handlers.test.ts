@@ -60,6 +60,12 @@ describe('The APIs of share groups', () => {
     assert.equal(next.assignment?.topicPartitions.length, 1);
   });
 
+  it('continue with states that are newer than the group, whose log has lost records', async () => {
+    const { topicId, heartbeat, states } = await start();
+    states.answersWith = ErrorCode.FENCED_STATE_EPOCH;
+    assert.deepEqual((await heartbeat()).assignment?.topicPartitions, [{ topicId, partitions: [0, 1] }]);
+  });
+
   it('refuse requests with missing fields', async () => {
     const { heartbeat } = await start();
     for (const fault of [
