@@ -165,7 +165,7 @@ function notesOf({ request, config }: TopicCopyOptions, source: TopicImage, wasC
   const notes = [`${request.as} keeps all its records until retention.ms, retention.bytes or cleanup.policy is set.`];
   if (request.to !== 'end' && (wasCompacted || config.topicSettings(source.configs).cleanupCompact)) {
     notes.push(
-      `${source.name} is or was compacted: keys that were written again after the point may have an older value in the copy, or none.`,
+      `${source.name} may have been compacted: keys that were written again after the point may have an older value in the copy, or none.`,
     );
   }
   return notes;
