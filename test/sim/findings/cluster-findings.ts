@@ -22,7 +22,7 @@ export const clusterFindings: readonly Finding[] = [
     bug: 'a returning node reports the new retention, and deletes by the old one',
     isCritical: true,
     layer: 'cluster',
-    firstSeed: 1,
+    firstSeed: 10,
     edits: [
       edit('cluster/replica-reconciler.ts', 'opened.\n    this.#updateSettings(topic.name);'),
       edit('log/periodic-tasks.ts', 'if (settings !== undefined) log.updateSettings(settings);'),

@@ -85,7 +85,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'compaction overwrites a received snapshot, and the replica lacks records',
     isCritical: true,
     layer: 'log',
-    firstSeed: 1,
+    firstSeed: 18,
     edits: [
       {
         file: 'src/log/segment/segment-set.ts',
@@ -162,7 +162,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'a start relies on a checkpoint that was never synced (504)',
     bug: 'after kill -9 and a power failure, the server does not start',
     layer: 'log',
-    firstSeed: 24,
+    firstSeed: 122,
     edits: [{ file: 'src/log/checkpoint/open-checkpoint.ts', from: 'await syncCheckpoint(disk);', to: '' }],
   },
 ];

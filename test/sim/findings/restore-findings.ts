@@ -72,7 +72,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a merged object forgets aborted transactions (456)',
     bug: 'Consumers of committed records get aborted ones from the store.',
     layer: 'restore',
-    firstSeed: 4,
+    firstSeed: 27,
     edits: [
       {
         file: 'src/log/snapshot/log-snapshots.ts',
