@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildBatch, Compression } from '../../src/protocol/index.ts';
 import { CACHED_OFFSETS_MAX } from '../../src/replication/append/offset-ceiling.ts';
+import { RaftGroup } from '../../src/replication/group/raft-group.ts';
 import { type ClusterOptions, NONE, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];
@@ -164,6 +165,20 @@ for (const nodes of [[1], NODES]) {
     }
   });
 }
+
+test('a new leader has skipped the offsets before it can handle a fetch', async (t) => {
+  const cluster = await caching();
+  const { step } = RaftGroup.prototype;
+  const ends: number[] = [];
+  t.mock.method(RaftGroup.prototype, 'step', function (this: RaftGroup, ...given: Parameters<typeof step>) {
+    step.apply(this, given);
+    if (this.isLeader) ends.push(this.log.logEndOffset);
+  });
+  for (const node of NODES) cluster.crash(node);
+  for (const node of NODES) cluster.restart(node);
+  await cluster.until(() => ends.length > 0, 30_000);
+  assert.equal(ends[0], CACHED_OFFSETS_MAX + 1);
+});
 
 test('a batch that reaches the ceiling is synced before its acknowledgement', async () => {
   const cluster = await caching([1], { tailBytesMax: 1 << 24 }, { flushRecords: 2 ** 30, flushBytes: 1 << 24 });

@@ -318,6 +318,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
       return;
     }
     this.#node.step(message);
+    // A new leader's first entry may skip lost offsets, at which a fetch must not be out of range meanwhile.
+    if (message.type === MessageType.VoteResponse) this.writeAppended();
     const isAppend = message.type === MessageType.Append;
     if (isAppend) this.#emptyUpTo ??= message.commit;
     if (isAppend && message.entries.length > 0) {
