@@ -96,7 +96,10 @@ export class NodeRemoval implements ControllerTask {
       }
       return;
     }
-    if (this.#holdsAny(nodeId)) return;
+    // A node ends as soon as one of its event loops finds itself removed, so the others must be empty too.
+    const { state } = metadata;
+    const ofSameNode = this.#draining().filter((member) => state.ownerOf(member) === state.ownerOf(nodeId));
+    if ([nodeId, ...ofSameNode].some((member) => this.#holdsAny(member))) return;
     await members.leaveMetadata(nodeId);
     const { voters, learners } = metadata.state.metadataMembers;
     if (voters.includes(nodeId) || learners.includes(nodeId) || isIn(partition, nodeId)) return;

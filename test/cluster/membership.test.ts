@@ -193,6 +193,25 @@ describe('the members of a cluster', () => {
     }
   });
 
+  for (const [holder, empty] of [
+    [3, 4],
+    [4, 3],
+  ] as const)
+    it(`no event loop of a node is removed while member ${holder} of it still has a replica`, async () => {
+      const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' };
+      const [first] = await nodes.found(THREE, { settings });
+      await nodes.restart(4, { members: [...THREE, 4], owner: 3, settings });
+      await nodes.createTopic('t', [holder]);
+      await nodes.write('t', 20, 500_000);
+      const { members } = first!.metadata.state;
+      const removal = all(first!.running.admin.removeNode(3, endless));
+      await nodes.sleep(4_000);
+      assert.equal(nodes.leader('t')!.status.leaderId, holder);
+      assert.deepEqual([first!.metadata.state.members.size, nodes.nodes.get(empty)!.fatal], [members.size, []]);
+      await removal;
+      await nodes.until(() => first!.metadata.state.members.size === 2, 'both members are removed');
+    });
+
   it('the controller itself can be removed', async () => {
     const started = await nodes.found(THREE);
     const leaving = nodes.controller();

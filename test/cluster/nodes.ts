@@ -39,6 +39,8 @@ export interface NodeOptions {
   /** The Raft port that the node registers, if it is not the one that the others are configured with. */
   readonly raftPort?: number;
   readonly rack?: string | null;
+  /** The node whose further event loop this is. */
+  readonly owner?: number;
   /** The feature levels of its release. */
   readonly featureLevel?: { readonly min: number; readonly max: number };
   readonly settings?: Readonly<Record<string, string>>;
@@ -253,6 +255,7 @@ export class TestNodes {
       logs,
       config,
       rack,
+      ...(options.owner === undefined ? {} : { owner: options.owner }),
       clock,
       random,
       logger,
