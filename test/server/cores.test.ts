@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -49,6 +50,25 @@ test('the event loops of a node share its partitions, which stay when their numb
     assert.equal(await third.end('SIGTERM'), 0);
   });
 });
+
+for (const cores of ['1', '2'])
+  test(`a node that stopped before it deleted a removed event loop starts with ${cores} core(s)`, async (t) => {
+    await withFolder(async (folder) => {
+      const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+      const loops = join(data, 'loops');
+      assert.equal(await (await startProcess(t, data, ['--cores', '2'])).end('SIGTERM'), 0);
+      await cp(loops, copy, { recursive: true });
+      const second = await startProcess(t, data);
+      await eventually(() => readdirSync(loops).length === 0, 'the event loop is removed');
+      assert.equal(await second.end('SIGTERM'), 0);
+      await cp(copy, loops, { recursive: true });
+      await writeFile(join(loops, '2.leaving'), JSON.parse(await readFile(join(data, 'node.json'), 'utf8')).clusterId);
+
+      const third = await startProcess(t, data, ['--cores', cores]);
+      assert.deepEqual(readdirSync(loops), cores === '1' ? [] : ['2']);
+      assert.equal(await third.end('SIGTERM'), 0);
+    });
+  });
 
 test('a node whose second event loop has no port ends with the reason, also while a third one starts', async () => {
   await withFolder(async (folder) => {

@@ -6,7 +6,7 @@ import type { ServerDependencies } from '../assembly/context.ts';
 import { type Server, startServer } from '../server.ts';
 import { firstLoopOptions, furtherLoopOptions, LOOPS_FOLDER } from './loop-options.ts';
 import { LoopProcess } from './loop-process.ts';
-import { LoopRemovals } from './loop-removals.ts';
+import { LoopRemovals, settleRemovals } from './loop-removals.ts';
 import { reservePort } from './reserved-port.ts';
 
 /**
@@ -24,6 +24,7 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
     const first = firstLoopOptions(options, loops.size + 1, port);
     const server = await startServer(first, { ...dependencies, further, beforeRaftListens: release });
     try {
+      await settleRemovals(server, further, options, cores);
       await further.start(first, dependencies.onFatal);
       return together(server, further, new LoopRemovals(server, further, options, cores, dependencies.logger));
     } catch (error) {
