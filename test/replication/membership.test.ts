@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfChangeOp, type MembershipConfig } from '../../src/raft/index.ts';
-import { type MembershipTarget, nextMembershipStep } from '../../src/replication/members/membership-plan.ts';
+import { isReached, type MembershipTarget, nextMembershipStep } from '../../src/replication/members/membership-plan.ts';
 import { NONE, ORDERS, TestCluster } from './support/cluster.ts';
 
 const plain: MembershipConfig = {
@@ -72,6 +72,11 @@ test('no change starts in a joint configuration, and wanted learners stay', () =
   assert.equal(nextMembershipStep({ ...plain, learners: [4] }, target([1, 2, 3], [4]), 1, always), undefined);
   const dropped = nextMembershipStep({ ...plain, learners: [4, 5] }, target([1, 2, 3], [4]), 1, always);
   assert.deepEqual(dropped?.kind === 'change' && dropped.change.changes, [{ op: ConfChangeOp.Remove, id: 5 }]);
+});
+
+test('a target that exchanges one learner for another is not reached', () => {
+  assert.equal(isReached({ ...plain, learners: [4] }, target([1, 2, 3], [4])), true);
+  assert.equal(isReached({ ...plain, learners: [4] }, target([1, 2, 3], [5])), false);
 });
 
 test('all replicas can be moved to other nodes under load without losing a record', async () => {

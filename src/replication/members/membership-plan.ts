@@ -44,10 +44,13 @@ export function wantedVoters(
 /** Whether the group has committed exactly the members of this target. */
 export function isReached(membership: MembershipConfig, target: MembershipTarget): boolean {
   const { voters, votersOutgoing, learners, epoch = 0 } = membership;
-  const wanted = wantedVoters(target, voters);
-  if (voters.length !== wanted.length || !wanted.every((id) => voters.includes(id))) return false;
-  if (votersOutgoing.length > 0 || learners.length !== target.learners.length) return false;
+  if (votersOutgoing.length > 0) return false;
+  if (!areSame(voters, wantedVoters(target, voters)) || !areSame(learners, target.learners)) return false;
   return epoch === (target.epoch ?? 0) && replacedMember(membership, target) === undefined;
+}
+
+function areSame(some: readonly NodeId[], others: readonly NodeId[]): boolean {
+  return some.length === others.length && others.every((id) => some.includes(id));
 }
 
 /** A member on whose node the target wants a later replica. */
