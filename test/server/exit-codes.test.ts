@@ -26,6 +26,7 @@ test('a start exits with 1 if a restart cannot help, and with 75 if it may', () 
   }
   for (const error of [
     refusal(new DiskError('ENOSPC', 'the disk is full')),
+    refusal(new ClusterError('the next start takes this folder back', { needsOperator: false })),
     refusal(new LogError('io-error', 'cannot read', { cause: new DiskError('EIO', 'cannot read') })),
     addressError(system('EADDRINUSE'), 'metrics', 'localhost', 80, '--metrics-port'),
     addressError(system('EAI_AGAIN'), 'metrics', 'broker', 80, '--metrics-port'),

@@ -34,6 +34,7 @@ const PASSING_CODES = new Set([
 
 /** The exit code of a start that failed. */
 export function exitCodeOfStart(error: Error): number {
+  if (chain(error).some(({ needsOperator }) => needsOperator === false)) return ExitCode.StartAgain;
   // The innermost cause has the error code of the operating system.
   const code =
     chain(error)
