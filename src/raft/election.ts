@@ -3,7 +3,7 @@ import type { Core, Sender } from './core.ts';
 import { MessageType, type VoteMessage, type VoteResponseMessage } from './message-types.ts';
 import { appendEntry, appendNoOp, broadcastAppend } from './replication.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
-import { EntryKind, NO_NODE, type Term } from './types.ts';
+import { EntryKind, NO_NODE, type NodeId, type Term } from './types.ts';
 import { isUncertain, mayHaveLostEntries } from './write-caching.ts';
 
 // Leader election (paper, 5.2) with pre-vote (dissertation, 9.6). The pre-vote is not optional: each new term restarts
@@ -74,7 +74,7 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
   const isPreVote = message.type === MessageType.PreVote;
   const responseType = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   const granted =
-    rules.isAbleToVote(log.lastIndex === 0 && core.tracker.peers.length === 0) &&
+    (rules.isAbleToVote(log.lastIndex === 0 && core.tracker.peers.length === 0) || isOtherOfTwo(core, from)) &&
     rules.mayVote(from, core.vote, core.leader, isPreVote && term > core.term) &&
     rules.isUpToDate(lastTerm, lastIndex, log.lastTerm, log.lastIndex);
   if (granted && !isPreVote) {
@@ -83,6 +83,14 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
   }
   if (granted) grantVote(core, message, responseType, term);
   else refuseVote(core, message, responseType);
+}
+
+/**
+ * An empty replica that is asked by its own id has lost its log, as in an old copy of the data folder. One of two voters
+ * cannot be rebuilt, but may elect the other, which has all committed entries.
+ */
+function isOtherOfTwo({ replicaId, storage }: Core, candidate: NodeId): boolean {
+  return replicaId > 0 && storage.isOnlyPeer?.(candidate) === true;
 }
 
 type ResponseType = VoteResponseMessage['type'];

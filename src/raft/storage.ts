@@ -1,6 +1,6 @@
 import type { MembershipConfig } from './membership-types.ts';
 import type { Snapshot } from './message-types.ts';
-import type { Entry, HardState, Index, ReplicaId, Term } from './types.ts';
+import type { Entry, HardState, Index, NodeId, ReplicaId, Term } from './types.ts';
 
 /**
  * The core's view of what its caller has stored. The core reads it synchronously and never writes it (see
@@ -47,4 +47,6 @@ export interface Storage {
    * no-op. All earlier entries are stored by then.
    */
   dataAfterLoss?(term: Term): Buffer | undefined;
+  /** Whether the group should consist of this node and `node` alone. Asked only while the log is empty. */
+  isOnlyPeer?(node: NodeId): boolean;
 }

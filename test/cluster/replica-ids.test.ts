@@ -112,3 +112,25 @@ it('a partition that was restarted empty may move to a node that is down with it
   const { logStartOffset, highWatermark } = node(3).partition('t', 0)!.status;
   assert.deepEqual([logStartOffset, highWatermark], [100, 101]);
 });
+
+for (const first of [
+  [1, 2],
+  [1, 3],
+])
+  it(`one of two replicas is filled again if its folder is a copy from when they were ${first}`, async () => {
+    await found();
+    await nodes.createTopic('t', first);
+    await nodes.write('t', 5, 10);
+    await node(3).kill();
+    const putBack = nodes.snapshot(3);
+    await nodes.restart(3, THREE);
+    await moveTo(1, 2);
+    await moveTo(1, 3);
+    await nodes.write('t', 50, 10);
+    await nodes.sleep(3_000);
+    await node(3).kill();
+    putBack();
+    await nodes.restart(3, THREE);
+    await nodes.until(() => node(3).partition('t', 0)!.status.highWatermark === 55, 'node 3 has all records');
+    await nodes.write('t', 1, 10);
+  });

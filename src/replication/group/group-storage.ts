@@ -1,5 +1,5 @@
 import type { PartitionLog } from '../../log/index.ts';
-import type { Entry, Index, MembershipConfig, ReplicaId, Snapshot, Storage, Term } from '../../raft/index.ts';
+import type { Entry, Index, MembershipConfig, NodeId, ReplicaId, Snapshot, Storage, Term } from '../../raft/index.ts';
 import { batchToCeiling } from '../append/offset-ceiling.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
@@ -11,6 +11,8 @@ export interface StorageOwner {
   onRead(entries: readonly Entry[]): void;
   /** Whether the log is known to have every entry that was acknowledged from memory, whatever its hard state says. */
   readonly hasAllCached: boolean;
+  /** See Storage.isOnlyPeer. */
+  isOnlyPeer(node: NodeId): boolean;
 }
 
 /** Implements the Raft node's `Storage` with the log of a partition. */
@@ -31,6 +33,10 @@ export class GroupStorage implements Storage {
 
   dataAfterLoss(term: Term): Buffer | undefined {
     return this.#owner.hasAllCached ? undefined : batchToCeiling(this.#log, term);
+  }
+
+  isOnlyPeer(node: NodeId): boolean {
+    return this.#owner.isOnlyPeer(node);
   }
 
   initialState(): ReturnType<Storage['initialState']> {

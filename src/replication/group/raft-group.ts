@@ -592,6 +592,11 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     return this.isAlone && this.log.lastTerm > this.#termAtOpen;
   }
 
+  isOnlyPeer(node: NodeId): boolean {
+    const { target } = this.#owner;
+    return target.length === 2 && target.includes(node) && target.includes(this.#context.nodeId);
+  }
+
   onRead(entries: readonly Entry[]): void {
     this.#memory.holdRead(entries);
   }
