@@ -35,7 +35,9 @@ export class OldCluster {
     const machines = machineIds.map((id) => this.surroundings.world.machine(id));
     for (const awaited of loss.afterRequests) {
       await new Promise<void>((resolve) => {
-        store.watch(({ kind, machineId }) => {
+        store.watch(({ kind, key, machineId }) => {
+          // A look for another owner ends with the successors.
+          if (key.includes('/tokens/') && kind !== 'remove') return;
           if (kind === awaited && machineIds.includes(machineId)) resolve();
         });
       });

@@ -24,7 +24,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster deletes without a look for its successor (512)',
     bug: 'Restored records become unreadable when the old cluster returns.',
     layer: 'restore',
-    firstSeed: 5,
+    firstSeed: 1,
     edits: [
       {
         file: OWNED_STORE,
@@ -37,7 +37,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster trusts a look from before its pause (512)',
     bug: 'A paused cluster deletes objects of its successor when it continues.',
     layer: 'restore',
-    firstSeed: 2,
+    firstSeed: 1,
     edits: [{ file: OWNED_STORE, from: 'found === undefined && this.#isLookOld', to: 'false' }],
   },
   {
@@ -116,7 +116,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a restore continues at the last saved high watermark',
     bug: 'Offsets of the last records are used again, so applications that have stored them skip new records.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 14,
     edits: [NO_UNKNOWN_OFFSETS],
   },
   {
