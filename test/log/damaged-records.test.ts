@@ -205,6 +205,60 @@ test('skipping writes a lost commit marker again, but ends no transaction that w
   }
 });
 
+/** Writes transactions of three producers between other batches, and ends them all. */
+async function fillWithTransactions(writer: Writer, random: SeededRandom): Promise<void> {
+  const open = new Set<number>();
+  const end = async (producerId: number): Promise<void> => {
+    const options = { producerId, producerEpoch: 0, baseOffset: writer.log.logEndOffset };
+    if (open.delete(producerId)) await writer.appendBatch(marker(options, random.below(3) > 0));
+  };
+  for (let left = 16; left > 0; left--) {
+    const producerId = random.below(4);
+    const values = Array.from({ length: random.between(1, 4) }, () => 'v');
+    if (producerId === 0) await writer.append({ values });
+    else if (open.has(producerId) && random.below(3) > 0) await end(producerId);
+    else {
+      open.add(producerId);
+      await writer.append({ values, producerId, producerEpoch: 0, baseSequence: 0, attributes: TRANSACTIONAL });
+    }
+  }
+  for (const producerId of [...open]) await end(producerId);
+  await writer.log.closeSegment();
+}
+
+/** The offsets of the batches with records whose transaction a commit marker ends, as a replay finds them. */
+function committedIn(batches: readonly Buffer[]): number[] {
+  const committed: number[] = [];
+  const pending = new Map<number, number[]>();
+  for (const bytes of batches.filter((each) => batchHeader.isTransactional(each, 0))) {
+    const producerId = batchHeader.producerId(bytes, 0);
+    const offsets = pending.get(producerId) ?? [];
+    const isMarker = batchHeader.isControl(bytes, 0);
+    pending.set(producerId, isMarker ? [] : [...offsets, offsetOf(bytes)]);
+    if (isMarker && readControlRecord(bytes, 0).type === ControlType.Commit) committed.push(...offsets);
+  }
+  return committed.sort((a, b) => a - b);
+}
+
+test('however many markers are skipped, a replay commits the same batches', async () => {
+  for (let seed = 1; seed <= 40; seed++) {
+    const random = new SeededRandom(seed);
+    const replica = await Replica.of(({ writer }) => fillWithTransactions(writer, random));
+    const batches = await readAll(replica.log);
+    await replica.restart();
+    for (const bytes of batches) if (random.below(2) === 0) replica.rot(offsetOf(bytes));
+    const skipped = await replica.skip();
+    const left = await readAll(replica.log);
+    const expected = committedIn(batches).filter((offset) => !isIn(skipped, offset));
+    assert.deepEqual(committedIn(left), expected, `seed ${seed}`);
+    const copy = await Replica.of(async ({ writer }) => {
+      for (const bytes of left) await writer.appendBatch(bytes);
+    });
+    assert.equal(copy.log.logEndOffset, replica.log.logEndOffset, `seed ${seed}`);
+    await Promise.all([replica.manager.close(), copy.manager.close()]);
+  }
+});
+
 /** Twenty batches of two records. Compaction removes the records with the key `old`, except the last. */
 function keyed(isOld: (batch: number, record: number) => boolean): Promise<Replica> {
   return Replica.of(async ({ writer, manager }) => {

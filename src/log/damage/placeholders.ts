@@ -3,55 +3,71 @@ import type { Term } from '../../raft/index.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { TermHistory } from '../state/term-history.ts';
 import type { Offset } from '../types.ts';
-import type { LostMarker, LostMarkers } from './lost-markers.ts';
+import type { LostAbort, LostCommit, LostMarkers } from './lost-markers.ts';
 import type { OffsetRange } from './types.ts';
 
 const PIECE_BATCHES = 4_096;
 
-/** Offsets of one term that become `count` batches: all but the last have one offset. */
+/** Offsets of one term that become `count` batches: first its markers, then empty ones. */
 interface Run extends OffsetRange {
   readonly term: Term;
-  readonly abort?: LostMarker;
+  readonly markers: (LostAbort | LostCommit)[];
   count: number;
 }
 
 /**
  * Batches without records for the damaged ranges of a segment, and the markers that these held. Unless the segment is
- * compacted, each batch is an entry of the Raft log, so each term gets as many as it has lost.
+ * compacted, each batch is an entry of the Raft log, so each term gets as many as it has lost. Markers come first: if
+ * they leave no batch for some offsets, these become a gap.
  */
 export class Placeholders {
   readonly #runs: readonly (readonly Run[])[];
-  readonly #commits: readonly (readonly LostMarker[])[];
 
-  /** `markers`: those of each range. `intact`: the number of intact batches of each term. */
+  /** `intact`: the number of intact batches of each term. */
   constructor(
     segment: Segment,
     terms: TermHistory,
     ranges: readonly OffsetRange[],
-    markers: readonly LostMarkers[],
+    markers: LostMarkers,
     intact: ReadonlyMap<Term, number>,
   ) {
-    this.#runs = ranges.map((range, at) => runsOf(range, terms, markers[at]!));
-    this.#commits = markers.map((each) => each.commits());
-    if (segment.compacted) {
-      for (const [at, runs] of this.#runs.entries()) adjust(runs, this.#commits[at]!.length);
-      return;
+    const aborts = new Map(markers.aborts().map((marker) => [marker.offset, marker]));
+    this.#runs = ranges.map((range) => runsOf(range, terms, aborts));
+    // From the end, each run takes the commits that have the least room before it.
+    const commits = markers.commits().toSorted((a, b) => b.after - a.after);
+    for (const [term, runs] of Map.groupBy(this.#runs.flat().reverse(), (run) => run.term)) {
+      const lost = batchCount(segment, terms, term) - (intact.get(term) ?? 0);
+      let left = segment.compacted ? Number.POSITIVE_INFINITY : runs.reduce((rest, { count }) => rest - count, lost);
+      const grow = (run: Run, more: number): boolean => {
+        const added = Math.max(0, Math.min(more, left, run.toOffset - run.fromOffset - run.count));
+        run.count += added;
+        left -= added;
+        return added > 0;
+      };
+      for (const run of runs) {
+        for (const commit of commits.filter(({ after, before }) => after < run.fromOffset && run.fromOffset < before))
+          if (grow(run, 1)) run.markers.push(...commits.splice(commits.indexOf(commit), 1));
+        // A segment cannot end with a gap.
+        if (run.toOffset === segment.nextOffset && run.count === 0) grow(run, 1);
+      }
+      for (const run of runs) if (run.count === run.markers.length) grow(run, 1);
+      if (!segment.compacted) for (const run of runs) grow(run, left);
     }
-    for (const [term, runs] of Map.groupBy(this.#runs.flat(), (run) => run.term)) {
-      adjust(runs, batchCount(segment, terms, term) - (intact.get(term) ?? 0) - runs.length);
-    }
+  }
+
+  get hasGaps(): boolean {
+    return this.#runs.flat().some((run) => firstOffsetOf(run) > run.fromOffset);
   }
 
   /** The batches for the range with this number, a few at a time. */
   *of(range: number): Iterable<Buffer> {
-    // They come first, before any later transaction of their producers.
-    const commits = [...this.#commits[range]!];
     let batches: Buffer[] = [];
-    for (const { fromOffset, toOffset, term, abort, count } of this.#runs[range]!) {
-      for (let offset = fromOffset; offset < fromOffset + count; offset++) {
-        const end = offset === fromOffset + count - 1 ? toOffset : offset + 1;
-        const marker = abort ?? (end === offset + 1 ? commits.shift() : undefined);
-        const batch = marker === undefined ? buildEmptyBatch(offset, end) : markerAt(offset, marker);
+    for (const run of this.#runs[range]!) {
+      const { toOffset, term, markers, count } = run;
+      for (let at = 0; at < count; at++) {
+        const offset = firstOffsetOf(run) + at;
+        const end = at === count - 1 ? toOffset : offset + 1;
+        const batch = at < markers.length ? markerAt(offset, markers[at]!) : buildEmptyBatch(offset, end);
         batchHeader.setPartitionLeaderEpoch(batch, 0, term > 0 ? term : -1);
         if (batches.push(batch) < PIECE_BATCHES) continue;
         yield Buffer.concat(batches);
@@ -62,32 +78,29 @@ export class Placeholders {
   }
 }
 
+/** Only an empty batch can stand for several offsets. Without one, the markers are at the end of the run. */
+function firstOffsetOf({ fromOffset, toOffset, markers, count }: Run): Offset {
+  return count > markers.length ? fromOffset : toOffset - count;
+}
+
 /** Cuts a range where terms begin, and around its abort markers. */
-function runsOf({ fromOffset, toOffset }: OffsetRange, terms: TermHistory, markers: LostMarkers): readonly Run[] {
-  const aborts = new Map(markers.aborts().map((marker) => [marker.offset, marker]));
+function runsOf(
+  { fromOffset, toOffset }: OffsetRange,
+  terms: TermHistory,
+  aborts: ReadonlyMap<Offset, LostAbort>,
+): readonly Run[] {
   const cuts = new Set([
     fromOffset,
     toOffset,
     ...terms.epochsIn(fromOffset, toOffset).map(([, offset]) => offset),
-    ...[...aborts.keys()].flatMap((offset) => [offset, offset + 1]),
+    ...[...aborts.keys()].flatMap((offset) => (offset >= fromOffset && offset < toOffset ? [offset, offset + 1] : [])),
   ]);
   const sorted = [...cuts].sort((a, b) => a - b);
   return sorted.slice(0, -1).map((from, at) => {
-    const run = { fromOffset: from, toOffset: sorted[at + 1]!, term: terms.epochAt(from), count: 1 };
     const abort = aborts.get(from);
-    return abort === undefined ? run : { ...run, abort };
+    const markers = abort === undefined ? [] : [abort];
+    return { fromOffset: from, toOffset: sorted[at + 1]!, term: terms.epochAt(from), markers, count: markers.length };
   });
-}
-
-/** Adds `more` batches to the runs. It is negative if some of them were gaps between batches. */
-function adjust(runs: readonly Run[], more: number): void {
-  let left = more;
-  for (const run of runs) {
-    if (run.abort !== undefined) continue;
-    const added = Math.max(-1, Math.min(left, run.toOffset - run.fromOffset - 1));
-    run.count += added;
-    left -= added;
-  }
 }
 
 /** The number of batches of a term that the segment had. */
@@ -98,8 +111,9 @@ function batchCount({ firstIndex, lastIndex, ownEntries }: Segment, { starts }: 
   return Math.max(0, to - from) - ownEntries.filter((own) => own.term === term).length;
 }
 
-function markerAt(offset: Offset, { producerId, producerEpoch, offset: abortedAt }: LostMarker): Buffer {
-  const committed = abortedAt === undefined;
+function markerAt(offset: Offset, marker: LostAbort | LostCommit): Buffer {
+  const { producerId, producerEpoch } = marker;
+  const committed = 'after' in marker;
   const batch = buildTransactionMarker({
     producerId: 0,
     producerEpoch,

@@ -1,5 +1,5 @@
 import { batchHeader } from '../../protocol/index.ts';
-import type { Term } from '../../raft/index.ts';
+import { EntryKind, type Term } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
@@ -96,7 +96,7 @@ export class SegmentRepairs implements LogDamage {
         const current = await this.#close(damaged);
         if (current === undefined) continue;
         const placeholders = await this.#placeholdersFor(current);
-        await this.#replace(current, (_range, at) => placeholders.of(at));
+        await this.#replace(current, (_range, at) => placeholders.of(at), placeholders.hasGaps);
         onSkipped(current.ranges.map(({ fromOffset, toOffset }) => ({ fromOffset, toOffset })));
         this.#log.reader.damage.noteEnded(`${current.cause}. Skipped ${describeOffsets(current.ranges)} on request`);
       }
@@ -130,7 +130,7 @@ export class SegmentRepairs implements LogDamage {
     return this.#damaged.find((each) => each.segment === segment);
   }
 
-  async #replace({ segment, ranges }: DamagedSegment, patch: Patch): Promise<void> {
+  async #replace({ segment, ranges }: DamagedSegment, patch: Patch, addsGaps = false): Promise<void> {
     const { files } = this.#context;
     const { owner, entryLog, segments } = this.#log;
     const isReplaced = await owner.repair(segment.id, async (target) => {
@@ -143,6 +143,7 @@ export class SegmentRepairs implements LogDamage {
         }
         await file.sync();
       });
+      target.hasGaps ||= addsGaps;
       await this.#describe(target);
       return await checkReceivedSegment(files, target, entryLog.state.terms, segments.settings.indexIntervalBytes);
     });
@@ -179,14 +180,14 @@ export class SegmentRepairs implements LogDamage {
 
   async #placeholdersFor({ segment, ranges }: DamagedSegment): Promise<Placeholders> {
     const { entryLog, segments, reader } = this.#log;
-    const markers = ranges.map((range) => new LostMarkers(entryLog.state, range));
+    const markers = new LostMarkers(entryLog.state.transactions, ranges);
     const intact = new Map<Term, number>();
     const note = (isOwn: boolean, { bytes, baseOffset }: WalkedBatch): boolean => {
       const term = batchHeader.partitionLeaderEpoch(bytes, 0);
       if (isOwn) intact.set(term, (intact.get(term) ?? 0) + 1);
       // The log forgets whether deleted or emptied batches were aborted.
       const counts = baseOffset >= segments.startOffset && batchHeader.recordsCount(bytes, 0) > 0;
-      if (counts && batchHeader.isTransactional(bytes, 0)) for (const each of markers) each.note(bytes);
+      if (counts && batchHeader.isTransactional(bytes, 0)) markers.note(bytes);
       return true;
     };
     for (const each of around(segments.all, segment)) {
@@ -204,6 +205,8 @@ export class SegmentRepairs implements LogDamage {
         });
       }
     }
+    for (const { kind, data } of entryLog.unflushed())
+      if (kind === EntryKind.Data && batchHeader.isTransactional(data, 0)) markers.note(data);
     return new Placeholders(segment, entryLog.state.terms, ranges, markers, intact);
   }
 
