@@ -425,10 +425,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   /**
    * After a restart, the entries of kind `Remote` up to this one must count at once. Without its head, the records in
-   * the object store would seem to be deleted.
+   * the object store would seem to be deleted. A checkpoint can name an entry that a crash has taken, and the log then
+   * has uncommitted ones at its index.
    */
   get #durableRemoteIndex(): Index {
-    return Math.min(this.entryLog.state.remote.image?.index ?? 0, this.durableIndex);
+    return Math.min(this.entryLog.state.remote.image?.index ?? 0, this.durableIndex, this.commitIndex);
   }
 
   async #raiseStart(offset: Offset, present: Offset, isDeletion: boolean): Promise<void> {

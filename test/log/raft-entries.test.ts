@@ -3,11 +3,19 @@ import { test } from 'node:test';
 import { copiedEntries } from '../../sim/copied-entries.ts';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, memoryDisk, type PartitionLog } from '../../src/log/index.ts';
+import {
+  DEFAULT_LOG_SETTINGS,
+  encodeLogStart,
+  LogError,
+  type LogManager,
+  memoryDisk,
+  type PartitionLog,
+} from '../../src/log/index.ts';
 import { type Entry, EntryKind } from '../../src/raft/index.ts';
 import { batch, dataEntry, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, SMALL, Writer } from './opened.ts';
+import { overridden } from './overridden.ts';
 
 function tick(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
@@ -287,5 +295,39 @@ test('a read below a log start that moved meanwhile is out of range', async () =
   await manager.runPeriodicTasks();
   openGate();
   await assert.rejects(read, { reason: 'offset-out-of-range' });
+  await manager.close();
+});
+
+test('a new log start does not commit entries that a crash has brought back', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const mounted = disk.mount();
+  let isStuck = false;
+  const slow = overridden(mounted, {
+    open: async (path, options) => {
+      const file = await mounted.open(path, options);
+      if (!path.endsWith('.wal')) return file;
+      return overridden(file, { write: (...all) => (isStuck ? new Promise(() => {}) : file.write(...all)) });
+    },
+  });
+  let manager = await openOn(slow, SMALL);
+  let log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+  log.append(
+    [0, 1, 2].map((baseOffset) => dataEntry(baseOffset + 1, batch({ baseOffset }))),
+    { term: 1, vote: 0, commit: 2 },
+  );
+  await log.resume();
+  log.commitTo(2);
+  // The next leader replaces the last entry, and commits that before this disk has it.
+  isStuck = true;
+  log.append([{ index: 3, term: 2, kind: EntryKind.Remote, data: encodeLogStart(1) }]);
+  log.commitTo(3);
+  await manager.checkpoint();
+  for (const isFirst of [true, false]) {
+    disk.crash();
+    manager = await openOn(disk.mount(), SMALL);
+    log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+    assert.deepEqual([log.termAt(3), log.commitIndex], [1, 2]);
+    if (isFirst) await log.deleteRecordsBefore(1);
+  }
   await manager.close();
 });
