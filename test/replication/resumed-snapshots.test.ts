@@ -110,3 +110,23 @@ test('the files of an interrupted snapshot go with their log, also after a resta
   void cluster.nodes.get(4)!.replicas.delete(ORDERS);
   await cluster.until(() => keptFiles(cluster).length === 0);
 });
+
+// Without a reserve, as under a quota, only a failed write shows that the disk is full.
+test('a snapshot that fills the disk leaves no files', async () => {
+  const cluster = await halfCopied();
+  const disk = cluster.world.disk(4);
+  disk.capacityBytes = disk.usedBytes + 10_000;
+  await cluster.until(() => keptFiles(cluster).length === 0, 30_000, 'the files to go');
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  await assertCopied(cluster);
+});
+
+test('the files of an interrupted snapshot go when another write finds no room', async () => {
+  const cluster = await halfCopied();
+  for (const node of [1, 2, 3]) cluster.kill(node);
+  await cluster.runFor(30_000);
+  const { logs } = cluster.nodes.get(4)!;
+  logs.space.noteFull();
+  void logs.runPeriodicTasks();
+  await cluster.until(() => keptFiles(cluster).length === 0, 1_000, 'the files to go');
+});

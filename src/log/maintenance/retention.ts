@@ -38,7 +38,7 @@ export class Retention {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
-    await log.snapshots.expireKeptFiles(space.isShort);
+    await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));
     try {
       await log.applyCommittedStart();
       if (basis !== undefined) await this.#expire(log, basis, isAlone);

@@ -1,5 +1,5 @@
 import { type Clock, Limiter, type Logger } from '../../base/index.ts';
-import type { SnapshotInstall } from '../../log/index.ts';
+import { LogError, type SnapshotInstall } from '../../log/index.ts';
 import type { NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import type { DiskPressure } from '../group/disk-pressure.ts';
@@ -135,6 +135,8 @@ export class SnapshotFetches {
       install = undefined;
       succeeded = true;
     } catch (error) {
+      // A quota does not show in the free space.
+      lacksRoom ||= error instanceof LogError && error.reason === 'disk-full';
       if (!fetch.isCancelled) {
         const reason = error instanceof Error ? error.message : String(error);
         logger.warn({ topic, partition, index, leader: fetch.leader }, `a snapshot could not be fetched: ${reason}`);
