@@ -9,7 +9,6 @@ import {
   standInsOf,
   wantedMembers,
 } from '../metadata/index.ts';
-import type { ReplicaId } from '../raft/index.ts';
 import type { MembershipTarget, Partition } from '../replication/index.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
@@ -41,7 +40,6 @@ export function targetOf(assignment: Assignment): MembershipTarget | undefined {
 /** What the metadata said when a replica was opened. */
 export interface ReplicaTarget {
   readonly target: MembershipTarget;
-  readonly replicaId: ReplicaId;
   /** Whether the replica has initial voters, so that it may start its group. */
   readonly mayStartGroup: boolean;
   /** See NewTopic.firstHeads. */
@@ -52,7 +50,6 @@ export interface ReplicaTarget {
 export class LocalReplica {
   readonly partition: Partition;
   readonly mayStartGroup: boolean;
-  readonly replicaId: ReplicaId;
   /** Changes when the partition is restarted empty. */
   readonly formerEpoch: number;
   readonly #events: LocalReplicaEvents;
@@ -65,7 +62,6 @@ export class LocalReplica {
     this.partition = partition;
     this.mayStartGroup = target.mayStartGroup;
     this.formerEpoch = epochBefore(target.firstHead);
-    this.replicaId = target.replicaId;
     this.#target = target.target;
     this.#events = events;
     this.#stopWatching = this.#watch();

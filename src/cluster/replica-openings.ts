@@ -16,6 +16,7 @@ export interface ReplicaToOpen extends ReplicaTarget {
   readonly initialVoters: readonly NodeId[];
   /** See OpenDetails. */
   readonly leaderEpoch: Term;
+  readonly mayBeOutdated: boolean;
 }
 
 export interface ReplicaOpeningsOptions {
@@ -66,13 +67,14 @@ export class ReplicaOpenings {
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
     const { opener, logger } = this.#options;
-    const { partition, target, initialVoters, firstHead, leaderEpoch } = replica;
+    const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated } = replica;
     const id: LogId = { topic, topicId, partition };
     try {
       const opened = await opener.open(id, settings, target.voters, initialVoters, {
         ...target,
         firstHead,
         leaderEpoch,
+        mayBeOutdated,
       });
       if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];

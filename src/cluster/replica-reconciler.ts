@@ -257,7 +257,7 @@ export class ReplicaReconciler {
       partition,
       // This node holds a replica, so not all are lost.
       target: targetOf(assignment)!,
-      replicaId: replicaIdOf(assignment, this.#options.nodeId),
+      mayBeOutdated: !this.#isUpToDate,
       initialVoters,
       mayStartGroup: initialVoters.length > 0,
       firstHead: state.firstHead(topicId, partition),
@@ -283,7 +283,8 @@ export class ReplicaReconciler {
     const isRestarted = replica.formerEpoch !== epochBefore(metadata.state.firstHead(id.topicId, id.partition));
     if (!isRestarted) {
       if (replica.isDamaged) return replica.mustBeRebuilt && this.#rebuild(replica, topic, replicaId);
-      if (replica.replicaId === replicaId && !this.#mayStartGroupNow(replica, assignment)) return false;
+      const isSucceeded = this.#isUpToDate && replica.partition.status.replicaId < replicaId;
+      if (!isSucceeded && !this.#mayStartGroupNow(replica, assignment)) return false;
     }
     this.#forget(id);
     opener.retire(id);

@@ -56,6 +56,7 @@ export function currentStatus(group: GroupStatus, log: PartitionLog, last: Parti
     target,
     hasCaughtUp,
     isEmpty,
+    replicaId: log.replicaId,
     logStartOffset,
     localStartOffset,
     remoteHead,

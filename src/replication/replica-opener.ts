@@ -56,6 +56,8 @@ export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'replic
    * leader may still count it as a voter.
    */
   readonly leaderEpoch?: Term;
+  /** The metadata may be from before a recovery, which can keep a log that had a successor. So its id proves nothing. */
+  readonly mayBeOutdated?: boolean;
 }
 
 /** Opens the replicas of a node: their logs, and their Raft groups. */
@@ -75,13 +77,13 @@ export class ReplicaOpener {
     settings: PartitionSettings,
     target: MembershipTarget,
     initialVoters: readonly NodeId[],
-    { firstHead, leaderEpoch = 0 }: OpenDetails,
+    { firstHead, leaderEpoch = 0, mayBeOutdated = false }: OpenDetails,
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
     const replicaId = replicaIdOf(target, context.nodeId);
     let log = await logs.open(id, settings, replicaId);
-    if (isSucceeded(log, replicaId, firstHead)) {
+    if (isSucceeded(log, mayBeOutdated ? 0 : replicaId, firstHead)) {
       await logs.giveUp(id, 'the partition has a later replica on this node');
       log = await logs.open(id, settings, replicaId);
     }

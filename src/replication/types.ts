@@ -143,6 +143,8 @@ export interface PartitionStatus {
   readonly hasCaughtUp: boolean;
   /** The log has no entries, not even internal ones: the replica is new, or has lost its data. */
   readonly isEmpty: boolean;
+  /** The id with which the log was created. */
+  readonly replicaId: number;
   /** The first offset that can be read. */
   readonly logStartOffset: Offset;
   /** The first offset that is on the disk of this node. */

@@ -134,3 +134,28 @@ for (const first of [
     await nodes.until(() => node(3).partition('t', 0)!.status.highWatermark === 55, 'node 3 has all records');
     await nodes.write('t', 1, 10);
   });
+
+it('a log that a recovery has kept outlasts older metadata that names its successor', async () => {
+  await found();
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await node(3).kill();
+  await moveTo(1);
+  await nodes.controller().controller.reassign([{ topic: 't', partition: 0, replicas: [1, 3] }]);
+  // So much that the events of the recovery arrive in a later message.
+  const changes = { padding: 'x'.repeat(200_000) };
+  for (let count = 0; count < 30; count++) {
+    await nodes
+      .controller()
+      .metadata.propose([{ kind: 'configs-changed', resourceType: 999, resourceName: '', changes }]);
+  }
+  await nodes.sleep(1_000);
+  for (const id of [1, 2]) await node(id).kill();
+  await nodes.recover([2, 3], async () => true);
+  await nodes.restart(2, THREE);
+  nodes.restart(3, THREE).catch(() => {});
+  await nodes.until(() => node(3).replicas.metrics.rebuilds > 0, 'node 3 has an empty metadata log');
+  await nodes.restart(3, THREE);
+  await nodes.write('t', 1, 10);
+  assert.equal(nodes.said(3, /t-0 is no longer used/), false);
+});

@@ -101,6 +101,7 @@ export class FakePartition implements Partition {
       target,
       hasCaughtUp,
       isEmpty: false,
+      replicaId: 0,
       logStartOffset,
       localStartOffset: Math.max(this.localStartOffset, logStartOffset),
       remoteHead: this.remoteHead,
