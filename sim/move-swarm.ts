@@ -37,7 +37,7 @@ export function withMoves(plan: Plan, random: SeededRandom): Plan {
       ...plan.group,
       ...members,
       ...wholeLog,
-      moves: { ...moves, identitiesFromMs },
+      moves: identitiesFromMs === undefined ? moves : { ...moves, identitiesFromMs },
       checkQuorum: true,
       forwardProposals: false,
     },

@@ -58,7 +58,7 @@ export interface MovesPlan {
   /** Maximum time for the copy of a snapshot. */
   readonly copyMsMax: number;
   /** When the cluster reaches the feature level with replica ids. Missing: never. */
-  readonly identitiesFromMs?: number | undefined;
+  readonly identitiesFromMs?: number;
 }
 
 export interface StoragePlan {

@@ -51,7 +51,7 @@ describe('the feature level of a cluster', () => {
   });
 
   it('a standalone node holds its feature level too', async () => {
-    await nodes.restart(1, { alone: true });
+    await nodes.restart(1, { alone: true, featureLevel: { min: 1, max: 1 } });
     const node = await nodes.restart(1, { alone: true, featureLevel: NEXT.featureLevel, settings: HOLD });
     assert.equal(node.metadata.featureLevel, 1);
     await node.controller.finalize(2, { validateOnly: false });

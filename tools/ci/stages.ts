@@ -76,7 +76,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'model',
     when: 'always',
-    seconds: 80,
+    seconds: 45,
     needs: ['debian'],
     commands: ['npm run --silent model'],
   },

@@ -1,8 +1,9 @@
 // Checks replicas.pml with Spin: `npm run model`. Needs `spin` and `gcc`. See docs/internals/model.md.
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 interface Search {
   readonly name: string;
@@ -40,15 +41,16 @@ const SEARCHES: readonly Search[] = [
 ];
 
 /** Returns what the verifier prints. */
-function verify({ bounds, without }: Search): string {
+async function verify({ bounds, without }: Search): Promise<string> {
   const cwd = mkdtempSync(join(tmpdir(), 'chronik-model-'));
-  const run = (command: string, ...args: string[]): string => execFileSync(command, args, { cwd, encoding: 'utf8' });
+  const run = async (command: string, ...args: string[]): Promise<string> =>
+    (await promisify(execFile)(command, args, { cwd })).stdout;
   try {
     copyFileSync(join(import.meta.dirname, 'replicas.pml'), join(cwd, 'replicas.pml'));
     const defines = [...Object.entries(bounds).map(([name, value]) => `${name}=${value}`), ...(without?.rules ?? [])];
-    run('spin', ...defines.map((each) => `-D${each}`), '-a', 'replicas.pml');
+    await run('spin', ...defines.map((each) => `-D${each}`), '-a', 'replicas.pml');
     // A search that ends at its first violation is over before an optimizing compiler would be.
-    run(
+    await run(
       'gcc',
       without === undefined ? '-O2' : '-O0',
       '-w',
@@ -59,7 +61,7 @@ function verify({ bounds, without }: Search): string {
       'pan',
       'pan.c',
     );
-    return run('./pan', '-m100000', '-w22', '-n');
+    return await run('./pan', '-m100000', '-w22', '-n');
   } finally {
     rmSync(cwd, { recursive: true });
   }
@@ -72,14 +74,18 @@ function isAsExpected({ without }: Search, output: string): boolean {
 }
 
 let failed = 0;
-for (const search of SEARCHES) {
-  const output = verify(search);
-  const isPassed = isAsExpected(search, output);
-  const states = Number(/([\d.e+]+) states, stored/.exec(output)?.[1]);
-  console.log(`${isPassed ? 'ok    ' : 'FAILED'} ${search.name}: ${states.toLocaleString('en')} states`);
-  if (isPassed) continue;
-  console.log(output);
-  failed++;
+const waiting = [...SEARCHES];
+async function work(): Promise<void> {
+  for (let search = waiting.shift(); search !== undefined; search = waiting.shift()) {
+    const output = await verify(search);
+    const isPassed = isAsExpected(search, output);
+    const states = Number(/([\d.e+]+) states, stored/.exec(output)?.[1]);
+    console.log(`${isPassed ? 'ok    ' : 'FAILED'} ${search.name}: ${states.toLocaleString('en')} states`);
+    if (isPassed) continue;
+    console.log(output);
+    failed++;
+  }
 }
+await Promise.all([work(), work()]);
 console.log(`${SEARCHES.length - failed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
