@@ -238,6 +238,11 @@ describe('a replica whose log is damaged', () => {
         recoveryReport({ ...plan, partitions: [...offsets, ...plan.partitions] }, new Map()),
         /are lost:\n {2}t-0 ends at 100\n {2}2 partitions of __consumer_offsets$/,
       );
+      const cached = { ...plan.partitions[0]!, condition: 'complete', wasCaching: true } as const;
+      assert.match(
+        recoveryReport({ ...plan, partitions: [cached] }, new Map()),
+        /write\.caching.* are lost:\n {2}t-0 ends at 100$/,
+      );
       return false;
     });
   });

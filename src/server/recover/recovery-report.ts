@@ -1,15 +1,16 @@
 import { counted } from '../../base/index.ts';
-import type { RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
+import type { PlannedPartition, RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { coordinatorTopics, TRANSACTION_STATE } from '../../metadata/index.ts';
 import type { LogEndings } from './log-endings.ts';
 
 /** The worst first. */
-const CONDITIONS: readonly (readonly [ReplicaCondition, string])[] = [
+const CONDITIONS: readonly (readonly [ReplicaCondition | 'cached', string])[] = [
   ['lost', 'No replica has survived. These partitions restart empty:'],
   ['damaged', 'The only surviving replica is damaged. These partitions stay offline:'],
   ['behind', 'The newest intact replica was not in sync. Records from these offsets on are lost:'],
   ['in-sync', 'The surviving replica was in sync at that time. Records from these offsets on, if any, are lost:'],
+  ['cached', 'All replicas have survived, but with write.caching. Records from these offsets on, if any, are lost:'],
   ['complete', 'All replicas have survived. These partitions lose nothing:'],
 ];
 
@@ -28,7 +29,7 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   };
   for (const [condition, title] of CONDITIONS) {
     const hasRecords = condition !== 'lost' && condition !== 'damaged';
-    const matching = partitions.filter((partition) => partition.condition === condition);
+    const matching = partitions.filter((partition) => conditionOf(partition) === condition);
     // The offsets of the coordinators' partitions mean nothing to a user, and would bury the topics.
     const named = matching.filter(({ topic }) => !coordinatorTopics.has(topic));
     const counts = Map.groupBy(matching, ({ topic }) => topic);
@@ -66,6 +67,10 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   );
   section('The metadata does not know these logs. They are deleted:', unknownLogs.map(nameOf));
   return lines.join('\n');
+}
+
+function conditionOf({ condition, wasCaching }: PlannedPartition): ReplicaCondition | 'cached' {
+  return condition === 'complete' && wasCaching === true ? 'cached' : condition;
 }
 
 function transactionsOf(endings: LogEndings, areCommitted: boolean): readonly string[] {
