@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { systemClock } from '../../src/base/index.ts';
-import { CopySeries } from '../../src/disaster-recovery/copies/copy-series.ts';
+import { CopySeries, type SeriesWriter } from '../../src/disaster-recovery/copies/copy-series.ts';
 import { copyPrefix, parseCopyKey, successorKey } from '../../src/disaster-recovery/format/keys.ts';
 import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
 import { decodeOffsetsCopy, encodeOffsetsCopy } from '../../src/disaster-recovery/format/offsets-copy.ts';
@@ -99,11 +99,11 @@ test('high watermarks only grow, whoever tells them', async () => {
 test('the newest leader’s last version is the last key, and older ones are deleted', async () => {
   const store = memoryStore();
   const prefix = copyPrefix('abc', 'offsets', 7);
-  const old = new CopySeries(store, prefix, 9);
+  const old = new CopySeries(store, prefix, { term: 9, isLatest: async () => false });
   await old.write(Buffer.from('1'), never);
   await old.write(Buffer.from('2'), never);
   assert.equal((await keysOf(store)).length, 1);
-  const next = new CopySeries(store, prefix, 10);
+  const next = new CopySeries(store, prefix, latest(10));
   await next.write(Buffer.from('3'), never);
   await old.write(Buffer.from('late'), never);
   const keys = await keysOf(store, prefix);
@@ -128,12 +128,35 @@ test('a version that may have been written is deleted later', async () => {
       if (fails) throw new Error('the answer was lost');
     },
   };
-  const series = new CopySeries(flaky, copyPrefix('abc', 'metadata'), 1);
+  const series = new CopySeries(flaky, copyPrefix('abc', 'metadata'), latest(1));
   await assert.rejects(series.write(Buffer.from('1'), never));
   fails = false;
   await series.write(Buffer.from('2'), never);
   assert.equal((await keysOf(store)).length, 1);
 });
+
+test('versions of later terms are overtaken only by a leader without a successor', async () => {
+  for (const term of [3, 9]) {
+    const store = memoryStore();
+    const prefix = copyPrefix('abc', 'metadata');
+    const read = async () => Promise.all((await keysOf(store)).map(async (key) => String(await store.get(key))));
+    const givenUp = new CopySeries(store, prefix, latest(9));
+    for (let count = 0; count < 3; count++) await givenUp.write(Buffer.from('given up'), never);
+    await new CopySeries(store, prefix, { term: 2, isLatest: async () => false }).write(Buffer.from('late'), never);
+    assert.deepEqual(await read(), ['late', 'given up']);
+    const owned = { ...bound(store), isStarting: true };
+    const series = new CopySeries(owned, prefix, latest(term));
+    await series.write(Buffer.from('of a copy?'), never);
+    assert.deepEqual((await read()).at(-1), 'given up');
+    owned.isStarting = false;
+    await series.write(Buffer.from('current'), never);
+    assert.deepEqual(await read(), ['current']);
+  }
+});
+
+function latest(term: number): SeriesWriter {
+  return { term, isLatest: async () => true };
+}
 
 function bound(store: ObjectStore): ObjectStore {
   const methods = ['put', 'upload', 'get', 'list', 'remove', 'copy', 'close'] as const;

@@ -189,7 +189,10 @@ test('a cluster with fewer topics than the one it was restored from is no full r
   const copy = async (clusterId: string, ...topics: string[]) => {
     const events: MetadataEvent[] = [{ kind: 'cluster-created', clusterId }, ...topics.map(topic)];
     const body = await encodeMetadataCopy(events, systemClock);
-    await new CopySeries(store, copyPrefix(clusterId, 'metadata'), 1).write(body, new AbortController().signal);
+    await new CopySeries(store, copyPrefix(clusterId, 'metadata'), { term: 1, isLatest: async () => true }).write(
+      body,
+      new AbortController().signal,
+    );
   };
   const chosen = async () => {
     const clusters = await surveyClusters(store, await listClusters(store));

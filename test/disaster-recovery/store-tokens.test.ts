@@ -27,6 +27,11 @@ async function running(): Promise<{ readonly store: ObjectStore; readonly origin
   return { store, original };
 }
 
+function recover({ settings }: Folders): void {
+  const event = overtakeStoreToken({ dynamicConfigs: () => settings } as unknown as MetadataState, 'r');
+  if (event.kind === 'configs-changed') settings.set('token', event.changes['token']!);
+}
+
 test('a copy of the data folders deletes nothing, however fresh it is, and the original goes on', async () => {
   const { store, original } = await running();
   const copy = new Folders(store, original.settings);
@@ -88,15 +93,27 @@ test('the operator gives the store to old folders by deleting the tokens, and a 
     const { store, original } = await running();
     const old = new Folders(store, original.settings);
     await original.run(9);
-    if (isRecovered) {
-      const event = overtakeStoreToken({ dynamicConfigs: () => old.settings } as unknown as MetadataState, 'r');
-      if (event.kind === 'configs-changed') old.settings.set('token', event.changes['token']!);
-    } else await store.remove(await tokensIn(store));
-    await old.run();
+    if (isRecovered) recover(old);
+    else await store.remove(await tokensIn(store));
+    await old.run(isRecovered ? 3 : 1);
     await old.owned.remove(KEYS);
     await original.run();
     await assert.rejects(original.owned.remove(KEYS), COPY);
   }
+});
+
+test('a recovered copy changes nothing in the store of its running original', async () => {
+  const { store, original } = await running();
+  const copy = new Folders(store, original.settings);
+  await original.run(9);
+  recover(copy);
+  await copy.run();
+  await assert.rejects(copy.owned.remove(KEYS), /soon after a start/);
+  await assert.rejects(copy.owned.put('topics/b', Buffer.from('b')), /soon after a recovery/);
+  await original.run();
+  await copy.run(5);
+  await assert.rejects(copy.owned.remove(KEYS), COPY);
+  await original.owned.remove(KEYS);
 });
 
 test('there are no tokens while the cluster may return to an older release', async () => {

@@ -50,6 +50,9 @@ export class ClusterCopies {
     const { store, calls, partitions, metadata, clock, election, config } = options;
     this.#options = options;
     this.#seriesStore = {
+      get isStarting() {
+        return store.isStarting;
+      },
       get: (key) => store.get(key),
       list: (prefix) => store.list(prefix),
       put: (key, body, signal) => store.put(key, body, signal),
@@ -105,7 +108,7 @@ export class ClusterCopies {
   async #write(signal: AbortSignal): Promise<void> {
     const { store, logger } = this.#options;
     try {
-      if ((await store.lookForOwner()) !== undefined) return;
+      if ((await store.lookForOwner()) !== undefined || store.isTakingOver) return;
       try {
         if (this.#closed === undefined) await this.#renewToken(signal);
         await this.#controllerCopies()?.write(signal);

@@ -2,21 +2,23 @@ import { type Clock, type Logger, Steps } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RetentionDefaults } from '../../copies/index.ts';
-import { type Metadata, type MetadataEvent, storeTokenOf } from '../../metadata/index.ts';
+import { METADATA_TOPIC, type Metadata, type MetadataEvent, storeTokenOf } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { NodeId } from '../../raft/index.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
 import { encodeAlive } from '../format/alive.ts';
 import { type CopyKind, copyPrefix, parseCopyKey } from '../format/keys.ts';
 import { encodeMetadataCopy } from '../format/metadata-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
-import { CopySeries, type SeriesStore } from './copy-series.ts';
+import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
 import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
 import { askForWatermarks } from './watermark-reports.ts';
 
 export interface ControllerCopiesOptions {
   readonly store: SeriesStore;
   readonly metadata: Metadata;
+  readonly partitions: Pick<PartitionDirectory, 'get'>;
   readonly calls: NodeCalls;
   readonly config: LiveConfig;
   readonly intervalMs: () => number;
@@ -39,8 +41,9 @@ export class ControllerCopies {
 
   constructor(options: ControllerCopiesOptions, term: number) {
     this.#options = options;
+    const writer = leaderOf(options.partitions, METADATA_TOPIC, 0, term);
     const series = (kind: CopyKind): CopySeries =>
-      new CopySeries(options.store, copyPrefix(options.metadata.clusterId, kind), term);
+      new CopySeries(options.store, copyPrefix(options.metadata.clusterId, kind), writer);
     this.#alive = series('alive');
     this.#metadataCopies = series('metadata');
     this.#watermarkCopies = series('watermarks');

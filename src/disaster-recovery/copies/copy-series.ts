@@ -1,10 +1,36 @@
 import type { ObjectStore } from '../../object-store/index.ts';
-import { versionName } from '../format/keys.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
+import { parseCopyKey, versionName } from '../format/keys.ts';
 
-export type SeriesStore = Pick<ObjectStore, 'get' | 'list' | 'put' | 'remove'>;
+export interface SeriesStore extends Pick<ObjectStore, 'get' | 'list' | 'put' | 'remove'> {
+  /** See OwnedStore.isStarting. */
+  readonly isStarting?: boolean;
+}
 
 /** Old versions are listed again after this many writes, since a delayed write may have arrived late. */
 const RELIST_AFTER_WRITES = 100;
+
+/** The leader of a partition in one term, who writes a series. */
+export interface SeriesWriter {
+  readonly term: number;
+  /** Whether a majority confirms that nobody has led in a later term. */
+  isLatest(): Promise<boolean>;
+}
+
+export function leaderOf(
+  partitions: Pick<PartitionDirectory, 'get'>,
+  topic: string,
+  index: number,
+  term: number,
+): SeriesWriter {
+  return {
+    term,
+    async isLatest() {
+      const partition = partitions.get(topic, index);
+      return partition !== undefined && (await partition.confirmLeadership()) && partition.status.leaderEpoch === term;
+    },
+  };
+}
 
 /**
  * The versions of one snapshot during a leader's term. Each is a separate object, and the one whose key sorts last is
@@ -13,21 +39,26 @@ const RELIST_AFTER_WRITES = 100;
 export class CopySeries {
   readonly #store: SeriesStore;
   readonly #prefix: string;
-  readonly #term: number;
+  readonly #writer: SeriesWriter;
+  /** In the keys: the writer's term, unless a copy of its data folder has used that or a later one. */
+  #term: number;
   #counter = 0;
   #old: string[] = [];
+  /** The last listing had a version that a restore prefers to this writer's. */
+  #isHidden = false;
 
-  constructor(store: SeriesStore, prefix: string, term: number) {
+  constructor(store: SeriesStore, prefix: string, writer: SeriesWriter) {
     this.#store = store;
     this.#prefix = prefix;
-    this.#term = term;
+    this.#writer = writer;
+    this.#term = writer.term;
   }
 
   /** Rejects with ObjectStoreError; the next call tries again under another name. */
   async write(body: Buffer, signal: AbortSignal): Promise<void> {
-    const counter = this.#counter++;
-    const key = `${this.#prefix}${versionName({ term: this.#term, counter })}`;
-    if (counter % RELIST_AFTER_WRITES === 0) await this.#findOld(key);
+    if (this.#isHidden || this.#counter % RELIST_AFTER_WRITES === 0) await this.#findOld();
+    const key = this.#nextKey;
+    this.#counter++;
     // The object may be stored even if the request fails.
     this.#old.push(key);
     await this.#store.put(key, body, signal);
@@ -36,9 +67,19 @@ export class CopySeries {
     this.#old = [key];
   }
 
-  async #findOld(newest: string): Promise<void> {
+  get #nextKey(): string {
+    return `${this.#prefix}${versionName({ term: this.#term, counter: this.#counter })}`;
+  }
+
+  async #findOld(): Promise<void> {
     const found: string[] = [];
-    for await (const { key } of this.#store.list(this.#prefix)) if (key < newest) found.push(key);
-    this.#old = found;
+    for await (const { key } of this.#store.list(this.#prefix)) found.push(key);
+    const last = found.map(parseCopyKey).findLast((each) => each !== undefined);
+    // Without a successor, it is of a history that was given up. A cluster that is starting may be the copy itself.
+    const isLater = last !== undefined && last.key >= this.#nextKey;
+    if (isLater && this.#store.isStarting !== true && (await this.#writer.isLatest())) this.#term = last.term + 1;
+    const newest = this.#nextKey;
+    this.#isHidden = isLater && last.key >= newest;
+    this.#old = found.filter((key) => key < newest);
   }
 }

@@ -1,13 +1,15 @@
 import type { Clock } from '../../base/index.ts';
 import type { CoordinatedGroups, GroupCoordinator } from '../../coordinator/index.ts';
-import type { MetadataView } from '../../metadata/index.ts';
+import { CONSUMER_OFFSETS, type MetadataView } from '../../metadata/index.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix } from '../format/keys.ts';
 import { encodeOffsetsCopy } from '../format/offsets-copy.ts';
-import { CopySeries, type SeriesStore } from './copy-series.ts';
+import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
 
 export interface OffsetCopiesOptions {
   readonly store: SeriesStore;
   readonly metadata: MetadataView;
+  readonly partitions: Pick<PartitionDirectory, 'get'>;
   readonly groups: Pick<GroupCoordinator, 'coordinatedGroups'>;
   readonly clock: Clock;
 }
@@ -50,8 +52,9 @@ export class OffsetCopies {
   #of(partition: number, leaderEpoch: number): Copied {
     const known = this.#copied.get(partition);
     if (known?.leaderEpoch === leaderEpoch) return known;
-    const { store, metadata } = this.#options;
-    const series = new CopySeries(store, copyPrefix(metadata.clusterId, 'offsets', partition), leaderEpoch);
+    const { store, metadata, partitions } = this.#options;
+    const writer = leaderOf(partitions, CONSUMER_OFFSETS, partition, leaderEpoch);
+    const series = new CopySeries(store, copyPrefix(metadata.clusterId, 'offsets', partition), writer);
     // An empty partition needs no snapshot.
     const copied = { leaderEpoch, series, highWatermark: 0 };
     this.#copied.set(partition, copied);

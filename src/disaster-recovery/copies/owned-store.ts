@@ -9,6 +9,8 @@ export interface OwnedStoreOptions extends StoreTokensOptions {
 
 const NOT_PROVEN =
   'Nothing is deleted soon after a start, until it is certain that no other cluster runs with a copy of these data folders. Try again after three times recovery.copy.interval.ms.';
+const TAKING_OVER =
+  'Nothing is written soon after a recovery, until it is certain that the lost nodes do not use the store any more.';
 
 /**
  * The object store, for work that must end when another cluster owns the objects: one that was restored from this one,
@@ -42,6 +44,11 @@ export class OwnedStore implements ObjectStore {
     return !this.#tokens.isProven && !this.#isReplaced;
   }
 
+  /** Whether `put` would still refuse. See StoreTokens.isTakingOver. */
+  get isTakingOver(): boolean {
+    return this.#tokens.isTakingOver;
+  }
+
   /** Returns a description of another owner, if there is one. Rejects with ObjectStoreError. */
   async lookForOwner(): Promise<string | undefined> {
     const { clock, logger } = this.#options;
@@ -66,6 +73,7 @@ export class OwnedStore implements ObjectStore {
 
   async put(key: string, body: Buffer, signal?: AbortSignal): Promise<void> {
     if (this.#isLookOld) await this.#confirm();
+    if (this.isTakingOver) throw new ObjectStoreError('busy', TAKING_OVER);
     await this.#store.put(key, body, signal);
   }
 

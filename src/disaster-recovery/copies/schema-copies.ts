@@ -2,7 +2,7 @@ import type { Offset } from '../../log/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import type { Partition, PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix, schemasNumber } from '../format/keys.ts';
-import { CopySeries, type SeriesStore } from './copy-series.ts';
+import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
 
 const READ_BYTES = 1_048_576;
 /** Maximum snapshot size; a larger topic needs `remote.storage.enable`. Thousands of schemas take a few megabytes. */
@@ -46,7 +46,7 @@ export class SchemaCopies {
       this.#series = new CopySeries(
         store,
         copyPrefix(metadata.clusterId, 'schemas', schemasNumber(topicId)),
-        leaderEpoch,
+        leaderOf(partitions, schemaTopic, 0, leaderEpoch),
       );
     }
     if (highWatermark === this.#copiedEnd) return;

@@ -34,6 +34,7 @@ export class StoreTokens {
   /** The newest generation in the store at this process's first look, and the time of that look. */
   #first: { readonly generation: number; readonly atMs: number } | undefined;
   #isProven: boolean;
+  #isTakingOver = false;
   /** Of the last look. */
   #keys: readonly string[] = [];
   /** The token that the store has refused last. */
@@ -49,13 +50,19 @@ export class StoreTokens {
    * may be part of a fresh copy whose original has not replaced their common token yet.
    */
   get isProven(): boolean {
-    return this.#isProven;
+    return this.#isProven && !this.#isTakingOver;
+  }
+
+  /** Whether a recovered cluster still waits for a sign of the lost one. It may be a rehearsal on a copy. */
+  get isTakingOver(): boolean {
+    return this.#isTakingOver;
   }
 
   /** Returns the key of a token that this cluster has not made, if there is one. Rejects with ObjectStoreError. */
   async findForeign(): Promise<string | undefined> {
     const { store, metadata, clock } = this.#options;
     if (metadata.clusterId === '') return undefined;
+    const begunMs = clock.monotonicMs();
     const found: (StoreToken & { readonly key: string })[] = [];
     for await (const { key } of store.list(tokensPrefix(metadata.clusterId))) {
       const token = parseTokenKey(key);
@@ -67,6 +74,9 @@ export class StoreTokens {
     const own = storeTokenOf(metadata);
     const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
     if (foreign !== undefined) return foreign.key;
+    const hasSkipped = generation > 0 && own.generation - generation > GENERATIONS_SKIPPED / 2;
+    if (hasSkipped && generation > this.#first.generation) return found.at(-1)!.key;
+    this.#isTakingOver = hasSkipped && !this.#isSilenceOver(begunMs);
     this.#keys = found.map(({ key }) => key);
     this.#isProven ||= generation === 0 || generation > this.#first.generation;
     return undefined;
@@ -77,9 +87,9 @@ export class StoreTokens {
    * ones. Rejects with ObjectStoreError or ApiError.
    */
   async renew(signal: AbortSignal): Promise<readonly string[]> {
-    const { store, metadata, controller, clock, random, intervalMs } = this.#options;
+    const { store, metadata, controller, clock, random } = this.#options;
     // After a return to an older release, nobody would replace the token.
-    if (metadata.featureLevel < SAFETY_LEVEL || this.#first === undefined) return [];
+    if (metadata.featureLevel < SAFETY_LEVEL || this.#first === undefined || this.#isTakingOver) return [];
     const older = this.#keys;
     let token = storeTokenOf(metadata);
     // A token that is not in the store yet must not be skipped: generations would overtake those of another cluster.
@@ -87,7 +97,7 @@ export class StoreTokens {
       older.length === 0 ? token.id !== this.#unstoredId : older.includes(tokenKey(metadata.clusterId, token));
     if (isStored) {
       // The original of a copy gets the time to replace the token first.
-      if (!this.#isProven && clock.monotonicMs() - this.#first.atMs < SILENT_INTERVALS * intervalMs()) return [];
+      if (!this.#isProven && !this.#isSilenceOver(clock.monotonicMs())) return [];
       const options = { validateOnly: false, basis: storeTokenSettings(token) };
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
       const step = token.generation > 0 && older.length === 0 ? GENERATIONS_SKIPPED : 1;
@@ -101,6 +111,10 @@ export class StoreTokens {
     this.#unstoredId = undefined;
     this.#isProven ||= token.generation > this.#first.generation;
     return older.filter((each) => each < key);
+  }
+
+  #isSilenceOver(atMs: number): boolean {
+    return atMs - this.#first!.atMs >= SILENT_INTERVALS * this.#options.intervalMs();
   }
 
   /** A newer token is foreign only if the controller does not know it either. */

@@ -3,7 +3,7 @@ import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
-import { type Metadata, OBJECT_STORE_LEVEL } from '../../metadata/index.ts';
+import { type Metadata, OBJECT_STORE_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
@@ -74,7 +74,8 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
     copy({ nodeId, partitions, metadata, ownedStore, confirmSettings }) {
-      const mayCopy = (): boolean => metadata.featureLevel >= OBJECT_STORE_LEVEL && !ownedStore.isReplaced;
+      const mayCopy = (): boolean =>
+        metadata.featureLevel >= OBJECT_STORE_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new RemoteCopier({
         store: ownedStore,
         clock,
@@ -89,6 +90,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
         }),
         confirmSettings,
+        detectsCopies: () => metadata.featureLevel >= SAFETY_LEVEL,
         mayDelete: () => !ownedStore.isStarting,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {

@@ -17,7 +17,10 @@ const CLOSE_MS_MAX = 2_000;
 const LOOKS_PER_INTERVAL = 4;
 
 export interface RemoteCopierOptions
-  extends Pick<CopyServices, 'store' | 'clock' | 'random' | 'logger' | 'settings' | 'configsOf' | 'confirmSettings'> {
+  extends Pick<
+    CopyServices,
+    'store' | 'clock' | 'random' | 'logger' | 'settings' | 'configsOf' | 'confirmSettings' | 'detectsCopies'
+  > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
   readonly deletedTopics: DeletedTopicsSource;

@@ -318,14 +318,19 @@ export class SegmentUploader {
       const { segments } = await this.#read(head, signal);
       const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
       const orphans: UnneededObject[] = [];
+      const later: UnneededObject[] = [];
       for await (const { key, sizeBytes } of store.list(partitionPrefix(partition.log.id))) {
         signal.throwIfAborted();
-        const term = parseObjectKey(key)?.term ?? Number.POSITIVE_INFINITY;
+        const name = parseObjectKey(key);
         // Objects that this leader has uploaded but not yet committed are not orphans.
         const isKnown = needed.has(key) || this.#loose.has(key) || removals.has(key);
-        if (term <= this.term && !isKnown) orphans.push({ key, sizeBytes });
+        if (name === undefined || isKnown) continue;
+        if (name.term <= this.term) orphans.push({ key, sizeBytes });
+        else if (name.baseOffset === undefined) later.push({ key, sizeBytes });
       }
       removals.add(orphans, 0);
+      // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
+      if (later.length > 0 && this.#services.detectsCopies() && (await this.#isLatestLeader())) removals.add(later, 0);
     }
     this.#searchMs = clock.monotonicMs() + settings().orphanSearchMs;
   }
@@ -344,6 +349,10 @@ export class SegmentUploader {
       return { startOffset, endOffset, sizeBytes: 0, manifest: '', epochs: [] };
     }
     return undefined;
+  }
+
+  async #isLatestLeader(): Promise<boolean> {
+    return (await this.partition.confirmLeadership()) && this.partition.leaderEpoch === this.term;
   }
 
   #nextWriter(): ObjectWriter {

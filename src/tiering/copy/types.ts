@@ -86,6 +86,8 @@ export interface CopyServices {
   readonly configsOf: (id: LogId) => Readonly<Record<string, string>>;
   /** Resolves with whether this node has every change of the settings. It may have been cut off when a retention was raised. */
   readonly confirmSettings: () => Promise<boolean>;
+  /** Whether the store refuses deletions by a copy of another cluster's data folders. */
+  readonly detectsCopies: () => boolean;
   /** See StoreCheck. */
   readonly check: { confirm(signal: AbortSignal): Promise<void> };
   readonly health: StoreHealth;

@@ -117,6 +117,23 @@ test('objects of later leaders, and those of others, are left alone', async () =
   assert.ok(!keys.includes(orphan));
 });
 
+test('manifests of later terms are deleted only by a leader without a successor', async () => {
+  for (const hasSuccessor of [true, false]) {
+    const clock = new ManualClock(NOW_MS);
+    const partition = new FakePartition(clock, SEPARATE);
+    partition.fill(1);
+    const { store, run } = newCopier(clock, [partition], { detectsCopies: () => true });
+    await run();
+    const later = `${partitionPrefix(partition.log.id)}manifests/0000000006-0000000000001`;
+    await store.put(later, Buffer.from('x'));
+    partition.confirmLeadership = async () => !hasSuccessor;
+    clock.advance(SEARCHED_MS);
+    await run();
+    await run();
+    assert.equal((await keysOf(store)).includes(later), hasSuccessor);
+  }
+});
+
 test('what a first copy has left is deleted although nothing else is copied, but not beside an empty log', async () => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, SEPARATE);

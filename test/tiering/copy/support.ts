@@ -212,6 +212,7 @@ export function newCopier(
     settings: () => ({ intervalMs: 30_000, partitionsMax: 10, bytesPerSecondMax: 2 ** 63, orphanSearchMs: DAY_MS }),
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
     confirmSettings: async () => true,
+    detectsCopies: () => false,
     mayDelete: () => true,
     defer: (callback) => void setImmediate(callback),
     deletedTopics: { list: () => [], forget: async () => {} },
