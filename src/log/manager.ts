@@ -250,10 +250,15 @@ class NodeLogManager implements LogManager {
   async #remove(id: LogId, reason: string | undefined): Promise<void> {
     const log = this.#logs.find(id);
     if (log === undefined) return;
-    const deleting = this.#delete(log, reason);
     // `open` waits for this before it creates a topic of the same name.
     const folder = this.#logs.folderKey(log.segments.folder);
-    const settled = deleting.catch(() => undefined).finally(() => this.#deleting.delete(folder));
+    // One at a time: a second removal would take the folder of the log that follows the first.
+    const remove = async (): Promise<void> => (log.entryLog.removed ? undefined : await this.#delete(log, reason));
+    const deleting = this.#deleting.get(folder)?.then(remove) ?? remove();
+    const end = (): void => {
+      if (this.#deleting.get(folder) === settled) this.#deleting.delete(folder);
+    };
+    const settled = deleting.then(end, end);
     this.#deleting.set(folder, settled);
     await deleting;
   }
@@ -280,7 +285,8 @@ class NodeLogManager implements LogManager {
    */
   async #untilFolderIsFree(id: LogId): Promise<void> {
     const folder = `${id.topic}-${id.partition}`;
-    await this.#deleting.get(this.#logs.folderKey(folder));
+    const key = this.#logs.folderKey(folder);
+    while (this.#deleting.has(key)) await this.#deleting.get(key);
     const log = this.#logs.inFolder(folder);
     if (log === undefined || log.id.topic !== id.topic || logKey(log.id) === logKey(id)) return;
     throw new LogError('busy', `${folder} belongs to the topic with id ${log.id.topicId}: delete that log first`);

@@ -148,3 +148,37 @@ test('a kept folder goes when a snapshot exceeds a quota, which the free space d
   await fixture.pass(1_000);
   assert.ok(!fixture.folders.includes('orders-0.kept'));
 });
+
+test('a log that is deleted while it is given up does not take the folder of its successor', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const mounted = disk.mount();
+  const saved = Promise.withResolvers<void>();
+  let isSlow = false;
+  const slow = overridden(mounted, {
+    syncFolder: async (path) => {
+      if (path === 'orders-0' && isSlow) {
+        isSlow = false;
+        await saved.promise;
+      }
+      await mounted.syncFolder(path);
+    },
+  });
+  const manager = await openOn(slow, SMALL);
+  await (await Writer.open(manager)).append();
+  isSlow = true;
+  const givenUp = manager.giveUp(ID, 'it is outdated');
+  await settle();
+  const next = { ...ID, topicId: 'AAAAAAAAAAAAAAAAAAAAAg' };
+  const created = manager.delete(ID).then(async () => {
+    const writer = await Writer.open(manager, next, { retentionMs: -1 });
+    await writer.append();
+    await writer.log.closeSegment();
+  });
+  await settle();
+  saved.resolve();
+  await Promise.all([givenUp, created]);
+  await manager.close();
+  const again = await openOn(disk.mount(), SMALL);
+  assert.equal((await readAll((await Writer.open(again, next)).log)).length, 1);
+  await again.close();
+});
