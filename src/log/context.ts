@@ -39,7 +39,7 @@ export interface LogContext extends EntryLogContext {
   isDiskFull(): boolean;
   /** Called when the files of a snapshot have found no room. */
   onDiskFull(): void;
-  /** A deletion of records is durable on this node, so their segments can be removed. */
+  /** A deletion of records is durable on this node, or a snapshot has failed, so files can be removed. */
   onDeleted(logNumber: number): void;
   /** Called after a disk error that leaves the contents of the disk unknown; stops the node. */
   onFatal(error: LogError): void;

@@ -4,10 +4,18 @@ import { crc32 } from '@node-rs/crc32';
 import { copiedEntries } from '../../sim/copied-entries.ts';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, type LogSettings, memoryDisk } from '../../src/log/index.ts';
+import {
+  DEFAULT_LOG_SETTINGS,
+  DiskError,
+  LogError,
+  type LogManager,
+  type LogSettings,
+  memoryDisk,
+} from '../../src/log/index.ts';
 import { batch, dataEntry, marker } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, readAll, Writer } from './opened.ts';
+import { overridden } from './overridden.ts';
 import {
   allEntries,
   contentsOf,
@@ -519,4 +527,46 @@ test('after a compaction whose commit failed, the log has the old records or the
     await again.manager.close();
   }
   assert.ok(outcomes.replaced > 0, JSON.stringify(outcomes));
+});
+
+test('the files of a snapshot whose frame found no room go once that frame cannot count any more', async () => {
+  const { manager: leaderManager, writer: from } = await leader();
+  const sent = await send(await from.log.exportSnapshot());
+  await leaderManager.close();
+  for (const staysFull of [false, true]) {
+    const disk = newDisk();
+    const mounted = disk.mount();
+    let refusal: 'none' | 'after writing' | 'at once' = 'none';
+    const full = overridden(mounted, {
+      open: async (path, options) => {
+        const file = await mounted.open(path, options);
+        if (!path.endsWith('.wal')) return file;
+        return overridden(file, {
+          write: async (...all) => {
+            if (refusal !== 'at once') await file.write(...all);
+            if (refusal !== 'none') throw new DiskError('ENOSPC', 'no space left');
+          },
+        });
+      },
+    });
+    const manager = await openOn(full, LIMITS);
+    const writer = await Writer.open(manager, ID, SETTINGS);
+    await writer.append();
+    // The first round after a start removes strays.
+    if (!staysFull) await manager.runPeriodicTasks();
+    await settle();
+    refusal = 'after writing';
+    await assert.rejects(receive(writer.log, sent), { reason: 'disk-full' });
+    refusal = staysFull ? 'at once' : 'none';
+    await manager.runPeriodicTasks();
+    assert.equal(
+      disk.paths().some((path) => path.endsWith('.received')),
+      staysFull,
+    );
+    disk.crash();
+    const again = await open(disk);
+    assert.equal(again.writer.log.lastIndex, staysFull ? sent.index : 1);
+    assert.ok((await readAll(again.writer.log)).length > 0);
+    await again.manager.close();
+  }
 });

@@ -38,6 +38,7 @@ export class Retention {
       segments.mayHaveStrays = false;
       await queue.run(() => removeStrays(disk, log));
     }
+    await log.snapshots.removeDoubtful();
     await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));
     try {
       await log.applyCommittedStart();
@@ -260,10 +261,12 @@ function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | und
  * Removes the files in a log's folder that belong to none of its segments, which a crash left of retention and
  * compaction.
  */
-async function removeStrays(disk: Disk, { entryLog, segments }: UnifiedLog): Promise<void> {
+async function removeStrays(disk: Disk, { entryLog, segments, snapshots }: UnifiedLog): Promise<void> {
   const names = await disk.list(segments.folder);
   const known = new Set(
-    segments.all.flatMap((segment) => SEGMENT_SUFFIXES.map((suffix) => segment.filePath(suffix).split('/').at(-1)!)),
+    [...segments.all, ...snapshots.doubtful].flatMap((segment) =>
+      SEGMENT_SUFFIXES.map((suffix) => segment.filePath(suffix).split('/').at(-1)!),
+    ),
   );
   // Files of direct segment writes found at the start; they become segments when their entries are flushed.
   for (const { segmentBase } of entryLog.unflushed()) {

@@ -63,10 +63,7 @@ export class SegmentSet {
   directWrite: Promise<void> | undefined;
   /** Set while `SegmentWriter` writes to the segments; nobody else may then. */
   isBeingFlushed = false;
-  /**
-   * Number in the file names of the last snapshot that has ended for good. Its files are left alone, because only the
-   * next start shows whether a failed one took effect.
-   */
+  /** Number in the file names of the last snapshot that has ended for good. No later one continues its files. */
   lastReceived = 0;
   /** Set while the frame of a swap is written. */
   isSwapping = false;

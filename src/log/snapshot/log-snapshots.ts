@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { NO_ITEMS, Steps } from '../../base/index.ts';
 import type { HardState, Index } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
@@ -6,6 +6,7 @@ import { toLogError } from '../errors.ts';
 import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
+import { removeFiles } from '../segment/segment-names.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
 import type { SegmentOwner } from '../segment-owner.ts';
@@ -57,6 +58,7 @@ export class LogSnapshots {
   #isListing = false;
   /** Since when the folder may have files of an interrupted copy, as it may after a start. */
   #keptSinceMs: number | undefined;
+  #doubtful: readonly Segment[] = NO_ITEMS;
 
   constructor(context: LogContext, log: SnapshottedLog) {
     this.#context = context;
@@ -246,6 +248,28 @@ export class LogSnapshots {
     });
   }
 
+  /** The segments of snapshots whose frame has failed. It may be on disk, and then counts at the next start. */
+  get doubtful(): readonly Segment[] {
+    return this.#doubtful;
+  }
+
+  /** Removes their files, unless the write-ahead log has no room at all. Errors: DiskError, LogError. */
+  async removeDoubtful(): Promise<void> {
+    const { disk, files, maintain, syncWal } = this.#context;
+    const doubtful = this.#doubtful;
+    if (doubtful.length === 0) return;
+    try {
+      // Any later commit takes the place of a failed one. This frame changes nothing, and may use the reserved room.
+      await this.#log.owner.raiseStart(0, false, 0);
+    } catch (error) {
+      if (error instanceof LogError && error.reason === 'disk-full') return;
+      throw error;
+    }
+    await maintain(syncWal);
+    for (const segment of doubtful) await removeFiles(disk, files, segment);
+    this.#doubtful = this.#doubtful.slice(doubtful.length);
+  }
+
   /** Resolves with undefined if the files are in use. Errors: LogError. */
   async #withKeptFiles<Result>(use: (kept: KeptFiles) => Result | Promise<Result>): Promise<Result | undefined> {
     const { entryLog, segments } = this.#log;
@@ -288,6 +312,10 @@ export class LogSnapshots {
     try {
       const payload = await encodeWithProducers(state, producers, this.#newSteps());
       await this.#log.owner.install(payload, () => this.apply(image, received));
+    } catch (error) {
+      this.#doubtful = [...this.#doubtful, ...received];
+      this.#context.onDeleted(entryLog.number);
+      throw error;
     } finally {
       entryLog.isBeingReplaced = false;
     }
