@@ -1,3 +1,4 @@
+import type { Index } from '../raft/index.ts';
 import type { LogDamage } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
@@ -61,6 +62,11 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    */
   verifySome(bytesMax: number, dueBeforeMs?: TimestampMs): Promise<number>;
   readonly damage: LogDamage;
+  /**
+   * The last index that the state of the log includes, and the first offset beyond its transactions and start. After a
+   * crash or a snapshot, that covers committed entries which the log has yet to get. No batch may take their place.
+   */
+  readonly trackedEnd: { readonly index: Index; readonly offset: Offset };
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
   distrust(message: string): void;
   /** Takes the log offline as diverged, until the next start. Nothing rebuilds or cleans it. */

@@ -317,6 +317,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.reader.verifySome(bytesMax, dueBeforeMs);
   }
 
+  get trackedEnd(): PartitionLog['trackedEnd'] {
+    return this.entryLog.state.trackedEnd(this.lastIndex, this.logEndOffset);
+  }
+
   get damage(): LogDamage {
     return new SegmentRepairs(this.#context, this);
   }

@@ -31,7 +31,10 @@ export async function forceSoleVoter(
   }
   // The term needs an entry even if the members stay the same.
   add(EntryKind.NoOp, Buffer.alloc(0));
-  let offset = log.logEndOffset;
+  // The log would take batches in the place of its lost entries for those, and ignore their transactions.
+  const { trackedEnd } = log;
+  while (log.lastIndex + entries.length < trackedEnd.index) add(EntryKind.NoOp, Buffer.alloc(0));
+  let { offset } = trackedEnd;
   for (const batch of batches) {
     // An empty batch for a gap that is too large for it takes the last offsets.
     batchHeader.setBaseOffset(batch, 0, Math.max(offset, batchHeader.baseOffset(batch, 0)));

@@ -146,7 +146,12 @@ export class SurvivorRecovery {
     const batches = [...slices(factors), ...slices(assignments), last].map((events) =>
       encodeEventBatch(events, false, nowMs),
     );
-    await forceSoleVoter(log, nodeId, this.termFor(log, 0), batches);
+    // The log is about to start at a snapshot that it never got.
+    const lacksSnapshot = log.trackedEnd.offset > log.logEndOffset;
+    const snapshot = [...slices(lacksSnapshot ? [...state.snapshot()] : [])].map((events) =>
+      encodeEventBatch(events, true, nowMs),
+    );
+    await forceSoleVoter(log, nodeId, this.termFor(log, 0), [...snapshot, ...batches]);
   }
 
   /** The kept log keeps its replica id, which may be newer or older than the one in the surviving metadata. */

@@ -44,6 +44,15 @@ export class DerivedState {
     this.#trackedIndex = committedIndex;
   }
 
+  /** See PartitionLog.trackedEnd. */
+  trackedEnd(lastIndex: Index, endOffset: Offset): { readonly index: Index; readonly offset: Offset } {
+    const { open } = this.transactions.image(Number.POSITIVE_INFINITY);
+    const lastAborted = this.transactions.abortedRanges(endOffset, Number.POSITIVE_INFINITY).at(-1)?.lastOffset ?? -1;
+    const startOffset = this.remote.image?.start?.offset ?? 0;
+    const offset = Math.max(endOffset, startOffset, lastAborted + 1, (open.at(-1)?.firstOffset ?? -1) + 1);
+    return { index: Math.max(lastIndex, this.#trackedIndex), offset };
+  }
+
   /** Applies an appended entry. `nextRecordOffset`: the log end offset before it. */
   append(entry: Entry, nextRecordOffset: Offset): void {
     this.members.append(entry);
