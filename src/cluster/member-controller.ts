@@ -80,6 +80,10 @@ export class MemberController {
       }
       await this.#forgetLost();
       await this.#addToMetadata(nodeId);
+      // The event loop would end with its node, and keep the replicas that it has received until then.
+      if (owner !== undefined && state.members.get(owner)?.draining === true) {
+        await this.#options.metadata.propose([{ kind: 'broker-draining', nodeId, draining: true }]);
+      }
       return { replicaId: this.#replicaIdOf(nodeId) };
     });
   }
@@ -192,12 +196,14 @@ export class MemberController {
     });
   }
 
-  /** Removes a node from the group of `__meta`. A learner may become a voter in its place. */
+  /** Removes a draining node from the group of `__meta`. A learner may become a voter in its place. */
   leaveMetadata(nodeId: NodeId): Promise<void> {
     return this.#queue.run('members', async () => {
       const { metadata } = this.#options;
       const { voters, learners } = metadata.state.metadataMembers;
       if (!voters.includes(nodeId) && !learners.includes(nodeId)) return;
+      // The removal may have been cancelled while this was queued.
+      if (metadata.state.members.get(nodeId)?.draining !== true) return;
       const remaining = without(voters, [nodeId]);
       const waiting = without(learners, [nodeId]).filter(
         (node) => mayVote(metadata.state.members.get(node)) && metadata.state.members.get(node)?.draining === false,

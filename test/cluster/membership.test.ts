@@ -212,6 +212,29 @@ describe('the members of a cluster', () => {
       await nodes.until(() => first!.metadata.state.members.size === 2, 'both members are removed');
     });
 
+  it('an event loop that joins while its node is being removed leaves with it', async () => {
+    const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' };
+    const [first] = await nodes.found(THREE, { settings });
+    await nodes.createTopic('t', [3]);
+    await nodes.write('t', 20, 500_000);
+    const removal = all(first!.running.admin.removeNode(3, endless));
+    await nodes.sleep(1_000);
+    await nodes.restart(4, { members: [...THREE, 4], owner: 3, settings });
+    await removal;
+    await nodes.until(() => first!.metadata.state.members.size === 2, 'both members are removed');
+  });
+
+  it('a member whose removal is cancelled at once keeps receiving the metadata', async () => {
+    await nodes.found(THREE);
+    await nodes.restart(4, { members: [...THREE, 4], owner: 3 });
+    await nodes.nodes.get(4)!.kill();
+    const { admin } = nodes.controller().running;
+    await Promise.allSettled([all(admin.removeNode(4, endless)), admin.cancelRemoval(4)]);
+    await nodes.sleep(1_000);
+    assert.deepEqual(nodes.controller().metadata.state.metadataMembers.learners, [4]);
+    await nodes.restart(4, { members: [...THREE, 4], owner: 3 });
+  });
+
   it('the controller itself can be removed', async () => {
     const started = await nodes.found(THREE);
     const leaving = nodes.controller();
