@@ -10,10 +10,12 @@ import {
   holds,
   isMajority,
   type PartitionImage,
+  reassigned,
   sameOrder,
   sameSet,
   standInsOf,
   wantedMembers,
+  withDamaged,
   without,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -137,6 +139,12 @@ export class LeaderReportHandler implements ControllerTask {
    * recover the data.
    */
   async removeDamaged(nodeId: NodeId, { topicId: id, partition }: DamagedReplica): Promise<void> {
+    const topic = this.#metadata.state.topicById(id)?.name;
+    if (topic === undefined) return;
+    await this.#queue.run(assignmentKey({ topic, partition }), () => this.#removeDamaged(nodeId, id, partition));
+  }
+
+  async #removeDamaged(nodeId: NodeId, id: Uuid, partition: number): Promise<void> {
     const { state } = this.#metadata;
     const assignment = state.assignment(id, partition);
     if (assignment === undefined || !holds(assignment, nodeId)) return;
@@ -144,8 +152,8 @@ export class LeaderReportHandler implements ControllerTask {
     const { voters = [], isr = [] } = this.#groups.get(groupKey(id, partition)) ?? {};
     const serving = isr.filter((node) => state.brokers.has(node));
     if (isMajority(without(serving, [...assignment.lost, nodeId]), voters)) {
-      const damaged = { kind: 'replica-damaged', id, partition, nodeId } as const;
-      await this.#metadata.propose([...forgetFolder(state, nodeId, id, partition), damaged]);
+      const events = damageEvents(id, partition, assignment, nodeId);
+      await this.#metadata.propose([...forgetFolder(state, nodeId, id, partition), ...events]);
     }
     if (state.assignment(id, partition)?.lost.includes(nodeId) === false) {
       const message = 'Its group has no leader with a majority of replicas in sync without this one.';
@@ -204,6 +212,20 @@ export class LeaderReportHandler implements ControllerTask {
     if (group.appliedEnd <= (this.#changes.get(key) ?? -1)) return undefined;
     return nextStep(id, partition, assignment, group);
   }
+}
+
+/**
+ * The events for a damaged replica that its group can do without. `replica-damaged` also needs a majority of the target,
+ * which a move to one or two replicas lacks. Such a move would never end, so it is cancelled around the event.
+ */
+function damageEvents(id: Uuid, partition: number, assignment: Assignment, nodeId: NodeId): MetadataEvent[] {
+  const { replicas, target } = assignment;
+  const damaged = { kind: 'replica-damaged', id, partition, nodeId } as const;
+  const takesEffect = (from: Assignment): boolean => withDamaged(from, nodeId) !== from;
+  if (target === undefined || takesEffect(assignment) || !takesEffect(reassigned(assignment, replicas)))
+    return [damaged];
+  const move = { kind: 'partition-reassigned', id, partition } as const;
+  return [{ ...move, replicas }, damaged, { ...move, replicas: target }];
 }
 
 function nextStep(id: Uuid, partition: number, assignment: Assignment, group: KnownGroup): MetadataEvent | undefined {

@@ -4,6 +4,7 @@ export {
   holds,
   initialVotersFor,
   isMajority,
+  reassigned,
   removingReplicas,
   replicationFactorOf,
   sameOrder,
@@ -11,6 +12,7 @@ export {
   standInsOf,
   visibleReplicas,
   wantedMembers,
+  withDamaged,
   without,
 } from './assignment.ts';
 export { brokerFor, brokersFor } from './broker-endpoints.ts';
