@@ -32,9 +32,10 @@ export interface LocalReplicaEvents {
 export function targetOf(assignment: Assignment): MembershipTarget | undefined {
   const voters = wantedMembers(assignment);
   if (voters === undefined) return undefined;
-  const { replicaIds, epoch } = assignment;
+  const { holders, replicaIds, epoch } = assignment;
   const replicationFactor = replicationFactorOf(assignment);
-  return { voters, learners: NO_ITEMS, replicationFactor, standIns: standInsOf(assignment), replicaIds, epoch };
+  const standIns = standInsOf(assignment);
+  return { voters, learners: NO_ITEMS, replicationFactor, standIns, holders, replicaIds, epoch };
 }
 
 /** What the metadata said when a replica was opened. */
@@ -124,6 +125,9 @@ export function leaderStateOf({ partition, status }: Partition): LeaderState {
 }
 
 function isSameTarget(a: MembershipTarget, b: MembershipTarget): boolean {
-  const hasSameNodes = sameOrder(a.voters, b.voters) && sameOrder(a.standIns ?? NO_ITEMS, b.standIns ?? NO_ITEMS);
+  const hasSameNodes =
+    sameOrder(a.voters, b.voters) &&
+    sameOrder(a.standIns ?? NO_ITEMS, b.standIns ?? NO_ITEMS) &&
+    sameOrder(a.holders ?? NO_ITEMS, b.holders ?? NO_ITEMS);
   return hasSameNodes && a.replicationFactor === b.replicationFactor && a.epoch === b.epoch;
 }

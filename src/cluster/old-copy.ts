@@ -30,6 +30,8 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
       if (!holders.includes(nodeId)) continue;
       const replicaId = replicaIdOf(assignment, nodeId);
       const log = await logs.open({ topic: name, topicId, partition }, config.topicSettings(configs), replicaId);
+      // Its successor is filled by the other replica, whatever members this log names.
+      if (holders.length === 2 && log.replicaId < replicaId) continue;
       const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
       if (holders.length > 2 || !hasSameMembers)
         log.distrust(`${name}-${partition} is from an old copy of the data folder`);

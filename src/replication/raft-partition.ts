@@ -1,4 +1,4 @@
-import type { TransferableBuffer } from '../base/index.ts';
+import { NO_ITEMS, type TransferableBuffer } from '../base/index.ts';
 import type {
   AbortedTransaction,
   ActiveProducer,
@@ -184,6 +184,9 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
   get target(): readonly NodeId[] {
     return this.#replicas.target.voters;
+  }
+  get holders(): readonly NodeId[] {
+    return this.#replicas.target.holders ?? NO_ITEMS;
   }
   get hasCaughtUp(): boolean {
     return this.group.hasCaughtUp;

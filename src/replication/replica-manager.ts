@@ -206,8 +206,8 @@ export class ReplicaManager implements PartitionDirectory {
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
-      const { replicationFactor = replicas.length, standIns = NO_ITEMS, replicaIds, epoch } = details;
-      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns, replicaIds, epoch };
+      const { replicationFactor = replicas.length, standIns = NO_ITEMS, holders, replicaIds, epoch } = details;
+      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns, holders, replicaIds, epoch };
       opening = this.#opener
         .open(id, settings, target, initialVoters, details)
         .finally(() => this.#opening.delete(key));

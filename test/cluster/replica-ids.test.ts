@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
+import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { TestNodes } from './nodes.ts';
 
 const THREE = { members: [1, 2, 3] };
@@ -159,3 +160,58 @@ it('a log that a recovery has kept outlasts older metadata that names its succes
   await nodes.write('t', 1, 10);
   assert.equal(nodes.said(3, /t-0 is no longer used/), false);
 });
+
+it('one of two replicas is filled again if its folder is a copy with an earlier replica of three', async () => {
+  await found();
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await node(3).kill();
+  const putBack = nodes.snapshot(3);
+  await nodes.restart(3, THREE);
+  await moveTo(1, 2);
+  await moveTo(1, 3);
+  await nodes.write('t', 50, 10);
+  await nodes.sleep(3_000);
+  await node(3).kill();
+  putBack();
+  await nodes.restart(3, THREE);
+  await nodes.until(() => node(3).partition('t', 0)!.status.highWatermark === 55, 'node 3 has all records');
+  await nodes.write('t', 1, 10);
+});
+
+it('a replica that lost its log elects nobody while a third one may have more records', async () => {
+  const FIVE = { members: [1, 2, 3, 4, 5] };
+  await nodes.found(FIVE.members);
+  await nodes.until(() => nodes.controller().metadata.featureLevel > 1, 'the level has risen');
+  await nodes.createTopic('t', [2, 1]);
+  await node(3).kill();
+  const putBack = nodes.snapshot(3);
+  await nodes.restart(3, FIVE);
+  await moveTo(2, 1, 3);
+  await nodes.write('t', 5, 10);
+  await node(1).kill();
+  await nodes.until(() => nodes.controller().metadata.fencedBrokers.has(1), 'node 1 is fenced');
+  await nodes.write('t', 5, 10);
+  await nodes.controller().controller.reassign([{ topic: 't', partition: 0, replicas: [1, 3] }]);
+  // After a stop of all nodes, nobody recognizes the copy.
+  for (const id of FIVE.members) await node(id).kill();
+  putBack();
+  await Promise.all([1, 3, 4, 5].map((id) => nodes.restart(id, FIVE)));
+  await nodes.sleep(3_000);
+  assert.equal(node(1).partition('t', 0)!.status.isLeader, false);
+});
+
+for (const max of [7, 8])
+  for (const first of [[1], [1, 2]])
+    it(`a move from ${first} to two replicas ends although the new one is damaged, at level ${max}`, async () => {
+      const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' };
+      await found({ settings, featureLevel: { min: 1, max } });
+      await nodes.createTopic('t', first);
+      await nodes.write('t', 20, 500_000);
+      const moving = moveTo(1, 3);
+      await nodes.sleep(3_000);
+      (node(3).partition('t', 0) as RaftPartition).log.distrust('the disk has failed');
+      await moving;
+      assert.deepEqual(nodes.leader('t')!.status.membership.voters.toSorted(), [1, 3]);
+      await nodes.until(() => node(3).partition('t', 0)!.status.highWatermark === 20, 'node 3 has all records');
+    });

@@ -68,7 +68,7 @@ export interface GroupOptions {
   readonly owner: {
     /** Returns the replica that should lead when this node no longer does; undefined if none is suitable. */
     successor(): NodeId | undefined;
-    /** The voters that the metadata wants. */
-    readonly target: readonly NodeId[];
+    /** See MembershipTarget. */
+    readonly holders: readonly NodeId[];
   };
 }

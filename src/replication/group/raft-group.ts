@@ -593,8 +593,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
 
   isOnlyPeer(node: NodeId): boolean {
-    const { target } = this.#owner;
-    return target.length === 2 && target.includes(node) && target.includes(this.#context.nodeId);
+    const { holders } = this.#owner;
+    return holders.length === 2 && holders.includes(node) && holders.includes(this.#context.nodeId);
   }
 
   onRead(entries: readonly Entry[]): void {
