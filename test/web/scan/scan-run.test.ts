@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/random.ts';
+import { PartitionSlices } from '../../../src/web/scan/run/partition-slices.ts';
 import { ScanRun } from '../../../src/web/scan/run/scan-run.ts';
+import type { ScanRange } from '../../../src/web/scan/types.ts';
 import { HitPacker } from '../../../src/web/scan/work/hit-pack.ts';
 import type { ScanTask, SliceOrder, SliceResult } from '../../../src/web/scan/work/messages.ts';
 
@@ -53,6 +55,39 @@ function scanSlice(records: readonly TestRecord[], order: SliceOrder, random: Se
     lastTimestampMs: found.at(-1)?.timestamp ?? -1,
   };
 }
+
+test('slow slices cross a gap of a billion offsets in a few steps, with or without its empty batch', () => {
+  const gap = { from: 1_000, to: 1_000_001_000 };
+  for (const [isNewestFirst, hasBatch] of [
+    [true, true],
+    [true, false],
+    [false, true],
+    [false, false],
+  ] as const) {
+    const whole = isNewestFirst
+      ? { partition: 0, from: 0, to: gap.to }
+      : { partition: 0, from: gap.from, to: gap.to + 1_000 };
+    const slices = new PartitionSlices(whole, isNewestFirst, 100, -1);
+    const isInGap = ({ from, to }: ScanRange) => from >= gap.from && to <= gap.to;
+    const ranges: ScanRange[] = [];
+    while (ranges.every(isInGap) && ranges.length < 100) {
+      const { range, settle } = slices.begin();
+      ranges.push(range);
+      const bytes = hasBatch ? 61 : 0;
+      const times = { elapsedMs: 300, firstTimestampMs: -1, lastTimestampMs: -1 };
+      settle({
+        range,
+        packed: new HitPacker().finish(),
+        bytes,
+        uncompressedBytes: bytes,
+        ...times,
+        ...(hasBatch && { gap }),
+      });
+    }
+    assert.ok(ranges.length <= (hasBatch ? 3 : 10), `${ranges.length} slices`);
+    if (hasBatch) assert.equal(ranges.at(-1)!.to - ranges.at(-1)!.from, 100);
+  }
+});
 
 test('hits come in order, whichever slices are done first', () => {
   for (let seed = 1; seed <= SEEDS; seed++) {

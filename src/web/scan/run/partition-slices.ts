@@ -28,6 +28,8 @@ export class PartitionSlices {
   readonly #slices: Slice[] = [];
   #left: ScanRange;
   #sliceOffsets: number;
+  /** The last known offsets without records. One slice crosses them, however many they are. */
+  #gap: SliceResult['gap'];
   #edgeMs: number;
   #logStartOffset = 0;
   running = 0;
@@ -115,10 +117,18 @@ export class PartitionSlices {
 
   #cut(): Slice {
     const { partition, from, to } = this.#left;
-    const count = Math.min(to - from, this.#sliceOffsets);
+    const count = Math.min(to - from, Math.max(this.#sliceOffsets, this.#offsetsInGap()));
     const range = this.#isNewestFirst ? { partition, from: to - count, to } : { partition, from, to: from + count };
     this.#left = this.#isNewestFirst ? { partition, from, to: to - count } : { partition, from: from + count, to };
     return this.#add(range, this.#slices.length);
+  }
+
+  /** How many of the next offsets are known to have no records. */
+  #offsetsInGap(): number {
+    const gap = this.#gap;
+    const next = this.#isNewestFirst ? this.#left.to - 1 : this.#left.from;
+    if (gap === undefined || next < gap.from || next >= gap.to) return 0;
+    return this.#isNewestFirst ? next + 1 - gap.from : gap.to - next;
   }
 
   #add(range: ScanRange, at: number): Slice {
@@ -142,12 +152,16 @@ export class PartitionSlices {
     const at = this.#slices.indexOf(slice) + 1;
     if (done.from > from) this.#add({ partition, from, to: done.from }, at);
     else if (done.to < to) this.#add({ partition, from: done.to, to }, at);
-    this.#adapt(done.to - done.from, result);
+    this.#gap = result.gap ?? this.#gap;
+    // Such a slice says nothing about the size of records.
+    if (result.gap === undefined) this.#adapt(done.to - done.from, result);
   }
 
   #adapt(offsets: number, { elapsedMs, bytes, uncompressedBytes }: SliceResult): void {
     const size = Math.max(bytes, uncompressedBytes, 1);
-    const growth = Math.min(GROWTH_MAX, SLICE_MS / Math.max(elapsedMs, 0.1), SLICE_BYTES / size);
+    // Without batches, the time is that of the start: smaller slices would never cross a gap on a busy machine.
+    const byTime = bytes === 0 ? GROWTH_MAX : SLICE_MS / Math.max(elapsedMs, 0.1);
+    const growth = Math.min(GROWTH_MAX, byTime, SLICE_BYTES / size);
     this.#sliceOffsets = Math.max(1, Math.floor(offsets * growth));
   }
 }

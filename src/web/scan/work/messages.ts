@@ -32,6 +32,8 @@ export interface SliceResult {
   /** Largest timestamps of the first and the last batch; -1 without records. */
   readonly firstTimestampMs: number;
   readonly lastTimestampMs: number;
+  /** Set if the slice begins within a batch without records, as a recovery leaves it: the offsets of that batch. */
+  readonly gap?: { readonly from: number; readonly to: number };
   readonly summary?: unknown;
   /** Batches that cannot be decoded. */
   readonly unreadable?: { readonly count: number; readonly offset: number; readonly reason: string };

@@ -30,6 +30,7 @@ export class SliceScan {
   #uncompressedBytes = 0;
   #firstTimestampMs = -1;
   #lastTimestampMs = -1;
+  #gap: SliceResult['gap'];
   #unreadable: SliceResult['unreadable'];
 
   constructor(order: SliceOrder, reader: PartitionReader, matcher: WatchedMatcher) {
@@ -59,6 +60,7 @@ export class SliceScan {
       elapsedMs: performance.now() - this.#startMs,
       firstTimestampMs: this.#firstTimestampMs,
       lastTimestampMs: this.#lastTimestampMs,
+      ...(this.#gap && { gap: this.#gap }),
       ...(this.#unreadable && { unreadable: this.#unreadable }),
     };
   }
@@ -74,6 +76,9 @@ export class SliceScan {
     for (const view of views) {
       this.#matcher.throwIfCancelled();
       if (this.#firstTimestampMs < 0) this.#firstTimestampMs = batchHeader.maxTimestamp(view, 0);
+      if (batchHeader.recordsCount(view, 0) === 0 && batchHeader.baseOffset(view, 0) <= this.#order.range.from) {
+        this.#gap = { from: batchHeader.baseOffset(view, 0), to: batchHeader.lastOffset(view, 0) + 1 };
+      }
       if (mayGroup) await this.#scanRuns(view);
       else await this.#scanBatches(view, this.#matcher.canSkipBatches);
       if (this.#isFull) return;
