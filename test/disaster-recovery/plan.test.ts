@@ -28,6 +28,7 @@ const all = (): boolean => true;
 
 function metadata(): MetadataState {
   const state = new MetadataState();
+  state.apply({ kind: 'feature-level', level: 8 });
   const topic = (id: string, name: string, configs: Record<string, string> = {}, partitions = 1): void => {
     const replicas = Array.from({ length: partitions }, () => [1, 2]);
     state.apply({ kind: 'topic-created', id, name, internal: false, replicas, configs });

@@ -12,7 +12,7 @@ import {
   UNKNOWN_OFFSETS,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
-import { RESTORING, withoutLink } from '../../metadata/index.ts';
+import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
@@ -24,6 +24,8 @@ interface LastKnown {
   readonly startOffset: Offset;
   /** -1: unknown. */
   readonly endOffset: Offset;
+  /** How many later offsets are taken to be used. */
+  readonly unknownOffsets: number;
 }
 
 export interface PlannedPartition extends RestoredPartition {
@@ -80,6 +82,8 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
   const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups);
+  // Programs that restore the clusters of earlier releases rely on their end offsets.
+  const unknownOffsets = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL ? 0 : UNKNOWN_OFFSETS;
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, replicationFactor } = topic;
     // The records of an attached topic expire at its source.
@@ -102,6 +106,7 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
         leaderEpoch: Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? 0),
         startOffset: watermark?.startOffset ?? 0,
         endOffset: Math.max(watermark?.highWatermark ?? -1, committed.get(`${name}/${partition}`) ?? -1),
+        unknownOffsets,
       };
       if (name === schemaTopic && partition === 0 && source.schemas !== undefined && source.schemas.length > 0) {
         return planSchemas(name, source.schemas, last);
@@ -133,7 +138,7 @@ function planPartition(
   if (stored === undefined) {
     const { startOffset, endOffset: lastKnownEnd } = last;
     const problem = lastKnownEnd > startOffset ? whyNotStored(configs) : '';
-    const continueAt = Math.max(startOffset, lastKnownEnd) + UNKNOWN_OFFSETS;
+    const continueAt = Math.max(startOffset, lastKnownEnd) + last.unknownOffsets;
     return { ...facts, startOffset, endOffset: startOffset, lastKnownEnd, continueAt, problem };
   }
   const { manifest } = stored;
@@ -142,7 +147,7 @@ function planPartition(
   const ledger = ledgerOf(manifest);
   // The ledger may know of batches that are newer than the watermarks.
   const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), last.endOffset);
-  const continueAt = Math.max(endOffset, lastKnownEnd) + UNKNOWN_OFFSETS;
+  const continueAt = Math.max(endOffset, lastKnownEnd) + last.unknownOffsets;
   const problem = loss || (endOffset < lastKnownEnd ? LATE : '');
   const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
@@ -159,7 +164,7 @@ function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPa
     lastKnownEnd: last.endOffset,
     startOffset: batchHeader.baseOffset(schemas, 0),
     endOffset,
-    continueAt: Math.max(endOffset, last.endOffset) + UNKNOWN_OFFSETS,
+    continueAt: Math.max(endOffset, last.endOffset) + last.unknownOffsets,
     lostAtStart: 0,
     problem: endOffset < last.endOffset ? LATE : '',
     schemas,
