@@ -2,6 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { systemClock } from '../../src/base/index.ts';
+import {
+  ControllerCopies,
+  type ControllerCopiesOptions,
+} from '../../src/disaster-recovery/copies/controller-copies.ts';
 import { CopySeries, type SeriesWriter } from '../../src/disaster-recovery/copies/copy-series.ts';
 import { copyPrefix, parseCopyKey, successorKey } from '../../src/disaster-recovery/format/keys.ts';
 import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
@@ -146,12 +150,46 @@ test('versions of later terms are overtaken only by a leader without a successor
     assert.deepEqual(await read(), ['late', 'given up']);
     const owned = { ...bound(store), isStarting: true };
     const series = new CopySeries(owned, prefix, latest(term));
-    await series.write(Buffer.from('of a copy?'), never);
+    assert.equal(await series.write(Buffer.from('of a copy?'), never), false);
     assert.deepEqual((await read()).at(-1), 'given up');
     owned.isStarting = false;
-    await series.write(Buffer.from('current'), never);
+    assert.equal(await series.write(Buffer.from('current'), never), true);
     assert.deepEqual(await read(), ['current']);
   }
+});
+
+test('metadata that a copy has hidden is written again, also without a further change', async () => {
+  const store = memoryStore();
+  const prefix = copyPrefix('abc', 'metadata');
+  const owned = { ...bound(store), isStarting: true };
+  const metadata = {
+    clusterId: 'abc',
+    appliedEnd: 1,
+    brokers: new Map(),
+    dynamicConfigs: () => new Map(),
+    state: { members: new Map(), snapshot: () => [] },
+  };
+  const options = {
+    store: owned,
+    metadata,
+    partitions: { get: () => ({ confirmLeadership: async () => true, status: { leaderEpoch: 3 } }) },
+    config: { topicSettings: () => ({}) },
+    intervalMs: () => 1,
+    clock: systemClock,
+  };
+  const copies = new ControllerCopies(options as unknown as ControllerCopiesOptions, 3);
+  const newestTerm = async () => parseCopyKey((await keysOf(store, prefix)).at(-1)!)!.term;
+  await new CopySeries(store, prefix, latest(9)).write(Buffer.from('given up'), never);
+  await copies.write(never);
+  assert.equal(await newestTerm(), 9);
+  owned.isStarting = false;
+  await copies.write(never);
+  assert.equal(await newestTerm(), 10);
+  // A copy writes until it has noticed its original.
+  await new CopySeries(store, prefix, latest(20)).write(Buffer.from('of a copy'), never);
+  metadata.appliedEnd++;
+  await copies.write(never);
+  assert.equal(await newestTerm(), 21);
 });
 
 function latest(term: number): SeriesWriter {

@@ -42,10 +42,10 @@ export class ControllerCopies {
   constructor(options: ControllerCopiesOptions, term: number) {
     this.#options = options;
     const writer = leaderOf(options.partitions, METADATA_TOPIC, 0, term);
-    const series = (kind: CopyKind): CopySeries =>
-      new CopySeries(options.store, copyPrefix(options.metadata.clusterId, kind), writer);
+    const series = (kind: CopyKind, isRare = false): CopySeries =>
+      new CopySeries(options.store, copyPrefix(options.metadata.clusterId, kind), writer, { isRare });
     this.#alive = series('alive');
-    this.#metadataCopies = series('metadata');
+    this.#metadataCopies = series('metadata', true);
     this.#watermarkCopies = series('watermarks');
   }
 
@@ -66,8 +66,8 @@ export class ControllerCopies {
     // Each new token is one event, which no restore needs.
     const content = JSON.stringify([metadata.appliedEnd - storeTokenOf(metadata).generation, defaults]);
     if (content === this.#copied) return;
-    await this.#metadataCopies.write(await encodeMetadataCopy(await this.#snapshot(), clock, defaults), signal);
-    this.#copied = content;
+    const body = await encodeMetadataCopy(await this.#snapshot(), clock, defaults);
+    this.#copied = (await this.#metadataCopies.write(body, signal)) ? content : '';
   }
 
   async #askForDefaults(): Promise<void> {
@@ -92,8 +92,7 @@ export class ControllerCopies {
     }
     if (this.#areWatermarksCopied) return;
     watermarks.keep((topicId) => metadata.topicById(topicId) !== undefined);
-    await this.#watermarkCopies.write(await watermarks.encode(clock), signal);
-    this.#areWatermarksCopied = true;
+    this.#areWatermarksCopied = await this.#watermarkCopies.write(await watermarks.encode(clock), signal);
   }
 
   async #ask(nodeId: NodeId, watermarks: Watermarks): Promise<boolean> {

@@ -40,6 +40,7 @@ export class CopySeries {
   readonly #store: SeriesStore;
   readonly #prefix: string;
   readonly #writer: SeriesWriter;
+  readonly #relistAfter: number;
   /** In the keys: the writer's term, unless a copy of its data folder has used that or a later one. */
   #term: number;
   #counter = 0;
@@ -47,16 +48,21 @@ export class CopySeries {
   /** The last listing had a version that a restore prefers to this writer's. */
   #isHidden = false;
 
-  constructor(store: SeriesStore, prefix: string, writer: SeriesWriter) {
+  /** `isRare`: the content may change so seldom that each write has to look for the versions of a copy. */
+  constructor(store: SeriesStore, prefix: string, writer: SeriesWriter, { isRare = false } = {}) {
+    this.#relistAfter = isRare ? 1 : RELIST_AFTER_WRITES;
     this.#store = store;
     this.#prefix = prefix;
     this.#writer = writer;
     this.#term = writer.term;
   }
 
-  /** Rejects with ObjectStoreError; the next call tries again under another name. */
-  async write(body: Buffer, signal: AbortSignal): Promise<void> {
-    if (this.#isHidden || this.#counter % RELIST_AFTER_WRITES === 0) await this.#findOld();
+  /**
+   * Returns false if a restore would prefer another version: the caller must write again later, also without a change.
+   * Rejects with ObjectStoreError; the next call tries again under another name.
+   */
+  async write(body: Buffer, signal: AbortSignal): Promise<boolean> {
+    if (this.#isHidden || this.#counter % this.#relistAfter === 0) await this.#findOld();
     const key = this.#nextKey;
     this.#counter++;
     // The object may be stored even if the request fails.
@@ -65,6 +71,7 @@ export class CopySeries {
     const old = this.#old.filter((each) => each !== key);
     if (old.length > 0) await this.#store.remove(old);
     this.#old = [key];
+    return !this.#isHidden;
   }
 
   get #nextKey(): string {

@@ -45,8 +45,7 @@ export class OffsetCopies {
     if (copied.highWatermark === highWatermark) return;
     const body = await encodeOffsetsCopy(groups.groups(), clock);
     if (!(await groups.committed())) return;
-    await copied.series.write(body, signal);
-    copied.highWatermark = highWatermark;
+    if (await copied.series.write(body, signal)) copied.highWatermark = highWatermark;
   }
 
   #of(partition: number, leaderEpoch: number): Copied {

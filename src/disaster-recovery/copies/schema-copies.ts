@@ -47,12 +47,12 @@ export class SchemaCopies {
         store,
         copyPrefix(metadata.clusterId, 'schemas', schemasNumber(topicId)),
         leaderOf(partitions, schemaTopic, 0, leaderEpoch),
+        { isRare: true },
       );
     }
     if (highWatermark === this.#copiedEnd) return;
     const batches = await readAll(partition, highWatermark);
-    if (batches !== undefined) await this.#series.write(batches, signal);
-    this.#copiedEnd = highWatermark;
+    if (batches === undefined || (await this.#series.write(batches, signal))) this.#copiedEnd = highWatermark;
   }
 }
 
