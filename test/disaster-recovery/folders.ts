@@ -14,7 +14,7 @@ export class Folders {
   catchUp = async (): Promise<void> => {};
 
   /** `found`: the metadata at its start; a new cluster has none. */
-  constructor(store: ObjectStore, found?: ReadonlyMap<string, string>) {
+  constructor(store: ObjectStore, found?: ReadonlyMap<string, string>, isNewFolder = found === undefined) {
     const settings = new Map(found);
     const level = (): number => this.featureLevel;
     this.settings = settings;
@@ -34,7 +34,7 @@ export class Folders {
           return true;
         },
       },
-      isNewFolder: found === undefined,
+      isNewFolder,
       intervalMs: () => INTERVAL_MS,
       clock: { ...systemClock, monotonicMs: () => this.nowMs },
       random: systemRandom,

@@ -54,6 +54,28 @@ test('a cluster that starts again deletes once nobody else has replaced its toke
   await again.owned.remove(KEYS);
 });
 
+test('a token that was committed before a start proves nothing when it reaches the store', async (t) => {
+  const { store, original } = await running();
+  const put = t.mock.method(store, 'put', () => Promise.reject(new ObjectStoreError('unreachable', 'down')));
+  await assert.rejects(original.run(), /down/);
+  put.mock.restore();
+  const copy = new Folders(store, original.settings);
+  await copy.run(2);
+  await assert.rejects(copy.owned.remove(KEYS), /soon after a start/);
+  await original.run();
+  await original.owned.remove(KEYS);
+  await assert.rejects(copy.owned.remove(KEYS), COPY);
+});
+
+test('a node with a new folder waits like the others, since it may have joined a copy', async () => {
+  const { store, original } = await running();
+  const joined = new Folders(store, original.settings, true);
+  await joined.run(2);
+  await assert.rejects(joined.owned.remove(KEYS), /soon after a start/);
+  await original.run();
+  await original.owned.remove(KEYS);
+});
+
 test('two copies that replace the token at the same time both stop', async () => {
   const { store, original } = await running();
   const copies = [new Folders(store, original.settings), new Folders(store, original.settings)];

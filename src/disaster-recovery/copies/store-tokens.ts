@@ -20,7 +20,7 @@ export interface StoreTokensOptions {
   readonly store: ObjectStore;
   readonly metadata: Pick<MetadataView, 'clusterId' | 'featureLevel' | 'dynamicConfigs'>;
   readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
-  /** This process has created its data folder, which is therefore no copy. */
+  /** This process has created its data folder. */
   readonly isNewFolder: boolean;
   /** The time between two tokens, in milliseconds. */
   readonly intervalMs: () => number;
@@ -31,7 +31,7 @@ export interface StoreTokensOptions {
 /** Compares the tokens in the store with that of the metadata, and replaces them. See StoreToken. */
 export class StoreTokens {
   readonly #options: StoreTokensOptions;
-  /** The newest generation in the store at this process's first look, and the time of that look. */
+  /** The newest generation in the store, or on its way there, at this process's first look, and the time of that look. */
   #first: { readonly generation: number; readonly atMs: number } | undefined;
   #isProven: boolean;
   #isTakingOver = false;
@@ -42,7 +42,8 @@ export class StoreTokens {
 
   constructor(options: StoreTokensOptions) {
     this.#options = options;
-    this.#isProven = options.isNewFolder;
+    // A node that joins a cluster with a token may have joined a copy.
+    this.#isProven = options.isNewFolder && storeTokenOf(options.metadata).generation === 0;
   }
 
   /**
@@ -69,7 +70,9 @@ export class StoreTokens {
       if (token !== undefined) found.push({ ...token, key });
     }
     const generation = found.at(-1)?.generation ?? 0;
-    this.#first ??= { generation, atMs: clock.monotonicMs() };
+    // A copy inherits a token that is committed but not stored, so storing that one proves nothing.
+    const isNextCommitted = storeTokenOf(metadata).generation === generation + 1;
+    this.#first ??= { generation: generation + Number(isNextCommitted), atMs: clock.monotonicMs() };
     if (generation > storeTokenOf(metadata).generation) await this.#catchUp();
     const own = storeTokenOf(metadata);
     const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
