@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { test } from 'node:test';
-import { openObjectStore } from '../../src/object-store/index.ts';
+import { newestManifest } from '../../src/disaster-recovery/attached/source-topic.ts';
+import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
+import { manifestKey } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { runInProcess } from '../support/run-command.ts';
@@ -26,6 +28,16 @@ async function write(cluster: LostCluster, topic: string, texts: readonly string
   const partition = cluster.servers[0]!.partitions.get(topic, 0)!;
   await eventually(() => partition.status.remoteHead?.endOffset === texts.length, `${topic} is copied`);
 }
+
+test('an attached topic follows a source that has deleted the manifests of a later term', async () => {
+  const store = memoryStore();
+  const id = { topic: 'orders', topicId: 'A'.repeat(22), partition: 0 };
+  const [current, givenUp] = [3, 9].map((term) => manifestKey(id, { term, counter: 0 })) as [string, string];
+  for (const key of [current, givenUp]) await store.put(key, Buffer.from('x'));
+  assert.equal(await newestManifest(store, id, givenUp), undefined);
+  await store.remove([givenUp]);
+  assert.equal((await newestManifest(store, id, givenUp))?.key, current);
+});
 
 test('a topic is restored to an offset or a time under another name, and attached in another cluster', (t) =>
   withFolder(async (folder) => {

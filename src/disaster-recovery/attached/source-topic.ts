@@ -38,8 +38,8 @@ async function firstKey(store: ObjectStore, prefix: string, after: string): Prom
 }
 
 /**
- * The newest manifest of a partition that comes after the key `known`; undefined if there is none. The other cluster
- * deletes them as it writes newer ones. Rejects with ObjectStoreError.
+ * The newest manifest of a partition; undefined if there is none, or it has the key `known`. The other cluster deletes
+ * them as it writes newer ones, which sort before `known` if it has given that history up. Rejects with ObjectStoreError.
  */
 export async function newestManifest(
   store: ObjectStore,
@@ -48,8 +48,8 @@ export async function newestManifest(
 ): Promise<{ readonly key: string; readonly bytes: Buffer } | undefined> {
   for (let attempt = 1; ; attempt++) {
     let newest: string | undefined;
-    for await (const { key } of store.list(manifestsPrefix(id), known)) newest = key;
-    if (newest === undefined) return undefined;
+    for await (const { key } of store.list(manifestsPrefix(id))) newest = key;
+    if (newest === undefined || newest === known) return undefined;
     try {
       return { key: newest, bytes: await store.get(newest) };
     } catch (error) {
