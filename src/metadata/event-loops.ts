@@ -19,6 +19,11 @@ export function loopId(nodeId: NodeId, loop: number): NodeId {
   return nodeId + (loop - 1) * STEP;
 }
 
+/** The number of the event loop of `owner` that has this member id. */
+export function loopOf(member: NodeId, owner: NodeId): number {
+  return (member - owner) / STEP + 1;
+}
+
 /** The number of different nodes. */
 export function countNodes(members: readonly EventLoop[]): number {
   return new Set(members.map(ownerOf)).size;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,7 +11,7 @@ import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import { freePort } from '../support/free-port.ts';
 import { eventually } from '../support/patience.ts';
-import { run, startProcess, withFolder } from '../support/process.ts';
+import { run, startProcess, startServerProcess, withFolder } from '../support/process.ts';
 import { jsonOf, runInProcess } from '../support/run-command.ts';
 
 interface Described {
@@ -69,6 +69,25 @@ for (const cores of ['1', '2'])
       assert.equal(await third.end('SIGTERM'), 0);
     });
   });
+
+test('a node removes an event loop that has no folder, and starts also if the folder comes back', async (t) => {
+  await withFolder(async (folder) => {
+    const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+    const loop = join(data, 'loops', '2');
+    const alone = ['raft-cluster', '--node-id', '1', '--raft-addr', `127.0.0.1:${await freePort()}`, '--bootstrap'];
+    assert.equal(await (await startProcess(t, data, ['--cores', '2'])).end('SIGTERM'), 0);
+    await rename(loop, copy);
+    const listening = ['--kafka-port', '0', '--metrics-port', '0', '--advertised-addr', '127.0.0.1'];
+    const second = await startServerProcess(t, [...listening, '--data-dir', data, ...alone]);
+    await eventually(() => second.log().includes('node 1000001 was removed'), 'the event loop is removed');
+    assert.equal(await second.end('SIGTERM'), 0);
+
+    await rename(copy, loop);
+    const third = await startProcess(t, data, ['--cores', '2']);
+    assert.match(readdirSync(join(data, 'loops')).sort().join(), /^2,2\.\d+\.removed$/);
+    assert.equal(await third.end('SIGTERM'), 0);
+  });
+});
 
 test('a node whose second event loop has no port ends with the reason, also while a third one starts', async () => {
   await withFolder(async (folder) => {

@@ -17,14 +17,20 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
   const cores = Number(options.settings.get('cores') ?? 1);
   const loops = new Set(await foundLoops(options.dataDir));
   for (let loop = 2; loop <= cores; loop++) loops.add(loop);
-  if (loops.size === 0) return startServer(options, dependencies);
+  if (loops.size === 0) {
+    const server = await startServer(options, dependencies);
+    // Without a transport, no member can be removed.
+    if (options.raft === null) return server;
+    const none = new FurtherLoops([]);
+    return together(server, none, new LoopRemovals(server, none, options, cores, dependencies.logger));
+  }
   const { port, release } = await reservePort();
   const further = new FurtherLoops([...loops].sort((a, b) => a - b));
   try {
     const first = firstLoopOptions(options, loops.size + 1, port);
     const server = await startServer(first, { ...dependencies, further, beforeRaftListens: release });
     try {
-      await settleRemovals(server, further, options, cores);
+      await settleRemovals(server, further, options, cores, dependencies.logger);
       await further.start(first, dependencies.onFatal);
       return together(server, further, new LoopRemovals(server, further, options, cores, dependencies.logger));
     } catch (error) {
