@@ -25,6 +25,7 @@ export { encodeRemoteHead, epochBefore, type RemoteHead } from './remote-head.ts
 export type { RemoteSegments } from './remote-segments.ts';
 export type * from './segment-copies.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';
+export type { Retracking } from './state/retracking.ts';
 export * from './types.ts';
 export { recordedWalDisk } from './wal-folder/pair-checks.ts';
 export { IN_WAL_FOLDER } from './wal-folder/pair-file.ts';

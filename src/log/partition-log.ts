@@ -10,6 +10,7 @@ import type { RaftLogStorage } from './raft-log-storage.ts';
 import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
+import type { Retracking } from './state/retracking.ts';
 import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs } from './types.ts';
 
 /**
@@ -67,6 +68,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    * crash or a snapshot, that covers committed entries which the log has yet to get. No batch may take their place.
    */
   readonly trackedEnd: { readonly index: Index; readonly offset: Offset };
+  /** Undefined unless the state may include entries that the log lacks. Only for a log that no Raft node uses. */
+  retracking(): Retracking | undefined;
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
   distrust(message: string): void;
   /** Takes the log offline as diverged, until the next start. Nothing rebuilds or cleans it. */

@@ -27,6 +27,7 @@ import { LogSnapshots } from './snapshot/log-snapshots.ts';
 import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
 import type { ProducerChanges } from './state/producer-table.ts';
+import { Retracking } from './state/retracking.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
 import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type LogId, type LogSettings, type Offset, type TimestampMs } from './types.ts';
@@ -319,6 +320,18 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   get trackedEnd(): PartitionLog['trackedEnd'] {
     return this.entryLog.state.trackedEnd(this.lastIndex, this.logEndOffset);
+  }
+
+  retracking(): Retracking | undefined {
+    const { state, lastIndex, mayHoldReplaced } = this.entryLog;
+    if (state.trackedIndex <= lastIndex && !mayHoldReplaced) return undefined;
+    const sharedEnd = mayHoldReplaced ? this.committedOffset : this.logEndOffset;
+    const checkpoint = (): Promise<void> => {
+      this.#checkpointed = NO_ITEMS;
+      return this.#context.checkpoint();
+    };
+    const startOffset = Math.max(this.segments.startOffset, this.logStartOffset);
+    return new Retracking({ state, lastIndex, startOffset, sharedEnd, checkpoint }, this.#context.producerLimit);
   }
 
   get damage(): LogDamage {

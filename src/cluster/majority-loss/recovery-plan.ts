@@ -7,6 +7,7 @@ import {
   logKey,
   type Offset,
   type PartitionLog,
+  type Retracking,
   type TimestampMs,
 } from '../../log/index.ts';
 import {
@@ -19,7 +20,7 @@ import {
 import type { NodeId, Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../node-state.ts';
-import { readStoredMetadata } from './stored-logs.ts';
+import { readStoredMetadata, retrack } from './stored-logs.ts';
 
 const CHECK_PIECE_BYTES = 4 * 1024 * 1024;
 
@@ -57,6 +58,8 @@ export interface PlannedPartition extends LogId {
   readonly leaderEpoch: Term;
   /** The replica that is kept; undefined if it is lost or damaged. */
   readonly log: PartitionLog | undefined;
+  /** Replaces the state of that replica, if it may include entries that the replica lacks. */
+  readonly retracked?: Retracking | undefined;
   /** What is wrong with that replica, if several have survived and each has a damaged segment. */
   readonly damage?: string;
   /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
@@ -160,7 +163,8 @@ async function planPartition(
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
   if (log.logEndOffset < newest.log.logEndOffset) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, wasCaching, ...damage };
+  const retracked = await retrack(log);
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, retracked, wasCaching, ...damage };
 }
 
 /**

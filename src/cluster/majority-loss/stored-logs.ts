@@ -1,4 +1,4 @@
-import type { Offset, PartitionLog, TimestampMs } from '../../log/index.ts';
+import { LogError, type Offset, type PartitionLog, type Retracking, type TimestampMs } from '../../log/index.ts';
 import { decodeEventBatches, MetadataState } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 
@@ -13,9 +13,10 @@ export interface StoredMetadata {
 /** Reads a whole log, committed or not. The buffers are valid until the next step. Rejects with LogError. */
 export async function* storedBatches(
   log: PartitionLog,
+  from = log.logStartOffset,
 ): AsyncIterable<{ readonly offset: Offset; readonly buffers: readonly Buffer[] }> {
   const endOffset = log.logEndOffset;
-  for (let offset = log.logStartOffset; offset < endOffset; ) {
+  for (let offset = from; offset < endOffset; ) {
     const read = await log.read({ offset, endOffset, bytesMax: READ_BYTES, atLeastOneBatch: true });
     try {
       yield { offset, buffers: read.buffers };
@@ -23,6 +24,28 @@ export async function* storedBatches(
     } finally {
       read.release();
     }
+  }
+}
+
+/**
+ * The producers and transactions that follow from the batches of a log, if its state may differ and they can all be
+ * read. Changes nothing. Rejects with LogError.
+ */
+export async function retrack(log: PartitionLog): Promise<Retracking | undefined> {
+  const retracking = log.retracking();
+  if (retracking === undefined) return undefined;
+  try {
+    for await (const { buffers } of storedBatches(log, retracking.startOffset)) {
+      for (const buffer of buffers) {
+        for (const at of iterateBatches(buffer)) {
+          retracking.add(buffer.subarray(at, at + batchHeader.sizeBytes(buffer, at)));
+        }
+      }
+    }
+    return retracking;
+  } catch (error) {
+    if (error instanceof LogError && error.reason === 'damaged') return undefined;
+    throw error;
   }
 }
 

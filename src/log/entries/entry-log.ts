@@ -96,6 +96,8 @@ export class EntryLog implements WalOwner {
   #exposed: TailEntry | undefined;
   /** Entries from this index on were truncated. Their replacements are on disk once `durableIndex` has reached it. */
   #replacedFrom: Index;
+  /** The checkpoint from which the log was restored was written during a replacement. */
+  #wasReplacing: boolean;
   #appendCount = 0;
   #durableAppend = 0;
   readonly #missing: MissingFrames;
@@ -131,6 +133,7 @@ export class EntryLog implements WalOwner {
     this.#commitIndex = image.flushedIndex;
     this.#committedOffset = image.flushedOffset;
     this.#replacedFrom = image.isReplacing === true ? image.flushedIndex + 1 : 0;
+    this.#wasReplacing = image.isReplacing === true;
     if (image.failure !== null) this.failForGood(image.failure);
   }
 
@@ -177,6 +180,10 @@ export class EntryLog implements WalOwner {
   /** Whether a crash would bring back truncated entries, so that their bytes must not be overwritten. */
   get isReplacing(): boolean {
     return this.#durableIndex < this.#replacedFrom;
+  }
+  /** Whether a crash may have brought back truncated entries, while the state includes their replacements. */
+  get mayHoldReplaced(): boolean {
+    return this.#wasReplacing && this.#commitIndex < this.state.trackedIndex;
   }
   /** Offset after the last record that is on disk, or will be there before anything that is queued from now on. */
   get writtenOffset(): Offset {
@@ -454,6 +461,7 @@ export class EntryLog implements WalOwner {
     this.#committedOffset = image.flushedOffset;
     this.#exposed = undefined;
     this.#replacedFrom = 0;
+    this.#wasReplacing = false;
     this.#missing.forget();
     this.#writtenEntry = undefined;
     this.#writtenHardState = undefined;
@@ -469,7 +477,7 @@ export class EntryLog implements WalOwner {
       flushedIndex: index,
       flushedTerm: term,
       flushedOffset: nextOffset,
-      isReplacing: this.isReplacing || undefined,
+      isReplacing: this.isReplacing || this.mayHoldReplaced || undefined,
       terms: derived.terms,
       committedIndex: derived.committedIndex,
       transactions: derived.transactions,

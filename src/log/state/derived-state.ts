@@ -3,8 +3,7 @@ import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
 import type { Offset } from '../types.ts';
 import type { LogFacts, LogImage } from './log-image.ts';
 import { MembershipRecord, NO_MEMBERSHIP } from './membership-record.ts';
-import type { ProducerLimit } from './producer-limit.ts';
-import { ProducerTable } from './producer-table.ts';
+import { ProducerTable, type TableLimit } from './producer-table.ts';
 import { RemoteRecord } from './remote-record.ts';
 import { TermHistory } from './term-history.ts';
 import { TransactionTable } from './transaction-table.ts';
@@ -28,7 +27,7 @@ export class DerivedState {
   /** Producers and transactions already include the entries up to this index; only replay appends older ones. */
   #trackedIndex!: Index;
 
-  constructor(image: DerivedImage, limit: ProducerLimit) {
+  constructor(image: DerivedImage, limit: TableLimit) {
     this.producers = new ProducerTable(limit);
     this.load(image);
   }
@@ -42,6 +41,18 @@ export class DerivedState {
     this.members = new MembershipRecord(membership ?? NO_MEMBERSHIP);
     this.remote.load(remote);
     this.#trackedIndex = committedIndex;
+  }
+
+  get trackedIndex(): Index {
+    return this.#trackedIndex;
+  }
+
+  /** Takes the producers and transactions of `other`, which include the entries up to `index`. */
+  adopt(other: DerivedState, index: Index): void {
+    this.transactions = new TransactionTable();
+    this.transactions.load(other.transactions.image(index));
+    this.producers.load(other.producers.committed());
+    this.#trackedIndex = Math.max(this.#trackedIndex, index);
   }
 
   /** See PartitionLog.trackedEnd. */
@@ -58,7 +69,7 @@ export class DerivedState {
     this.members.append(entry);
     this.remote.append(entry);
     this.terms.append(entry.index, entry.term, nextRecordOffset);
-    if (entry.kind === EntryKind.Data && entry.index > this.#trackedIndex) this.#track(entry);
+    if (entry.kind === EntryKind.Data && entry.index > this.#trackedIndex) this.track(entry.index, entry.data);
   }
 
   commitTo(index: Index): void {
@@ -86,7 +97,8 @@ export class DerivedState {
     };
   }
 
-  #track({ index, data }: Entry): void {
+  /** Applies a batch to producers and transactions. */
+  track(index: Index, data: Buffer): void {
     const producerId = batchHeader.exactProducerId(data, 0);
     if (producerId === -1) return;
     if (!batchHeader.isTransactional(data, 0)) {

@@ -29,7 +29,7 @@ export interface LogFacts {
   readonly flushedOffset: Offset;
   /**
    * Entries were truncated, and their replacements were not on disk yet: the write-ahead log may have the last of the
-   * truncated ones without the first. Missing if false.
+   * truncated ones without the first. Stays set after a start until `committedIndex` is committed. Missing if false.
    */
   readonly isReplacing?: boolean | undefined;
   readonly terms: readonly TermStart[];

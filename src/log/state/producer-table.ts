@@ -21,6 +21,8 @@ const NO_PRODUCER = -1;
 /** At least this many changes are tracked one by one. */
 const CHANGES_MIN = 16;
 
+export type TableLimit = Pick<ProducerLimit, 'perLogMax' | 'nowMs' | 'changed'>;
+
 interface Undo {
   readonly index: Index;
   readonly producerId: ProducerId;
@@ -62,7 +64,7 @@ const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: t
  * would be stored again.
  */
 export class ProducerTable implements ProducerStates, LimitedProducers {
-  readonly #limit: ProducerLimit;
+  readonly #limit: TableLimit;
   /** Producers in the order of their last append. */
   #producers = NO_PRODUCERS;
   /** Undoes appends above the commit index; oldest first. */
@@ -70,7 +72,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   /** Producers whose committed state differs from the last checkpoint; undefined: the next one takes all. */
   #changed: Set<ProducerId> | undefined;
 
-  constructor(limit: ProducerLimit) {
+  constructor(limit: TableLimit) {
     this.#limit = limit;
   }
 

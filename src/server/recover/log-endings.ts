@@ -58,7 +58,9 @@ function endingOf(
   if (partition.topic === TRANSACTION_STATE) {
     return { transactions: [], continuesAt: undefined, batches: stored.tombstones(partition.partition, timestampMs) };
   }
-  const transactions = stored.outcomesIn(storedLog(partition), openProducers(partition));
+  const transactions = stored
+    .outcomesIn(storedLog(partition), openProducers(partition))
+    .map((outcome) => (partition.retracked?.wasCommitted(outcome.producer) ? { ...outcome, commits: true } : outcome));
   const markers = transactions.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, commits }) =>
     buildTransactionMarker({
       // Coordinators assign only safe integers.
@@ -82,8 +84,10 @@ function mayLackOffsets({ topic, condition, wasCaching }: PlannedPartition): boo
   return !coordinatorTopics.has(topic) && (condition !== 'complete' || wasCaching === true);
 }
 
-function openProducers({ log }: PlannedPartition): readonly ActiveProducer[] {
-  return (log?.producers.list() ?? []).filter(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+function openProducers({ log, retracked }: PlannedPartition): readonly ActiveProducer[] {
+  return (retracked?.producers() ?? log?.producers.list() ?? []).filter(
+    ({ currentTxnStartOffset }) => currentTxnStartOffset !== -1,
+  );
 }
 
 function storedLog({ topic, topicId, partition, condition }: PlannedPartition): StoredLog {
