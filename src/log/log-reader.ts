@@ -385,6 +385,8 @@ export class LogReader {
     } catch (error) {
       // The survey has read all of it.
       if (error instanceof DamagedRecordsError) finish();
+      // Due again in the next round, so that it does not hide the segments behind it.
+      else if (error instanceof LogError && error.reason === 'io-error') segment.checkedMs = dueBeforeMs;
       throw error;
     }
   }

@@ -59,7 +59,7 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   /**
    * Checks about `bytesMax` more bytes of the segments that this process has not created or checked since
    * `dueBeforeMs`, oldest first. Returns the number of bytes checked; 0 when nothing is left. Rejects with LogError;
-   * after damage, the next call continues with the next segment.
+   * after damage or 'io-error', the next call with the same `dueBeforeMs` continues with the next segment.
    */
   verifySome(bytesMax: number, dueBeforeMs?: TimestampMs): Promise<number>;
   readonly damage: LogDamage;

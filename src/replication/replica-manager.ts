@@ -146,7 +146,7 @@ export class ReplicaManager implements PartitionDirectory {
       logger,
       after,
     }).start();
-    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, after });
+    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, logger, after });
     scrubber.start(transport === undefined ? 'alone' : 'member');
     this.#opener = new ReplicaOpener({
       logs,

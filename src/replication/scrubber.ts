@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
 import { DamagedRecordsError, LogError } from '../log/index.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
@@ -15,6 +15,7 @@ export interface ScrubberOptions {
   /** See ReplicationSettings.scrubIntervalMs. */
   readonly intervalMs: () => number;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Runs a callback after a delay, unless the node was closed. */
   readonly after: (delayMs: number, callback: () => void) => void;
 }
@@ -28,6 +29,8 @@ export class Scrubber {
   #round: RaftPartition[] = [];
   /** Fixed for a round, so that it ends also if it takes longer than the interval. */
   #dueBeforeMs = 0;
+  /** The partition for which this round has reported an error last. */
+  #reported: RaftPartition | undefined;
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
@@ -41,6 +44,7 @@ export class Scrubber {
     const { partitions, intervalMs, clock, after } = this.#options;
     after(Math.min(delayMs, intervalMs()), () => {
       this.#round = [...partitions()];
+      this.#reported = undefined;
       this.#dueBeforeMs = clock.wallMs() - intervalMs();
       void this.#checkNext();
     });
@@ -49,7 +53,7 @@ export class Scrubber {
   /** Checks one piece of the first partition that has any left. */
   async #checkNext(): Promise<void> {
     for (let partition = this.#round.at(-1); partition !== undefined; partition = this.#round.at(-1)) {
-      const bytes = await checkPiece(partition, this.#dueBeforeMs);
+      const bytes = await this.#checkPiece(partition);
       if (bytes > 0) {
         this.#options.after((bytes * 1_000) / BYTES_PER_SECOND, () => void this.#checkNext());
         return;
@@ -58,16 +62,23 @@ export class Scrubber {
     }
     this.#startRoundAfter(ROUND_PAUSE_MS);
   }
-}
 
-/** Returns the number of bytes checked; 0 if nothing is left to check or the log can no longer be read. */
-async function checkPiece(partition: RaftPartition, dueBeforeMs: number): Promise<number> {
-  try {
-    return await partition.log.verifySome(PIECE_BYTES, dueBeforeMs);
-  } catch (error) {
-    // The log has reported the damage.
-    if (error instanceof DamagedRecordsError) return PIECE_BYTES;
-    if (error instanceof LogError) return 0;
-    throw error;
+  /** Returns the number of bytes checked; 0 if nothing is left to check or the log can no longer be read. */
+  async #checkPiece(partition: RaftPartition): Promise<number> {
+    const { log } = partition;
+    try {
+      return await log.verifySome(PIECE_BYTES, this.#dueBeforeMs);
+    } catch (error) {
+      // The log has reported the damage.
+      if (error instanceof DamagedRecordsError) return PIECE_BYTES;
+      if (!(error instanceof LogError)) throw error;
+      if (error.reason !== 'io-error' || log.failure !== undefined) return 0;
+      if (this.#reported !== partition) {
+        const fields = { topic: log.id.topic, partition: log.id.partition };
+        this.#options.logger.warn(fields, `cannot check a segment for damage, and will try again: ${error.message}`);
+      }
+      this.#reported = partition;
+      return PIECE_BYTES;
+    }
   }
 }

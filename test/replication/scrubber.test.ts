@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
+import { SeededRandom } from '../../sim/random.ts';
+import { silentLogger, systemClock } from '../../src/base/index.ts';
+import { DiskError } from '../../src/log/index.ts';
+import type { RaftPartition } from '../../src/replication/raft-partition.ts';
+import { Scrubber } from '../../src/replication/scrubber.ts';
+import { openOn, SMALL, Writer } from '../log/opened.ts';
+import { overridden } from '../log/overridden.ts';
+
+test('the scrubber reports a segment that it cannot open, checks those behind it, and tries it again', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  let manager = await openOn(disk.mount(), SMALL);
+  const writer = await Writer.open(manager);
+  for (let at = 0; at < 3; at++) {
+    await writer.append({ values: ['x'.repeat(1000)] });
+    await writer.log.closeSegment();
+  }
+  await manager.close();
+  const paths = disk.paths().filter((path) => path.endsWith('.log'));
+  for (const path of paths.slice(0, 2)) disk.rot(path, 700);
+
+  const mounted = disk.mount();
+  let isRefused = true;
+  const open: typeof mounted.open = (path, options) =>
+    isRefused && path === paths[0] ? Promise.reject(new DiskError('EACCES', path)) : mounted.open(path, options);
+  manager = await openOn(overridden(mounted, { open }), SMALL);
+  const { log } = await Writer.open(manager);
+  const warnings: unknown[] = [];
+  let nowMs = Date.now();
+  let paused = Promise.withResolvers<() => void>();
+  new Scrubber({
+    partitions: () => [{ log } as RaftPartition],
+    intervalMs: () => 60_000,
+    clock: overridden(systemClock, { wallMs: () => ++nowMs }),
+    logger: overridden(silentLogger, { warn: (_fields, message) => void warnings.push(message) }),
+    after: (delayMs, callback) => (delayMs < 1_000 ? callback() : paused.resolve(callback)),
+  }).start('member');
+  const round = async (): Promise<number[]> => {
+    const begin = await paused.promise;
+    paused = Promise.withResolvers();
+    begin();
+    await paused.promise;
+    return [log.damage.ranges.length, warnings.length];
+  };
+  assert.deepEqual(await round(), [1, 1]);
+  isRefused = false;
+  assert.deepEqual(await round(), [2, 1]);
+  await manager.close();
+});
