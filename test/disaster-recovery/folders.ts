@@ -12,6 +12,7 @@ export class Folders {
   nowMs = 0;
   featureLevel = SAFETY_LEVEL;
   catchUp = async (): Promise<void> => {};
+  commit = async (): Promise<void> => {};
 
   /** `found`: the metadata at its start; a new cluster has none. */
   constructor(store: ObjectStore, found?: ReadonlyMap<string, string>, isNewFolder = found === undefined) {
@@ -29,7 +30,8 @@ export class Folders {
       },
       controller: {
         catchUp: () => this.catchUp(),
-        async alterConfigs(_type, _name, changes) {
+        alterConfigs: async (_type, _name, changes) => {
+          await this.commit();
           for (const [name, value] of changes) settings.set(name, value!);
           return true;
         },

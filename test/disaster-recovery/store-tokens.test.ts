@@ -54,6 +54,16 @@ test('a cluster that starts again deletes once nobody else has replaced its toke
   await again.owned.remove(KEYS);
 });
 
+test('a stopping node does not wait for a token that no majority commits', async () => {
+  const { original } = await running();
+  const asked = Promise.withResolvers<void>();
+  original.commit = () => new Promise(() => asked.resolve());
+  const round = original.run();
+  await asked.promise;
+  original.owned.stopWaiting();
+  await assert.rejects(round, /shuts down/);
+});
+
 test('a token that was committed before a start proves nothing when it reaches the store', async (t) => {
   const { store, original } = await running();
   const put = t.mock.method(store, 'put', () => Promise.reject(new ObjectStoreError('unreachable', 'down')));

@@ -94,6 +94,7 @@ export class ClusterCopies {
 
   async #close(): Promise<void> {
     this.#stopListening();
+    this.#options.store.stopWaiting();
     await this.#task.close();
     const abort = new AbortController();
     const timer = this.#options.clock.setTimer(LAST_WRITE_MS, () => abort.abort());

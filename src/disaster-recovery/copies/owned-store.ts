@@ -65,6 +65,11 @@ export class OwnedStore implements ObjectStore {
     return this.#tokens.renew(signal);
   }
 
+  /** See StoreTokens.stopWaiting. */
+  stopWaiting(): void {
+    this.#tokens.stopWaiting();
+  }
+
   async remove(keys: readonly string[]): Promise<void> {
     await this.#confirm();
     if (!this.#tokens.isProven) throw new ObjectStoreError('busy', NOT_PROVEN);

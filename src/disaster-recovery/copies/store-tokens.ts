@@ -11,6 +11,7 @@ import {
   storeTokenSettings,
 } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 import { parseTokenKey, tokenKey, tokensPrefix } from '../format/keys.ts';
 
 /** A running cluster replaces its token within this many intervals. */
@@ -39,6 +40,7 @@ export class StoreTokens {
   #keys: readonly string[] = [];
   /** The token that the store has refused last. */
   #unstoredId: string | undefined;
+  readonly #stopping = new AbortController();
 
   constructor(options: StoreTokensOptions) {
     this.#options = options;
@@ -106,7 +108,8 @@ export class StoreTokens {
       const step = token.generation > 0 && older.length === 0 ? GENERATIONS_SKIPPED : 1;
       token = { generation: token.generation + step, id: newUuid(random) };
       const { resourceType, resourceName } = STORE_TOKEN;
-      if (!(await controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options))) return [];
+      const changed = controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options);
+      if (!(await this.#unlessStopping(changed))) return [];
     }
     const key = tokenKey(metadata.clusterId, token);
     this.#unstoredId = token.id;
@@ -116,6 +119,21 @@ export class StoreTokens {
     return older.filter((each) => each < key);
   }
 
+  /** Ends all waits for the controller, also later ones: the other nodes may have stopped before this one. */
+  stopWaiting(): void {
+    this.#stopping.abort(new ApiError(ErrorCode.NOT_CONTROLLER, 'The server shuts down.'));
+  }
+
+  #unlessStopping<Result>(answered: Promise<Result>): Promise<Result> {
+    const { signal } = this.#stopping;
+    return new Promise((resolve, reject) => {
+      const stop = (): void => reject(signal.reason);
+      answered.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
+      if (signal.aborted) stop();
+      else signal.addEventListener('abort', stop);
+    });
+  }
+
   #isSilenceOver(atMs: number): boolean {
     return atMs - this.#first!.atMs >= SILENT_INTERVALS * this.#options.intervalMs();
   }
@@ -123,7 +141,7 @@ export class StoreTokens {
   /** A newer token is foreign only if the controller does not know it either. */
   async #catchUp(): Promise<void> {
     try {
-      await this.#options.controller.catchUp();
+      await this.#unlessStopping(this.#options.controller.catchUp());
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       throw new ObjectStoreError('busy', `No controller confirms that the store is this cluster's: ${error.message}`);
