@@ -19,13 +19,19 @@ const LOOKS_PER_INTERVAL = 4;
 export interface RemoteCopierOptions
   extends Pick<
     CopyServices,
-    'store' | 'clock' | 'random' | 'logger' | 'settings' | 'configsOf' | 'confirmSettings' | 'detectsCopies'
+    | 'store'
+    | 'clock'
+    | 'random'
+    | 'logger'
+    | 'settings'
+    | 'configsOf'
+    | 'confirmSettings'
+    | 'detectsCopies'
+    | 'mayDelete'
   > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
   readonly deletedTopics: DeletedTopicsSource;
-  /** False while the store would refuse deletions for a reason that passes. */
-  readonly mayDelete: () => boolean;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }

@@ -1,4 +1,3 @@
-import type { SegmentCopy } from '../../log/index.ts';
 import {
   type AbortedTransactionRange,
   encodeSegmentIndex,
@@ -10,7 +9,7 @@ import {
   segmentKey,
 } from '../format/index.ts';
 import { BatchWalk } from './batch-walk.ts';
-import type { CopiedPartition, CopyServices } from './types.ts';
+import type { CopiedPartition, CopyServices, UploadedRecords } from './types.ts';
 
 /** Given to the store in one turn of the event loop. With 1 MiB, the p99 of producers doubled. */
 const PIECE_BYTES = 256 << 10;
@@ -21,7 +20,7 @@ const PIECE_BYTES = 256 << 10;
  */
 export async function uploadSegments(
   { log }: CopiedPartition,
-  copies: readonly SegmentCopy[],
+  copies: readonly UploadedRecords[],
   writer: ObjectWriter,
   services: CopyServices,
   signal: AbortSignal,
@@ -59,7 +58,7 @@ export async function uploadSegments(
 }
 
 async function* piecesOf(
-  copy: SegmentCopy,
+  copy: UploadedRecords,
   walk: BatchWalk,
   { pace }: CopyServices,
   signal: AbortSignal,
@@ -67,14 +66,15 @@ async function* piecesOf(
   for (let position = 0; position < copy.sizeBytes; ) {
     const chunk = await copy.read(position);
     try {
-      for (let at = 0; at < chunk.bytes.length; at += PIECE_BYTES) {
-        // A part of the log's buffer, which the store copies and does not take over.
+      // The store frees a piece that is a whole buffer. The log lends only parts of its buffers.
+      const { length } = chunk.bytes;
+      for (let at = 0; at < length; at += PIECE_BYTES) {
         const piece = chunk.bytes.subarray(at, at + PIECE_BYTES);
         await pace.take(piece.length, signal);
         walk.add(piece);
         yield piece;
       }
-      position += chunk.bytes.length;
+      position += length;
     } finally {
       chunk.release();
     }
@@ -82,7 +82,7 @@ async function* piecesOf(
 }
 
 /** In the order of their markers. Neighbours both have those that overlap them both. */
-function abortedIn(copies: readonly SegmentCopy[]): readonly AbortedTransactionRange[] {
+function abortedIn(copies: readonly UploadedRecords[]): readonly AbortedTransactionRange[] {
   const found = new Map<string, AbortedTransactionRange>();
   for (const { abortedTransactions } of copies) {
     for (const range of abortedTransactions) found.set(`${range.producerId} ${range.firstOffset}`, range);

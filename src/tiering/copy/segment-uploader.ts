@@ -17,9 +17,17 @@ import { copyAppended, type Round } from './appended-segments.ts';
 import { CompactedSegments } from './compacted-segments.ts';
 import { extendLedger } from './copy-ledger.ts';
 import { IdleCheck } from './idle-check.ts';
+import { rebuildContents } from './missing-manifest.ts';
 import type { UnneededObject } from './object-removals.ts';
 import { epochsOf } from './remote-epochs.ts';
-import { type CopiedPartition, type CopyServices, isCopiedWhole, mayCopy, type RemoteContents } from './types.ts';
+import {
+  type AgreedContents,
+  type CopiedPartition,
+  type CopyServices,
+  isCopiedWhole,
+  mayCopy,
+  type RemoteContents,
+} from './types.ts';
 import { Uploads } from './uploads.ts';
 
 /** When a new leader looks for orphans: late writes of its predecessor have ended by then. */
@@ -27,10 +35,6 @@ const FIRST_SEARCH_MS = 10 * 60_000;
 /** Retry delay after an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
-
-interface AgreedContents extends RemoteContents {
-  readonly ledger?: Ledger | undefined;
-}
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
@@ -148,7 +152,8 @@ export class SegmentUploader {
       return false;
     }
     if (head === undefined) await this.#services.check.confirm(signal);
-    const previous = head === undefined ? this.#empty() : await this.#read(head, signal);
+    const previous = head === undefined ? this.#empty() : await this.#readOrReplace(head, signal);
+    if (previous === undefined) return true;
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
     const { settings } = partition;
     const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
@@ -162,8 +167,7 @@ export class SegmentUploader {
         round = await copyAppended(partition, previous, uploads, nowMs, mayExpire);
       }
     } finally {
-      this.#hasTransactions ||= uploads.hasTransactions;
-      for (const { key, recordsBytes } of uploads.done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
+      this.#note(uploads);
     }
     const hasExpired = round.contents.startOffset > Math.max(previous.startOffset, partition.log.logStartOffset);
     const mayAgree = async (): Promise<boolean> => !hasExpired || this.#confirm(settings);
@@ -178,6 +182,37 @@ export class SegmentUploader {
     }
     if (!round.hasMore) this.#idleCheck.note(partition, round);
     return round.hasMore;
+  }
+
+  #note({ hasTransactions, done }: Uploads): void {
+    this.#hasTransactions ||= hasTransactions;
+    for (const { key, recordsBytes } of done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
+  }
+
+  /** Undefined if the manifest is missing, and another head was proposed for that reason. */
+  async #readOrReplace(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
+    const { partition } = this;
+    const { store, logger, detectsCopies, mayDelete } = this.#services;
+    try {
+      return await this.#read(head, signal);
+    } catch (error) {
+      // For a former leader, or a copy of a running cluster, the later manifests are those of the present history.
+      const mayReplace = isMissing(error) && mayCopy(partition.settings) && detectsCopies() && mayDelete();
+      if (!mayReplace || !(await this.#isLatestLeader())) throw error;
+      const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
+      const contents = await rebuildContents(partition, head, store, uploads, signal).finally(() =>
+        this.#note(uploads),
+      );
+      if (contents === undefined) throw error;
+      if (await this.#agree(head, contents, contents, async () => true, signal)) {
+        logger.warn(
+          { topic: partition.topic, partition: partition.partition, term: this.term },
+          `replaced the missing manifest ${head.manifest} with the help of a later one: it began at offset ` +
+            `${head.startOffset}, and the object store now has the records from offset ${contents.startOffset} on`,
+        );
+      }
+      return undefined;
+    }
   }
 
   /** Whether the settings by which a deletion was decided are still in force. */

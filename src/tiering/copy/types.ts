@@ -1,8 +1,9 @@
 import type { Clock, Logger, Random } from '../../base/index.ts';
 import type { TopicSettings } from '../../config/index.ts';
-import type { LeaderEpoch, LogId, Offset, PartitionLog, RemoteHead } from '../../log/index.ts';
+import type { Ledger } from '../../copies/index.ts';
+import type { LeaderEpoch, LogId, Offset, PartitionLog, RemoteHead, SegmentCopy } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import type { RemoteSegment } from '../format/index.ts';
+import type { AbortedTransactionRange, RemoteSegment } from '../format/index.ts';
 import type { CopyMetrics } from './copy-metrics.ts';
 import type { CopyPace } from './copy-pace.ts';
 import type { ManifestCache } from './manifest-cache.ts';
@@ -75,6 +76,15 @@ export interface RemoteContents {
   readonly segments: readonly RemoteSegment[];
 }
 
+export interface AgreedContents extends RemoteContents {
+  readonly ledger?: Ledger | undefined;
+}
+
+/** Batches for an object: a segment of the log, or a part of another object. */
+export interface UploadedRecords extends Pick<SegmentCopy, 'baseOffset' | 'nextOffset' | 'sizeBytes' | 'read'> {
+  readonly abortedTransactions: readonly AbortedTransactionRange[];
+}
+
 /** Shared by all partitions of a node. */
 export interface CopyServices {
   readonly store: ObjectStore;
@@ -88,6 +98,8 @@ export interface CopyServices {
   readonly confirmSettings: () => Promise<boolean>;
   /** Whether the store refuses deletions by a copy of another cluster's data folders. */
   readonly detectsCopies: () => boolean;
+  /** False while the store would refuse deletions for a reason that passes. */
+  readonly mayDelete: () => boolean;
   /** See StoreCheck. */
   readonly check: { confirm(signal: AbortSignal): Promise<void> };
   readonly health: StoreHealth;

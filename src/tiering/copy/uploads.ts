@@ -1,7 +1,6 @@
-import type { SegmentCopy } from '../../log/index.ts';
 import type { ObjectWriter, RemoteSegment } from '../format/index.ts';
 import { uploadSegments } from './segment-upload.ts';
-import type { CopiedPartition, CopyServices } from './types.ts';
+import type { CopiedPartition, CopyServices, UploadedRecords } from './types.ts';
 
 /** Limits of one round. Its uploads are committed before more begin, so that they need not be repeated. */
 const BYTES_MAX = 1 << 30;
@@ -39,7 +38,7 @@ export class Uploads {
   }
 
   /** See uploadSegments. */
-  async add(copies: readonly SegmentCopy[]): Promise<RemoteSegment> {
+  async add(copies: readonly UploadedRecords[]): Promise<RemoteSegment> {
     const writer = this.#nextWriter();
     const { segment, hasTransactions } = await uploadSegments(
       this.#partition,
