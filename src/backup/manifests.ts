@@ -33,12 +33,18 @@ export async function newestManifest(
   id: PartitionId,
   signal?: AbortSignal,
 ): Promise<StoredManifest | undefined> {
-  const keys: string[] = [];
-  for await (const { key } of store.list(manifestsPrefix(id))) if (parseObjectKey(key) !== undefined) keys.push(key);
+  const keys = await manifestKeys(store, id);
   const newest = keys.at(-1);
   if (newest === undefined) return undefined;
   const manifest = decodeManifest(await store.get(newest, undefined, signal), newest);
   return { manifest, writer: parseObjectKey(newest)!, keys };
+}
+
+/** The keys of a partition's manifests, oldest first. */
+export async function manifestKeys(store: ObjectStore, id: PartitionId): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of store.list(manifestsPrefix(id))) if (parseObjectKey(key) !== undefined) keys.push(key);
+  return keys;
 }
 
 /** Generates unique object names for one run, which sort after those of `before`. */

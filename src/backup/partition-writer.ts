@@ -12,7 +12,8 @@ import {
   type RemoteSegment,
   segmentKey,
 } from '../tiering/index.ts';
-import { objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
+import { BackupError } from './errors.ts';
+import { manifestKeys, objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 
@@ -196,6 +197,12 @@ export class PartitionWriter {
       segments: [...this.#segments],
       ledger,
     };
+    // Each run deletes the segments that its own manifest does not name, so only one of them may go on.
+    if ((await manifestKeys(store, this.#source)).at(-1) !== this.#manifestKeys.at(-1)) {
+      throw new BackupError(
+        `another backup has written ${topic}-${partition} to the same place meanwhile: let it end, then repeat this one`,
+      );
+    }
     const bytes = encodeManifest(manifest);
     if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
     const key = manifestKey(this.#source, this.#names.next().value);
