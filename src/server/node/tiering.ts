@@ -3,7 +3,13 @@ import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
-import { type Metadata, OBJECT_STORE_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
+import {
+  GENERATIONS_SKIPPED,
+  type Metadata,
+  OBJECT_STORE_LEVEL,
+  SAFETY_LEVEL,
+  storeTokenOf,
+} from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
@@ -91,6 +97,10 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         }),
         confirmSettings,
         detectsCopies: () => metadata.featureLevel >= SAFETY_LEVEL,
+        hasTakenOver: () =>
+          metadata.featureLevel >= SAFETY_LEVEL &&
+          storeTokenOf(metadata).generation >= GENERATIONS_SKIPPED &&
+          !ownedStore.isStarting,
         mayDelete: () => !ownedStore.isStarting,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {

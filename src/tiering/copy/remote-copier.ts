@@ -27,11 +27,13 @@ export interface RemoteCopierOptions
     | 'configsOf'
     | 'confirmSettings'
     | 'detectsCopies'
-    | 'mayDelete'
+    | 'hasTakenOver'
   > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
   readonly deletedTopics: DeletedTopicsSource;
+  /** False while the store would refuse deletions for a reason that passes. */
+  readonly mayDelete: () => boolean;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }

@@ -192,12 +192,12 @@ export class SegmentUploader {
   /** Undefined if the manifest is missing, and another head was proposed for that reason. */
   async #readOrReplace(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
     const { partition } = this;
-    const { store, logger, detectsCopies, mayDelete } = this.#services;
+    const { store, logger, hasTakenOver } = this.#services;
     try {
       return await this.#read(head, signal);
     } catch (error) {
       // For a former leader, or a copy of a running cluster, the later manifests are those of the present history.
-      const mayReplace = isMissing(error) && mayCopy(partition.settings) && detectsCopies() && mayDelete();
+      const mayReplace = isMissing(error) && mayCopy(partition.settings) && hasTakenOver();
       if (!mayReplace || !(await this.#isLatestLeader())) throw error;
       const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
       const contents = await rebuildContents(partition, head, store, uploads, signal).finally(() =>

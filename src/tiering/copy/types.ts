@@ -98,8 +98,8 @@ export interface CopyServices {
   readonly confirmSettings: () => Promise<boolean>;
   /** Whether the store refuses deletions by a copy of another cluster's data folders. */
   readonly detectsCopies: () => boolean;
-  /** False while the store would refuse deletions for a reason that passes. */
-  readonly mayDelete: () => boolean;
+  /** Whether the cluster was given the store, as by a recovery, and no other one has objected since this node started. */
+  readonly hasTakenOver: () => boolean;
   /** See StoreCheck. */
   readonly check: { confirm(signal: AbortSignal): Promise<void> };
   readonly health: StoreHealth;

@@ -43,7 +43,7 @@ async function diverged(settings: Partial<TopicSettings>, localStart: number, de
   await run();
   assert.ok(!(await keysOf(store)).includes(survivor.remoteHead!.manifest));
   const resume = async (options: Partial<RemoteCopierOptions> = {}): Promise<void> => {
-    const copier = newCopier(clock, [survivor], { store, detectsCopies: () => true, ...options });
+    const copier = newCopier(clock, [survivor], { store, hasTakenOver: () => true, ...options });
     await copier.run();
     clock.advance(DAY_MS);
     await copier.run();
@@ -87,7 +87,7 @@ test('a later start that was never committed deletes nothing', async () => {
 });
 
 test('a missing manifest stays missing without a later one that fits, or the right to replace it', async () => {
-  for (const reason of ['none', 'epochs', 'object', 'deposed', 'disabled', 'level', 'waiting']) {
+  for (const reason of ['none', 'epochs', 'object', 'deposed', 'disabled', 'copy']) {
     const { lost, survivor, store, resume } = await diverged(SEPARATE, 30);
     if (reason === 'none') await store.remove([lost.remoteHead!.manifest]);
     if (reason === 'epochs') survivor.remoteHead = { ...survivor.remoteHead!, epochs: [[4, 0]] };
@@ -96,7 +96,7 @@ test('a missing manifest stays missing without a later one that fits, or the rig
     if (reason === 'deposed') survivor.confirmLeadership = async () => confirmations++ === 0;
     if (reason === 'disabled') survivor.settings = { ...survivor.settings, remoteCopyDisabled: true };
     const [head, keys] = [survivor.remoteHead, await keysOf(store)];
-    await resume({ detectsCopies: () => reason !== 'level', mayDelete: () => reason !== 'waiting' });
+    await resume({ hasTakenOver: () => reason !== 'copy' });
     assert.equal(survivor.remoteHead, head, reason);
     assert.deepEqual(await keysOf(store), keys, reason);
   }

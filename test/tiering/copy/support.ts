@@ -213,6 +213,7 @@ export function newCopier(
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
     confirmSettings: async () => true,
     detectsCopies: () => false,
+    hasTakenOver: () => false,
     mayDelete: () => true,
     defer: (callback) => void setImmediate(callback),
     deletedTopics: { list: () => [], forget: async () => {} },
