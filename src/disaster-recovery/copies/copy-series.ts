@@ -74,6 +74,12 @@ export class CopySeries {
     return !this.#isHidden;
   }
 
+  /** Whether the store has no version, by any writer. Rejects with ObjectStoreError. */
+  async isEmpty(): Promise<boolean> {
+    for await (const _object of this.#store.list(this.#prefix)) return false;
+    return true;
+  }
+
   get #nextKey(): string {
     return `${this.#prefix}${versionName({ term: this.#term, counter: this.#counter })}`;
   }

@@ -39,10 +39,19 @@ export class OffsetCopies {
   }
 
   async #write(groups: CoordinatedGroups, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
+    const { store, clock } = this.#options;
     const { partition, leaderEpoch, highWatermark } = groups;
     const copied = this.#of(partition, leaderEpoch);
     if (copied.highWatermark === highWatermark) return;
+    // An empty partition needs a snapshot only to replace one of a history that was given up.
+    if (highWatermark === 0) {
+      // A cluster that is starting may be the copy itself.
+      if (store.isStarting === true) return;
+      if (await copied.series.isEmpty()) {
+        copied.highWatermark = 0;
+        return;
+      }
+    }
     const body = await encodeOffsetsCopy(groups.groups(), clock);
     if (!(await groups.committed())) return;
     if (await copied.series.write(body, signal)) copied.highWatermark = highWatermark;
@@ -54,8 +63,7 @@ export class OffsetCopies {
     const { store, metadata, partitions } = this.#options;
     const writer = leaderOf(partitions, CONSUMER_OFFSETS, partition, leaderEpoch);
     const series = new CopySeries(store, copyPrefix(metadata.clusterId, 'offsets', partition), writer);
-    // An empty partition needs no snapshot.
-    const copied = { leaderEpoch, series, highWatermark: 0 };
+    const copied = { leaderEpoch, series, highWatermark: -1 };
     this.#copied.set(partition, copied);
     return copied;
   }
