@@ -42,6 +42,8 @@ import { isSuperseded } from './superseded.ts';
 const READY_ROUNDS_MAX = 10_000;
 const UNCERTAIN =
   'this replica may have lost cached records (write.caching); until it has caught up, an election needs all other replicas';
+const UNCERTAIN_ALONE =
+  'this partition may have lost cached records (write.caching); it skips offsets, so that none is used twice';
 const NO_MEMBERS: readonly PeerView[] = [];
 
 /**
@@ -115,7 +117,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     // The node may have voted or acknowledged entries because of data that is lost now.
     if (this.#failure !== undefined) this.#node.onStorageFailed();
     this.log.setProgressListener(this);
-    if (this.#node.isUncertain) this.#context.logger.warn(this.#subject(), UNCERTAIN);
+    if (this.#node.isUncertain) this.#context.logger.warn(this.#subject(), this.isAlone ? UNCERTAIN_ALONE : UNCERTAIN);
   }
 
   /** Sets the receivers of events, which are called in this order. */

@@ -122,12 +122,16 @@ async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]
   const wanted = new Set(moves.map(({ topic, partition }) => `${topic}-${partition}`));
   await watched(async (signal, progress) => {
     while (!signal.aborted) {
-      const { reassignments } = await client.status();
+      const { reassignments, members } = await client.status();
       const moving = reassignments.filter(({ topic, partition }) => wanted.has(`${topic}-${partition}`));
       const left = moving
         .flatMap(({ lagEntries }) => [...lagEntries.values()])
         .reduce<number>((a, b) => a + (b ?? 0), 0);
-      const message = moving.length === 0 ? 'replicas are in their places' : `${left} entries to copy`;
+      const down = members.find(
+        ({ nodeId, state }) => state === 'fenced' && moving.some(({ lagEntries }) => lagEntries.has(nodeId)),
+      );
+      const work = down === undefined ? `${left} entries to copy` : `waiting for node ${down.nodeId}, which is down`;
+      const message = moving.length === 0 ? 'replicas are in their places' : work;
       progress.step({ message, done: wanted.size - moving.length, total: wanted.size });
       if (moving.length === 0) return;
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));

@@ -86,7 +86,9 @@ function printStatus(status: ClusterStatus, problems: readonly string[]): void {
   }
   printImpaired('Without leader', status.leaderless);
   if (status.leaderless.some(({ isr }) => isr.length === 0)) {
-    printLine('Partitions with an empty ISR have lost their data. See: chronik cluster restart-partition --help');
+    printLine(
+      'Partitions with an empty ISR have lost their data. Start their node with its former data folder, or see: chronik cluster restart-partition --help',
+    );
   }
   printImpaired('Under-replicated', status.underReplicated);
   if (status.reassignments.length === 0) return;
