@@ -77,7 +77,9 @@ export class Retention {
 
   async #expire(log: UnifiedLog, basis: Basis, isAlone: boolean): Promise<void> {
     const { writer, flusher, space } = this.#options;
-    await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
+    // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
+    if (mayHaveToClose(log, basis.nowMs))
+      await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
     const view = log.owner.view();
     const { start, isFinal } = decideStart(log, basis, space.isShort);
     if (start <= log.segments.startOffset) return;
@@ -106,6 +108,14 @@ async function unlessFull(writing: Promise<void>): Promise<void> {
   } catch (error) {
     if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
   }
+}
+
+function mayHaveToClose(log: UnifiedLog, nowMs: TimestampMs): boolean {
+  const { settings } = log.segments;
+  if (isCopied(settings) && log.flushedOffset < log.highWatermark) return true;
+  if (!hasRetention(settings)) return false;
+  const { mustFlush, allExpired } = preparationOf(log, nowMs);
+  return mustFlush || allExpired;
 }
 
 /** Flushes and closes segments, so that they can expire. Runs in the maintenance queue. */
@@ -156,6 +166,12 @@ function hasRetention({ cleanupDelete, cleanupCompact, remoteEnabled }: LogSetti
 
 /** Flushes expired entries, and those that make the log too large, so that their segments can be removed. */
 async function prepare(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampMs): Promise<void> {
+  const { mustFlush, allExpired } = preparationOf(log, nowMs);
+  if (mustFlush) await writer.flush(log);
+  if (allExpired && log.entryLog.flushedOffset === log.logEndOffset) await writer.roll(log);
+}
+
+function preparationOf(log: UnifiedLog, nowMs: TimestampMs): Record<'mustFlush' | 'allExpired', boolean> {
   const { retentionMs, retentionBytes } = limitsOf(log);
   const { segmentBytesMax } = log.segments.settings;
   const tooLarge =
@@ -164,8 +180,7 @@ async function prepare(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampM
   const allExpired = newest !== undefined && isExpired(retentionMs, newest, nowMs);
   // A segment is sealed only when entries behind it are flushed, which can take long if little is written.
   const isOverdue = isExpired(retentionMs, oldestTimestamp(log) ?? Number.POSITIVE_INFINITY, nowMs);
-  if (tooLarge || (isOverdue && log.entryLog.unflushedBytes > 0)) await writer.flush(log);
-  if (allExpired && log.entryLog.flushedOffset === log.logEndOffset) await writer.roll(log);
+  return { mustFlush: tooLarge || (isOverdue && log.entryLog.unflushedBytes > 0), allExpired };
 }
 
 interface Limits {
