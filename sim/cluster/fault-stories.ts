@@ -170,8 +170,13 @@ const outage: Story = (random, { nodes, retention }, atMs) => {
   ]);
   const faults: ClusterFault[] = [{ atMs: atMs - 400, kind: 'transfer', partition: 0, node: at.node }, fault];
   // It returns behind the start of some logs, and has no room for their snapshots.
-  if (fault.kind === 'low-disk') faults.push({ ...at, kind: 'kill', downMs: 2_500 }, elect(atMs + 2_000));
-  const needs = { outage: fault, retention: retention ?? SHORT_RETENTION };
+  const isLow = fault.kind === 'low-disk';
+  if (isLow) {
+    const peers = numbers(nodes.nodes).filter((each) => each !== at.node);
+    faults.push(move(atMs - 400, EXPIRING, [...peers.slice(0, 2), at.node]));
+    faults.push({ ...at, kind: 'kill', downMs: 2_500 }, elect(atMs + 2_000));
+  }
+  const needs = { outage: fault, retention: (isLow ? undefined : retention) ?? SHORT_RETENTION };
   if (random.permille(400)) return { ...needs, faults };
   const others = numbers(nodes.nodes + 1).filter((each) => each !== at.node);
   faults.push(join(nodes), move(atMs + 200, EVENTS, others.slice(-nodes.replicationFactor)));

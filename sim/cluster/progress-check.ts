@@ -56,13 +56,16 @@ export class ProgressCheck {
       await this.requireMoves();
       // A node with a full disk asks for snapshots once it is behind the start of the log.
       const rounds = this.plan.outage?.kind === 'low-disk' ? 3 : 1;
-      for (let round = 0; round < rounds; round++) await this.requireRetention();
+      for (let round = 0; round < rounds; round++) {
+        if (rounds > 1) await this.requireWrites(EXPIRING);
+        await this.requireRetention();
+      }
     }
     this.absent = undefined;
   }
 
-  async requireWrites(): Promise<void> {
-    const probes = this.groups(EVENTS).map((group) => [group, this.probe(group.partition)] as const);
+  async requireWrites(topic = EVENTS): Promise<void> {
+    const probes = this.groups(topic).map((group) => [group, this.probe(topic, group.partition)] as const);
     await this.stage.settle(INVARIANT, () => {
       const [stalled] = probes.find(([group, { isDone }]) => !isDone && this.isWritable(group)) ?? [];
       return stalled && `${nameOf(stalled)} acknowledges nothing${this.circumstances}`;
@@ -140,17 +143,17 @@ export class ProgressCheck {
     });
   }
 
-  private probe(partition: number): Actor {
+  private probe(topic: string, partition: number): Actor {
     const { plan, history } = this;
     const { environment, terms } = this.cluster.administrator.client!;
-    const client = new KafkaClient(`probe of ${EVENTS}-${partition}`, environment, { ...terms, isStopping: false });
+    const client = new KafkaClient(`probe of ${topic}-${partition}`, environment, { ...terms, isStopping: false });
     const random = new SeededRandom(plan.seed, ClusterStream.load - 1 - this.probes.length);
     const producer = new Producer(client, history, random, {
-      ...patientProducer(plan, EVENTS, partition),
+      ...patientProducer(plan, topic, partition),
       writesOnce: true,
     });
     environment.clock.setTimer(0, async () => {
-      while (client.topic(EVENTS)?.partitions[partition] === undefined) await client.backOff(EVENTS);
+      while (client.topic(topic)?.partitions[partition] === undefined) await client.backOff(topic);
       await producer.run();
       client.close();
     });
