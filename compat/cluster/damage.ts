@@ -18,14 +18,11 @@ export function rot(node: ClusterNode, partition: string): string {
   return `${partition}/${oldest}`;
 }
 
-/**
- * Waits until the group has removed the replica and an empty log has replaced the damaged one. After that, only the new
- * replica can be in sync.
- */
-function givenUp(node: ClusterNode): Promise<number> {
-  return until(30_000, 'the damaged log is given up', async () =>
-    (await metricsOf(node)).includes(`chronik_raft_replica_rebuilds_total{node_id="${node.id}"} 1`),
-  );
+/** Waits until the damaged records are back, and checks that the replica has stayed in its group meanwhile. */
+async function repaired(node: ClusterNode, partition: number): Promise<void> {
+  const row = new RegExp(`kept +${partition} +repaired .* is damaged at position`);
+  await until(30_000, 'the damage is repaired', async () => row.test(await chronikCluster([node], ['status'])));
+  contains(await metricsOf(node), [`chronik_raft_replica_rebuilds_total{node_id="${node.id}"} 0`]);
 }
 
 function segmentsOf(node: ClusterNode, partition: string): number {
@@ -36,7 +33,7 @@ function segmentsOf(node: ClusterNode, partition: string): number {
 export const damage: Readonly<Record<string, Scenario>> = {
   'damaged-replica': {
     shows:
-      'a bit flips in an old segment of one replica that is down: it is found, the replica is rebuilt, nothing is lost',
+      'a bit flips in an old segment of one replica that is down: it is found and repaired in place, nothing is lost',
     chronikOnly: true,
     run: async (stage) => {
       const cluster = await stage.cluster({ settings: { 'log.segment.bytes': '1048576' } });
@@ -49,10 +46,10 @@ export const damage: Readonly<Record<string, Scenario>> = {
       const segment = rot(node, partition);
       const began = performance.now();
       node.launch();
-      await until(30_000, 'the damage is found', () => node.log().includes('the replica of kept-1 is rebuilt'));
+      await until(30_000, 'the damage is found', () => node.log().includes(`${segment} is damaged at position`));
       stage.tell(`found after ${ms(performance.now() - began)}`);
-      contains(node.log(), [`${segment} is damaged at position`]);
-      await givenUp(node);
+      await cluster.formed(30_000);
+      await repaired(node, 1);
       await allInSync(cluster, 60_000);
       stage.tell(`in sync again after ${ms(performance.now() - began)}`);
       await until(10_000, 'the cluster is healthy', async () =>
@@ -65,7 +62,7 @@ export const damage: Readonly<Record<string, Scenario>> = {
   },
 
   'damaged-leader': {
-    shows: 'a bit flips in a segment of a running leader: it hands over and is rebuilt; clients do not notice',
+    shows: 'a bit flips in a segment of a running leader: it gets the records from a follower; clients do not notice',
     chronikOnly: true,
     run: async (stage) => {
       const settings = {
@@ -79,8 +76,7 @@ export const damage: Readonly<Record<string, Scenario>> = {
       const node = await cluster.leader('kept', 0);
       rot(node, 'kept-0');
       const began = performance.now();
-      await givenUp(node);
-      contains(await chronikCluster([node], ['status']), [/kept +0 +repaired .* is damaged at position/]);
+      await repaired(node, 0);
       await allInSync(cluster, 60_000);
       stage.tell(`in sync again after ${ms(performance.now() - began)}, longest gap ${load.stat.longestGapMs} ms`);
       equal(load.stat.error, '', 'error at the client');
@@ -101,11 +97,10 @@ export const damage: Readonly<Record<string, Scenario>> = {
       const began = performance.now();
       node.launch();
       await cluster.formed(30_000);
-      contains(node.log(), [/__meta-0\/0{20}\.log is damaged at position \d+.*It is rebuilt from the other nodes/]);
+      contains(node.log(), [/__meta-0\/0{20}\.log is damaged at position \d+.*Restored offsets? .* from a copy/]);
       await allInSync(cluster, 60_000);
       stage.tell(`in sync again after ${ms(performance.now() - began)}`);
-      // It is a learner until it has all metadata.
-      await until(30_000, 'the node votes on metadata again', async () =>
+      await until(30_000, 'the node votes on metadata', async () =>
         /\b3\b.*(voter|controller)/.test(await chronikCluster([cluster.node(1)], ['status'])),
       );
       await stage.settle(cluster, load);

@@ -70,7 +70,7 @@ test('a seed always gives the same run of a cluster, whether its trace is record
   }
 });
 
-test('a node finds its damaged segments, and its replicas are rebuilt completely', async () => {
+test('a node finds its damaged segments, and repairs them from the other replicas', async () => {
   const drawn = makeClusterPlan(3, 3);
   const nodes = { ...drawn.nodes, replicationFactor: 3, minInsyncReplicas: 2, segmentBytes: 8_192, tailBytes: 131_072 };
   const load = { ...drawn.load, producers: 3, thinkMs: 10, recordBytesMax: 1_000, windowMax: 5 };
@@ -84,5 +84,5 @@ test('a node finds its damaged segments, and its replicas are rebuilt completely
     new Trace(true),
   );
   assert.equal(failure, undefined, failure?.message);
-  assert.ok(lines.some((line) => line.includes('is rebuilt from the others')));
+  assert.ok(lines.some((line) => line.includes(' from a copy')));
 });
