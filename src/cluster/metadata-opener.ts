@@ -80,7 +80,8 @@ async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
   }
   const settings = metadataTopicSettings(config);
   // An existing log keeps its members; only the controller knows which ones it should have.
-  if (hasMetadata) return replicas.open(METADATA_ID, settings, [], []);
+  const founders = initialVoters(node.record.founders.map((member) => member.nodeId));
+  if (hasMetadata) return replicas.open(METADATA_ID, settings, [], [], { founders });
   if (bootstrap === undefined) return replicas.open(METADATA_ID, settings, [nodeId], [nodeId]);
   const result = await bootstrap.run();
   if (result.kind === 'joined') {

@@ -17,6 +17,7 @@ export interface ReplicaToOpen extends ReplicaTarget {
   /** See OpenDetails. */
   readonly leaderEpoch: Term;
   readonly mayBeOutdated: boolean;
+  readonly founders: readonly NodeId[];
 }
 
 export interface ReplicaOpeningsOptions {
@@ -67,7 +68,7 @@ export class ReplicaOpenings {
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
     const { opener, logger } = this.#options;
-    const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated } = replica;
+    const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated, founders } = replica;
     const id: LogId = { topic, topicId, partition };
     try {
       const opened = await opener.open(id, settings, target.voters, initialVoters, {
@@ -75,6 +76,7 @@ export class ReplicaOpenings {
         firstHead,
         leaderEpoch,
         mayBeOutdated,
+        founders,
       });
       if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];

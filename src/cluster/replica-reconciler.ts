@@ -258,6 +258,7 @@ export class ReplicaReconciler {
       // This node holds a replica, so not all are lost.
       target: targetOf(assignment)!,
       mayBeOutdated: !this.#isUpToDate,
+      founders: initialVotersFor(assignment, this.#options.nodeId),
       initialVoters,
       mayStartGroup: initialVoters.length > 0,
       firstHead: state.firstHead(topicId, partition),

@@ -58,6 +58,8 @@ export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'holder
   readonly leaderEpoch?: Term;
   /** The metadata may be from before a recovery, which can keep a log that had a successor. So its id proves nothing. */
   readonly mayBeOutdated?: boolean;
+  /** The first voters, also by outdated metadata. They only complete a log that has some of its first entries. */
+  readonly founders?: readonly NodeId[];
 }
 
 /** Opens the replicas of a node: their logs, and their Raft groups. */
@@ -77,7 +79,7 @@ export class ReplicaOpener {
     settings: PartitionSettings,
     target: MembershipTarget,
     initialVoters: readonly NodeId[],
-    { firstHead, leaderEpoch = 0, mayBeOutdated = false }: OpenDetails,
+    { firstHead, leaderEpoch = 0, mayBeOutdated = false, founders = initialVoters }: OpenDetails,
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
@@ -90,7 +92,9 @@ export class ReplicaOpener {
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
     // durable.
     if (log.failure === undefined && !isDurable(log)) await log.resume();
-    if (initialVoters.length > 0) await writeInitialVoters(log, initialVoters, target, firstHead);
+    // With only some of the first entries, the first voter would take itself for the only one.
+    const firstVoters = log.lastIndex === 0 ? initialVoters : founders;
+    if (firstVoters.length > 0) await writeInitialVoters(log, firstVoters, target, firstHead);
     else if (log.failure === undefined && log.lastIndex === 0 && log.hardState.term < leaderEpoch) {
       await appendDurably(log, [], { term: leaderEpoch, vote: 0, commit: 0 });
     }
@@ -147,7 +151,7 @@ function isSucceeded(log: PartitionLog, replicaId: ReplicaId, firstHead: RemoteH
   return log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead);
 }
 
-/** Writes the first members to a new log. With other voters, that is durable before they can count on this node. */
+/** Writes the first members to a new log, or the rest of them. With other voters, that is durable before they can count on this node. */
 async function writeInitialVoters(
   log: PartitionLog,
   voters: readonly NodeId[],
@@ -155,13 +159,15 @@ async function writeInitialVoters(
   head?: RemoteHead,
 ): Promise<void> {
   // All nodes must write the same entries, in whatever order the members are given.
-  const { entries, hardState } = firstEntries(
+  const { entries, hardState: first } = firstEntries(
     [...voters].sort((a, b) => a - b),
     replicaIds,
     head,
   );
-  if (log.failure !== undefined || log.hardState.term > hardState.term || log.lastIndex >= entries.length) return;
+  const isBeginning = log.lastIndex === 0 ? log.hardState.term <= first.term : log.lastTerm === first.term;
+  if (log.failure !== undefined || !isBeginning || log.lastIndex >= entries.length) return;
   const missing = entries.slice(log.lastIndex);
+  const hardState = log.hardState.term > first.term ? { ...log.hardState, commit: first.commit } : first;
   // A single voter need not wait: it sends no response before later entries are durable, and these are durable then
   // too.
   if (voters.length === 1) log.append(missing, hardState);
