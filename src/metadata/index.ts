@@ -59,6 +59,7 @@ export {
   overtakeStoreToken,
   STORE_TOKEN,
   type StoreToken,
+  skipGenerations,
   storeTokenOf,
   storeTokenSettings,
 } from './store-token.ts';

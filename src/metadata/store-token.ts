@@ -16,6 +16,8 @@ export interface StoreToken {
   readonly generation: number;
   /** Differs between copies that reach the same generation. */
   readonly id: string;
+  /** Only of a token that has skipped generations: that of the token before it, which may still reach the store. */
+  readonly skippedFrom?: number;
 }
 
 export function storeTokenOf(state: Pick<MetadataState, 'dynamicConfigs'>): StoreToken {
@@ -23,16 +25,20 @@ export function storeTokenOf(state: Pick<MetadataState, 'dynamicConfigs'>): Stor
   return stored === undefined ? { generation: 0, id: '' } : (JSON.parse(stored) as StoreToken);
 }
 
-export function storeTokenSettings({ generation, id }: StoreToken): ReadonlyMap<string, string | null> {
-  return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id })]]);
+export function storeTokenSettings({ generation, id, skippedFrom }: StoreToken): ReadonlyMap<string, string | null> {
+  return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id, skippedFrom })]]);
+}
+
+/** Returns a token that is later than all which another cluster can have made from `token`. */
+export function skipGenerations({ generation }: StoreToken, id: string): StoreToken {
+  return { generation: generation + GENERATIONS_SKIPPED, id, skippedFrom: generation };
 }
 
 /** For a recovery: the survivors own the store, although they may have missed its newest tokens. */
 export function overtakeStoreToken(state: MetadataState, id: string): MetadataEvent {
-  const generation = storeTokenOf(state).generation + GENERATIONS_SKIPPED;
   return {
     kind: 'configs-changed',
     ...STORE_TOKEN,
-    changes: Object.fromEntries(storeTokenSettings({ generation, id })),
+    changes: Object.fromEntries(storeTokenSettings(skipGenerations(storeTokenOf(state), id))),
   };
 }

@@ -77,6 +77,18 @@ test('a token that was committed before a start proves nothing when it reaches t
   await assert.rejects(copy.owned.remove(KEYS), COPY);
 });
 
+test('a cluster that has missed its own first token in a listing does not take it for a foreign one', async (t) => {
+  const store = memoryStore();
+  const cluster = new Folders(store);
+  await cluster.run();
+  t.mock.method(store, 'list', async function* () {});
+  t.mock.method(store, 'put', () => Promise.reject(new ObjectStoreError('unreachable', 'down')));
+  await assert.rejects(cluster.run(), /down/);
+  t.mock.restoreAll();
+  await cluster.run(3);
+  await cluster.owned.remove(KEYS);
+});
+
 test('a node with a new folder waits like the others, since it may have joined a copy', async () => {
   const { store, original } = await running();
   const joined = new Folders(store, original.settings, true);

@@ -7,6 +7,7 @@ import {
   SAFETY_LEVEL,
   STORE_TOKEN,
   type StoreToken,
+  skipGenerations,
   storeTokenOf,
   storeTokenSettings,
 } from '../../metadata/index.ts';
@@ -80,7 +81,7 @@ export class StoreTokens {
     const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
     if (foreign !== undefined) return foreign.key;
     const hasSkipped = generation > 0 && own.generation - generation > GENERATIONS_SKIPPED / 2;
-    if (hasSkipped && generation > this.#first.generation) return found.at(-1)!.key;
+    if (hasSkipped && generation > Math.max(this.#first.generation, own.skippedFrom ?? 0)) return found.at(-1)!.key;
     this.#isTakingOver = hasSkipped && !this.#isSilenceOver(begunMs);
     this.#keys = found.map(({ key }) => key);
     this.#isProven ||= generation === 0 || generation > this.#first.generation;
@@ -105,8 +106,9 @@ export class StoreTokens {
       if (!this.#isProven && !this.#isSilenceOver(clock.monotonicMs())) return [];
       const options = { validateOnly: false, basis: storeTokenSettings(token) };
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
-      const step = token.generation > 0 && older.length === 0 ? GENERATIONS_SKIPPED : 1;
-      token = { generation: token.generation + step, id: newUuid(random) };
+      const isGiven = token.generation > 0 && older.length === 0;
+      const id = newUuid(random);
+      token = isGiven ? skipGenerations(token, id) : { generation: token.generation + 1, id };
       const { resourceType, resourceName } = STORE_TOKEN;
       const changed = controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options);
       if (!(await this.#unlessStopping(changed))) return [];
