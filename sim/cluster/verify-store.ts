@@ -33,10 +33,11 @@ export function findDisorder(
     const starts = segmentStarts(world, nodeId, name);
     const openStart = starts.at(-1) ?? 0;
     // Records that were deleted before they could be copied need not be there.
-    if (status.isLeader && openStart > Math.max(end, status.logStartOffset)) {
+    const missingFrom = Math.max(end, status.logStartOffset);
+    if (status.isLeader && openStart > missingFrom) {
       return `${name}: the store has records up to ${end}, but closed segments on the leader n${nodeId} reach ${openStart}`;
     }
-    if (losesCluster && status.isLeader && status.highWatermark > end) {
+    if (losesCluster && status.isLeader && status.highWatermark > missingFrom) {
       return `${name}: the store has records up to ${end}, but there are more up to ${status.highWatermark}`;
     }
     // A node may keep its last segment, even if that is closed.
