@@ -11,7 +11,7 @@ import {
 } from '../../src/log/index.ts';
 import type { Entry } from '../../src/raft/index.ts';
 import { batch, dataEntry, noOp } from './batches.ts';
-import { logId, openOn, Writer } from './opened.ts';
+import { logId, openOn, SMALL, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 
 const SLOT_BYTES = 1 << 16;
@@ -190,4 +190,21 @@ test('a checkpoint contains no membership whose entry is not on disk yet', async
   assert.equal(found.commitIndex, 0, 'entries that were to be replaced are not taken for committed');
   assert.equal(found.membershipIndex, 0);
   await again.close();
+});
+
+test('a checkpoint keeps the WAL file of a commit whose owners are still being notified', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const manager = await openOn(disk.mount(), SMALL);
+  const ids = Array.from({ length: 1_000 }, (_, partition) => logId('voting', partition));
+  const logs = await Promise.all(ids.map((id) => manager.open(id, DEFAULT_LOG_SETTINGS)));
+  const busy = await Writer.open(manager);
+  await busy.log.resume();
+  for (const log of logs) log.append([], { term: 7, vote: 2, commit: 0 });
+  // This is too large for the same commit, and needs the next file, which makes a checkpoint due.
+  await busy.append({ values: ['x'.repeat(4 << 20)] });
+  assert.ok(logs.every(({ durableHardState }) => durableHardState.vote === 2));
+  disk.kill();
+  const again = await openOn(disk.mount(), SMALL);
+  const found = await Promise.all(ids.map((id) => again.open(id, DEFAULT_LOG_SETTINGS)));
+  assert.equal(found.filter(({ hardState }) => hardState.vote !== 2).length, 0);
 });

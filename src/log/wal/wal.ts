@@ -90,7 +90,7 @@ export interface WalOptions {
 
 /** The part of the write-ahead log that logs use. */
 export interface FrameQueue {
-  /** Generation of the WAL file that is being written. */
+  /** Generation of the WAL file that is being written. The owners of all frames in older files have been notified. */
   readonly generation: number;
   /** Sequence number of the next commit. */
   readonly nextSequence: number;
@@ -148,6 +148,8 @@ export class WriteAheadLog implements FrameQueue {
   #sequence: number;
   #failure: LogError | undefined;
   #idle: (() => void)[] = [];
+  /** Set while the owners of a commit are notified in turns. */
+  #notifying: Promise<void> | undefined;
 
   constructor(options: WalOptions) {
     this.#options = options;
@@ -208,7 +210,11 @@ export class WriteAheadLog implements FrameQueue {
       next = error === undefined && awaitedBytes === 0 ? this.#beginCommit() : undefined;
       if (error !== undefined) this.#notifyFailed(items, error);
       else if (hasFewOwners(items)) notifyDurable(items);
-      else await this.#notifyInTurns(items);
+      else {
+        this.#notifying = this.#notifyInTurns(items);
+        await this.#notifying;
+        this.#notifying = undefined;
+      }
       if (this.#pendingBytes < awaitedBytes && this.#idle.length === 0) {
         this.#awaitedBytes = awaitedBytes;
         this.#delay = this.#options.clock.setTimer(GATHER_MS_MAX, () => this.#start());
@@ -336,6 +342,8 @@ export class WriteAheadLog implements FrameQueue {
       // exceed the limit.
       slot = await slots.take(sizeBytes, this.#generation + 1, this.#sequence, true);
     }
+    // A checkpoint would free the last file, although it lacks the frames of owners that have not been notified.
+    if (this.#notifying !== undefined) await this.#notifying;
     this.#slot = slot;
     this.#generation++;
     this.#position = 0;
