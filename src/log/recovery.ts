@@ -11,7 +11,7 @@ import type { SegmentSwap } from './segment/segment-set.ts';
 import { decodeWithProducers } from './snapshot/producers-json.ts';
 import type { InstallImage } from './snapshot/snapshot-manifest.ts';
 import { emptyLogImage, type LogImage } from './state/log-image.ts';
-import { LogError, type LogId, type LogSettings } from './types.ts';
+import { LogError, type LogId, type LogSettings, type Offset } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
 import { FLAG_CACHING, FLAG_KEPT, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
 import { type ReplayEnd, type ReplayTarget, replayWal } from './wal/wal-recovery.ts';
@@ -34,6 +34,8 @@ export class Recovery implements ReplayTarget {
   readonly #directEntries: DirectEntryReader;
   /** Replay state of the logs that have entries in the write-ahead log. */
   readonly #replays = new Map<UnifiedLog, EntryReplay>();
+  /** Local log starts that are not applied yet: a later snapshot in the checkpoint can have lowered the start again. */
+  readonly #starts = new Map<UnifiedLog, Offset>();
   /** Logs with lower numbers are in the checkpoint, or were deleted before it. */
   #firstNewNumber = 0;
 
@@ -67,11 +69,13 @@ export class Recovery implements ReplayTarget {
     }
     for (const log of this.#logs.all()) {
       const damage = this.#replays.get(log)?.damage;
+      log.segments.raiseStart(this.#starts.get(log) ?? 0, false);
       log.segments.finishReplay();
       if (damage === undefined) log.entryLog.finishReplay(log.segments.startOffset);
       else log.entryLog.failForGood(damage);
     }
     this.#replays.clear();
+    this.#starts.clear();
   }
 
   async #load({ head, logs, damaged }: CheckpointContent): Promise<void> {
@@ -122,7 +126,8 @@ export class Recovery implements ReplayTarget {
         entryLog.restoreMembership(frame.index, parse<MembershipConfig>(frame));
         return undefined;
       case FrameType.LogStart:
-        segments.raiseStart(frame.extra, (frame.flags & FLAG_REQUESTED) !== 0);
+        if ((frame.flags & FLAG_REQUESTED) !== 0) segments.raiseStart(frame.extra, true);
+        else this.#starts.set(log, Math.max(frame.extra, this.#starts.get(log) ?? 0));
         entryLog.restoreCommit(frame.index);
         return undefined;
       case FrameType.Swap:
@@ -170,8 +175,11 @@ export class Recovery implements ReplayTarget {
     const steps = new Steps(this.#context.clock, this.#context.defer);
     const decoded = await decodeWithProducers<Omit<InstallImage, 'producers'>>(frame.payload!, steps);
     const image: InstallImage = { ...decoded.state, producers: decoded.producers };
+    const start = this.#starts.get(log) ?? 0;
+    this.#starts.delete(log);
     this.#replays.delete(log);
     if ((image.installCount ?? 0) > segments.installCount) {
+      segments.raiseStart(start, false);
       snapshots.apply(image);
       return;
     }

@@ -1,4 +1,4 @@
-import type { Entry, Index, Term } from '../../raft/index.ts';
+import { type Entry, EntryKind, type Index, type Term } from '../../raft/index.ts';
 import type { LogError, Offset } from '../types.ts';
 import { FLAG_CARRIED, type Frame } from '../wal/wal-format.ts';
 
@@ -18,6 +18,7 @@ export interface ReplayedLog {
   readonly flushedIndex: Index;
   readonly lastIndex: Index;
   readonly lastTerm: Term;
+  readonly logEndOffset: Offset;
   /** See EntryLog. */
   readonly isReplacing: boolean;
   holds(index: Index, term: Term): boolean;
@@ -54,10 +55,14 @@ export class EntryReplay {
     if (isCarried && log.holds(index, term)) return;
     const keptIndex = Math.max(index - 1, log.flushedIndex);
     if (keptIndex < log.lastIndex) log.truncateFrom(keptIndex + 1);
+    // It has also replaced the later entries that were skipped so far.
+    if (index <= log.flushedIndex && !isCarried) this.forget();
     // An entry of a lower term than the last one was replaced later; otherwise the last one could not exist.
     if (index <= log.flushedIndex || term < log.lastTerm) return;
     const data = found === undefined ? frame.payload : found.batch;
-    if (index > log.lastIndex + 1 || data === undefined) {
+    // Its offsets can follow other entries than the flushed ones even if its term is higher than theirs.
+    const overlaps = kind === EntryKind.Data && frame.extra < log.logEndOffset;
+    if (index > log.lastIndex + 1 || overlaps || data === undefined) {
       // The missing entries come later in the write-ahead log: either they were carried forward, together with this
       // one, or others replaced them.
       this.#gapEnd = index;

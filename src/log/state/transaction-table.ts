@@ -69,10 +69,13 @@ export class TransactionTable {
     this.#unstable.push({ producerId, firstOffset, startIndex: index, end: undefined, isStable: false });
   }
 
-  end(index: Index, { firstOffset, lastOffset, aborted }: TransactionEnd): void {
+  end(index: Index, { producerId, firstOffset, lastOffset, aborted }: TransactionEnd): void {
     const all = this.#unstable;
-    const ended = all[positionOf(all, firstOffset)];
-    assert(ended?.firstOffset === firstOffset && ended.end === undefined, 'a marker ends an open transaction');
+    const isEnded = (each?: UnstableTransaction): boolean => each?.producerId === producerId && each.end === undefined;
+    const expected = all[positionOf(all, firstOffset)];
+    // Until they are truncated again, replaced entries that replay has found can begin transactions out of order.
+    const ended = isEnded(expected) ? expected : all.findLast(isEnded);
+    assert(ended?.firstOffset === firstOffset, 'a marker ends an open transaction');
     ended.end = { index, lastOffset, aborted };
     this.#ending.push(ended);
   }

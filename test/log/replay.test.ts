@@ -1,0 +1,117 @@
+// Replay begins at the start of a WAL file, so it also finds frames that the checkpoint has left behind.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
+import { SeededRandom } from '../../sim/random.ts';
+import { DEFAULT_LOG_SETTINGS, encodeRemoteHead, type LogManager, type PartitionLog } from '../../src/log/index.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
+import { type Entry, EntryKind } from '../../src/raft/index.ts';
+import { batch, dataEntry, marker, noOp } from './batches.ts';
+import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';
+import { allEntries, contentsOf, fillWithEverything, receive, send } from './snapshot-parts.ts';
+
+function newDisk(): SimulatedDisk {
+  return new SimulatedDisk({ random: new SeededRandom(1) });
+}
+
+function records(index: number, term: number, baseOffset: number, count = 1): Entry {
+  return dataEntry(index, batch({ baseOffset, term, values: Array.from({ length: count }, () => 'v') }), term);
+}
+
+async function append(log: PartitionLog, ...entries: Entry[]): Promise<void> {
+  log.append(entries);
+  await log.resume();
+}
+
+/** Stops in order, and returns the log as the next start finds it. */
+async function restart(manager: LogManager, disk: SimulatedDisk): Promise<PartitionLog> {
+  await manager.close();
+  const again = await openOn(disk.mount(), SMALL);
+  const log = await again.open(ID, DEFAULT_LOG_SETTINGS);
+  assert.equal(log.failure, undefined);
+  return log;
+}
+
+// A leader can replace entries by those of an older term, as in figure 8 of the Raft paper.
+const REPLACED: Record<string, Entry[]> = {
+  'have a higher term and lower offsets': [noOp(2, 3), records(3, 3, 1), records(4, 3, 2)],
+  'have a lower term, and then a higher one': [records(2, 1, 1), records(3, 1, 2), noOp(4, 3)],
+};
+
+for (const [what, replaced] of Object.entries(REPLACED)) {
+  test(`a log opens if replaced entries behind the flushed ones ${what}`, async () => {
+    const disk = newDisk();
+    const manager = await openOn(disk.mount(), SMALL);
+    const log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+    const kept = [records(1, 1, 0), records(2, 2, 1, 10)];
+    await append(log, kept[0]!, ...replaced);
+    await append(log, kept[1]!);
+    log.commitTo(2);
+    assert.deepEqual(await allEntries(await restart(manager, disk)), kept);
+  });
+}
+
+// The checkpoint has the transactions as of the commit index, and replay applies the replaced entries behind that.
+for (const firstOffset of [3, 10]) {
+  test(`a log opens if a replaced transaction began at 3, and an open one at ${firstOffset}`, async () => {
+    const disk = newDisk();
+    const manager = await openOn(disk.mount(), SMALL);
+    const log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+    const begin = (index: number, term: number, baseOffset: number, producerId: number): Entry =>
+      dataEntry(
+        index,
+        batch({ baseOffset, term, producerId, producerEpoch: 0, baseSequence: 0, attributes: 16 }),
+        term,
+      );
+    const abort = (index: number, baseOffset: number, producerId: number): Entry =>
+      dataEntry(index, marker({ baseOffset, producerId, producerEpoch: 0 }, false));
+    await append(log, records(1, 1, 0, 2), records(2, 1, 2), begin(3, 1, 3, 7), abort(4, 4, 7), abort(5, 5, 8));
+    await append(log, records(1, 2, 0, firstOffset), begin(2, 2, firstOffset, 8));
+    log.commitTo(2);
+    await manager.checkpoint();
+    const expected = await contentsOf(log);
+    disk.kill();
+    const found = await (await openOn(disk.mount(), SMALL)).open(ID, DEFAULT_LOG_SETTINGS);
+    found.commitTo(2);
+    assert.deepEqual(await contentsOf(found), expected);
+  });
+}
+
+test('a log opens if entries that a snapshot has replaced have a higher term and lower offsets', async () => {
+  const leader = await Writer.open(await openOn(newDisk().mount(), SMALL));
+  await leader.append({ values: ['a', 'b', 'c'] });
+  const disk = newDisk();
+  const manager = await openOn(disk.mount(), SMALL);
+  const log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+  await append(log, noOp(1, 2), records(2, 2, 0));
+  await receive(log, await send(await leader.log.exportSnapshot()));
+  assert.deepEqual(await readAll(await restart(manager, disk)), await readAll(leader.log));
+});
+
+test('a snapshot that is needed whole stays whole, although the replica had left its start to the store', async () => {
+  const leader = await Writer.open(await openOn(newDisk().mount(), SMALL), ID, { segmentBytesMax: 5_000 });
+  await fillWithEverything(leader, 40);
+  const data = encodeRemoteHead({ startOffset: 0, endOffset: 60, sizeBytes: 1, manifest: 'm', epochs: [] });
+  await append(leader.log, {
+    index: leader.log.lastIndex + 1,
+    term: leader.log.lastTerm,
+    kind: EntryKind.Remote,
+    data,
+  });
+  await leader.log.closeSegment();
+  const disk = newDisk();
+  const manager = await openOn(disk.mount(), SMALL);
+  const log = (await manager.open(ID, DEFAULT_LOG_SETTINGS)) as UnifiedLog;
+  await receive(log, await send(await leader.log.exportSnapshot()));
+  await log.expireBefore(60);
+  assert.equal(log.localStartOffset, 60);
+  await leader.append();
+  await leader.log.closeSegment();
+  // As after a compaction.
+  (leader.log as UnifiedLog).segments.cleanOffset = 2;
+  await receive(log, await send(await leader.log.exportSnapshot()));
+  assert.equal(log.localStartOffset, 0);
+  const found = await restart(manager, disk);
+  assert.equal(found.localStartOffset, 0);
+  assert.deepEqual(await contentsOf(found), await contentsOf(leader.log));
+});
