@@ -132,12 +132,13 @@ export class Cluster {
     transport?.setPeers(peers);
     const folderCheck = this.#folderCheck;
     const isOldCopy = folderCheck !== undefined && (await folderCheck.isOldCopy());
-    const known = this.#hasMetadata ? await this.#askMembership() : undefined;
+    const hasMetadata = this.#hasMetadata && (await this.#isMetadataUsed());
+    const known = hasMetadata ? await this.#askMembership() : undefined;
     if (disposers.disposed) throw stoppedError();
     const opened = await openMetadata({
       ...this.#options,
       bootstrap: this.#bootstrap,
-      hasMetadata: this.#hasMetadata,
+      hasMetadata,
       replaced: replacedMetadata(this.#options, known),
       onOldCopyAccepted: isOldCopy ? () => folderCheck.noteOldCopy() : undefined,
       onUnreadable: this.#unreadable.reject,
@@ -242,11 +243,19 @@ export class Cluster {
     this.#disposers.dispose();
   }
 
+  /**
+   * Opens the log of `__meta`. One that has never had an entry counts as none, so that this node joins again: the
+   * cluster may have removed it meanwhile, and would never send anything.
+   */
+  async #isMetadataUsed(): Promise<boolean> {
+    const { node, logs, config } = this.#options;
+    const log = await logs.open(METADATA_ID, metadataTopicSettings(config));
+    return node.record.clusterId !== '' || log.lastIndex > 0 || log.failure !== undefined;
+  }
+
   async #askMembership(): Promise<Membership | undefined> {
-    const { node, transport, peers, logs, config } = this.#options;
+    const { node, transport, peers } = this.#options;
     if (transport === undefined) return undefined;
-    // The answer is compared with the id of this log.
-    await logs.open(METADATA_ID, metadataTopicSettings(config));
     return askMembership({ ...node.record, calls: this.#calls, transport }, peers.keys());
   }
 

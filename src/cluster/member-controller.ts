@@ -79,6 +79,7 @@ export class MemberController {
         throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `The data folder of node ${nodeId} has changed again.`);
       }
       await this.#forgetLost();
+      // Also if it is being removed: it cannot start without the metadata, and may have the only replica of a partition.
       await this.#addToMetadata(nodeId);
       // The event loop would end with its node, and keep the replicas that it has received until then.
       if (owner !== undefined && state.members.get(owner)?.draining === true) {
@@ -118,7 +119,8 @@ export class MemberController {
           logger.info({ nodeId, directoryId }, `node ${nodeId} serves at ${formatAddress(request.host, request.port)}`);
         await metadata.propose(events);
       }
-      await this.#addToMetadata(nodeId);
+      // A draining node has left the group, or will, and must not be added again.
+      if (member?.draining !== true) await this.#addToMetadata(nodeId);
       await this.#raiseFeatureLevel();
     });
   }
@@ -314,8 +316,6 @@ export class MemberController {
     // If a single node created the cluster, only the group itself knows its members.
     const { voters, learners } = known.voters.length > 0 ? known : partition.status.membership;
     if (voters.includes(nodeId)) return;
-    // A draining node has left the group, or will, and must not be added again.
-    if (metadata.state.members.get(nodeId)?.draining === true) return;
     const votes = mayVote(metadata.state.members.get(nodeId)) && voters.length < METADATA_VOTERS_MAX;
     if (learners.includes(nodeId) && !(votes && metadata.state.brokers.has(nodeId))) return;
     await metadata.propose([

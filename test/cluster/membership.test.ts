@@ -235,6 +235,37 @@ describe('the members of a cluster', () => {
     await nodes.restart(4, { members: [...THREE, 4], owner: 3 });
   });
 
+  it('a node that is being removed gets its metadata rebuilt, so that its partitions can leave it', async () => {
+    const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' };
+    const [first] = await nodes.found(THREE, { settings });
+    await nodes.createTopic('t', [3]);
+    await nodes.write('t', 20, 500_000);
+    const removal = all(first!.running.admin.removeNode(3, endless));
+    await nodes.sleep(2_000);
+    // An empty folder by mistake, then the right one.
+    for (const machine of [6, 3]) {
+      await nodes.nodes.get(3)!.kill();
+      nodes.lendFolder(machine, 3);
+      await nodes.restart(3, { members: THREE, settings });
+    }
+    await removal;
+    assert.equal(nodes.leader('t')!.status.highWatermark, 20);
+  });
+
+  for (const max of [7, 8])
+    it(`a node that was removed before any metadata reached it joins again, at level ${max}`, async () => {
+      const options = { members: [...THREE, 4], featureLevel: { min: 1, max } };
+      const [first] = await nodes.found(THREE, { featureLevel: options.featureLevel });
+      const unreachable = await nodes.open(4, options);
+      unreachable.transport!.onMessage(() => {});
+      unreachable.start().catch(() => {});
+      await nodes.sleep(1_000);
+      await unreachable.kill();
+      await all(first!.running.admin.removeNode(4, endless));
+      await nodes.restart(4, options);
+      await nodes.until(() => first!.metadata.state.brokers.has(4), 'node 4 serves');
+    });
+
   it('the controller itself can be removed', async () => {
     const started = await nodes.found(THREE);
     const leaving = nodes.controller();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
-import { cp, readFile, rename, writeFile } from 'node:fs/promises';
+import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -85,6 +85,24 @@ test('a node removes an event loop that has no folder, and starts also if the fo
     await rename(copy, loop);
     const third = await startProcess(t, data, ['--cores', '2']);
     assert.match(readdirSync(join(data, 'loops')).sort().join(), /^2,2\.\d+\.removed$/);
+    assert.equal(await third.end('SIGTERM'), 0);
+  });
+});
+
+test('a node starts with an event loop that has lost its folder during its removal', async (t) => {
+  await withFolder(async (folder) => {
+    const first = await startProcess(t, folder, ['--cores', '2']);
+    const at = ['--bootstrap', `127.0.0.1:${first.port}`];
+    await runInProcess(['topic', 'create', 'orders', '-p', '2', ...at]);
+    const input = `${'x'.repeat(100_000)}\n`.repeat(150);
+    assert.equal((await runInProcess(['produce', 'orders', ...at], { input })).code, 0);
+    assert.equal(await first.end('SIGTERM'), 0);
+    const second = await startProcess(t, folder, [], { CHRONIK_REPLICA_MOVE_MAX_BYTES_PER_SECOND: '1048576' });
+    await eventually(() => second.log().includes('the members of a partition changed'), 'the move has begun');
+    assert.equal(await second.end('SIGTERM'), 0);
+    await rm(join(folder, 'loops'), { recursive: true });
+
+    const third = await startProcess(t, folder, ['--cores', '2']);
     assert.equal(await third.end('SIGTERM'), 0);
   });
 });

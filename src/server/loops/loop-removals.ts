@@ -36,8 +36,9 @@ export async function settleRemovals(
     // Another cluster never had this member, so its answer would prove nothing.
     const isMarked = (await readFile(mark, 'utf8').catch(() => undefined)) === server.clusterId;
     const wasMember = (await clusterIdIn(folderOf(options, loop))) === server.clusterId;
-    const stays = server.parts.node.metadata.state.members.get(nodeId)?.draining === false;
-    if (!isMarked && (stays || !wasMember)) continue;
+    // Also without a folder: the removal could otherwise end while the event loop joins.
+    const isLeaving = server.parts.node.metadata.state.members.get(nodeId)?.draining ?? wasMember;
+    if (!isMarked && !isLeaving) continue;
     try {
       await server.admin.cancelRemoval(nodeId);
       await rm(mark, { force: true });
@@ -47,6 +48,7 @@ export async function settleRemovals(
         const message = `Cannot find out whether event loop ${loop} was removed: ${error.message} Start again.`;
         throw Object.assign(new StartError(message), { code: 'EAGAIN' });
       }
+      if (!isMarked && !wasMember) continue;
       if (loop > cores) await loops.end(each);
       if (isMarked) await deleteFolders(options, loop);
       else logger.warn({ nodeId }, `event loop ${loop} was removed: you can delete ${await setAside(options, loop)}`);
