@@ -4,6 +4,7 @@ import type { NodeId } from '../raft/index.ts';
 import { isOtherCluster, type PeerStatus, type Transport } from '../transport/index.ts';
 import { refusedError } from './bootstrap.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { isTooOld } from './node-state.ts';
 
 /** How long a starting node waits until a peer accepts it, unless all peers are dead. */
 const ACCEPTANCE_MS = 1_000;
@@ -35,11 +36,15 @@ export class Acceptance {
     const { node, clock } = this.#options;
     const untilMs = clock.monotonicMs() + ACCEPTANCE_MS;
     for (;;) {
-      const statuses = this.#otherNodes().map((peer) => this.#transport.peer(peer));
+      const peers = this.#otherNodes();
+      const statuses = peers.map((peer) => this.#transport.peer(peer));
       const isOver = clock.monotonicMs() >= untilMs;
       if (this.#isClosed || statuses.some(isUp)) break;
       // One peer of another cluster must not keep the members of this one from starting one after the other.
-      const refusal = statuses.find(({ state, reason }) => state === 'refused' && !isOtherCluster(reason));
+      // Nor must one with too old a release.
+      const refusal = statuses.find(
+        (status, at) => status.state === 'refused' && !isOtherCluster(status.reason) && !isTooOld(peers[at]!, status),
+      );
       const reason = (hasOneNode(this.#metadata.state) ? undefined : refusal?.reason) ?? this.#foreignReason(true);
       if (isOver && reason !== undefined) throw refusedError(node.record.nodeId, reason);
       if (isOver || statuses.every(({ state }) => state === 'dead')) break;

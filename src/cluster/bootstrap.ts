@@ -5,7 +5,7 @@ import { RpcError, type Transport } from '../transport/index.ts';
 import { lostMetadataProblem } from './lost-metadata.ts';
 import { isFinalRefusal, type JoinRequest, type JoinResponse } from './member-requests.ts';
 import type { NodeCalls } from './node-calls.ts';
-import type { InitialMember, NodeState } from './node-state.ts';
+import { type InitialMember, isTooOld, type NodeState } from './node-state.ts';
 
 const RETRY_MS = 100;
 const HELLO_TIMEOUT_MS = 1_000;
@@ -212,7 +212,7 @@ export class Bootstrap {
   #checkRefusals(hellos: Hellos): void {
     const { node, transport, clock } = this.#options;
     const { nodeId } = node.record;
-    const others = node.members.filter((member) => member !== nodeId);
+    const others = node.members.filter((member) => member !== nodeId && !isTooOld(member, transport.peer(member)));
     const refusals = others.map((member) => transport.peer(member)).filter(({ state }) => state === 'refused');
     const isAlone = [...hellos.keys()].every((member) => member === nodeId);
     if (!isAlone || refusals.length === 0) {

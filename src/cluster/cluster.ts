@@ -8,6 +8,7 @@ import {
   metadataTopicSettings,
   NODE_ZERO_LEVEL,
   nextEvent,
+  SAFETY_LEVEL,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
@@ -67,6 +68,9 @@ export class Cluster {
     this.#calls = calls;
     this.#hasMetadata = hasMetadata;
     if (transport === undefined) return;
+    // Peers connect before the metadata is read.
+    node.clusterLevel = () =>
+      Math.max(logs.excludesRelease4 ? SAFETY_LEVEL : 0, this.#components?.metadata.featureLevel ?? 0);
     this.#folderCheck = new FolderCheck({ node, logs, calls, transport, clock, onFatal: options.onFatal });
     this.#disposers.defer(() => this.#folderCheck?.close());
     this.#bootstrap = new Bootstrap({

@@ -1,5 +1,5 @@
 import { type Clock, formatAddress, KeyedQueue, type Logger } from '../base/index.ts';
-import type { Member, Metadata, MetadataEvent } from '../metadata/index.ts';
+import type { FeatureLevels, Member, Metadata, MetadataEvent } from '../metadata/index.ts';
 import {
   ApiError,
   changeFolder,
@@ -131,12 +131,10 @@ export class MemberController {
    */
   finalize(level: number, validateOnly: boolean): Promise<void> {
     return this.#queue.run('members', async () => {
-      const { metadata, transport, logger, nodeId: ownId } = this.#options;
+      const { metadata, logger } = this.#options;
       if (level <= metadata.featureLevel) return;
       for (const { nodeId } of metadata.state.members.values()) {
-        const peer = transport?.peer(nodeId);
-        const running = peer?.state === 'up' ? peer.identity?.featureLevel : undefined;
-        const supported = nodeId === ownId ? metadata.featureLevelsKnown : running;
+        const supported = this.#runningLevels(nodeId);
         if (supported !== undefined && supported.max >= level) continue;
         const problem =
           supported === undefined
@@ -272,6 +270,14 @@ export class MemberController {
     );
   }
 
+  /** The feature levels of the release that a member runs now; undefined if it is down. */
+  #runningLevels(nodeId: NodeId): FeatureLevels | undefined {
+    const { metadata, transport, nodeId: ownId } = this.#options;
+    if (nodeId === ownId) return metadata.featureLevelsKnown;
+    const peer = transport?.peer(nodeId);
+    return peer?.state === 'up' ? peer.identity?.featureLevel : undefined;
+  }
+
   #replicaIdOf(nodeId: NodeId): number {
     return replicaIdOf({ replicaIds: this.#options.metadata.state.metadataReplicaIds }, nodeId);
   }
@@ -381,7 +387,10 @@ export class MemberController {
     const { metadata, logger } = this.#options;
     const members = [...metadata.state.members.values()];
     if (members.some(({ release }) => release === '')) return;
-    const level = Math.min(...members.map(({ featureLevelMax }) => featureLevelMax));
+    // One that has just returned to an older release is connected before it registers.
+    const highestOf = ({ nodeId, featureLevelMax }: Member): number =>
+      Math.min(featureLevelMax, this.#runningLevels(nodeId)?.max ?? featureLevelMax);
+    const level = Math.min(...members.map(highestOf));
     if (level <= metadata.featureLevel) return;
     logger.info({ featureLevel: level }, `all members support feature level ${level}, which is used from now on`);
     await metadata.propose([{ kind: 'feature-level', level }]);

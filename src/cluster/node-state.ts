@@ -1,6 +1,6 @@
 import { assert, newUuid, type Random, type Uuid } from '../base/index.ts';
 import { type Disk, DiskError, readText } from '../log/index.ts';
-import { ClusterError, type FeatureLevels, NODE_ZERO_LEVEL } from '../metadata/index.ts';
+import { ClusterError, type FeatureLevels, NODE_ZERO_LEVEL, unsupportedLevel } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { NodeIdentity, PeerStatus } from '../transport/index.ts';
 
@@ -108,6 +108,11 @@ export function revocationOf({ nodeId, directoryId }: InitialMember): string {
   return `the cluster was recovered without node ${nodeId} and its data folder ${directoryId}`;
 }
 
+/** Whether this node refuses the peer because of the peer's release, which says nothing about this node. */
+export function isTooOld(peer: NodeId, { reason }: PeerStatus): boolean {
+  return reason?.startsWith(`Node ${peer} supports feature levels `) === true;
+}
+
 /** Returns the error for a data folder that its cluster has given up; undefined for any other. */
 export function revokedError(record: NodeRecord): ClusterError | undefined {
   if (record.revokedFolders?.includes(record.directoryId) !== true) return undefined;
@@ -137,6 +142,8 @@ export class NodeState {
   #saving: Promise<void> = Promise.resolve();
   /** A new id for every start of the process. */
   readonly incarnation: Uuid;
+  /** The feature level that the cluster is known to have reached. */
+  clusterLevel: () => number = () => 0;
 
   private constructor(options: NodeStateOptions, record: NodeRecord) {
     const { nodeId, featureLevel } = options;
@@ -204,6 +211,9 @@ export class NodeState {
     if (peer.featureLevel.max < featureLevel.min || peer.featureLevel.min > featureLevel.max) {
       return `release ${peer.release} and release ${this.#options.release} have no feature level in common: upgrade one release at a time`;
     }
+    // It would stop at the level in its metadata, but may misread and store entries of partitions before.
+    const level = this.clusterLevel();
+    if (peer.featureLevel.max < level) return unsupportedLevel(peer.nodeId, peer.featureLevel, level).slice(0, -1);
     return undefined;
   }
 

@@ -196,6 +196,10 @@ class NodeLogManager implements LogManager {
     return this.#flusher.queue.run(() => this.#flusher.writeCheckpoint('open'));
   }
 
+  get excludesRelease4(): boolean {
+    return this.#options.disk.persistent && this.#checkpoints.hasVersion3;
+  }
+
   async excludeRelease4(): Promise<void> {
     if (!this.#options.disk.persistent || this.#checkpoints.hasVersion3 || this.#closed) return;
     await this.#flusher.queue.run(() => this.#checkpoints.raiseToVersion3());

@@ -99,6 +99,7 @@ export interface LogManager {
    * does it then.
    */
   excludeRelease4(): Promise<void>;
+  readonly excludesRelease4: boolean;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
   delete(id: LogId): Promise<void>;
   /**

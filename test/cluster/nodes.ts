@@ -57,7 +57,7 @@ export class TestNode {
   readonly replicas: ReplicaManager;
   readonly state: NodeState;
   readonly transport: FakeTransport | undefined;
-  readonly #logs: LogManager;
+  readonly logs: LogManager;
   #running: ClusterNode | undefined;
   #stopped = false;
 
@@ -76,7 +76,7 @@ export class TestNode {
     this.replicas = parts.replicas;
     this.state = parts.state;
     this.transport = parts.transport;
-    this.#logs = parts.logs;
+    this.logs = parts.logs;
     this.lines = parts.lines;
     this.fatal = parts.fatal;
   }
@@ -110,7 +110,7 @@ export class TestNode {
     await this.transport?.stop();
     this.cluster.close();
     this.replicas.close();
-    await this.#logs.close();
+    await this.logs.close();
   }
 
   async stop(): Promise<void> {

@@ -80,11 +80,64 @@ describe('the feature level of a cluster', () => {
     await nodes.restart(2, NEXT);
     await nodes.until(() => nodes.nodes.get(1)!.metadata.featureLevel === 2, 'the level is raised');
     await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 1, its cluster uses level 2: start it/);
+    await nodes.restart(3, NEXT);
     await nodes.nodes.get(3)!.kill();
     // Now its own metadata contains the level.
+    nodes.network.isolate(3);
     await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 1, its cluster uses level 2: start it/);
+    nodes.network.heal();
     await nodes.restart(3, NEXT);
     await allAt(2);
+  });
+
+  describe('beside a node that returns to the previous release too late', () => {
+    const release = (max: number) => ({ members: THREE, featureLevel: { min: 1, max } });
+    /** Only node 2 has not been upgraded, and node 3 is down. */
+    beforeEach(async () => {
+      await nodes.found(THREE, release(7));
+      await nodes.createTopic('t', THREE);
+      await nodes.restart(1, release(8));
+      await nodes.restart(3, release(8));
+      await nodes.write('t', 1, 10);
+      await nodes.sleep(500);
+      await nodes.nodes.get(3)!.kill();
+    });
+
+    it('that node gets no entries, which it would misread', async () => {
+      await nodes.restart(2, release(8));
+      await nodes.until(
+        () => [1, 2].every((id) => nodes.nodes.get(id)!.metadata.featureLevel === 8),
+        'the level is raised',
+      );
+      await nodes.write('t', 5, 10);
+      const late = await nodes.open(3, release(7));
+      await assert.rejects(late.start(), /The other nodes refuse node 3: Node 3 supports feature levels 1 to 7/);
+      assert.equal(late.partition('t', 0)!.status.logEndOffset, 1);
+    });
+
+    it('the others start one after the other, and refuse it from their start', async () => {
+      await nodes.restart(2, release(8));
+      await nodes.until(
+        () => [1, 2].every((id) => nodes.nodes.get(id)!.metadata.featureLevel === 8),
+        'the level is raised',
+      );
+      for (const id of [1, 2]) {
+        await nodes.nodes.get(id)!.logs.excludeRelease4();
+        await nodes.nodes.get(id)!.kill();
+      }
+      (await nodes.open(3, release(7))).start().catch(() => {});
+      await nodes.sleep(2_000);
+      const first = await nodes.open(1, release(8));
+      assert.equal(nodes.network.between(1, 3).state, 'refused');
+      await Promise.all([first.start(), nodes.sleep(5_000).then(() => nodes.restart(2, release(8)))]);
+    });
+
+    it('the level stays if it is connected already', async () => {
+      await (await nodes.open(3, release(7))).cluster.start();
+      await nodes.restart(2, release(8));
+      await nodes.sleep(1_000);
+      assert.equal(nodes.controller().metadata.featureLevel, 7);
+    });
   });
 
   it('a snapshot of the metadata keeps the feature level', async () => {
