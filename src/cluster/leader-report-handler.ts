@@ -215,8 +215,8 @@ export class LeaderReportHandler implements ControllerTask {
 }
 
 /**
- * The events for a damaged replica that its group can do without. `replica-damaged` also needs a majority of the target,
- * which a move to one or two replicas lacks. Such a move would never end, so it is cancelled around the event.
+ * The events for a damaged replica that its group can do without. Below feature level 8, `replica-damaged` also needs a
+ * majority of the target, which a move to one or two replicas lacks. It would never end, so it is cancelled around the event.
  */
 function damageEvents(id: Uuid, partition: number, assignment: Assignment, nodeId: NodeId): MetadataEvent[] {
   const { replicas, target } = assignment;

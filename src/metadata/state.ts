@@ -8,6 +8,7 @@ import {
   isOvertaken,
   reassigned,
   withDamaged,
+  withLost,
   withNextEpoch,
   withoutLost,
 } from './assignment.ts';
@@ -172,9 +173,9 @@ export class MetadataState {
         ];
       case 'replica-damaged':
         if (event.id !== METADATA_TOPIC_ID) {
-          return this.#topics.assign(event.id, [event.partition], (from) =>
-            this.#next(from, withDamaged(from, event.nodeId)),
-          );
+          // The controller has checked the group's actual voters, which a move makes differ from both lists of replicas.
+          const lose = this.#featureLevel >= SAFETY_LEVEL ? withLost : withDamaged;
+          return this.#topics.assign(event.id, [event.partition], (from) => this.#next(from, lose(from, event.nodeId)));
         }
         this.#members.loseMetadata(event.nodeId);
         return BROKERS_CHANGED;
