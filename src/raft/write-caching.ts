@@ -35,7 +35,8 @@ export function isLeaderCaching(core: Core): boolean {
 export function mayHaveLostEntries({ tracker }: Core): boolean {
   return [tracker.voters, tracker.votersOutgoing].some((half) => {
     const others = half.filter(({ vote, isVoteUncertain }) => vote !== true || isVoteUncertain);
-    return others.length >= majority(half.length);
+    // One of two voters keeps its vote even if its log is an old copy, so it cannot speak for the other.
+    return others.length >= (half.length === 2 ? 1 : majority(half.length));
   });
 }
 
