@@ -1,6 +1,13 @@
 import { listed } from '../base/index.ts';
-import { logKey } from '../log/index.ts';
-import { ClusterError, isFolderAwaited, METADATA_TOPIC, type Metadata, sameSet } from '../metadata/index.ts';
+import { logKey, type PartitionLog } from '../log/index.ts';
+import {
+  type Assignment,
+  ClusterError,
+  isFolderAwaited,
+  METADATA_TOPIC,
+  type Metadata,
+  sameSet,
+} from '../metadata/index.ts';
 import { type NodeId, replicaIdOf } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -12,8 +19,8 @@ import { METADATA_ID } from './metadata-opener.ts';
  * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
  * their groups have rebuilt them. That includes partitions which are newer than the copy. `metadata` must be current.
  *
- * One or two replicas cannot be rebuilt, and stay: the other of two has all committed records, and a single one is all
- * that is left.
+ * One or two replicas cannot be rebuilt by their group, and keep their place: the other of two has all committed records,
+ * and a single one is all that is left.
  */
 export async function distrustOldReplicas(options: ClusterOptions, metadata: Metadata): Promise<void> {
   const { node, logs, config, logger } = options;
@@ -29,9 +36,15 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
       const { holders } = assignment;
       if (!holders.includes(nodeId)) continue;
       const replicaId = replicaIdOf(assignment, nodeId);
-      const log = await logs.open({ topic: name, topicId, partition }, config.topicSettings(configs), replicaId);
+      const id = { topic: name, topicId, partition };
+      const log = await logs.open(id, config.topicSettings(configs), replicaId);
       // Its successor is filled by the other replica, whatever members this log names.
       if (holders.length === 2 && log.replicaId < replicaId) continue;
+      if (isOutgrown(log, assignment)) {
+        await logs.giveUp(id, 'it is from an old copy of the data folder, and the other replica has all records');
+        await logs.open(id, config.topicSettings(configs), replicaId);
+        continue;
+      }
       const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
       if (holders.length > 2 || !hasSameMembers)
         log.distrust(`${name}-${partition} is from an old copy of the data folder`);
@@ -42,6 +55,17 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
   await node.update({ isOldCopy: false });
   if (single.length === 0) return;
   logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
+}
+
+/**
+ * Whether the group consists of two voters, and the log names earlier members. It must not act as one of those, and a
+ * damaged log could not vote. An empty one elects the other replica, which then fills it.
+ */
+function isOutgrown({ lastIndex, membership }: PartitionLog, assignment: Assignment): boolean {
+  const { holders, target, lost } = assignment;
+  if (lastIndex === 0 || holders.length !== 2 || target !== undefined || lost.length > 0) return false;
+  const hasSameIds = holders.every((node) => replicaIdOf(membership, node) === replicaIdOf(assignment, node));
+  return !hasSameIds || !sameSet(membership.voters, holders) || membership.votersOutgoing.length > 0;
 }
 
 /**

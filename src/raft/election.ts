@@ -89,8 +89,8 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
  * An empty replica that is asked by its own id has lost its log, as in an old copy of the data folder. One of two voters
  * cannot be rebuilt, but may elect the other, which has all committed entries.
  */
-function isOtherOfTwo({ replicaId, storage }: Core, candidate: NodeId): boolean {
-  return replicaId > 0 && storage.isOnlyPeer?.(candidate) === true;
+function isOtherOfTwo({ storage }: Core, candidate: NodeId): boolean {
+  return storage.isOnlyPeer?.(candidate) === true;
 }
 
 type ResponseType = VoteResponseMessage['type'];

@@ -72,6 +72,9 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   const lastIndex = log.lastIndex;
   const prevTerm = log.term(prevIndex);
   if (prevTerm === undefined || (peer.next <= lastIndex && peer.next < log.firstIndex)) return sendSnapshot(core, peer);
+  // This voter has lost its log. With some of the entries, it could take itself for the only voter that it once was.
+  if (peer.next === 1 && !peer.isLearner && core.storage.isOnlyPeer?.(peer.id) === true)
+    return sendSnapshot(core, peer);
   // An empty voter may have been removed by an entry that this leader has not applied yet.
   if (peer.replicaId === 0 && (peer.isLearner || peer.next === 1)) {
     peer.removalIndex ??= lastRemovalOf(core, peer.id);

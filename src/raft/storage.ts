@@ -47,6 +47,6 @@ export interface Storage {
    * no-op. All earlier entries are stored by then.
    */
   dataAfterLoss?(term: Term): Buffer | undefined;
-  /** Whether only this node and `node` can be in the group. Asked only while the log is empty. */
+  /** Whether only this node and `node` can be in the group. Matters while one of their logs is empty. */
   isOnlyPeer?(node: NodeId): boolean;
 }
