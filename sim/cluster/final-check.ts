@@ -93,22 +93,26 @@ async function verifyTransactions(
   topic: TopicView,
   partition: number,
 ): Promise<void> {
-  let end = -1;
-  for (let at = 0; ; ) {
-    const nodeId = client.partition(topic.name, partition).replicas[at];
-    if (nodeId === undefined) return;
-    const reader = `verifier of n${nodeId}`;
-    const cursor = new CommittedCursor(client, history, topic, partition, 0, reader);
-    for (let before = -1; cursor.position !== before; ) {
-      before = cursor.position;
-      await cursor.fetch(nodeId, 0, 1 << 20);
+  for (;;) {
+    const cursors = new Map<string, CommittedCursor>();
+    for (const nodeId of client.partition(topic.name, partition).replicas) {
+      const reader = `verifier of n${nodeId}`;
+      const cursor = new CommittedCursor(client, history, topic, partition, 0, reader);
+      for (let before = -1; cursor.position !== before; ) {
+        before = cursor.position;
+        await cursor.fetch(nodeId, 0, 1 << 20);
+      }
+      cursors.set(reader, cursor);
     }
     // A replica that lags knows an older high watermark.
-    if (cursor.isAtEnd && cursor.position >= end) {
-      history.ledger.complete(cursor.place, withoutSkipped(cursor.position), cursor.held, reader);
-      end = cursor.position;
-      at++;
-    } else await client.backOff(topic.name);
+    const all = [...cursors.values()];
+    const end = Math.max(...all.map(({ position }) => position));
+    if (all.every(({ isAtEnd, position }) => isAtEnd && position === end)) {
+      for (const [reader, { place, held }] of cursors)
+        history.ledger.complete(place, withoutSkipped(end), held, reader);
+      return;
+    }
+    await client.backOff(topic.name);
   }
 }
 
