@@ -35,6 +35,15 @@ export function planReassignment(
     return sameOrder(target, current) ? undefined : event(current);
   }
   checkReplicas(replicas, assignment.holders, state);
+  // Earlier releases have accepted such lists, and the other replicas of those partitions must still be able to move.
+  const doubled = (nodes: readonly NodeId[]): number =>
+    nodes.length - new Set(nodes.map((node) => state.ownerOf(node))).size;
+  if (doubled(replicas) > Math.max(doubled(current), doubled(target ?? current))) {
+    throw new ApiError(
+      ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+      `The replica list names two event loops of one node, which fail together: ${replicas.join(',')}. Name one of each node.`,
+    );
+  }
   // A node that is down may have the log from before the restart, which only a replica id tells from its successor.
   const isRestarted =
     state.featureLevel < SAFETY_LEVEL && epochBefore(state.firstHead(topic.id, partition)) >= FORCED_TERM_STEP;

@@ -212,6 +212,16 @@ describe('the members of a cluster', () => {
       await nodes.until(() => first!.metadata.state.members.size === 2, 'both members are removed');
     });
 
+  it('a move puts no two replicas on event loops of one node', async () => {
+    const [first] = await nodes.found(THREE);
+    await nodes.restart(4, { members: [...THREE, 4], owner: 3 });
+    await nodes.createTopic('t', THREE);
+    const move = async (replicas: number[]) =>
+      (await first!.controller.reassign([{ topic: 't', partition: 0, replicas }]))[0]!;
+    assert.match((await move([1, 3, 4])).errorMessage ?? '', /two event loops of one node/);
+    assert.equal((await move([1, 2, 4])).errorCode, 0);
+  });
+
   it('an event loop that joins while its node is being removed leaves with it', async () => {
     const settings = { 'replica.move.max.bytes.per.second': '1048576', 'memory.tail.bytes': '4194304' };
     const [first] = await nodes.found(THREE, { settings });
