@@ -146,7 +146,9 @@ class PartitionBackup {
       }
       if (baseOffset > next && !this.#isCompacted) this.#missing.push([next, baseOffset - 1]);
       const count = batchHeader.recordsCount(bytes, at);
-      const isThinned = count <= batchHeader.lastOffsetDelta(bytes, at) && !standsForLost(bytes, at);
+      // A broker also returns an empty batch in place of compacted records, if no other batch can follow.
+      const mayBeCompacted = this.#isCompacted || !standsForLost(bytes, at);
+      const isThinned = count <= batchHeader.lastOffsetDelta(bytes, at) && mayBeCompacted;
       if (baseOffset > next || isThinned) hasAll = false;
       next = batchHeader.lastOffset(bytes, at) + 1;
       if (!batchHeader.isControl(bytes, at)) this.#addedRecords += count;

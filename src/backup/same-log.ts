@@ -48,9 +48,13 @@ export async function checkSameLog(
     throw new BackupError(`${name} has other records at offset ${offset} than its backup: ${ADVICE}`);
   // At a gap the backup would be replaced from the topic, which would destroy the only copy of the lost records.
   if (isOtherCluster && (isMissing || isCompacted(configs))) throw lost();
+  // A recovery keeps the cluster id. Unlike the empty batch for a compacted range, its placeholder has a leader epoch.
+  const isSkipped =
+    last !== undefined && standsForLost(present, 0) && batchHeader.partitionLeaderEpoch(present, 0) >= 0;
+  if (isSkipped && !standsForLost(last, 0) && isCompacted(configs)) throw lost();
 }
 
-/** Whether a batch is a restore's placeholder for lost records. Empty batches left by compaction have a producer id. */
+/** Whether a batch may be a placeholder for lost records. In a compacted topic, it may also stand for removed ones. */
 export function standsForLost(bytes: Buffer, at: number): boolean {
   return batchHeader.recordsCount(bytes, at) === 0 && batchHeader.producerId(bytes, at) === -1;
 }
