@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type Logger, silentLogger } from '../../src/base/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
@@ -26,11 +27,11 @@ export interface LostCluster {
   stop(): Promise<void>;
 }
 
-/** Starts nodes without data; they stop with the test at the latest. */
+/** Starts nodes, by default without data; they stop with the test at the latest. */
 export async function startCluster(
   t: TestContext,
   objectStore: ObjectStore,
-  { nodes = 1, settings = {}, settingsOfNodes = [], logger = silentLogger }: LabOptions = {},
+  { nodes = 1, settings = {}, settingsOfNodes = [], logger = silentLogger, folder }: LabOptions = {},
 ): Promise<LostCluster> {
   const ports = await Promise.all(Array.from({ length: nodes }, async () => [await freePort(), await freePort()]));
   const peers = ports.map(([kafka, raft]) => `${HOST}:${kafka}:${raft}`).join(',');
@@ -38,9 +39,10 @@ export async function startCluster(
     ports.map(([port], at) => {
       const options = { host: HOST, port: port!, settings: { ...SETTINGS, ...settings, ...settingsOfNodes[at] } };
       const more = ['--node-id', String(at + 1), '--cluster-peers', peers, 'raft-cluster', '--bootstrap'];
-      return startServer(serverOptions(options, more), {
+      const storage = folder === undefined ? 'memory' : { folder: join(folder, String(at + 1)) };
+      return startServer(serverOptions({ ...options, storage }, more), {
         logger,
-        inMemory: true,
+        inMemory: folder === undefined,
         objectStore,
         onFatal: (error) => {
           throw error;
@@ -65,6 +67,8 @@ interface LabOptions {
   /** Further settings of the first nodes. */
   readonly settingsOfNodes?: readonly Settings[];
   readonly logger?: Logger;
+  /** Keeps the data folders of the nodes, for another start. */
+  readonly folder?: string;
 }
 
 /** Runs a command of `chronik`, given as words with single spaces. */

@@ -87,21 +87,20 @@ export class ControllerCopies {
     // Start from the watermarks of earlier controllers, since the last leader of a partition may be gone.
     this.#watermarks ??= await this.#earlierWatermarks();
     const watermarks = this.#watermarks;
-    for (const nodeId of metadata.brokers.keys()) {
-      if (await this.#ask(nodeId, watermarks)) this.#areWatermarksCopied = false;
-    }
+    const latest = new Watermarks();
+    for (const nodeId of metadata.brokers.keys()) await this.#ask(nodeId, latest);
+    if (watermarks.update(latest)) this.#areWatermarksCopied = false;
     if (this.#areWatermarksCopied) return;
     watermarks.keep((topicId) => metadata.topicById(topicId) !== undefined);
     this.#areWatermarksCopied = await this.#watermarkCopies.write(await watermarks.encode(clock), signal);
   }
 
-  async #ask(nodeId: NodeId, watermarks: Watermarks): Promise<boolean> {
+  async #ask(nodeId: NodeId, watermarks: Watermarks): Promise<void> {
     try {
-      return await askForWatermarks(this.#options.calls, nodeId, watermarks);
+      await askForWatermarks(this.#options.calls, nodeId, watermarks);
     } catch (error) {
       // The node may be stopping, or run an older release. Its partitions keep their last known watermarks.
       this.#options.logger.debug({ nodeId, err: error }, 'a node does not tell its high watermarks');
-      return false;
     }
   }
 

@@ -27,10 +27,9 @@ export function serveWatermarks(calls: NodeCalls, partitions: PartitionDirectory
   });
 }
 
-/** Requests a node's watermarks and merges them. Returns whether any changed. Rejects if the node is unreachable. */
-export async function askForWatermarks(calls: NodeCalls, nodeId: NodeId, watermarks: Watermarks): Promise<boolean> {
+/** Requests a node's watermarks and merges them. Rejects if the node is unreachable. */
+export async function askForWatermarks(calls: NodeCalls, nodeId: NodeId, watermarks: Watermarks): Promise<void> {
   const report = await calls.call<null, Report>(nodeId, METHOD, null, TIMEOUT_MS);
-  let isNew = false;
   for (const [topicId, numbers] of report) {
     for (let at = 0; at + 3 < numbers.length; at += 4) {
       const [partition, leaderEpoch, startOffset, highWatermark] = numbers.slice(at) as [
@@ -39,8 +38,7 @@ export async function askForWatermarks(calls: NodeCalls, nodeId: NodeId, waterma
         number,
         number,
       ];
-      isNew = watermarks.note(topicId, partition, { leaderEpoch, startOffset, highWatermark }) || isNew;
+      watermarks.note(topicId, partition, { leaderEpoch, startOffset, highWatermark });
     }
   }
-  return isNew;
 }

@@ -23,21 +23,41 @@ export class Watermarks {
 
   get(topicId: Uuid, partition: number): Watermark | undefined {
     const numbers = this.#topics.get(topicId) ?? [];
-    const [leaderEpoch = -1, startOffset = -1, highWatermark = -1] = numbers.slice(NUMBERS * partition);
+    const at = NUMBERS * partition;
+    const [leaderEpoch = -1, startOffset = -1, highWatermark = -1] = numbers.slice(at, at + NUMBERS);
     return highWatermark < 0 ? undefined : { leaderEpoch, startOffset, highWatermark };
   }
 
-  /** Merges a watermark and returns whether anything advanced. None of the numbers ever decreases. */
+  /** Merges a watermark and returns whether anything advanced. None of the numbers decreases. */
   note(topicId: Uuid, partition: number, watermark: Watermark): boolean {
+    const startOffset = Math.max(watermark.startOffset, this.get(topicId, partition)?.startOffset ?? -1);
+    return this.#merge(topicId, partition, { ...watermark, startOffset });
+  }
+
+  /**
+   * Merges the leaders' latest answers, and returns whether anything changed. Their log starts replace the known ones:
+   * those may be of a history that was given up, and a restore drops the records before them.
+   */
+  update(latest: Watermarks): boolean {
+    let hasChanged = false;
+    for (const [topicId, { length }] of latest.#topics) {
+      for (let partition = 0; partition < length / NUMBERS; partition++) {
+        const watermark = latest.get(topicId, partition);
+        if (watermark !== undefined && this.#merge(topicId, partition, watermark)) hasChanged = true;
+      }
+    }
+    return hasChanged;
+  }
+
+  #merge(topicId: Uuid, partition: number, { leaderEpoch, startOffset, highWatermark }: Watermark): boolean {
     const known = this.get(topicId, partition) ?? UNKNOWN;
-    const { leaderEpoch, startOffset, highWatermark } = watermark;
-    if (leaderEpoch <= known.leaderEpoch && startOffset <= known.startOffset && highWatermark <= known.highWatermark)
+    if (leaderEpoch <= known.leaderEpoch && startOffset === known.startOffset && highWatermark <= known.highWatermark)
       return false;
     const numbers = this.#topics.get(topicId) ?? [];
     this.#topics.set(topicId, numbers);
     while (numbers.length < NUMBERS * partition) numbers.push(-1);
     numbers[NUMBERS * partition] = Math.max(leaderEpoch, known.leaderEpoch);
-    numbers[NUMBERS * partition + 1] = Math.max(startOffset, known.startOffset);
+    numbers[NUMBERS * partition + 1] = startOffset;
     numbers[NUMBERS * partition + 2] = Math.max(highWatermark, known.highWatermark);
     return true;
   }
