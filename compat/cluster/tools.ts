@@ -12,11 +12,16 @@ interface Assignment {
 }
 
 /** Executes a reassignment with Kafka's tool and waits until the tool reports it as complete. */
-async function reassign(stage: Stage, cluster: Cluster, partitions: readonly Assignment[]): Promise<number> {
+async function reassign(
+  stage: Stage,
+  cluster: Cluster,
+  partitions: readonly Assignment[],
+  options: readonly string[] = [],
+): Promise<number> {
   const file = join(stage.directory, 'reassignment.json');
   writeFileSync(file, JSON.stringify({ version: 1, partitions }));
   const parameters = ['--reassignment-json-file', file];
-  await kafkaTool(cluster.bootstrap, 'reassign.ReassignPartitionsCommand', [...parameters, '--execute']);
+  await kafkaTool(cluster.bootstrap, 'reassign.ReassignPartitionsCommand', [...parameters, '--execute', ...options]);
   return await until(60_000, 'the reassignment is complete', async () => {
     const output = await kafkaTool(cluster.bootstrap, 'reassign.ReassignPartitionsCommand', [
       ...parameters,
@@ -122,6 +127,26 @@ export const tools: Readonly<Record<string, Scenario>> = {
       await stage.settle(cluster, load);
       const listed = await kafkaTool(cluster.bootstrap, 'reassign.ReassignPartitionsCommand', ['--list']);
       contains(listed, [/No partition reassignments found/]);
+    },
+  },
+
+  'reassign-throttle': {
+    shows: 'kafka-reassign-partitions --throttle: the move is no faster, and --verify removes the throttle',
+    run: async (stage) => {
+      const cluster = await stage.cluster({ settings: { 'memory.tail.bytes': '1048576' } });
+      const topic = ['--topic', 'slow'];
+      const create = ['--create', ...topic, '--replica-assignment', '1', '--config', 'min.insync.replicas=1'];
+      await kafkaTool(cluster.bootstrap, 'TopicCommand', create);
+      const records = ['--num-records', '6000', '--record-size', '1000', '--throughput', '-1'];
+      await kafkaTool(cluster.bootstrap, 'ProducerPerformance', [...topic, ...records]);
+      const plan = [{ topic: 'slow', partition: 0, replicas: [2] }];
+      const took = await reassign(stage, cluster, plan, ['--throttle', '250000']);
+      stage.tell(`6 MB at 250 kB/s in ${ms(took)}`);
+      expect(took > 12_000, `the move took only ${ms(took)}`);
+      for (const entity of [topic, ['--broker', '2']]) {
+        const settings = await kafkaTool(cluster.bootstrap, 'kafka.admin.ConfigCommand', ['--describe', ...entity]);
+        expect(!settings.includes('throttled'), `a throttle is left: ${settings}`);
+      }
     },
   },
 

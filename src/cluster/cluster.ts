@@ -25,6 +25,7 @@ import { askMembership, isKnownAsOther, type Membership } from './membership-wat
 import { METADATA_ID, openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
 import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './old-copy.ts';
+import { replicationThrottles } from './replication-throttles.ts';
 
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
@@ -154,6 +155,7 @@ export class Cluster {
     }
     disposers.defer(() => metadata.close());
     disposers.defer(followDynamicConfigs(metadata, config, owner ?? node.record.nodeId));
+    this.#options.replicas.throttle(replicationThrottles(this.#options, metadata));
     const components = createComponents(this.#options, this.#calls, opened, disposers);
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));

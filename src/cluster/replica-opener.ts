@@ -1,7 +1,7 @@
 import type { TopicSettings } from '../config/index.ts';
 import type { LogId } from '../log/index.ts';
 import type { NodeId, ReplicaId } from '../raft/index.ts';
-import type { MembershipTarget, OpenDetails, Partition } from '../replication/index.ts';
+import type { MembershipTarget, OpenDetails, Partition, ReplicaCopy, Throttle } from '../replication/index.ts';
 
 /** Opens and deletes the replicas of this node; implemented by the replica manager. */
 export interface ReplicaOpener {
@@ -24,6 +24,8 @@ export interface ReplicaOpener {
   updateSettings(topic: string, settings: TopicSettings): void;
   /** Sets whose messages are dropped, except in the group of the metadata. */
   ignore(isIgnored: (peer: NodeId) => boolean): void;
+  /** Sets where the throttles of copies for new replicas are looked up. */
+  throttle(throttlesOf: (copy: ReplicaCopy) => readonly Throttle[]): void;
   /** Whether a node has only the reserve of its disk left. The controller knows this of every node that is up. */
   isAtReserve(node: NodeId): boolean;
 }

@@ -1,5 +1,6 @@
 export type { MembershipTarget } from './members/membership-plan.ts';
 export { logPartitionMetrics, raftPartitionMetrics, replicationFamilies } from './metric-families.ts';
+export type { ReplicaCopy, Throttle } from './move-throttle.ts';
 export {
   type AnyPartitionMetric,
   type DurationMetric,

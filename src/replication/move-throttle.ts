@@ -1,13 +1,32 @@
 import { Limiter } from '../base/index.ts';
+import type { NodeId } from '../raft/index.ts';
 import type { ReplicationMetrics } from './metrics.ts';
 import { Pace, type PaceOptions } from './pace.ts';
 
 /** Each read is sent before it is counted, so this number limits the burst at the start of a move. */
 const READS_AT_ONCE = 2;
+/** Share of a second's bytes in one piece of a throttled copy. Leaders give up on followers that pause for long. */
+const PIECE_SECONDS = 0.5;
+
+/** The copy of a partition for a new replica. */
+export interface ReplicaCopy {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leader: NodeId;
+  readonly follower: NodeId;
+}
+
+/** One of Kafka's replication throttles. Copies with the same key share it. */
+export interface Throttle {
+  readonly key: string;
+  readonly bytesPerSecond: number;
+}
 
 export interface MoveThrottleOptions extends PaceOptions {
   /** A topic that is copied without a limit. */
   readonly exemptTopic: string | undefined;
+  /** The throttles of a copy. If it has any, they replace `bytesPerSecondMax`. */
+  readonly throttlesOf: (copy: ReplicaCopy) => readonly Throttle[];
   readonly metrics: ReplicationMetrics;
 }
 
@@ -17,9 +36,11 @@ export interface MoveThrottleOptions extends PaceOptions {
  */
 export class MoveThrottle {
   readonly #options: MoveThrottleOptions;
-  readonly #reads = new Limiter(READS_AT_ONCE);
+  /** Apart, so that a repair does not wait behind a slow move. */
+  readonly #reads = { throttled: new Limiter(READS_AT_ONCE), others: new Limiter(READS_AT_ONCE) };
   readonly #sending: Pace;
   readonly #fetching: Pace;
+  readonly #throttles = new Map<string, { readonly pace: Pace; bytesPerSecond: number }>();
 
   constructor(options: MoveThrottleOptions) {
     this.#options = options;
@@ -31,18 +52,37 @@ export class MoveThrottle {
     return topic !== this.#options.exemptTopic;
   }
 
+  /** The largest piece that a copy should transfer at once; infinite unless the copy is throttled. */
+  pieceBytesMax(copy: ReplicaCopy): number {
+    const rates = this.#options.throttlesOf(copy).map(({ bytesPerSecond }) => bytesPerSecond);
+    return Math.ceil(Math.min(...rates) * PIECE_SECONDS);
+  }
+
+  isThrottled(copy: ReplicaCopy): boolean {
+    return this.#options.throttlesOf(copy).length > 0;
+  }
+
   /** Runs `send` when the limit allows it. `send` returns the bytes that count. */
-  send(send: () => Promise<number>): Promise<void> {
-    return this.#reads.run(async () => {
-      const sizeBytes = await send();
-      this.#options.metrics.moveBytes += sizeBytes;
-      await this.#sending.take(sizeBytes);
-    });
+  send(copy: ReplicaCopy, send: () => Promise<number>): Promise<void> {
+    const reads = this.#reads[this.isThrottled(copy) ? 'throttled' : 'others'];
+    return reads.run(async () => this.#take(copy, await send(), this.#sending));
   }
 
   /** Resolves when the limit allows the request of another piece of a snapshot. */
-  fetch(sizeBytes: number): Promise<void> {
+  fetch(copy: ReplicaCopy, sizeBytes: number): Promise<void> {
+    return this.#take(copy, sizeBytes, this.#fetching);
+  }
+
+  async #take(copy: ReplicaCopy, sizeBytes: number, unthrottled: Pace): Promise<void> {
     this.#options.metrics.moveBytes += sizeBytes;
-    return this.#fetching.take(sizeBytes);
+    const paces = this.#options.throttlesOf(copy).map((throttle) => this.#paceOf(throttle));
+    await Promise.all((paces.length > 0 ? paces : [unthrottled]).map((pace) => pace.take(sizeBytes)));
+  }
+
+  #paceOf({ key, bytesPerSecond }: Throttle): Pace {
+    const bytesPerSecondMax = (): number => this.#throttles.get(key)!.bytesPerSecond;
+    const pace = this.#throttles.get(key)?.pace ?? new Pace({ ...this.#options, bytesPerSecondMax });
+    this.#throttles.set(key, { pace, bytesPerSecond });
+    return pace;
   }
 }

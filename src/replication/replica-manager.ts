@@ -11,7 +11,7 @@ import { groupNodeFactory } from './group/open-node.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
-import { MoveThrottle } from './move-throttle.ts';
+import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
 import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
@@ -70,6 +70,7 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #folders = new Map<NodeId, string | undefined>();
   readonly #metadataTopic: string | undefined;
   #isIgnored: (peer: NodeId) => boolean = () => false;
+  #throttlesOf: (copy: ReplicaCopy) => readonly Throttle[] = () => [];
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -99,6 +100,7 @@ export class ReplicaManager implements PartitionDirectory {
       after,
       metrics,
       exemptTopic: options.metadataTopic,
+      throttlesOf: (copy) => this.#throttlesOf(copy),
       bytesPerSecondMax: () => this.#replication().moveBytesPerSecondMax,
     });
     this.#context = {
@@ -278,6 +280,11 @@ export class ReplicaManager implements PartitionDirectory {
   /** Sets whose messages are dropped, except in the group of the metadata, from which a node learns of new members. */
   ignore(isIgnored: (peer: NodeId) => boolean): void {
     this.#isIgnored = isIgnored;
+  }
+
+  /** Sets where the throttles of copies for new replicas are looked up. */
+  throttle(throttlesOf: (copy: ReplicaCopy) => readonly Throttle[]): void {
+    this.#throttlesOf = throttlesOf;
   }
 
   /** Leaves all groups. The logs stay open: their owner closes them. */

@@ -233,6 +233,31 @@ describe('the balancer', () => {
       assert.ok((await timeOfMove()) > 5_000);
     });
 
+    for (const role of ['leader', 'follower']) {
+      for (const isSnapshot of [false, true]) {
+        it(`the throttle of the ${role} replaces it for ${isSnapshot ? 'a snapshot' : 'entries'}, and can be raised`, async () => {
+          await fill(isSnapshot ? () => nodes.nodes.get(1)!.partition('t', 0)!.deleteRecordsBefore(100) : undefined);
+          const broker = role === 'leader' ? '1' : '2';
+          const set = (type: number, resource: string, name: string, value: string) =>
+            nodes.nodes
+              .get(1)!
+              .controller.alterConfigs(type, resource, new Map([[`${role}.replication.throttled.${name}`, value]]), {
+                validateOnly: false,
+              });
+          const copied = (): number =>
+            [1, 2].reduce((sum, id) => sum + nodes.nodes.get(id)!.replicas.metrics.moveBytes, 0);
+          await set(ResourceType.Topic, 't', 'replicas', `10:${broker}, 0:${broker}`);
+          await set(ResourceType.Broker, broker, 'rate', '100000');
+          await nodes.nodes.get(1)!.controller.reassign([{ topic: 't', partition: 0, replicas: [1, 2] }]);
+          await nodes.sleep(15_000);
+          assert.ok(copied() > 1_200_000 && copied() < 1_700_000, `${copied()} bytes in 15 s`);
+          await set(ResourceType.Broker, broker, 'rate', String(20 * MB));
+          assert.ok((await timeOfMove()) < 3_000);
+          assert.equal(nodes.nodes.get(2)!.replicas.metrics.snapshotBytesReused, 0);
+        });
+      }
+    }
+
     it('a move copies a snapshot no faster', async () => {
       await fill(() => nodes.nodes.get(1)!.partition('t', 0)!.deleteRecordsBefore(100));
       assert.ok((await timeOfMove()) > 5_000);

@@ -65,6 +65,8 @@ export class FakeOpener implements ReplicaOpener {
     this.targets.set(`${topic}-${partition}`, voters);
   }
 
+  throttle(): void {}
+
   ignore(): void {}
 
   isAtReserve(): boolean {

@@ -36,13 +36,11 @@ process.roles list ~ H - -
 `,
   ),
   ...accepted(
-    'Partitions are replicated with Raft: there are no replica fetchers, no unclean elections and no throttling.',
+    'Partitions are replicated with Raft: there are no replica fetchers and no unclean elections.',
     `
 alter.log.dirs.replication.quota.window.num int 11 L - 1..
 alter.log.dirs.replication.quota.window.size.seconds int 1 L - 1..
-follower.replication.throttled.rate long 9223372036854775807 M C 0..
 leader.imbalance.check.interval.seconds long 300 H - 1..
-leader.replication.throttled.rate long 9223372036854775807 M C 0..
 num.replica.alter.log.dirs.threads int ~ H - -
 num.replica.fetchers int 1 H C 1..
 replica.alter.log.dirs.io.max.bytes.per.second long 9223372036854775807 M C 0..

@@ -1,4 +1,4 @@
-import { boolean, int, list, long, password, type Setting, string } from './setting.ts';
+import { boolean, int, LONG_MAX, list, long, password, type Setting, string } from './setting.ts';
 
 const port = { min: -1, max: 65535, placeholder: 'PORT', importance: 'high' } as const;
 
@@ -261,6 +261,14 @@ export const clusterSettings: readonly Setting[] = [
     52_428_800,
     'Rate at which each node copies existing records for replicas that are moved or rebuilt. New records do not count.',
     { min: 1_048_576, update: 'cluster-wide' },
+  ),
+  ...['leader', 'follower'].map((role) =>
+    long(
+      `${role}.replication.throttled.rate`,
+      LONG_MAX,
+      `Bytes per second for moves of the replicas in ${role}.replication.throttled.replicas, instead of replica.move.max.bytes.per.second. Rates below 65536 count as 65536.`,
+      { min: 0, update: 'cluster-wide' },
+    ),
   ),
   boolean('controlled.shutdown.enable', true, 'Transfer leadership to other replicas before this node stops.'),
   int('controlled.shutdown.timeout.ms', 5_000, 'Time limit for transferring leadership when the node stops.', {

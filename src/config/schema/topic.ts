@@ -13,7 +13,10 @@ function checkInterval(value: string): string | undefined {
   return Number(value) >= 0 && Number(value) < 1_000 ? 'at least 1000, or -1 for no limit' : undefined;
 }
 
-const NO_THROTTLE = 'Replication is not throttled.';
+function throttledReplicas(role: 'leader' | 'follower'): Setting {
+  const documentation = `Replicas whose moves ${role}.replication.throttled.rate limits, as partition:broker, or * for all.`;
+  return list(`${role}.replication.throttled.replicas`, '', documentation, { check: checkThrottledReplicas });
+}
 
 function unused(setting: Setting): Setting {
   return { ...setting, works: false };
@@ -54,9 +57,9 @@ export const topicSettings: readonly Setting[] = [
     'With write.caching: time after which records are synced; 100 ms by default, and 1 s at most.',
     { min: 0 },
   ),
-  unused(list('follower.replication.throttled.replicas', '', NO_THROTTLE, { check: checkThrottledReplicas })),
+  throttledReplicas('follower'),
   int('index.interval.bytes', 4096, 'Bytes of records between two entries of the offset index.', { min: 0 }),
-  unused(list('leader.replication.throttled.replicas', '', NO_THROTTLE, { check: checkThrottledReplicas })),
+  throttledReplicas('leader'),
   string(
     'link.source',
     '',

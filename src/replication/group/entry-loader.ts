@@ -7,7 +7,7 @@ const MOVE_CREDIT_BYTES_MAX = 16 << 20;
 
 export interface EntryLoaderOptions {
   readonly log: PartitionLog;
-  readonly context: Pick<GroupContext, 'scheduler' | 'moves'>;
+  readonly context: Pick<GroupContext, 'nodeId' | 'scheduler' | 'moves'>;
   /** The group's Raft node, which is replaced after a storage failure; undefined when the group is closed. */
   readonly currentNode: () => RaftNode | undefined;
   /** The Raft node has the entries. The group sends them, and releases `read`. */
@@ -34,13 +34,14 @@ export class EntryLoader {
   load(node: RaftNode, load: EntryLoad): void {
     const { log, context } = this.#options;
     const { scheduler, moves } = context;
-    const send = (): Promise<number> => scheduler.loads.run(() => this.#read(node, load));
+    const send = (bytesMax: number): Promise<number> => scheduler.loads.run(() => this.#read(node, load, bytesMax));
     if (!node.membership.learners.includes(load.peer) || !moves.appliesTo(log.id.topic)) {
-      void send();
+      void send(load.bytesMax);
       return;
     }
-    void moves.send(async () => {
-      const sizeBytes = await send();
+    const copy = { ...log.id, leader: context.nodeId, follower: load.peer };
+    void moves.send(copy, async () => {
+      const sizeBytes = await send(Math.min(load.bytesMax, moves.pieceBytesMax(copy) + this.#moveCredit));
       const credited = Math.min(sizeBytes, this.#moveCredit);
       this.#moveCredit -= credited;
       return sizeBytes - credited;
@@ -48,12 +49,12 @@ export class EntryLoader {
   }
 
   /** Reads entries for the Raft node that asked for them. Returns their size. */
-  async #read(node: RaftNode, load: EntryLoad): Promise<number> {
+  async #read(node: RaftNode, load: EntryLoad, bytesMax: number): Promise<number> {
     const { log, currentNode, onLoaded } = this.#options;
     if (node !== currentNode()) return 0;
     let read: EntriesRead | undefined;
     try {
-      read = await log.entries(load.from, load.to, load.bytesMax);
+      read = await log.entries(load.from, load.to, bytesMax);
     } catch {
       // The Raft node asks again. Entries that the log no longer has are replaced by a snapshot.
     }

@@ -4,7 +4,7 @@ import type { NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import type { DiskPressure } from '../group/disk-pressure.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
-import type { MoveThrottle } from '../move-throttle.ts';
+import type { MoveThrottle, ReplicaCopy } from '../move-throttle.ts';
 import { Pace } from '../pace.ts';
 import {
   DONE_METHOD,
@@ -31,8 +31,8 @@ const MANIFEST_BYTES_MAX = 64 << 20;
 interface Fetch {
   readonly leader: NodeId;
   readonly id: number;
-  /** Whether the limit for moves applies. */
-  readonly isMove: boolean;
+  /** Undefined unless the limit for moves applies. */
+  readonly move: ReplicaCopy | undefined;
   /** Bytes that producers have added since the snapshot, when the leader was last asked, and those fetched in exchange. */
   readonly growth: { bytes: number; askedMs: number; usedBytes: number };
   reusedBytes: number;
@@ -62,7 +62,11 @@ export class SnapshotFetches {
   readonly #options: SnapshotFetchesOptions;
   readonly #fetches = new Map<SnapshotGroup, Fetch>();
   /** Apart, since moves hold their places for long, and acknowledgements may wait for a voter. */
-  readonly #running = { moves: new Limiter(FETCHES_AT_ONCE), others: new Limiter(FETCHES_AT_ONCE) };
+  readonly #running = {
+    throttled: new Limiter(FETCHES_AT_ONCE),
+    moves: new Limiter(FETCHES_AT_ONCE),
+    others: new Limiter(FETCHES_AT_ONCE),
+  };
   readonly #pace: Pace;
 
   constructor(options: SnapshotFetchesOptions) {
@@ -77,11 +81,14 @@ export class SnapshotFetches {
     if (present !== undefined && present.id === id && present.leader === message.from) return;
     if (present !== undefined) present.isCancelled = true;
     const isVoter = message.snapshot.membership.voters.includes(message.to);
-    const isMove = !isVoter && this.#options.moves.appliesTo(group.log.id.topic);
+    const { moves } = this.#options;
+    const isMove = !isVoter && moves.appliesTo(group.log.id.topic);
+    const move = isMove ? { ...group.log.id, leader: message.from, follower: message.to } : undefined;
     const growth = { bytes: 0, askedMs: Number.NEGATIVE_INFINITY, usedBytes: 0 };
-    const fetch: Fetch = { leader: message.from, id, isMove, growth, reusedBytes: 0, isCancelled: false };
+    const fetch: Fetch = { leader: message.from, id, move, growth, reusedBytes: 0, isCancelled: false };
     this.#fetches.set(group, fetch);
-    void this.#running[isMove ? 'moves' : 'others'].run(() => this.#run(group, message, fetch, manifestBytes));
+    const kind = move === undefined ? 'others' : moves.isThrottled(move) ? 'throttled' : 'moves';
+    void this.#running[kind].run(() => this.#run(group, message, fetch, manifestBytes));
   }
 
   forget(group: SnapshotGroup): void {
@@ -187,7 +194,8 @@ export class SnapshotFetches {
   /** Fetches [from, sizeBytes) of a segment or manifest. The next piece is requested while the last one is written. */
   async #pieces(fetch: Fetch, segment: number, from: number, sizeBytes: number, take: TakePiece): Promise<void> {
     const ask = (position: number): Promise<Buffer> => {
-      const length = Math.min(PIECE_BYTES, sizeBytes - position);
+      const throttled = fetch.move === undefined ? PIECE_BYTES : this.#options.moves.pieceBytesMax(fetch.move);
+      const length = Math.min(PIECE_BYTES, throttled, sizeBytes - position);
       const asked = this.#read(fetch, { id: fetch.id, segment, position, length });
       // The error is handled when the piece is awaited.
       asked.catch(() => {});
@@ -211,10 +219,10 @@ export class SnapshotFetches {
 
   async #waitForTurn(fetch: Fetch, request: ReadRequest): Promise<void> {
     const { moves } = this.#options;
-    if (!fetch.isMove) await this.#pace.take(request.length);
+    if (fetch.move === undefined) await this.#pace.take(request.length);
     else {
       const counted = request.length - (request.segment === -1 ? 0 : await this.#takeGrowth(fetch, request.length));
-      if (counted > 0) await moves.fetch(counted);
+      if (counted > 0) await moves.fetch(fetch.move, counted);
     }
   }
 
