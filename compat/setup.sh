@@ -28,7 +28,7 @@ as_root() {
 }
 
 debian() {
-  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 nftables util-linux e2fsprogs buildah curl spin) missing=() package
+  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 nftables util-linux e2fsprogs buildah curl spin gnupg) missing=() package
   for package in "${packages[@]}"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done

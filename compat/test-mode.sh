@@ -32,6 +32,9 @@ typescript() {
 python() {
   install_wheel
   without_node pip install --quiet --disable-pip-version-check -c <(sed 's/\[.*\]//' "$root/compat/clients/python/requirements.txt") confluent-kafka pytest
+  # What pip gets on a system without a wheel, such as Alpine.
+  refusal=$(without_node pip install --no-index "$release"/*.tar.gz 2>&1) && { echo 'the source package was installed'; exit 1; }
+  grep -q 'needs glibc' <<< "$refusal"
   for folder in python test-mode; do (cd "$work/$folder" && without_node pytest --quiet --durations=3); done
 }
 
@@ -42,6 +45,15 @@ java() {
   without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" \
     -Dchronik.version="$(node -p "require('$root/package.json').version")" -Dchronik.cache="$work/unpacked"
   grep -h 'Tests run' target/surefire-reports/*.txt
+  # The bundle for Maven Central, signed with a key that is thrown away.
+  cp -r "$release/maven" "$work/signed"
+  export GNUPGHOME=$work/keys GPG_PASSPHRASE=test
+  mkdir -m 700 "$GNUPGHOME"
+  trap 'gpgconf --kill gpg-agent' EXIT
+  gpg --quiet --batch --pinentry-mode loopback --passphrase test --quick-generate-key test@example.com ed25519
+  node "$root/tools/maven-bundle.ts" "$work/signed" "$work/bundle.zip"
+  python3 -m zipfile -e "$work/bundle.zip" "$work/bundle"
+  find "$work/bundle" \( -name '*.pom' -o -name '*.jar' \) -print0 | xargs -0 -I{} gpg --quiet --verify {}.asc {}
 }
 
 go() {

@@ -1,15 +1,16 @@
 // Builds all release artifacts: the npm package, and for each platform a Python wheel and the jars of the JUnit
-// extension. Needs a JDK 17 and Maven for the jars. Publishes nothing.
+// extension. Needs a JDK 17 and Maven for the jars, and Helm for the chart, which is built only if named. Publishes nothing.
 //
-//   npm run release -- [--platform linux-x64]... [--only npm|python|java] [--out FOLDER]
+//   npm run release -- [--platform linux-x64]... [--only npm|python|java|chart]... [--out FOLDER]
 import { globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { writeChart } from './release/chart.ts';
 import { writeExtension, writeRuntimeJar } from './release/maven.ts';
 import { PLATFORMS, type Platform, ROOT, run } from './release/project.ts';
 import { runtimeEntries } from './release/runtime.ts';
-import { writeWheel } from './release/wheel.ts';
+import { writeSourcePackage, writeWheel } from './release/wheel.ts';
 
 const { values } = parseArgs({
   options: {
@@ -20,7 +21,7 @@ const { values } = parseArgs({
 });
 for (const [given, known] of [
   [values.platform, Object.keys(PLATFORMS)],
-  [values.only, ['npm', 'python', 'java']],
+  [values.only, ['npm', 'python', 'java', 'chart']],
 ]) {
   const unknown = given!.find((each) => !known!.includes(each));
   if (unknown === undefined) continue;
@@ -33,16 +34,22 @@ const [hasPython, hasJava] = [values.only.includes('python'), values.only.includ
 const work = mkdtempSync(join(tmpdir(), 'chronik-release-'));
 try {
   mkdirSync(out, { recursive: true });
+  if (values.only.includes('chart')) writeChart(out, work);
+  if (values.only.some((each) => each !== 'chart')) writePackages();
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
+for (const name of globSync('**/*.{tgz,whl,tar.gz,jar}', { cwd: out }).sort()) console.log(join(out, name));
+
+function writePackages(): void {
   run(ROOT, 'npm', 'run', '--silent', 'build');
   // The other artifacts are made from this one.
   const tarball = join(out, run(ROOT, 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', out));
+  if (hasPython) writeSourcePackage(out, work);
   if (hasJava) writeExtension(join(out, 'maven'), work);
   for (const platform of hasPython || hasJava ? (values.platform as Platform[]) : []) {
     const runtime = runtimeEntries(tarball, platform, work);
     if (hasPython) writeWheel(out, platform, runtime);
     if (hasJava) writeRuntimeJar(join(out, 'maven'), platform, runtime);
   }
-} finally {
-  rmSync(work, { recursive: true, force: true });
 }
-for (const name of globSync('**/*.{tgz,whl,jar}', { cwd: out }).sort()) console.log(join(out, name));

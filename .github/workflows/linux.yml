@@ -7,6 +7,10 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      all:
+        type: boolean
 permissions:
   contents: read
 
@@ -17,7 +21,7 @@ jobs:
     container:
       image: node:24-bookworm
       options: --privileged --init
-    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 60 || 180 }}
+    timeout-minutes: ${{ (inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 60 }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -32,11 +36,12 @@ jobs:
         shell: bash
         env:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          ALL: ${{ inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
           git config --global --add safe.directory "$PWD"
           # The checks of earlier releases are not in this repository.
           options=(--without promise)
-          if [[ $GITHUB_EVENT_NAME != push && $GITHUB_EVENT_NAME != pull_request ]]; then
+          if [[ $ALL == true ]]; then
             # The seed changes every night, also if the commit does not.
             options+=(--all --seed "$((GITHUB_RUN_NUMBER * 10000))")
           elif git cat-file -e "$BASE"; then

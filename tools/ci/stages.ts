@@ -279,10 +279,11 @@ export const STAGES: readonly Stage[] = [
       'wrappers/',
       'examples/',
       'tools/release',
+      'tools/maven-bundle.ts',
       'compat/test-mode',
     ],
     seconds: 250,
-    needs: ['python', 'go', 'java'],
+    needs: ['debian', 'python', 'go', 'java'],
     commands: ['bash compat/test-mode.sh'],
   },
   {

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DESCRIPTION, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
+import { DESCRIPTION, NAMES, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
 import { below, folderEntries, writeZip, type ZipEntry, zipEntry } from './zip.ts';
 
-const GROUP = 'io.chronik';
+const GROUP = NAMES.mavenGroup;
 /** The oldest JUnit that the extension works with. The user's project brings its own. */
 const JUNIT = [
   'org.junit.jupiter:junit-jupiter-api:5.9.3',
@@ -21,10 +21,15 @@ export function writeExtension(repository: string, work: string): void {
   writeFileSync(join(work, 'pom.xml'), pom('build', `<dependencies>${dependencies.join('')}</dependencies>`));
   run(work, 'mvn', '-q', '-B', 'dependency:copy-dependencies', `-DoutputDirectory=${libraries}`);
   const flags = ['--release', '17', '-Xlint:all', '-Werror', '-g', '-cp', join(libraries, '*'), '-d', classes];
-  run(sources, 'javac', ...flags, ...globSync('**/*.java', { cwd: sources }));
+  const files = globSync('**/*.java', { cwd: sources });
+  run(sources, 'javac', ...flags, ...files);
+  const javadoc = join(work, 'javadoc');
+  const javadocFlags = ['-quiet', '-notimestamp', '-Xdoclint:all,-missing', '-cp', join(libraries, '*'), '-d', javadoc];
+  run(sources, 'javadoc', ...javadocFlags, ...files);
   const licence = zipEntry('META-INF/LICENSE', readFileSync(join(ROOT, 'LICENSE')));
   publish(repository, 'chronik-junit', '.jar', [...folderEntries(classes), licence]);
   publish(repository, 'chronik-junit', '-sources.jar', folderEntries(sources));
+  publish(repository, 'chronik-junit', '-javadoc.jar', folderEntries(javadoc));
   // Maven chooses the profile by the machine of the user.
   const profiles = Object.entries(PLATFORMS).map(
     ([platform, { maven }]) => `
@@ -55,7 +60,8 @@ function publish(repository: string, artifact: string, suffix: string, content: 
   mkdirSync(folder, { recursive: true });
   if (typeof content === 'string') writeFileSync(path, content);
   else writeZip(path, content);
-  writeFileSync(`${path}.sha1`, createHash('sha1').update(readFileSync(path)).digest('hex'));
+  const bytes = readFileSync(path);
+  for (const hash of ['md5', 'sha1']) writeFileSync(`${path}.${hash}`, createHash(hash).update(bytes).digest('hex'));
 }
 
 function coordinates(group: string, artifact: string, version: string): string {
@@ -67,8 +73,15 @@ function pom(artifact: string, rest: string): string {
   <modelVersion>4.0.0</modelVersion>
   ${coordinates(GROUP, artifact, VERSION)}
   <name>${artifact}</name>
-  <description>${DESCRIPTION}, for tests with JUnit</description>
-  <licenses><license><name>Apache-2.0</name></license></licenses>
+  <description>${DESCRIPTION}, for tests with JUnit. ${NEEDS_GLIBC}</description>
+  <url>${NAMES.repository}</url>
+  <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license></licenses>
+  <developers><developer><name>${NAMES.developer}</name><url>${NAMES.repository}</url></developer></developers>
+  <scm>
+    <connection>scm:git:${NAMES.repository}.git</connection>
+    <developerConnection>scm:git:${NAMES.repository}.git</developerConnection>
+    <url>${NAMES.repository}</url>
+  </scm>
   ${rest}
 </project>
 `;

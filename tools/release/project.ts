@@ -10,6 +10,14 @@ export const { version: VERSION, description: DESCRIPTION } = JSON.parse(
   readonly description: string;
 };
 
+/** The names that need a domain or an account of the project's owner. */
+export const NAMES = JSON.parse(readFileSync(join(ROOT, 'publishing.json'), 'utf8')) as Readonly<
+  Record<'repository' | 'developer' | 'npm' | 'pypi' | 'mavenGroup' | 'image' | 'charts', string>
+>;
+
+/** The bundled Node.js decides this. */
+export const NEEDS_GLIBC = `On Linux it needs glibc 2.28 or newer. On Alpine and other systems with musl, install Node.js 24 and the npm package ${NAMES.npm} instead.`;
+
 /** By Node's names. `node`: the npm package with its binary. `wheel`: Python's tag. `maven`: activates the profile. */
 export const PLATFORMS = {
   'linux-x64': {

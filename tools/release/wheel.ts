@@ -1,16 +1,23 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DESCRIPTION, PLATFORMS, type Platform, ROOT, VERSION } from './project.ts';
+import { DESCRIPTION, NAMES, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
 import { below, folderEntries, writeZip, type ZipEntry, zipEntry } from './zip.ts';
 
+/** Begins the names of all files for PyPI. */
+const STEM = `${NAMES.pypi.replaceAll(/[-.]/g, '_')}-${VERSION}`;
+
 const METADATA = `Metadata-Version: 2.4
-Name: chronik-stream
+Name: ${NAMES.pypi}
 Version: ${VERSION}
 Summary: ${DESCRIPTION}, with a pytest fixture
 License-Expression: Apache-2.0
 License-File: LICENSE
 Requires-Python: >=3.9
 Classifier: Framework :: Pytest
+Project-URL: Source, ${NAMES.repository}
+Description-Content-Type: text/plain
+
+This package has the server, its commands and a pytest fixture, and needs no Node.js. ${NEEDS_GLIBC}
 `;
 
 const ENTRY_POINTS = `[console_scripts]
@@ -23,7 +30,7 @@ chronik = chronik_stream.pytest_plugin
 
 export function writeWheel(folder: string, platform: Platform, runtime: readonly ZipEntry[]): void {
   const tag = `py3-none-${PLATFORMS[platform].wheel}`;
-  const info = `chronik_stream-${VERSION}.dist-info`;
+  const info = `${STEM}.dist-info`;
   const entries = [
     ...folderEntries(join(ROOT, 'wrappers/python'), (name) => !name.includes('__pycache__')),
     ...below('chronik_stream/runtime', runtime),
@@ -35,6 +42,20 @@ export function writeWheel(folder: string, platform: Platform, runtime: readonly
     ]),
   ];
   const record = entries.map(({ name, sha256, size }) => `"${name}",sha256=${sha256},${size}\n`).join('');
-  const path = join(folder, `chronik_stream-${VERSION}-${tag}.whl`);
+  const path = join(folder, `${STEM}-${tag}.whl`);
   writeZip(path, [...entries, zipEntry(`${info}/RECORD`, `${record}${info}/RECORD,,\n`)]);
+}
+
+/** pip takes this package where no wheel fits. It only says why; pip alone would report that no version exists. */
+export function writeSourcePackage(folder: string, work: string): void {
+  const message = `${NAMES.pypi} has no wheel for this system; it has them for ${Object.keys(PLATFORMS).join(', ')}. ${NEEDS_GLIBC}`;
+  const files = {
+    'PKG-INFO': METADATA,
+    LICENSE: readFileSync(join(ROOT, 'LICENSE')),
+    'pyproject.toml': '[build-system]\nrequires = []\nbuild-backend = "no_wheel"\nbackend-path = ["."]\n',
+    'no_wheel.py': `raise SystemExit(${JSON.stringify(message)})\n`,
+  };
+  mkdirSync(join(work, STEM));
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(work, STEM, name), content);
+  run(work, 'tar', '-czf', join(folder, `${STEM}.tar.gz`), STEM);
 }

@@ -2,8 +2,8 @@ apiVersion: v2
 name: chronik
 description: A cluster of Chronik, a streaming server that speaks the Kafka protocol
 type: application
-# Of the chart itself; that of the software is appVersion.
-version: 0.3.0
+# The chart is published with each release.
+version: 0.5.0
 appVersion: "0.5.0"
 kubeVersion: ">=1.28.0-0"
 home: https://github.com/chronik-stream/chronik

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ final class BundledServer {
   /** The command line of {@code chronik-server}. */
   static synchronized List<String> command() throws IOException {
     String platform = platform();
+    requireGlibc(platform);
     String prefix = "chronik-runtime/" + platform + "/";
     URL id = BundledServer.class.getClassLoader().getResource(prefix + "id");
     if (id == null) {
@@ -37,6 +39,14 @@ final class BundledServer {
     if (!Files.exists(folder)) unpack(((JarURLConnection) id.openConnection()).getJarFile(), prefix, node, folder);
     String launcher = folder.resolve("bin/launch.mjs").toString();
     return List.of(folder.resolve(node).toString(), "--disable-warning=ExperimentalWarning", launcher, "main");
+  }
+
+  /** Without this check, the system would only report that the bundled Node.js does not exist. */
+  private static void requireGlibc(String platform) {
+    String loader = Map.of("linux-x64", "/lib64/ld-linux-x86-64.so.2", "linux-arm64", "/lib/ld-linux-aarch64.so.1").get(platform);
+    if (loader == null || Files.exists(Path.of(loader))) return;
+    throw new ChronikException("the bundled server needs glibc 2.28 or newer, and this system has no " + loader
+        + ": run the tests in an image with glibc instead of Alpine", null);
   }
 
   private static Path cache() {
