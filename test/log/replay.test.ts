@@ -1,13 +1,14 @@
 // Replay begins at the start of a WAL file, so it also finds frames that the checkpoint has left behind.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as tick } from 'node:timers/promises';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { DEFAULT_LOG_SETTINGS, encodeRemoteHead, type LogManager, type PartitionLog } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { type Entry, EntryKind } from '../../src/raft/index.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';
-import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';
+import { ID, logId, openOn, readAll, SMALL, Writer } from './opened.ts';
 import { allEntries, contentsOf, fillWithEverything, receive, send } from './snapshot-parts.ts';
 
 function newDisk(): SimulatedDisk {
@@ -114,4 +115,89 @@ test('a snapshot that is needed whole stays whole, although the replica had left
   const found = await restart(manager, disk);
   assert.equal(found.localStartOffset, 0);
   assert.deepEqual(await contentsOf(found), await contentsOf(leader.log));
+});
+
+test('a log opens if a replacement found no room, and the entries before it were carried forward', async () => {
+  const disk = newDisk();
+  const options = { ...SMALL, walSlotBytes: 1 << 16 };
+  const manager = await openOn(disk.mount(), options);
+  const log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+  const kept = [records(1, 1, 0)];
+  await append(log, ...kept);
+  const other = await Writer.open(manager, logId('other'));
+  for (let count = 0; count < 2; count++) await other.append({ values: ['x'.repeat(40_000)] });
+  await append(log, records(2, 1, 1));
+  disk.refusesWrites = true;
+  await assert.rejects(append(log, records(2, 2, 1)), { reason: 'disk-full' });
+  disk.refusesWrites = false;
+  // The stop carries entry 1 behind entry 2, whose file stays in use.
+  await manager.close();
+  const again = await openOn(disk.mount(), options);
+  assert.deepEqual(await allEntries(await again.open(ID, DEFAULT_LOG_SETTINGS)), kept);
+  assert.deepEqual(await allEntries(await restart(again, disk)), kept);
+});
+
+test('entries that a snapshot replaces are not carried behind it', async () => {
+  const leader = await Writer.open(await openOn(newDisk().mount(), SMALL));
+  await leader.append({ values: ['a', 'b', 'c'] });
+  const sent = await send(await leader.log.exportSnapshot());
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), delay: tick });
+  const log = (await (await openOn(disk.mount(), SMALL)).open(ID, DEFAULT_LOG_SETTINGS)) as UnifiedLog;
+  await append(log, noOp(1, 2), records(2, 2, 0));
+  const received = receive(log, sent);
+  // As a checkpoint does at any time, such as when the frame of the snapshot begins a new WAL file.
+  while (log.commitIndex === 0) {
+    log.entryLog.carryForward();
+    await tick();
+  }
+  await received;
+  await log.resume();
+  disk.kill();
+  const found = await (await openOn(disk.mount(), SMALL)).open(ID, DEFAULT_LOG_SETTINGS);
+  assert.deepEqual(await allEntries(found), await allEntries(leader.log));
+});
+
+test('a carried entry whose records are deleted does not truncate those for which there was no room', async () => {
+  const disk = newDisk();
+  const manager = await openOn(disk.mount(), { walSlotBytes: 8 << 20, walBytesMax: 64 << 20 });
+  const log = (await manager.open(ID, DEFAULT_LOG_SETTINGS)) as UnifiedLog;
+  const large = (index: number): Entry =>
+    dataEntry(index, batch({ baseOffset: index - 1, term: index, values: ['x'.repeat(2_200_000)] }), index);
+  const last = records(3, 2, 2);
+  await append(log, large(1), large(2), last);
+  // The copies take two commits, and the second needs a new file.
+  disk.capacityBytes = disk.usedBytes;
+  log.entryLog.carryForward();
+  await assert.rejects(log.resume(), { reason: 'disk-full' });
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  log.commitTo(2);
+  await log.closeSegment();
+  await log.deleteRecordsBefore(2);
+  await log.owner.dropDead();
+  await manager.checkpoint();
+  disk.kill();
+  const found = await (await openOn(disk.mount(), SMALL)).open(ID, DEFAULT_LOG_SETTINGS);
+  assert.deepEqual(await allEntries(found), [last]);
+});
+
+test('a committed replacement that found no room is written before it is carried', async () => {
+  const disk = newDisk();
+  const manager = await openOn(disk.mount(), SMALL);
+  const log = (await manager.open(ID, DEFAULT_LOG_SETTINGS)) as UnifiedLog;
+  const other = await Writer.open(manager, logId('other'));
+  const kept = [records(1, 1, 0), records(2, 2, 1, 10)];
+  // Never committed, so that replay begins in this file.
+  await append(await manager.open(logId('idle'), DEFAULT_LOG_SETTINGS), noOp(1));
+  await append(log, kept[0]!, noOp(2, 3), records(3, 3, 1));
+  disk.refusesWrites = true;
+  const failed = append(log, kept[1]!);
+  log.commitTo(2);
+  await assert.rejects(failed, { reason: 'disk-full' });
+  disk.refusesWrites = false;
+  log.entryLog.carryForward();
+  await other.append();
+  disk.kill();
+  const again = await openOn(disk.mount(), SMALL);
+  (await again.open(ID, DEFAULT_LOG_SETTINGS)).commitTo(2);
+  assert.deepEqual(await allEntries(await restart(again, disk)), kept);
 });

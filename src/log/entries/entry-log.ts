@@ -400,6 +400,10 @@ export class EntryLog implements WalOwner {
 
   /** Writes all unflushed entries to the write-ahead log again, so that the files that hold them now can be reused. */
   carryForward(): void {
+    // Behind the frame of a snapshot, replay would take them for its successors.
+    if (this.isBeingReplaced) return;
+    // Replay skips the copy of a flushed entry, so the entry itself must truncate those that it replaces.
+    this.#missing.push();
     this.#carried.push([...this.unflushed()], this.queue);
   }
 

@@ -52,11 +52,12 @@ export class EntryReplay {
     if (log.failure !== undefined) return;
     const { index, term, kind } = frame;
     const isCarried = (frame.flags & FLAG_CARRIED) !== 0;
-    if (isCarried && log.holds(index, term)) return;
+    // The term of a flushed entry may be forgotten, so `holds` does not cover it.
+    if (isCarried && (index <= log.flushedIndex || log.holds(index, term))) return;
     const keptIndex = Math.max(index - 1, log.flushedIndex);
     if (keptIndex < log.lastIndex) log.truncateFrom(keptIndex + 1);
     // It has also replaced the later entries that were skipped so far.
-    if (index <= log.flushedIndex && !isCarried) this.forget();
+    if (index <= log.flushedIndex) this.forget();
     // An entry of a lower term than the last one was replaced later; otherwise the last one could not exist.
     if (index <= log.flushedIndex || term < log.lastTerm) return;
     const data = found === undefined ? frame.payload : found.batch;
@@ -70,7 +71,10 @@ export class EntryReplay {
       return;
     }
     if (index >= this.#gapEnd || !isCarried) this.forget();
+    const { isReplacing } = log;
     log.restore({ index, term, kind, data }, generation, found?.segmentBase ?? -1);
+    // A carried entry is not the replacement that is awaited, so the skipped entries may still be remnants.
+    if (isReplacing && this.#gapEnd !== 0) log.truncateFrom(index + 1);
   }
 
   /** Forgets what was missing so far: it is not needed any more. */
