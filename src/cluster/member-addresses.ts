@@ -23,15 +23,16 @@ export interface MemberAddressesOptions {
 
 /**
  * Sets the peers that this node connects to: all members in its metadata, including those that joined later, but not
- * those that were removed. The controller may be a node that is neither in the configuration nor in the metadata of
- * this node, which receives newer metadata only when it can respond to that node. So it asks the known members for the
- * address of the controller.
+ * those that were removed. The controller may have joined or moved while this node was down, and cannot find this one if
+ * that has moved too. Newer metadata comes only from the controller, so until that is connected, this node asks the
+ * others where the members are.
  */
 export class MemberAddresses {
   readonly #options: MemberAddressesOptions;
   readonly #listening: readonly (() => void)[];
-  /** Address of the controller as reported by other members, if this node does not know it otherwise. */
-  #controller: { readonly nodeId: NodeId; readonly address: PeerAddress } | undefined;
+  /** Where other members have last known those that this node could not reach. */
+  readonly #told = new Map<NodeId, PeerAddress>();
+  #askedCount = 0;
   #timer: Timer | undefined;
   #asking = false;
   #closed = false;
@@ -59,7 +60,10 @@ export class MemberAddresses {
 
   #connect(): void {
     const known = this.#known();
-    if (this.#controller !== undefined) known.set(this.#controller.nodeId, this.#controller.address);
+    for (const [member, told] of this.#told) {
+      const own = known.get(member);
+      known.set(member, own === undefined ? told : { ...own, other: told.other ?? told });
+    }
     this.#options.transport.setPeers(known);
   }
 
@@ -86,41 +90,37 @@ export class MemberAddresses {
     if (this.#asking || this.#closed) return;
     const { nodeId, election, clock } = this.#options;
     const { leaderId } = election;
-    const isKnown = leaderId === -1 || leaderId === nodeId || this.#known().has(leaderId);
-    if (isKnown) {
-      this.#controller = undefined;
+    this.#timer?.cancel();
+    if (leaderId === nodeId || (this.#isUp(leaderId) && this.#known().has(leaderId))) {
+      if (this.#told.size === 0) return;
+      this.#told.clear();
+      this.#connect();
       return;
     }
-    if (this.#controller?.nodeId === leaderId) return;
     this.#asking = true;
-    const address = await this.#ask(leaderId);
+    const members = this.#isUp(leaderId) ? [] : await this.#askNext();
     this.#asking = false;
     if (this.#closed) return;
-    if (address !== undefined) {
-      this.#controller = { nodeId: leaderId, address };
-      this.#connect();
-    }
+    const missing = members.filter(([member]) => member !== nodeId && !this.#isUp(member));
+    for (const [member, address] of missing) this.#told.set(member, address);
+    if (missing.length > 0) this.#connect();
     this.#timer = clock.setTimer(ASK_AGAIN_MS, () => void this.#findController());
   }
 
-  /** Asks the known members for the address of the controller. Returns undefined if none of them knows it now. */
-  async #ask(controller: NodeId): Promise<PeerAddress | undefined> {
-    const { transport, calls } = this.#options;
-    for (const peer of this.#known().keys()) {
-      if (transport.peer(peer).state !== 'up') continue;
-      try {
-        const members = await calls.call<null, [NodeId, PeerAddress][]>(
-          peer,
-          'cluster.addresses',
-          null,
-          ASK_TIMEOUT_MS,
-        );
-        const found = members.find(([nodeId]) => nodeId === controller);
-        if (found !== undefined) return found[1];
-      } catch (error) {
-        if (!(error instanceof RpcError || error instanceof ApiError)) throw error;
-      }
+  #isUp(member: NodeId): boolean {
+    return this.#options.transport.peer(member).state === 'up';
+  }
+
+  /** Asks the connected members in turn, since the metadata of some may be old too. */
+  async #askNext(): Promise<readonly (readonly [NodeId, PeerAddress])[]> {
+    const { nodeId, calls } = this.#options;
+    const up = [...this.#known().keys()].filter((peer) => peer !== nodeId && this.#isUp(peer));
+    if (up.length === 0) return [];
+    try {
+      return await calls.call(up[this.#askedCount++ % up.length]!, 'cluster.addresses', null, ASK_TIMEOUT_MS);
+    } catch (error) {
+      if (error instanceof RpcError || error instanceof ApiError) return [];
+      throw error;
     }
-    return undefined;
   }
 }

@@ -14,7 +14,7 @@ test('a node learns the address of a controller that joined later, even if it co
   const peers = new Map<number, PeerAddress>([[2, { host: 'n2', port: 9192 }]]);
   const found = new Promise<PeerAddress>((resolve) => {
     const transport = {
-      peer: () => ({ state: 'up' }),
+      peer: (id: number) => ({ state: peers.has(id) ? 'up' : 'connecting' }),
       setPeers: (known: ReadonlyMap<number, PeerAddress>) => {
         const address = known.get(5);
         if (address !== undefined) resolve(address);
