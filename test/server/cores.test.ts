@@ -153,3 +153,21 @@ test('a quota holds for all event loops of a node together', async (t) => {
     assert.ok(Math.max(...answers.map(({ throttleTimeMs }) => throttleTimeMs)) > 375_000);
   });
 });
+
+test('a standalone server puts no partitions on an event loop whose folder is missing', async (t) => {
+  await withFolder(async (folder) => {
+    const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+    assert.equal(await (await startProcess(t, data, ['--cores', '2'])).end('SIGKILL'), null);
+    await rename(join(data, 'loops'), copy);
+    const second = await startProcess(t, data);
+    const at = ['--bootstrap', `127.0.0.1:${second.port}`];
+    await eventually(() => second.log().includes('node 1000001 was removed'), 'the event loop is removed');
+    await runInProcess(['topic', 'create', 'orders', '-p', '2', ...at]);
+    const [topic] = await jsonOf<readonly [Described]>(['topic', 'describe', 'orders', ...at]);
+    assert.deepEqual(
+      topic.partitions.map(({ leader }) => leader),
+      [1, 1],
+    );
+    assert.equal(await second.end('SIGTERM'), 0);
+  });
+});

@@ -19,10 +19,15 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
   for (let loop = 2; loop <= cores; loop++) loops.add(loop);
   if (loops.size === 0) {
     const server = await startServer(options, dependencies);
-    // Without a transport, no member can be removed.
-    if (options.raft === null) return server;
-    const none = new FurtherLoops([]);
-    return together(server, none, new LoopRemovals(server, none, options, cores, dependencies.logger));
+    if (options.raft !== null) {
+      const none = new FurtherLoops([]);
+      return together(server, none, new LoopRemovals(server, none, options, cores, dependencies.logger));
+    }
+    const { members } = server.parts.node.metadata.state;
+    if (![...members.values()].some(({ owner }) => owner === options.nodeId)) return server;
+    // Without a transport, no member is fenced or removed, and new partitions would be placed on the missing one.
+    dependencies.logger.warn({}, `the folder of an event loop is missing in ${join(options.dataDir, LOOPS_FOLDER)}`);
+    await server.stop();
   }
   const { port, release } = await reservePort();
   const further = new FurtherLoops([...loops].sort((a, b) => a - b));
