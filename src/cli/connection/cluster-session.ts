@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { AdminClient, AdminError } from '../../admin/index.ts';
 import { formatAddress } from '../../base/index.ts';
 import { BrokerUnavailableError, KafkaError, tlsFailure } from '../../client/index.ts';
-import { parseHostPort, parseRaftPeers, splitList } from '../../config/index.ts';
+import { parseClusterPeers, parseHostPort, parseRaftPeers, splitList } from '../../config/index.ts';
 import { describeConfigsApi } from '../../protocol/generated/describe-configs.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
 import { CommandError, UsageError } from '../failure.ts';
@@ -73,7 +73,8 @@ function raftAddresses(options: GlobalOptions): Promise<string[]> {
       const own =
         /:(\d+)$/.exec(settings.get('raft.addr') ?? '')?.[1] ||
         settings.get('raft.port') ||
-        list('cluster.peers')[broker.nodeId - 1]?.split(':').at(-1);
+        parseClusterPeers(list('cluster.peers'), 'cluster.peers').find(({ nodeId }) => nodeId === broker.nodeId)
+          ?.raftPort;
       if (own !== undefined) found.add(formatAddress(broker.host, Number(own)));
       for (const peer of parseRaftPeers(list('raft.peers'), 'raft.peers'))
         found.add(formatAddress(peer.host, peer.raftPort));
