@@ -7,13 +7,13 @@ import { clientListener } from './listeners.ts';
  */
 export function contradictions(given: Given): readonly string[] {
   const listener = clientListener(given);
-  const advertised = given.text('advertised.listeners') ?? '';
+  const advertised = advertisedFirst(given);
   const address = given.text('advertised.addr') ?? '';
   const folders = given.text('log.dirs') ?? given.text('log.dir');
   const pairs: readonly (readonly [string, string, boolean])[] = [
     ['listeners', 'kafka.port', listener !== undefined && listener.port !== given.number('kafka.port')],
     ['listeners', 'bind.addr', listener !== undefined && listener.host !== hostOf(given, 'bind.addr')],
-    ['advertised.listeners', 'advertised.addr', !sameAddress(address, advertised)],
+    ['advertised.listeners', 'advertised.addr', advertised !== undefined && !sameAddress(address, advertised)],
     [given.has('log.dirs') ? 'log.dirs' : 'log.dir', 'data.dir', folders !== given.text('data.dir')],
   ];
   return pairs.flatMap(([loser, winner, differ]) =>
@@ -23,6 +23,14 @@ export function contradictions(given: Given): readonly string[] {
         ]
       : [],
   );
+}
+
+/** The advertised address of the first listener, which is the only one that `advertised.addr` replaces. */
+function advertisedFirst(given: Given): string | undefined {
+  const nameOf = (listener: string): string => listener.split('://')[0]!.trim().toUpperCase();
+  const [first, ...others] = given.items('listeners').map(nameOf);
+  const advertised = given.items('advertised.listeners');
+  return advertised.find((each) => nameOf(each) === first) ?? advertised.find((each) => !others.includes(nameOf(each)));
 }
 
 function hostOf(given: Given, name: string): string | undefined {

@@ -72,6 +72,18 @@ describe('contradictory settings from one source', () => {
     assert.match(warnings[1]!, /^CHRONIK_LOG_DIRS \(\/a\) and CHRONIK_DATA_DIR \(\/b\) differ/);
   });
 
+  it('advertised.addr does not contradict the advertised address of another listener', () => {
+    const warningsWith = (advertised: string) =>
+      options('', {
+        CHRONIK_LISTENERS: 'PLAINTEXT://:9092,EXTERNAL://:9094',
+        CHRONIK_LISTENER_SECURITY_PROTOCOL_MAP: 'EXTERNAL:PLAINTEXT',
+        CHRONIK_ADVERTISED_ADDR: 'inside',
+        CHRONIK_ADVERTISED_LISTENERS: advertised,
+      }).warnings.filter((warning) => warning.includes('differ'));
+    assert.deepEqual(warningsWith('EXTERNAL://outside:9094'), []);
+    assert.equal(warningsWith('EXTERNAL://outside:9094,PLAINTEXT://other:9092').length, 1);
+  });
+
   it('an invalid value that is not used does not prevent the start', () => {
     const { advertised, warnings } = options('', {
       CHRONIK_ADVERTISED_ADDR: 'kafka',
