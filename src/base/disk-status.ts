@@ -1,6 +1,8 @@
 import { bytesText } from './words.ts';
 
 const TOPICS_MAX = 5;
+/** Share of the used space below which the topics are not what fills a disk. */
+const TOPICS_SHARE_MIN = 0.1;
 
 /**
  * - `filling`: the reserve is near, or the disk is half full and reaches it within six hours at the current rate.
@@ -53,4 +55,12 @@ export function describeDisk({ state, freeBytes, timeLeftMs, topics }: DiskStatu
     return `${topic} (${bytesText(sizeBytes)}${growth})`;
   });
   return named.length === 0 ? texts[state] : `${texts[state]}; topics: ${named.join(', ')}`;
+}
+
+/** A sentence to put before the advice for a disk that is filled by something else than its topics; otherwise empty. */
+export function otherFilesHint({ totalBytes, freeBytes, topics }: DiskStatus): string {
+  const usedBytes = totalBytes - freeBytes;
+  const topicBytes = topics.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  if (topicBytes >= TOPICS_SHARE_MIN * usedBytes) return '';
+  return `The listed topics take only ${bytesText(topicBytes)} of the ${bytesText(usedBytes)} in use, so look for other files on that disk first. `;
 }

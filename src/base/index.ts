@@ -8,7 +8,14 @@ export { BufferPool } from './buffer-pool.ts';
 export { Channel, type ChannelMessage } from './channel.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export { copyToShared } from './copy-to-shared.ts';
-export { type DiskState, type DiskStatus, describeDisk, isRefusingRecords, leadingTopics } from './disk-status.ts';
+export {
+  type DiskState,
+  type DiskStatus,
+  describeDisk,
+  isRefusingRecords,
+  leadingTopics,
+  otherFilesHint,
+} from './disk-status.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
 export { systemErrorCode, volumeSize } from './file-system.ts';

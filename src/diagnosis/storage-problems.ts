@@ -1,5 +1,5 @@
 import { type MemberFacts, visibleStorage } from '../api/index.ts';
-import { bytesText, counted, type DiskStatus, describeDisk, isRefusingRecords, listed } from '../base/index.ts';
+import { counted, type DiskStatus, describeDisk, isRefusingRecords, listed, otherFilesHint } from '../base/index.ts';
 import { type IsVisible, nameOf, type Problem, STATUS } from './problem.ts';
 
 export interface DiskFacts {
@@ -11,8 +11,6 @@ export interface DiskFacts {
 
 const DISK_FULL = 0.95;
 const DISK_NEARLY_FULL = 0.85;
-/** Topics that take less of a disk's used space than this are probably not the cause of a full disk. */
-const TOPICS_SHARE_MIN = 0.1;
 
 export function storageProblems(
   { nodeId, storage }: MemberFacts,
@@ -49,12 +47,8 @@ export function storageProblems(
   return problems;
 }
 
-function spaceAdvice({ totalBytes, freeBytes, topics }: DiskStatus, isStandalone: boolean): string {
-  const usedBytes = totalBytes - freeBytes;
-  const topicBytes = topics.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  const remedy = `Shorten the retention of large or growing topics, ${isStandalone ? '' : 'move partitions, '}or give the node more space.`;
-  if (topicBytes >= TOPICS_SHARE_MIN * usedBytes) return remedy;
-  return `The listed topics take only ${bytesText(topicBytes)} of the ${bytesText(usedBytes)} in use, so look for other files on that disk first. ${remedy}`;
+function spaceAdvice(disk: DiskStatus, isStandalone: boolean): string {
+  return `${otherFilesHint(disk)}Shorten the retention of large or growing topics, ${isStandalone ? '' : 'move partitions, '}or give the node more space.`;
 }
 
 export function diskProblems({ nodeId, diskBytes, diskFreeBytes }: DiskFacts): Problem[] {

@@ -6,6 +6,7 @@ import {
   isRefusingRecords,
   type Logger,
   leadingTopics,
+  otherFilesHint,
   type Timer,
 } from '../base/index.ts';
 import type { Disk, DiskSize } from './disk/disk.ts';
@@ -239,7 +240,7 @@ export class DiskSpace {
     if (state === 'ok' || (!isNew && atMs - before.atMs < WARN_EVERY_MS)) return;
     this.#logged = { state, atMs };
     const status = this.status()!;
-    const advice = 'Shorten the retention of these topics, move partitions, or add space';
+    const advice = `${otherFilesHint(status)}Shorten the retention of these topics, move partitions, or add space`;
     const message =
       state === 'full' && this.#fullWalFolder !== undefined
         ? `the disk of the write-ahead log in ${this.#fullWalFolder} is full. Free some space there, or change wal.dir`
