@@ -9,12 +9,12 @@ import type { Resource } from './chart/api-server.ts';
 
 const MANAGED = { certManager: { secret: 'tls', adminSecret: 'admin' } };
 
-function render(values: object, kind: string): Resource {
+function render(values: object, kind: string, name = ''): Resource {
   const args = ['template', 'events', join(repositoryRoot, 'deploy/helm/chronik'), '--values', '-'];
   const input = JSON.stringify({ security: { secret: 'own' }, ...values });
   const text = execFileSync(join(cacheRoot, 'kubernetes/bin/helm'), args, { input, encoding: 'utf8', stdio: 'pipe' });
   const resources = parseAllDocuments(text, { version: '1.1' }).map((each) => each.toJS());
-  return resources.find((each) => each.kind === kind);
+  return resources.find((each) => each.kind === kind && each.metadata.name.endsWith(name));
 }
 
 const container = (values: object): Resource => render(values, 'StatefulSet').spec.template.spec.containers[0];
@@ -23,7 +23,8 @@ const variable = (values: object, wanted: string): string | undefined =>
 
 test('a setting overrides the default in every spelling, and two spellings must agree', () => {
   const inSync = (values: object) => variable(values, 'MIN_INSYNC_REPLICAS');
-  assert.deepEqual([inSync({}), inSync({ replicas: 1 })], ['2', '1']);
+  const defaultFor = (replicas: number) => render({ replicas }, 'ConfigMap', '-size').data['min.insync.replicas'];
+  assert.deepEqual([defaultFor(3), defaultFor(1)], ['2', '1']);
   for (const settings of [{ min_insync_replicas: 3 }, { min: { insync: { replicas: 3 } } }])
     assert.equal(inSync({ settings }), '3');
   assert.throws(
@@ -58,6 +59,12 @@ test('settings do not replace the security of the chart', () => {
     assert.throws(() => container(managed({ [name]: '' })), /cannot be set/);
 });
 
+test('the pods do not depend on the number of replicas', () => {
+  const pods = (replicas: number): Resource => render({ replicas }, 'StatefulSet').spec.template;
+  for (const replicas of [1, 4]) assert.deepEqual(pods(replicas), pods(3));
+  assert.throws(() => container({ removedNodes: [2] }), /removedNodes lists node 2/);
+});
+
 test('the job for users runs on the machines of the nodes', () => {
   const placement = { nodeSelector: { pool: 'kafka' }, tolerations: [{ key: 'kafka' }] };
   const { nodeSelector, tolerations } = render({ ...placement, security: { secret: 'own', users: 'apps' } }, 'Job').spec
@@ -87,6 +94,6 @@ test('further volumes are mounted in the nodes', () => {
 
 test('a pod is ready when its replicas are in sync, and outside clients reach it before', () => {
   assert.equal(container({}).readinessProbe.httpGet.path, '/health/ready?replicas');
-  const { spec } = render({ replicas: 1, external: { addresses: ['a.example:9094'] } }, 'Service');
+  const { spec } = render({ replicas: 1, external: { addresses: ['a.example:9094'] } }, 'Service', '-external');
   assert.deepEqual([spec.type, spec.publishNotReadyAddresses], ['LoadBalancer', true]);
 });

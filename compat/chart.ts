@@ -24,7 +24,8 @@ withImage(import.meta.filename, (work) => {
   let api: ApiServer;
   before(async () => {
     connectPods(NODES.length + 1);
-    const names = (release: string, id: number): string => `${release}-${id}.${release}-nodes.${NAMESPACE}.svc`;
+    const names = (release: string, id: number): string =>
+      `${release}-${id}.${NAMESPACE}.svc ${release}-${id}.${release}-nodes.${NAMESPACE}.svc`;
     const hosts = NODES.map(
       (id) =>
         `${podAddress(id)} ${names('events', id)} ${names('managed', id)} ${names('small', id)} out-${id}.example`,
@@ -65,7 +66,7 @@ withImage(import.meta.filename, (work) => {
   };
   /** The hook of the chart would wait for a kubelet, so it is run from here. */
   const setUsers = (release: string): void => {
-    const [job] = resourcesOf(api.run('helm', ['get', 'hooks', release]));
+    const job = resourcesOf(api.run('helm', ['get', 'hooks', release])).find(({ kind }) => kind === 'Job');
     api.apply(job, '--dry-run=server');
     new Pod(api, work, `${release}-users`, NODES.length, job.spec.template).run();
   };
@@ -143,6 +144,7 @@ withImage(import.meta.filename, (work) => {
     const first = running.use(pod.start());
     await first.started;
     admin(pod, 'produce kept', 'before\n');
+    assert.match(admin(pod, 'cluster status'), /small-0/);
     assert.equal(await first.stop(), 0);
     await running.use(pod.start()).started;
     helm('upgrade small', { replicas: 3 });
@@ -154,7 +156,7 @@ withImage(import.meta.filename, (work) => {
   test('fewer replicas are refused until their nodes are named as removed', () => {
     helm('install large', { replicas: 5 });
     assert.throws(() => helm('upgrade large', { replicas: 3, removedNodes: [3] }), /would stop node 4/);
-    helm('upgrade large', { replicas: 3, removedNodes: [3, 4] });
+    helm('upgrade large --no-hooks', { replicas: 3, removedNodes: [3, 4] });
     assert.equal(api.get('statefulset', 'large').spec.replicas, 3);
   });
 

@@ -1,26 +1,34 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { cacheRoot } from '../../test/support/system/paths.ts';
 
 export const NAMESPACE = 'kafka';
 export const API_PORT = 6443;
+export const SERVICE_NETWORK = '10.96.0.0/16';
 const START_MS = 120_000;
-const program = (name: string): string => join(cacheRoot, 'kubernetes', 'bin', name);
+export const program = (name: string): string => join(cacheRoot, 'kubernetes', 'bin', name);
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of Kubernetes are only looked into
 export type Resource = any;
 
-/** A real API server of Kubernetes with its etcd, in this process's network namespace. Nothing runs its pods. */
+/** A real API server of Kubernetes with its etcd, in this process's network namespace. It runs no pods by itself. */
 export class ApiServer {
   readonly #children: ChildProcess[] = [];
   readonly #environment: NodeJS.ProcessEnv;
+  /** Has the certificate, the keys and the logs. */
+  readonly folder: string;
+  /** Gives its user all rights. */
+  readonly kubeconfig: string;
 
   private constructor(folder: string) {
-    this.#environment = { PATH: process.env['PATH'], HOME: folder, KUBECONFIG: join(folder, 'config') };
+    this.folder = folder;
+    this.kubeconfig = join(folder, 'config');
+    this.#environment = { PATH: process.env['PATH'], HOME: folder, KUBECONFIG: this.kubeconfig };
   }
 
   static async start(folder: string, address: string): Promise<ApiServer> {
@@ -30,21 +38,16 @@ export class ApiServer {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     writeFileSync(at('accounts.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
     writeFileSync(at('tokens'), 'check,admin,1,system:masters\n');
-    const run = (name: string, flags: Record<string, string>): void => {
-      const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-      server.#children.push(
-        spawn(program(name), args, { stdio: ['ignore', 'ignore', openSync(at(`${name}.log`), 'w')] }),
-      );
-    };
-    run('etcd', { 'data-dir': at('etcd') });
-    run('kube-apiserver', {
+    server.launch(program('etcd'), { 'data-dir': at('etcd'), 'unsafe-no-fsync': 'true' });
+    server.launch(program('kube-apiserver'), {
       'etcd-servers': 'http://127.0.0.1:2379',
       'cert-dir': folder,
       'advertise-address': address,
       'secure-port': String(API_PORT),
       'token-auth-file': at('tokens'),
       'authorization-mode': 'RBAC',
-      'service-cluster-ip-range': '10.96.0.0/16',
+      'service-cluster-ip-range': SERVICE_NETWORK,
+      'kubelet-preferred-address-types': 'InternalIP',
       'service-account-issuer': 'https://kubernetes.default.svc',
       'service-account-key-file': at('accounts.key'),
       'service-account-signing-key-file': at('accounts.key'),
@@ -76,6 +79,20 @@ export class ApiServer {
     server.apply({ kind: 'ConfigMap', metadata: { name: 'kube-root-ca.crt' }, data });
     server.apply({ kind: 'ServiceAccount', metadata: { name: 'default' } });
     return server;
+  }
+
+  /** Starts a daemon that ends with this server. */
+  launch(path: string, flags: Readonly<Record<string, string>>): void {
+    const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+    const log = openSync(join(this.folder, `${basename(path)}.log`), 'w');
+    this.#children.push(spawn(path, args, { env: this.#environment, stdio: ['ignore', log, log] }));
+  }
+
+  /** Like `run`, for commands that wait while this process must go on. */
+  async runAside(name: string, args: readonly string[], input = ''): Promise<string> {
+    const running = promisify(execFile)(program(name), args, { env: this.#environment, maxBuffer: 1 << 26 });
+    running.child.stdin!.on('error', () => {}).end(input);
+    return (await running).stdout;
   }
 
   /** Runs helm or kubectl, and returns its output. Throws with its error output. */

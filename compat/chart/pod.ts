@@ -125,10 +125,21 @@ export class Pod {
       KUBERNETES_PORT: `tcp://${HOST_ADDRESS}:${API_PORT}`,
     };
     for (const { secretRef } of envFrom) Object.assign(environment, this.#api.secret(secretRef.name));
-    for (const { name, value = '', valueFrom: { fieldRef, secretKeyRef } = {} as Resource } of env) {
+    for (const { name, value = '', valueFrom: { fieldRef, secretKeyRef, configMapKeyRef } = {} as Resource } of env) {
       if (fieldRef !== undefined) environment[name] = fields[fieldRef.fieldPath]!;
       else if (secretKeyRef !== undefined) environment[name] = this.#api.secret(secretKeyRef.name)[secretKeyRef.key]!;
-      else
+      else if (configMapKeyRef !== undefined) {
+        const { name: map, key, optional = false } = configMapKeyRef;
+        const found = this.#api.run('kubectl', [
+          'get',
+          'configmap',
+          map,
+          '-o',
+          'json',
+          `--ignore-not-found=${optional}`,
+        ]);
+        if (found !== '') environment[name] = JSON.parse(found).data[key];
+      } else
         environment[name] = value.replaceAll(/\$\$|\$\((\w+)\)/g, (all: string, other?: string) =>
           other === undefined ? '$' : (environment[other] ?? all),
         );

@@ -1,6 +1,6 @@
-# Nodes of the cluster: three bear the loss of one, five of two. docs/kubernetes.md says how to remove nodes later.
+# Nodes of the cluster: three bear the loss of one, five of two.
 replicas: 3
-# Ids of nodes that `cluster remove-node` has removed. The chart refuses to stop others by lowering replicas.
+# To lower replicas, list the ids that fall away. The upgrade first moves their partitions to the other nodes.
 removedNodes: []
 
 image:
@@ -63,6 +63,10 @@ external:
   type: LoadBalancer
   # For each service; {host} stands for its host.
   annotations: {}
+
+# Gives each node a service, whose address stays when its pod is replaced. Without it, nodes and clients wait for DNS caches after a
+# restart. auto: unless the certificate is your own, which then needs the names <release>-<id>.<namespace>.svc.
+nodeServices: auto
 
 clusterDomain: cluster.local
 

@@ -15,6 +15,10 @@
 {{- $nodes := printf "*.%s.%s.svc" (include "chronik.nodes" .) .Release.Namespace -}}
 {{- $domain := .Values.clusterDomain -}}
 {{- $names := list "localhost" $name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service $domain) $nodes (printf "%s.%s" $nodes $domain) -}}
+{{- /* With room to grow, so that a new pod need not wait for a new certificate. */ -}}
+{{- if include "chronik.hasNodeServices" . -}}
+{{- range $id := until (max 9 .Values.replicas | int) }}{{ $names = append $names (printf "%s-%d.%s.svc" $name $id $.Release.Namespace) }}{{ end -}}
+{{- end -}}
 {{- $addresses := list "127.0.0.1" -}}
 {{- range .Values.external.addresses -}}
 {{- $host := regexReplaceAll ":[0-9]+$" . "" | trimAll "[]" -}}

@@ -30,14 +30,22 @@
 {{- get (include "chronik.givenSettings" . | fromJson) "cores" | default 1 -}}
 {{- end -}}
 
+{{/* The settings that depend on the number of replicas, as JSON. A node without peers creates a cluster only when it is told to. */}}
+{{- define "chronik.sizeSettings" -}}
+{{- dict
+  "cluster.peers" (include "chronik.peers" .)
+  "min.insync.replicas" (min 2 .Values.replicas | toString)
+  "bootstrap" (eq (int .Values.replicas) 1 | toString)
+  | toJson -}}
+{{- end -}}
+
 {{/* The variables for all settings of a node. */}}
 {{- define "chronik.settings" -}}
 {{- $settings := include "chronik.givenSettings" . | fromJson -}}
 {{- $own := dict
   "node.id" "$(POD_INDEX)"
   "cluster.enabled" "true"
-  "cluster.peers" (include "chronik.peers" .)
-  "advertised.addr" (printf "$(POD_NAME).%s.%s.svc" (include "chronik.nodes" .) .Release.Namespace)
+  "advertised.addr" (printf "$(POD_NAME).%s" (include "chronik.nodeDomain" .))
   "data.dir" "/data" -}}
 {{- if .Values.zones.enabled }}{{ $_ := set $own "broker.rack.file" "/pod/rack" }}{{ end -}}
 {{- if .Values.external.addresses -}}
@@ -50,15 +58,19 @@
 {{- if and (hasKey $security "super.users") (hasKey $settings "super.users") -}}
 {{- $_ := set $settings "super.users" (printf "%s;%s" (get $security "super.users") (get $settings "super.users") | trimSuffix ";") -}}
 {{- end -}}
-{{- range $name := concat (keys $own | sortAlpha) (list "kafka.port" "metrics.port" "search.port" "log.dirs" "log.dir") -}}
+{{- range $name := concat (keys $own | sortAlpha) (list "cluster.peers" "kafka.port" "metrics.port" "search.port" "log.dirs" "log.dir") -}}
 {{- $name = trimSuffix ".file" $name -}}
 {{- if or (hasKey $settings $name) (hasKey $settings (print $name ".file")) }}{{ fail (printf "settings.%s cannot be set: the chart does that" $name) }}{{ end -}}
 {{- end -}}
-{{- $defaults := dict "min.insync.replicas" (min 2 .Values.replicas) -}}
-{{- /* A node without peers creates a cluster only when it is told to. */ -}}
-{{- if eq (int .Values.replicas) 1 }}{{ $_ := set $defaults "bootstrap" "true" }}{{ end -}}
-{{- range $name, $value := merge $own $settings $security $defaults }}
+{{- $all := merge $own $settings $security -}}
+{{- range $name, $value := $all }}
 - name: CHRONIK_{{ $name | upper | replace "." "_" }}
   value: {{ quote $value }}
+{{- end }}
+{{- range $name, $_ := include "chronik.sizeSettings" . | fromJson }}
+{{- if not (hasKey $all $name) }}
+- name: CHRONIK_{{ $name | upper | replace "." "_" }}
+  {{- include "chronik.fromSize" (dict "root" $ "key" $name) | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end -}}

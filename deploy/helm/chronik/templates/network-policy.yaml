@@ -22,11 +22,11 @@ spec:
         - { port: {{ add 12092 (mul 10 $loop) }} }
         {{- end }}
     {{- end }}
-    {{- if and .Values.security.enabled .Values.security.users }}
+    # The jobs of the chart.
     - from:
         - podSelector:
-            matchLabels: { app.kubernetes.io/instance: {{ .Release.Name | quote }}, app.kubernetes.io/component: users }
-    {{- end }}
+            matchLabels: { app.kubernetes.io/instance: {{ .Release.Name | quote }} }
+            matchExpressions: [{ key: app.kubernetes.io/component, operator: In, values: [users, removal] }]
     {{- if .Values.external.addresses }}
     - ports:
         - { port: 9094 }

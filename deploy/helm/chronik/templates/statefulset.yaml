@@ -1,10 +1,13 @@
 {{- $name := include "chronik.name" . }}
 {{- $scheme := ternary "HTTPS" "HTTP" .Values.security.enabled }}
-{{- /* A stopped node stays a member, and its partitions may lose their majority. */}}
-{{- range $id := untilStep (int .Values.replicas) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int) 1 }}
-{{- if not (has (toString $id) (toStrings ($.Values.removedNodes | default list))) }}
-{{- fail (printf "replicas=%d would stop node %d. Run `/etc/chronik/bin/admin cluster remove-node %d` in a pod first, then add %d to removedNodes." (int $.Values.replicas) $id $id $id) }}
-{{- end }}
+{{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
+{{- if .Values.external.addresses }}
+{{- /* Changed addresses restart the pods; added and removed ones do not. */}}
+{{- $now := printf "%s," (join "," .Values.external.addresses) }}
+{{- $before := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-size") | dig "data" "external.addresses" "" | printf "%s," }}
+{{- $mark := include "chronik.running" . | fromJson | dig "spec" "template" "metadata" "annotations" "chronik.io/addresses" "" }}
+{{- $stays := and $mark (or (hasPrefix $before $now) (hasPrefix $now $before)) }}
+{{- $_ := set $annotations "chronik.io/addresses" (ternary $mark (sha256sum $now) (not (not $stays))) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -25,7 +28,7 @@ spec:
   template:
     metadata:
       labels: {{- include "chronik.labels" . | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+      {{- with $annotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
@@ -61,7 +64,7 @@ spec:
           env:
             {{- include "chronik.podIndex" . | nindent 12 }}
             - name: EXTERNAL_ADDRESSES
-              value: {{ join "," .Values.external.addresses | quote }}
+              {{- include "chronik.fromSize" (dict "root" . "key" "external.addresses") | nindent 14 }}
             {{- if .Values.zones.enabled }}
             - name: NODE_NAME
               valueFrom:
@@ -85,13 +88,16 @@ spec:
         - name: chronik
           image: {{ include "chronik.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [standalone]
+          args: [sh, /etc/chronik/bin/start, standalone]
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
             {{- include "chronik.podIndex" . | nindent 12 }}
+            - name: WANTED_REPLICAS
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-wanted, key: replicas, optional: true }
             {{- include "chronik.adminVariables" . | nindent 12 }}
             {{- include "chronik.settings" . | trim | nindent 12 }}
             {{- with .Values.env }}
@@ -118,8 +124,9 @@ spec:
           # The replicas of a restarted node catch up before an upgrade or a drain stops the next one.
           readinessProbe:
             httpGet: { path: "/health/ready?replicas", port: metrics, scheme: {{ $scheme }} }
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 5
+            failureThreshold: 7
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: {{- include "chronik.containerSecurity" . | nindent 12 }}
           volumeMounts:
