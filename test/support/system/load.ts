@@ -137,6 +137,15 @@ export class Load {
     return load;
   }
 
+  /** Starts an idempotent producer and a group's consumer of librdkafka, with its defaults. It verifies the result itself. */
+  static async numbers(options: Pick<LoadOptions, 'bootstrap' | 'topic' | 'partitions'>): Promise<Load> {
+    const folder = join(repositoryRoot, 'compat', 'clients', 'python');
+    const python = join(cacheRoot, 'venv', 'bin', 'python');
+    const load = new Load({ ...options, history: '' }, python, ['rdkafka_numbers.py', options.topic], folder);
+    await load.#ready;
+    return load;
+  }
+
   /**
    * Starts a franz-go load that writes to a topic in transactions and copies it in others. It verifies the result itself:
    * `failed` counts broken promises, `read` the copied records, and gaps are those between commits.
