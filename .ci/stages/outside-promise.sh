@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# What earlier releases promised still holds: their interfaces, programs written for them, and data folders that they wrote.
-# The programs for it stand beside the checkout, so that a change here cannot change them too.
+# A second check of what the releases have promised, by programs that a change here cannot change. A plain clone has none.
 set -euo pipefail
 promises=${RELEASE_PROMISES:-../shared/promise}
 python=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}/venv/bin/python
 if [ ! -d "$promises" ]; then
-  echo "$promises does not exist. Set RELEASE_PROMISES to the folder with the checks of earlier releases, or pass --without promise."
-  exit 1
+  echo "$promises does not exist, so only the stage promise checks the releases."
+  # A folder that was named must exist.
+  [ -z "${RELEASE_PROMISES:-}" ]
+  exit
 fi
 surface=$(node "$promises/surface/surface.mjs") || true
 echo "$surface"

@@ -1,0 +1,93 @@
+import { globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Setting } from '../../src/config/schema/setting.ts';
+import { exportedTypes } from './exported-types.ts';
+import { schemaLines } from './json-schema.ts';
+
+type Read = (file: string) => string;
+
+/** The lines of the interface that the files of a checkout declare. */
+export async function declaredInterface(checkout: string): Promise<string[]> {
+  const read: Read = (file) => readFileSync(join(checkout, file), 'utf8');
+  const load = (file: string) => import(join(checkout, file));
+  const { brokerSchema, topicSchema, groupSchema } = await load('src/config/schema/index.ts');
+  const actions: Record<string, { readonly fields: readonly string[] }> = (
+    await load('src/server/test-mode/actions.ts')
+  ).ACTIONS;
+  const chart = JSON.parse(read('deploy/helm/chronik/values.schema.json'));
+  return [
+    ...exportedTypes(checkout),
+    ...commands(read),
+    ...settings('broker', brokerSchema),
+    ...settings('topic', topicSchema),
+    ...settings('group', groupSchema),
+    ...Object.entries(actions).flatMap(([route, { fields }]) =>
+      ['', ...fields].map((field) => `test-mode ${route} ${field}`.trim()),
+    ),
+    // A test compares this page with the server.
+    ...[...read('docs/metrics.md').matchAll(/^\| `(chronik_\w+)[^|]*\| (\w+) /gm)].map(
+      ([, name, type]) => `metric ${name}: ${type}`,
+    ),
+    ...grpc(read),
+    ...schemaLines('helm ', chart, chart),
+    ...globSync('wrappers/**/*.{java,py}', { cwd: checkout }).flatMap((file) => [
+      ...wrapper(basename(file), read(file)),
+    ]),
+  ];
+}
+
+/** From the reference, which is generated from `--help`. */
+function* commands(read: Read): Iterable<string> {
+  for (const section of read('docs/command-reference.md')
+    .split(/^#{2,} /m)
+    .slice(1)) {
+    const command = `command ${section.slice(0, section.indexOf('\n'))}`;
+    yield command;
+    for (const [, flags, help] of section.matchAll(/^ {2}(-\S+(?: \S+)*)(.*(?:\n {4,}\S.*)*)/gm)) {
+      const names = flags!.match(/(?<=^| )--?[\w-]+/g)!;
+      const argument = /[<A-Z]/.test(flags!.replaceAll(/(?<=^| )--?[\w-]+/g, '')) ? ' VALUE' : '';
+      for (const name of names) yield `${command} ${name}${argument}`;
+      const text = help!.replaceAll(/\s+/g, ' ');
+      const choices = /choices: ((?:"[^"]*",? ?)+)/.exec(text)?.[1]?.match(/"[^"]*"/g) ?? [];
+      for (const choice of choices) yield `${command} ${names.at(-1)} ${choice}`;
+      // A default in words is part of the wording.
+      const value = /\(default:? ("[^"]*"|-?\d+)\)/.exec(text)?.[1];
+      if (value !== undefined) yield `${command} ${names.at(-1)} default ${value}`;
+    }
+  }
+}
+
+function* settings(kind: string, schema: ReadonlyMap<string, Setting>): Iterable<string> {
+  for (const { name, type, defaultValue, works, update, aliases = [], choices = [] } of schema.values()) {
+    const setting = `setting ${kind} ${name}`;
+    yield `${setting}: ${type}`;
+    if (works) yield `${setting} default ${JSON.stringify(defaultValue)}`;
+    if (update !== 'read-only') yield `${setting} is dynamic`;
+    for (const alias of aliases) yield `${setting} alias ${alias}`;
+    for (const choice of choices) yield `${setting} choice ${choice}`;
+  }
+}
+
+function* grpc(read: Read): Iterable<string> {
+  const proto = read('docs/chronik-admin.proto').replaceAll(/\/\/.*/g, '');
+  for (const [, name, body] of proto.matchAll(/^\w+ (\w+) \{(.*?)\}$/gms))
+    for (const member of body!.split(';').slice(0, -1)) yield `grpc ${name} ${member.trim().replaceAll(/\s+/g, ' ')}`;
+}
+
+/** Public classes and methods; for Python also the names of the parameters, which callers use. */
+function* wrapper(file: string, source: string): Iterable<string> {
+  if (file.endsWith('.py')) {
+    for (const [, name, parameters = ''] of source.matchAll(
+      /^ *(?:def|class) ([a-zA-Z]\w*|__init__)(?:\((.*?)\)(?: ->|:))?/gms,
+    )) {
+      yield `python ${file} ${name}`;
+      for (const [, parameter] of parameters.matchAll(/(\w+):/g)) yield `python ${file} ${name}(${parameter})`;
+    }
+  } else if (/^public /m.test(source)) {
+    for (const [, declaration] of source.matchAll(/^ *(public [^{;=]*|\S+ \w+\(\)(?= default ))/gm))
+      yield `java ${file} ${declaration!
+        .trim()
+        .replaceAll(/\s+/g, ' ')
+        .replaceAll(/ \w+(?=[,)])/g, '')}`;
+  }
+}
