@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes keycloak iceberg actionlint)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg actionlint)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -28,7 +28,7 @@ as_root() {
 }
 
 debian() {
-  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 nftables util-linux e2fsprogs buildah curl spin gnupg) missing=() package
+  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 iptables nftables util-linux e2fsprogs buildah curl spin gnupg) missing=() package
   for package in "${packages[@]}"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
@@ -81,6 +81,29 @@ kubernetes() {
   rm -rf "$cache/kubernetes"
   micromamba create --yes --quiet --prefix "$cache/kubernetes" --channel conda-forge "${packages[@]}"
   done_with kubernetes "${packages[*]}"
+}
+
+# What runs the pods of that API server. Debian's packages are only unpacked, since installing them would start services.
+kubelet() {
+  need micromamba 'install it from conda-forge'
+  local packages=(kubernetes-node=1.34 coredns) debs=(containerd runc containernetworking-plugins) target=$cache/kubelet file
+  fresh kubelet "${packages[*]} ${debs[*]}" && return 0
+  rm -rf "$target"
+  micromamba create --yes --quiet --prefix "$target" --channel conda-forge "${packages[@]}"
+  cd "$target"
+  apt-get download -o APT::Sandbox::User=root "${debs[@]}" || { as_root apt-get update && apt-get download -o APT::Sandbox::User=root "${debs[@]}"; }
+  for file in *.deb; do dpkg-deb -x "$file" . && rm "$file"; done
+  done_with kubelet "${packages[*]} ${debs[*]}"
+}
+
+# Wine, QEMU or a root with musl.
+platform() { # name
+  local stamp
+  stamp=$(digest "$here/platforms/setup.sh")
+  fresh "$1" "$stamp" && return 0
+  rm -rf "${cache:?}/$1"
+  bash "$here/platforms/setup.sh" "$1" "$cache/$1"
+  done_with "$1" "$stamp"
 }
 
 # A real OpenID provider.
@@ -212,13 +235,14 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | keycloak | iceberg | actionlint) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | actionlint) "$1" ;;
+    windows | arm64 | musl) platform "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
     embedded-kafka) embedded_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes keycloak iceberg actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 

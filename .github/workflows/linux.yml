@@ -39,8 +39,8 @@ jobs:
           ALL: ${{ inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
           git config --global --add safe.directory "$PWD"
-          # The checks of earlier releases are not in this repository.
-          options=(--without promise)
+          # The kubelet of that stage needs cgroups v1, which these runners do not have.
+          options=(--without kubernetes)
           if [[ $ALL == true ]]; then
             # The seed changes every night, also if the commit does not.
             options+=(--all --seed "$((GITHUB_RUN_NUMBER * 10000))")

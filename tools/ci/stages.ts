@@ -81,7 +81,7 @@ export const STAGES: readonly Stage[] = [
     commands: ['npm run --silent model'],
   },
   { name: 'manual', when: 'always', seconds: 60, needs: ['debian'], commands: ['node compat/manual.ts'] },
-  { name: 'promise', when: 'always', seconds: 330, needs: ['python'], commands: ['bash .ci/stages/promise.sh'] },
+  { name: 'promise', when: 'always', seconds: 200, needs: ['debian'], commands: ['node compat/promise.ts'] },
   {
     name: 'clients',
     when: 'always',
@@ -301,6 +301,20 @@ export const STAGES: readonly Stage[] = [
     commands: ['bash .ci/stages/image.sh'],
   },
   {
+    name: 'kubernetes',
+    when: ['deploy/helm/', 'compat/kubernetes'],
+    seconds: 700,
+    needs: ['debian', 'python', 'kubernetes', 'kubelet'],
+    commands: ['node compat/kubernetes.ts'],
+  },
+  ...Object.entries({ windows: 200, arm64: 600, musl: 100 }).map(([name, seconds]) => ({
+    name,
+    when: ['bin/', 'package', 'wrappers/', 'tools/release', 'src/base/file-', 'compat/platforms'],
+    seconds,
+    needs: ['debian', name],
+    commands: [`bash compat/platforms.sh ${name}`],
+  })),
+  {
     name: 'workflows',
     when: ['.github/'],
     seconds: 5,
@@ -364,6 +378,13 @@ export const STAGES: readonly Stage[] = [
         'rm -r $COVERAGE',
       ].join(' && '),
     ],
+  },
+  {
+    name: 'outside-promise',
+    when: 'all',
+    seconds: 330,
+    needs: ['python'],
+    commands: ['bash .ci/stages/outside-promise.sh'],
   },
   {
     name: 'older-upgrades',
