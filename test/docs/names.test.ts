@@ -11,6 +11,7 @@ import { clientMetricsSchema, groupSchema, topicSchema } from '../../src/config/
 import { missing, type Page, ROOT, wordsOf } from './pages.ts';
 
 const SCRIPTS = ['{tools,bench,compat,sim}/**/*.{ts,mjs,sh}'];
+const CHECKS = ['bin/*', '.ci/stages/*', '.github/workflows/*'];
 const DEPLOYMENTS = ['deploy/Dockerfile', 'deploy/**/*.{yaml,tpl}'];
 const program = await createProgram(['help']);
 
@@ -36,6 +37,7 @@ const FOREIGN = new Set([
   'errors.deadletterqueue.context.headers.enable',
   'response.http.headers.config',
   'glibc.malloc.hugetlb',
+  '--additional',
   '--optimize-for-size',
   'KAFKA_SSL_KEY_CREDENTIALS',
   'KAFKA_ZOOKEEPER_CONNECT',
@@ -67,7 +69,7 @@ test('every setting that a page names exists', () => {
     ].filter(
       (name) =>
         !NO_SETTING.test(name) &&
-        !/\.(tsx?|[cm]?js|json|md|pem|crt|svc|properties|kcat|toml|yaml|sh|proto)$/.test(name),
+        !/\.(tsx?|[cm]?js|json|md|pem|crt|svc|properties|kcat|toml|ya?ml|sh|proto|txt)$/.test(name),
     );
   const exists = (name: string, { path }: Page): boolean =>
     isSetting(name) || strings.has(name) || FOREIGN.has(name) || (path === 'docs/kubernetes.md' && isChartValue(name));
@@ -143,7 +145,7 @@ test('every flag that a page names by itself, or with a script of the repository
 test('every environment variable that a page names is read', () => {
   const VARIABLE = /\b[A-Z][A-Z\d]*(_[A-Z][A-Z\d]*)+\b/g;
   // Error codes and constants are spelled like variables, and are checked with them.
-  const known = wordsOf(VARIABLE, '{src,test}/**/*.ts', ...SCRIPTS, 'bin/*', '.ci/stages/*', ...DEPLOYMENTS);
+  const known = wordsOf(VARIABLE, '{src,test}/**/*.ts', ...SCRIPTS, ...CHECKS, ...DEPLOYMENTS);
   const ours = wordsOf(VARIABLE, 'src/**/*.ts', ...SCRIPTS, ...DEPLOYMENTS);
   const named = ({ spans, commands }: Page): string[] =>
     [...spans, ...commands].flatMap((line) => line.match(VARIABLE) ?? []);

@@ -23,7 +23,7 @@ test('a change of the links runs their stages', () => {
 
 test('if everything has changed, each run fits its budget, names the rest, and every stage gets its turn', () => {
   const turns = new Set<Stage>();
-  for (let seed = 0; seed < 30; seed++) {
+  for (let seed = 0; seed < 60; seed++) {
     const { required, optional, deferred } = planFor(STAGES, undefined, seed);
     assert.ok(durationOf([...required, ...optional]) <= BUDGET_SECONDS);
     assert.deepEqual(new Set([...optional, ...deferred]), new Set(wide));

@@ -303,11 +303,11 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'kubernetes',
     when: ['deploy/helm/', 'compat/kubernetes'],
-    seconds: 700,
+    seconds: 450,
     needs: ['debian', 'python', 'kubernetes', 'kubelet'],
     commands: ['node compat/kubernetes.ts'],
   },
-  ...Object.entries({ windows: 200, arm64: 600, musl: 100 }).map(([name, seconds]) => ({
+  ...Object.entries({ windows: 200, arm64: 400, musl: 100 }).map(([name, seconds]) => ({
     name,
     when: ['bin/', 'package', 'wrappers/', 'tools/release', 'src/base/file-', 'compat/platforms'],
     seconds,
