@@ -7,6 +7,7 @@ import { NAMES, ROOT, VERSION } from '../../tools/release/project.ts';
 // Tools and readers need these names in their own files.
 const REPEATED = {
   'package.json': [`"name": "${NAMES.npm}"`, `"url": "git+${NAMES.repository}.git"`],
+  'README.md': [`git clone ${NAMES.repository} `],
   'deploy/helm/chronik/Chart.yaml': [
     `home: ${NAMES.repository}\n`,
     `\nversion: ${VERSION}\n`,
