@@ -20,8 +20,8 @@ export function renderConfigReference(): string {
     const working = settings.filter((setting) => setting.works);
     if (working.length > 0) parts.push(`## ${title}\n\n${brokerTable(working)}`);
   }
-  parts.push(`## Topics\n\nSet with the topic, at its creation or later (\`chronik topic alter\`, \`kafka-configs --alter\`). What is not
-set comes from the server's setting in the last column.\n\n${topicTable()}`);
+  parts.push(`## Topics\n\nSet these when you create a topic, or later (\`chronik topic alter\`, \`kafka-configs --alter\`). The server's setting
+in the last column gives the default.\n\n${topicTable()}`);
   const groups = [...groupSchema.values()].filter((setting) => setting.works);
   parts.push(
     `## Groups\n\nSet for one group (\`kafka-configs --entity-type groups\`), within the server's bounds.\n\n${plainTable(groups)}`,
@@ -32,7 +32,7 @@ Set for one subscription (\`kafka-client-metrics\`, \`chronik config set client-
 metrics. Without a subscription they send none.
 
 ${plainTable([...clientMetricsSchema.values()])}`);
-  parts.push(withoutMeaning());
+  parts.push(withoutMeaning(), chronikStreamVariables());
   return `${parts.join('\n\n')}\n`;
 }
 
@@ -58,7 +58,7 @@ An empty environment variable counts as not set. Quotes around its value, which 
 part of the value. With _FILE after its name, a variable names a file with the value, such as a secret of Kubernetes:
 \`CHRONIK_SSL_KEY_PASSWORD_FILE=/run/secrets/key\`. IPv6 addresses can have brackets: \`::1\`, \`[::1]:9092\`. Numbers have no units, as in Kafka.
 
-Settings that Apache Kafka has too have its names. Those marked *live* can be changed while the server runs
+Settings that also exist in Apache Kafka have the same names. Those marked *live* can be changed while the server runs
 (\`kafka-configs --entity-type brokers\`), for all nodes or for one. If a default differs from Kafka's, the table shows both and the
 text says why.
 
@@ -73,24 +73,6 @@ peers = ["a:9092:9093", "b:9092:9093", "c:9092:9093"]   # ids are 1, 2, 3; other
 \`\`\`
 
 Peers can also be tables, \`[[peers]]\`, with \`id\`, \`host\`, \`kafka_port\` and \`raft_port\`.
-
-## Variables of the Rust server
-
-These variables of Chronik Stream's Rust server work as aliases, as do those for its [object store](object-store.md). The setting's own
-variable wins. Variables for features that this server does not have are refused by name.
-
-| variable | effect |
-| --- | --- |
-| \`CHRONIK_ADVERTISE\` | \`advertised.addr\` |
-| \`CHRONIK_UNIFIED_API_PORT\`, also with _NODE_ and the node's id | \`search.port\` |
-| \`RUST_LOG\` | \`log.level\`; levels for single targets are ignored |
-| \`CHRONIK_CLUSTER_PEERS\` as host:kafka:wal:raft | \`cluster.peers\` and \`cluster.enabled\`; the wal port is not used |
-| \`CHRONIK_FETCH_FROM_FOLLOWERS\`, \`CHRONIK_FETCH_FOLLOWER_MAX_WAIT_MS\` | \`allow.follower.reads\`, \`follower.read.max.wait.ms\` |
-| \`CHRONIK_WAL_ROTATION_SIZE\` | \`log.segment.bytes\`; KB, MB and GB are allowed |
-| \`CHRONIK_TLS_CERT\`, \`CHRONIK_TLS_KEY\`, \`CHRONIK_TLS_CA_CERT\`, \`CHRONIK_TLS_REQUIRE_CLIENT_CERT\` | TLS on the Kafka port |
-| \`CHRONIK_SASL_USERS\` | users for PLAIN. Unlike there, every client must then log in, and there are no default users |
-| \`CHRONIK_ACL_ENABLED\`, \`CHRONIK_ACL_SUPER_USERS\` | \`authorizer.class.name\`, \`super.users\`. Unlike there, ACLs are enforced |
-| \`CHRONIK_ACL_ALLOW_IF_NO_ACL\` | \`allow.everyone.if.no.acl.found\`; the default is false here |
 
 ## Kafka's server.properties
 
@@ -107,6 +89,26 @@ its name ends in \`.properties\`, or if it has no other extension and looks like
 | \`config.providers\` | Rejected, as are references to a provider in values. Write the value itself, or use a \`CHRONIK_\` variable. |
 | names that Chronik does not know | Ignored with a warning, as by Kafka. |
 | \`log.dirs\` | The data folder. Chronik cannot read the data of Apache Kafka and rejects its folder: use an empty one. |`;
+}
+
+function chronikStreamVariables(): string {
+  return `## Variables of Chronik Stream
+
+Chronik Stream is another broker, written in Rust. Its variables work as aliases, also those for its [object store](object-store.md).
+A setting's own variable takes precedence. Variables for features that this server does not have are refused by name.
+
+| variable | effect |
+| --- | --- |
+| \`CHRONIK_ADVERTISE\` | \`advertised.addr\` |
+| \`CHRONIK_UNIFIED_API_PORT\`, also with _NODE_ and the node's id | \`search.port\` |
+| \`RUST_LOG\` | \`log.level\`; levels for single targets are ignored |
+| \`CHRONIK_CLUSTER_PEERS\` as host:kafka:wal:raft | \`cluster.peers\` and \`cluster.enabled\`; the wal port is not used |
+| \`CHRONIK_FETCH_FROM_FOLLOWERS\`, \`CHRONIK_FETCH_FOLLOWER_MAX_WAIT_MS\` | \`allow.follower.reads\`, \`follower.read.max.wait.ms\` |
+| \`CHRONIK_WAL_ROTATION_SIZE\` | \`log.segment.bytes\`; KB, MB and GB are allowed |
+| \`CHRONIK_TLS_CERT\`, \`CHRONIK_TLS_KEY\`, \`CHRONIK_TLS_CA_CERT\`, \`CHRONIK_TLS_REQUIRE_CLIENT_CERT\` | TLS on the Kafka port |
+| \`CHRONIK_SASL_USERS\` | users for PLAIN. Unlike there, every client must then log in, and there are no default users |
+| \`CHRONIK_ACL_ENABLED\`, \`CHRONIK_ACL_SUPER_USERS\` | \`authorizer.class.name\`, \`super.users\`. Unlike there, ACLs are enforced |
+| \`CHRONIK_ACL_ALLOW_IF_NO_ACL\` | \`allow.everyone.if.no.acl.found\`; the default is false here |`;
 }
 
 function cell(text: string): string {
@@ -175,8 +177,8 @@ function withoutMeaning(): string {
   );
   return `## Accepted without a meaning
 
-So that files and tools made for Kafka work as they are, these settings are accepted and shown; the server logs a line that
-names them when they are set.
+These settings have no effect. They are accepted so that files and tools for Kafka work unchanged, and the server logs
+those that you have set.
 
 ${sections.join('\n\n')}`;
 }

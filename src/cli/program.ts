@@ -78,10 +78,10 @@ Examples:
   chronik link create move --from old-kafka:9092 --topics 'shop.*'
   chronik bench --acks all --seconds 5
 
-Which cluster: the first of --bootstrap, --context, CHRONIK_BOOTSTRAP_SERVERS or CHRONIK_CLI_NODES, CHRONIK_CONTEXT,
-CHRONIK_CLUSTER_PEERS, the context in use (chronik context use), and localhost says it, for all commands.
+Commands connect to the first of these that is set: --bootstrap, --context, CHRONIK_BOOTSTRAP_SERVERS or
+CHRONIK_CLI_NODES, CHRONIK_CONTEXT, CHRONIK_CLUSTER_PEERS, the current context (chronik context use). The default is localhost.
 
-Exit codes: 0 done, 1 the broker, the cluster or the system refused, 2 the command line makes no sense, 130 interrupted.`;
+Exit codes: 0 success, 1 the command failed, 2 invalid arguments, 130 interrupted.`;
 
 export async function createProgram(args: readonly string[]): Promise<Command> {
   const { stdout, stderr, recordInput, recordOutput } = terminal();
@@ -101,8 +101,11 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
         .env('CHRONIK_BOOTSTRAP_SERVERS'),
     )
     .addOption(outputOption(args))
-    .option('--context <name>', 'a cluster that has a name: see chronik context')
-    .option('--command-config <file>', 'how to encrypt and log in, as Kafka’s tools take it; or CHRONIK_COMMAND_CONFIG')
+    .option('--context <name>', 'use a saved cluster: see chronik context')
+    .option(
+      '--command-config <file>',
+      'TLS and SASL settings, in the format of Kafka’s tools; or CHRONIK_COMMAND_CONFIG',
+    )
     .showHelpAfterError('(add --help for what is possible)')
     .addHelpText('after', HELP);
   addBootstrapAliases(program);

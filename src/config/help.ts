@@ -27,8 +27,8 @@ Usage: chronik-server [FLAGS] [COMMAND]
 
 Commands
 ${table([
-  ['standalone', 'Run one server by itself (this is what no command means)'],
-  ['start', 'Run what the configuration file says: chronik-server start --config cluster.toml'],
+  ['standalone', 'Run a single server (the default)'],
+  ['start', 'Run a server as its configuration file defines it: chronik-server start --config cluster.toml'],
   ['raft-cluster', 'Run one member of a cluster whose peers are named by flags'],
   ['test', 'Run a throwaway server for tests; test --help explains --nodes and --topics'],
   ['help [settings]', 'Show this text, or all settings'],
@@ -39,7 +39,7 @@ Flags
 ${flagTable(MAIN_FLAGS)}
 ${table([
   ['--set NAME=VALUE', 'Any setting by its name, Kafka\u2019s too; may be repeated (also --override)'],
-  ['--check[=json]', 'Start and change nothing: show who can connect to each port, and all warnings'],
+  ['--check[=json]', 'Show who can connect to each port, and all warnings, without starting the server'],
   ['-h, --help', 'Show this text'],
   ['-v, --version', 'Show the version'],
 ])}
@@ -47,7 +47,10 @@ ${table([
 Flags of a cluster
 ${flagTable(CLUSTER_FLAGS)}
 ${table([
-  ['--recover', 'If a majority is lost for good: show what continuing with this stopped node loses, and how to do it'],
+  [
+    '--recover',
+    'After the permanent loss of a majority: show how this stopped node can continue, and which records are lost',
+  ],
   ['--survivor FOLDER', 'With --recover: the data folder of another stopped node that continues; may be repeated'],
 ])}
 

@@ -38,7 +38,7 @@ export function normalValue(setting: Setting, text: string): string {
 export function describeAllowed(setting: Setting): string {
   if (setting.type === 'boolean') return 'true or false';
   if (setting.type === 'list') {
-    return setting.choices === undefined ? 'a list divided by commas' : `a list of ${setting.choices.join(', ')}`;
+    return setting.choices === undefined ? 'a comma-separated list' : `a list of ${setting.choices.join(', ')}`;
   }
   if (setting.choices !== undefined) return `one of ${setting.choices.join(', ')}`;
   const noun = setting.type === 'double' ? 'a number' : isNumeric(setting) ? 'a whole number' : 'text';

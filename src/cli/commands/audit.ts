@@ -28,7 +28,7 @@ interface AuditOptions extends GlobalOptions {
 export function addAuditCommand(program: Command): void {
   program
     .command('audit [words...]')
-    .description('who changed what, the newest first')
+    .description('show who changed what, the newest change first')
     .addOption(new Option('--kind <kind>', 'only changes of this kind').choices(AUDIT_KINDS))
     .option('--since <time>', 'only changes from this time on: an ISO date, or an age such as 15m, 2h, 7d')
     .option('--limit <count>', 'how many entries to show', wholeNumber(1, LIMIT_MAX), LIMIT_DEFAULT)

@@ -58,8 +58,8 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
     )
     .option('-g, --group <name>', 'as a member of this consumer group, committing what was shown')
     .option('-n, --max <count>', 'end after this many records', wholeNumber(1))
-    .option('-f, --follow', 'go on as records come')
-    .option('--filter <regex>', 'only records whose key or value matches this JavaScript expression')
+    .option('-f, --follow', 'keep waiting for new records')
+    .option('--filter <regex>', 'only records whose key or value matches this regular expression')
     .option(
       '--format <format>',
       String.raw`value, full (with partition, offset, time, key, headers), json (an object a line), binary, or a template such as '%k %v\n'`,
@@ -69,7 +69,7 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
     .option('-e, --encoding <name>', 'of keys and values: binary (as they are), hex or base64', 'binary')
     .option('-D, --delimiter <character>', 'with --format value: what ends a record', delimiter, '\n')
     .option('-K, --key-separator <text>', 'with --format value: show the key and this before it', separator)
-    .option('--null <text>', 'what a key or value that is null is shown as')
+    .option('--null <text>', 'text to show for a null key or value')
     .option('-d, --decode', 'show Avro, Protobuf, JSON Schema, CBOR, MessagePack and keys that are integers as JSON')
     .option(
       '--value-format <format>',

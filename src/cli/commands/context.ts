@@ -22,7 +22,7 @@ import { terminal } from '../output/terminal.ts';
 export function addContextCommands(program: Command): void {
   const context = program
     .command('context')
-    .description('clusters under names of your own, for --context')
+    .description('save clusters under names, for --context')
     .addHelpText(
       'after',
       `

@@ -38,7 +38,7 @@ export function addIcebergCommands(program: Command): void {
     iceberg
       .command(usage)
       .description(description)
-      .option('--url <address>', 'where the console is, if not at the address that the brokers name');
+      .option('--url <address>', 'URL of the console, if not the one that the brokers advertise');
   add('status [table]', 'lag and errors of the tables, and the URL of the catalog').action(
     (name: string | undefined, _: unknown, command: Command) => status(name, command.optsWithGlobals()),
   );

@@ -61,7 +61,7 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
     .option('-D, --delimiter <character>', 'what ends a line', delimiter, '\n')
     .option(
       '-K, --key-separator <text>',
-      String.raw`what stands before its first occurrence in a line is the key; \t is a tab`,
+      String.raw`split each line into key and value at the first occurrence of this text; \t is a tab`,
       separator,
     )
     .option('--null <text>', 'a key or value that is this text is null')

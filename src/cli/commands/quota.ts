@@ -7,7 +7,7 @@ import { UsageError } from '../failure.ts';
 import { note, printRecords, report } from '../output/output.ts';
 
 const HELP = `
-Quotas hold for each broker: producer_byte_rate and consumer_byte_rate (bytes per second), request_percentage (time of the
+Quotas apply to each broker: producer_byte_rate and consumer_byte_rate (bytes per second), request_percentage (time of the
 processor), controller_mutation_rate (partitions created or deleted per second), and for addresses connection_creation_rate. The
 most specific one counts: that of a user with a client id, of the user, of the client id.
 

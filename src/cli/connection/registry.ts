@@ -10,10 +10,7 @@ const ANSWER_MS_MAX = 60_000;
 export type { RegistryOptions };
 
 export function registryOption(): Option {
-  return new Option(
-    '--schema-registry <url>',
-    'where the schema registry is, if not at the address that the brokers name',
-  );
+  return new Option('--schema-registry <url>', 'URL of the schema registry, if not the one that the brokers advertise');
 }
 
 /** An error response from the registry. */

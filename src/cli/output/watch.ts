@@ -18,11 +18,12 @@ const REDRAW = '\u001b[H\u001b[2J';
 /** Adds `--watch` to a command that shows something. */
 export function watchable(command: Command): Command {
   return command
-    .option('-w, --watch', 'show it again and again, until Ctrl-C')
+    .option('-w, --watch', 'refresh the output until Ctrl-C')
     .addOption(
-      new Option('--interval <seconds>', `with --watch: how often; ${SECONDS_DEFAULT} if not given`).argParser(
-        parseSeconds,
-      ),
+      new Option(
+        '--interval <seconds>',
+        `with --watch: seconds between refreshes; ${SECONDS_DEFAULT} if not given`,
+      ).argParser(parseSeconds),
     );
 }
 

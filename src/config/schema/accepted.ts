@@ -94,7 +94,7 @@ num.recovery.threads.per.data.dir int 2 H C 1..
 `,
   ),
   ...accepted(
-    'Every acknowledged record is on disk; see wal.sync.enable.',
+    'The write-ahead log makes records durable; see wal.sync.enable and write.caching.',
     `
 log.flush.offset.checkpoint.interval.ms int 60000 H - 0..
 log.flush.start.offset.checkpoint.interval.ms int 60000 H - 0..

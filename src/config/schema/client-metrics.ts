@@ -2,7 +2,7 @@ import { int, list, type Setting } from './setting.ts';
 
 /** Kafka's settings of a subscription to the metrics of clients (KIP-714). */
 export const clientMetricsSettings: readonly Setting[] = [
-  list('metrics', '', 'The metrics that clients send, by the beginnings of their names; * means all.'),
+  list('metrics', '', 'Name prefixes of the metrics that clients send; * means all.'),
   int('interval.ms', 300_000, 'Interval at which clients send their metrics.', { min: 100, max: 3_600_000 }),
   list(
     'match',

@@ -15,7 +15,7 @@ export const connectSettings: readonly Setting[] = [
   string(
     'connect.ssl.truststore.location',
     null,
-    'PEM file with the authorities that sign the certificates of the workers. Default: those that Node.js trusts.',
+    'PEM file with the CA certificates that are trusted for the workers. Default: those that Node.js trusts.',
     { placeholder: 'FILE' },
   ),
   string(

@@ -62,7 +62,7 @@ export const consoleLoginSettings: readonly Setting[] = [
   string(
     'console.oidc.truststore.location',
     null,
-    'A PEM file with the authorities that are trusted for the provider. If not set: the public ones.',
+    'PEM file with the CA certificates that are trusted for the provider. Default: those that Node.js trusts.',
     { placeholder: 'FILE' },
   ),
 ];

@@ -49,6 +49,8 @@ export const brokerSections: readonly { readonly title: string; readonly setting
 /** Sorts by name, the order in which DescribeConfigs returns settings. */
 function byName(settings: readonly Setting[]): ReadonlyMap<string, Setting> {
   const sorted = [...settings].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const repeated = sorted.find(({ name }, at) => name === sorted[at + 1]?.name);
+  if (repeated !== undefined) throw new Error(`the setting ${repeated.name} is defined twice`);
   return new Map(sorted.map((setting) => [setting.name, setting]));
 }
 

@@ -68,7 +68,7 @@ export const networkSettings: readonly Setting[] = [
   int(
     'connection.login.max',
     10_000,
-    'Connections on which nobody has logged in yet. Above it, the address that has most of them loses its oldest.',
+    'Maximum number of connections that have not logged in yet. Above it, the oldest one from the address with the most is closed.',
     { min: 1 },
   ),
   int('max.connections.per.ip', INT_MAX, 'Maximum number of connections from one address; further ones are closed.', {
@@ -125,7 +125,7 @@ export const networkSettings: readonly Setting[] = [
   int(
     'telemetry.max.bytes',
     1_048_576,
-    'Maximum size of the metrics that a client sends at once (KIP-714), as they are compressed.',
+    'Maximum compressed size of the metrics that a client sends at once (KIP-714).',
     { min: 1, importance: 'low' },
   ),
   int('max.incremental.fetch.session.cache.slots', 1000, 'Maximum number of fetch sessions (KIP-227).', {

@@ -11,7 +11,7 @@ export const objectStoreSettings: readonly Setting[] = [
   string(
     'object.store.url',
     null,
-    'Bucket or folder for tiered topics and for what restores a lost cluster: s3://bucket/prefix, file:///folder or a path. The same on all nodes.',
+    'Bucket or folder for tiered topics and disaster recovery: s3://bucket/prefix, file:///folder or a path. The same on all nodes.',
     { importance: 'high', placeholder: 'URL' },
   ),
   string('s3.endpoint', null, 'Address of an S3 store that is not Amazon’s, as in https://minio.example:9000.', {
@@ -36,7 +36,7 @@ export const objectStoreSettings: readonly Setting[] = [
   string(
     's3.checksum',
     'auto',
-    'Checksum that the store compares with what it receives: crc32, md5 for stores that know only that, or none. auto: crc32, except for Google, whose own checksum is compared afterwards.',
+    'Checksum with which the store verifies uploads: crc32, md5 for stores without CRC32, or none. auto: crc32, except for Google, whose own checksum is compared afterwards.',
     { choices: ['auto', 'crc32', 'md5', 'none'], importance: 'low' },
   ),
 ];

@@ -31,7 +31,7 @@ export const remoteReadSettings: readonly Setting[] = [
   long(
     'remote.list.offsets.request.timeout.ms',
     30_000,
-    'How long a search for a timestamp may take in the object store, if the client does not say so itself.',
+    'How long a search for a timestamp may take in the object store, unless the request has a timeout.',
     { ...changing, min: 1 },
   ),
   long(

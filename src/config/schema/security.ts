@@ -41,7 +41,7 @@ export const securitySettings: readonly Setting[] = [
   boolean(
     'allow.everyone.if.no.acl.found',
     false,
-    'Whether everyone may use resources that no ACL is about, if there is an authorizer.',
+    'With an authorizer: whether everyone may use a resource that no ACL matches.',
   ),
   string(
     'listener.security.protocol.map',
@@ -51,7 +51,7 @@ export const securitySettings: readonly Setting[] = [
   boolean(
     'raft.ssl.optional',
     false,
-    'While nodes change over to encrypted connections between each other: they also accept and reach those without.',
+    'Also allow unencrypted connections between nodes, while a cluster switches to TLS node by node.',
     { importance: 'low' },
   ),
   list(
@@ -75,13 +75,13 @@ export const securitySettings: readonly Setting[] = [
   boolean(
     'sasl.oauthbearer.allow.unverified.audience',
     true,
-    'Whether the server starts without an expected audience, and warns. Release 0.2 did.',
+    'Start with a warning, instead of refusing to start, if no audience is expected. True by default, so that existing configurations keep working.',
     { kafkaDefault: 'false', importance: 'low' },
   ),
   boolean(
     'sasl.oauthbearer.allow.unverified.issuer',
     true,
-    'Whether the server starts without an expected issuer, and warns. Release 0.2 did.',
+    'Start with a warning, instead of refusing to start, if no issuer is expected. True by default, so that existing configurations keep working.',
     { kafkaDefault: 'false', importance: 'low' },
   ),
   string('sasl.oauthbearer.sub.claim.name', 'sub', 'The claim of a token that names the user.', { importance: 'low' }),
@@ -128,10 +128,10 @@ export const securitySettings: readonly Setting[] = [
   int(
     'connection.failed.authentication.delay.ms',
     100,
-    'How long a client waits for the answer after a failed login, which slows down those who try passwords.',
+    'How long a client waits for the answer after a failed login, which slows down password guessing.',
     { min: 0, importance: 'low' },
   ),
-  int('sasl.server.max.receive.size', 524_288, 'Largest request before the login, bytes.', { min: 64 }),
+  int('sasl.server.max.receive.size', 524_288, 'Maximum size in bytes of a request before the login.', { min: 64 }),
   string(
     'ssl.client.auth',
     'none',
@@ -169,14 +169,10 @@ export const securitySettings: readonly Setting[] = [
   string(
     'ssl.truststore.location',
     null,
-    'File with the authorities that issue the certificates of clients, in PEM, PKCS#12 or JKS.',
+    'File with the CA certificates that are trusted for client certificates, in PEM, PKCS#12 or JKS.',
   ),
   password('ssl.truststore.password', null, 'Password of the trust store.'),
-  password(
-    'ssl.truststore.certificates',
-    null,
-    'The certificates of authorities themselves, in PEM, instead of a file.',
-  ),
+  password('ssl.truststore.certificates', null, 'The trusted CA certificates in PEM, instead of a file.'),
   string(
     'ssl.principal.mapping.rules',
     'DEFAULT',

@@ -64,7 +64,7 @@ export const serverSettings: readonly Setting[] = [
   password(
     'metrics.token',
     null,
-    'What Prometheus must send for /metrics (authorization.credentials in its configuration). If not set: nothing.',
+    'Bearer token that /metrics requires (authorization.credentials in Prometheus). If not set, none is needed.',
   ),
   int(
     'search.port',

@@ -68,13 +68,13 @@ export const topicSettings: readonly Setting[] = [
   long(
     'local.retention.bytes',
     -2,
-    'Size above which segments of a partition that the object store has are removed from the nodes; -2: as retention.bytes.',
+    'Size of a partition on a node above which uploaded segments are removed from its disk; -2: as retention.bytes.',
     { min: -2 },
   ),
   long(
     'local.retention.ms',
     -2,
-    'Age at which segments that the object store has are removed from the nodes; -2: as retention.ms.',
+    'Age at which uploaded segments are removed from the disks of the nodes; -2: as retention.ms.',
     { min: -2 },
   ),
   long('max.compaction.lag.ms', LONG_MAX, 'Records become eligible for compaction at this age at the latest.', {
@@ -120,7 +120,7 @@ export const topicSettings: readonly Setting[] = [
   long(
     'remote.copy.interval.ms',
     -1,
-    'How long records may wait until they are copied to the object store, which limits what the loss of all nodes costs; -1: until their segment is closed.',
+    'Maximum time until records are copied to the object store, which limits the records that are lost with all nodes; -1: until their segment is closed.',
     { min: -1, check: checkInterval },
   ),
   long(
@@ -140,7 +140,7 @@ export const topicSettings: readonly Setting[] = [
   boolean(
     'remote.log.copy.disable',
     false,
-    'Whether the object store keeps what it has of the topic, and gets nothing more.',
+    'Stop uploading the topic. Its segments in the object store stay readable.',
   ),
   boolean(
     'remote.log.delete.on.disable',

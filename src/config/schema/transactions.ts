@@ -9,7 +9,7 @@ export const transactionSettings: readonly Setting[] = [
   int(
     'transaction.abort.timed.out.transaction.cleanup.interval.ms',
     10_000,
-    'Interval at which transactions are aborted that are open for longer than their timeout.',
+    'Interval at which timed-out transactions are aborted.',
     { min: 1, importance: 'low' },
   ),
   int(
@@ -21,13 +21,13 @@ export const transactionSettings: readonly Setting[] = [
   int(
     'transaction.remove.expired.transaction.cleanup.interval.ms',
     3_600_000,
-    'Interval at which transactional ids are removed that have expired.',
+    'Interval at which expired transactional ids are removed.',
     { min: 1, importance: 'low' },
   ),
   int(
     'add.partitions.to.txn.retry.backoff.max.ms',
     100,
-    'How long a write of a transaction waits for a coordinator that is moving or still ends the previous transaction; then the client has to retry.',
+    'How long a transactional write waits while its coordinator moves or completes the previous transaction. After that, the client has to retry.',
     { min: 0, importance: 'high' },
   ),
   int('add.partitions.to.txn.retry.backoff.ms', 20, 'Pause between attempts while such a write waits.', {
@@ -52,14 +52,4 @@ export const transactionSettings: readonly Setting[] = [
     'Segment size of __transaction_state. Small, so that the topic is compacted soon.',
     { min: 1, importance: 'high' },
   ),
-  int(
-    'add.partitions.to.txn.retry.backoff.max.ms',
-    100,
-    'How long a write of a transaction waits for a coordinator that is moving or still ends the previous transaction; then the client has to retry.',
-    { min: 0, importance: 'high' },
-  ),
-  int('add.partitions.to.txn.retry.backoff.ms', 20, 'Pause between attempts while such a write waits.', {
-    min: 1,
-    importance: 'high',
-  }),
 ];

@@ -6,7 +6,7 @@ export const webSettings: readonly Setting[] = [
   string(
     'console.changes',
     'local',
-    'From where the console may change anything: local (the machine of the server), all, or none. With none, the schema registry’s API is read-only too.',
+    'Which browsers may make changes in the console: local (on the machine of the server), all, or none. With none, the schema registry’s API is read-only too.',
     { choices: ['local', 'all', 'none'] },
   ),
   list(
@@ -16,9 +16,14 @@ export const webSettings: readonly Setting[] = [
   ),
   consoleUrlSetting,
   ...consoleLoginSettings,
-  boolean('default.searchable', false, 'Whether topics that do not say otherwise have a full-text index.', {
-    update: 'cluster-wide',
-  }),
+  boolean(
+    'default.searchable',
+    false,
+    'Default of the topic setting searchable, which gives a topic a full-text index.',
+    {
+      update: 'cluster-wide',
+    },
+  ),
   boolean('schema.registry.enabled', true, 'Whether there is a schema registry.'),
   int('schema.registry.port', null, 'A second port for the schema registry, such as 8081. It is also on search.port.', {
     min: 0,
@@ -28,7 +33,7 @@ export const webSettings: readonly Setting[] = [
   string(
     'schema.compatibility.level',
     'BACKWARD',
-    'Compatibility level of subjects for which none is set over HTTP, neither for them nor for all.',
+    'Default compatibility level. A global level or a subject’s level that is set over HTTP overrides it.',
     {
       choices: ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE'],
       aliases: ['schema.registry.compatibility'],
@@ -42,10 +47,10 @@ export const webSettings: readonly Setting[] = [
   boolean(
     'schema.registry.auth.enabled',
     false,
-    'Whether the schema registry asks for a user and password (HTTP Basic). Without TLS, they can be read on the way.',
+    'Whether the schema registry asks for a user and password (HTTP Basic). Without TLS, they are sent unencrypted.',
   ),
   password('schema.registry.users', null, 'Users of the schema registry as name:password, separated by commas.'),
-  int('query.timeout.secs', 30, 'How long a SQL query may take if it does not say so itself.', { min: 1, max: 86_400 }),
+  int('query.timeout.secs', 30, 'Default time limit of a SQL query.', { min: 1, max: 86_400 }),
   int('sql.queries.max', 2, 'SQL queries that run at the same time, each in a process of its own. Others wait.', {
     min: 1,
     max: 64,
@@ -59,9 +64,14 @@ export const webSettings: readonly Setting[] = [
       max: 19,
     },
   ),
-  long('sql.memory.bytes', 512 * 1024 * 1024, 'Memory for the data of one SQL query. It writes to disk what is more.', {
-    min: 64 * 1024 * 1024,
-  }),
+  long(
+    'sql.memory.bytes',
+    512 * 1024 * 1024,
+    'Memory for the data of one SQL query. Beyond it, the query spills to disk.',
+    {
+      min: 64 * 1024 * 1024,
+    },
+  ),
   long('sql.spill.bytes', 4 * 1024 ** 3, 'Disk space for one SQL query, in the folder for temporary files.', {
     min: 0,
   }),

@@ -53,7 +53,7 @@ interface AclOptions extends GlobalOptions {
 
 /** `chronik acl …` */
 export function addAclCommands(program: Command): void {
-  const acl = program.command('acl').description('what users may do').addHelpText('after', HELP);
+  const acl = program.command('acl').description('access control lists: what users may do').addHelpText('after', HELP);
   withFilters(acl.command('list'))
     .description('ACLs, all of them or those that match the options')
     .action((_: unknown, command: Command) => showAcls(command.optsWithGlobals()));
@@ -88,13 +88,13 @@ function withPresets(command: Command): Command {
 function withFilters(command: Command): Command {
   return withResources(command)
     .option('--host <address>', 'IP address of the client, or a network such as 10.0.0.0/8; default: all')
-    .option('--prefixed', 'the names are beginnings of names');
+    .option('--prefixed', 'treat the names as prefixes');
 }
 
 function withResources(command: Command): Command {
   return command
     .option('--principal <user>', 'User:NAME, or User:* for everyone')
-    .addOption(new Option('--operation <name...>', 'what it is about').choices(Object.keys(AclOperation)))
+    .addOption(new Option('--operation <name...>', 'the operations').choices(Object.keys(AclOperation)))
     .option('--topic <name...>', 'topics; * for all')
     .option('--group <name...>', 'groups of consumers; * for all')
     .option('--transactional-id <id...>', 'transactional ids; * for all')

@@ -44,7 +44,7 @@ export function addBackupCommands(program: Command): void {
     .command('backup')
     .argument('[topic...]', 'topics to copy')
     .description('copy topics to a folder or bucket: records, offsets, transactions, settings')
-    .option('--to <folder>', 'where the backup is, or is to be')
+    .option('--to <folder>', 'location of the backup, new or existing')
     .option('--all', 'all topics but internal ones')
     .option('-g, --groups <list>', 'the committed offsets of these groups too, separated by commas', names)
     .option('--parallel <count>', 'partitions at a time; each takes about 40 MB of memory', parallel, PARALLEL)
@@ -78,7 +78,7 @@ ${PLACES}`,
   backup
     .command('list')
     .description('show the topics of a backup, also earlier ones of the same name')
-    .requiredOption('--from <folder>', 'where the backup is')
+    .requiredOption('--from <folder>', 'location of the backup')
     .option(...INSTANCE_ROLE)
     .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
 }
@@ -86,7 +86,7 @@ ${PLACES}`,
 /** Adds the options of commands that read a backup. */
 export function source(command: Command): Command {
   return command
-    .requiredOption('--from <folder>', 'where the backup is')
+    .requiredOption('--from <folder>', 'location of the backup')
     .option('--parallel <count>', 'partitions at a time', parallel, PARALLEL)
     .option(...INSTANCE_ROLE);
 }

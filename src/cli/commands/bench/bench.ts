@@ -14,11 +14,11 @@ const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const HELP = `
-What it does to the cluster: it makes a topic (chronik-bench-…), writes to it as fast as the brokers take it, reads everything back and
-deletes the topic, also after Ctrl-C. In these seconds others get less of the brokers, and their disks hold some GB more. A topic that
+The benchmark creates a topic (chronik-bench-…), writes to it as fast as the brokers take it, reads everything back and
+deletes the topic, also after Ctrl-C. Meanwhile, other clients get less throughput, and the brokers’ disks hold some GB more. A topic that
 --topic names must exist, and stays, with the records.
 
-The figures are those of the brokers, the network and this one client together: where the client is what is busy, brokers can do more.
+The figures include the network and this client: if the client is the bottleneck, the brokers can do more.
 Latency is from sending a batch to its acknowledgement. At full speed batches wait for each other; look at it with a steady --rate.
 
 Examples:
@@ -38,7 +38,7 @@ export function addBenchCommand(program: Command): void {
     new Option(flags, text).argParser(wholeNumber(1)).conflicts('topic');
   program
     .command('bench')
-    .description('measure what the cluster does from here: writes records to a topic of its own, and reads them back')
+    .description('measure throughput and latency: write records to a temporary topic, and read them back')
     .option(
       '-s, --seconds <seconds>',
       `write for this long (default: ${DEFAULT_SECONDS}, or as --records says)`,

@@ -25,7 +25,7 @@ Examples:
   chronik cluster remove-node 4
   chronik cluster restore --from s3://production --dry-run
 
-Ctrl-C ends the watching: what was begun goes on in the cluster.`;
+Ctrl-C only stops the waiting: the change continues in the cluster.`;
 
 /** `chronik cluster …` */
 export function addClusterCommands(program: Command): void {
@@ -35,21 +35,21 @@ export function addClusterCommands(program: Command): void {
 
   cluster
     .command('info')
-    .description('cluster id, brokers, controller, and what they hold; from any broker by the Kafka protocol')
+    .description('show the cluster id, the controller and the brokers with their partitions; also works with Kafka')
     .action((_: unknown, command: Command) => showCluster(command.optsWithGlobals()));
 
   watchable(onNodes(cluster.command('status')))
-    .description('members, their state and lag, and partitions that are not as they should be')
-    .option('--check', 'exit with 1 when something is not as it should be')
+    .description('show the members with their state and lag, and unhealthy partitions')
+    .option('--check', 'exit with 1 if the cluster is not healthy')
     .action((_: unknown, command: Command) => showStatus(command.optsWithGlobals()));
 
   onNodes(cluster.command('add-node').argument('<id>', 'id of the node', nodeId))
-    .description('wait until a node that was started with this cluster\u2019s peers takes part')
+    .description('wait until a node that was started with this cluster\u2019s peers has joined')
     .option('--timeout <seconds>', 'give up after this long', wholeNumber(1), 60)
     .action((id: number, _: unknown, command: Command) => addNode(id, command.optsWithGlobals()));
 
   onNodes(cluster.command('remove-node').argument('<id>', 'id of the node', nodeId))
-    .description('move everything away from a node, then forget it')
+    .description('move all partitions off a node, and remove it from the cluster')
     .option('--cancel', 'let a node stay whose removal is under way')
     .action((id: number, _: unknown, command: Command) => removeNode(id, command.optsWithGlobals()));
 
@@ -63,7 +63,7 @@ export function addClusterCommands(program: Command): void {
     .argument('<topic>', 'name of the topic')
     .argument('<partition>', 'number of the partition', wholeNumber(0))
     .description('hand the leadership of a partition to another of its replicas')
-    .requiredOption('--to <id>', 'the node that is to lead', nodeId)
+    .requiredOption('--to <id>', 'the new leader', nodeId)
     .option('--timeout <seconds>', 'give up after this long', wholeNumber(1), 10)
     .action((topic: string, partition: number, _: unknown, command: Command) =>
       transferLeader(topic, partition, command.optsWithGlobals()),
@@ -72,7 +72,7 @@ export function addClusterCommands(program: Command): void {
   onNodes(cluster.command('reassign <topic:partition=nodes...>'))
     .description('set the replicas of partitions, the preferred leader first; also another replication factor')
     .option('--cancel', 'stop moves that are under way; then without =nodes')
-    .option('--no-wait', 'do not wait until the replicas are in their places')
+    .option('--no-wait', 'do not wait until the moves are complete')
     .action((words: string[], _: unknown, command: Command) => reassign(words, command.optsWithGlobals()));
 
   onNodes(cluster.command('restart-partition'))
@@ -96,7 +96,7 @@ export function addClusterCommands(program: Command): void {
     .action((_: unknown, command: Command) => finalize(command.optsWithGlobals()));
 
   onNodes(cluster.command('restore'))
-    .description('restore a lost cluster, from its object store, as this new and empty one')
+    .description('restore a lost cluster from its object store into this new, empty cluster')
     .option('--from <url>', 's3://bucket/prefix or file:///folder; else the object store of this cluster')
     .option('--cluster <id>', 'the lost cluster, if the store has several')
     .option('--dry-run', 'only show what would be restored and what is lost')

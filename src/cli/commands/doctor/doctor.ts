@@ -9,7 +9,7 @@ const SIGNS = { bad: 'PROBLEM', warn: 'WARNING' };
 
 const HELP = `
 Checks nodes, partitions, disks, links, tables and groups, as the console's overview does. Needs Describe on the cluster.
-Exits with 1 if there is a finding; a check that cannot run is one.
+Exits with 1 if there is a finding. A check that cannot run counts as a finding.
 
 The archive has no secrets and no records, but it names hosts, topics and groups: look at it before you share it.`;
 

@@ -21,7 +21,7 @@ export function addShareGroupCommands(program: Command): void {
     .addHelpText(
       'after',
       `
-START is the first offset that is not finished, LAG how many records from there on are not.
+START is the first unfinished offset. LAG is the number of unfinished records.
 
 Examples:
   chronik share-group describe jobs --watch

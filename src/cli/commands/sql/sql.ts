@@ -17,7 +17,7 @@ A topic is a table. It has a column for each field of its values, and _partition
 dots or dashes are written in double quotes, or with _ instead. The cluster is in chronik.topics, .partitions, .groups, .lag, .members,
 .nodes and .settings.
 
-Without a query, and on a terminal, it asks for one after the other. --output json has an object in each line.
+Without a query, on a terminal, it starts an interactive prompt. --output json has an object in each line.
 
 Examples:
   chronik sql "select * from orders where total > 100 order by _timestamp desc limit 10"
@@ -32,7 +32,7 @@ export function addSqlCommand(
   output: Writable = process.stdout,
 ): void {
   watchable(program.command('sql [query]'))
-    .description('ask questions about records and the cluster in SQL')
+    .description('query records and the cluster with SQL')
     .option('-f, --file <path>', 'read the query from a file; - is standard input')
     .addOption(
       new Option(
@@ -46,7 +46,7 @@ export function addSqlCommand(
         'how long it may take; query.timeout.secs of the server if not given',
       ).argParser(wholeNumber(1, 86_400)),
     )
-    .option('--url <address>', 'where the console is, if not at the address that the brokers name')
+    .option('--url <address>', 'URL of the console, if not the one that the brokers advertise')
     .addHelpText('after', HELP)
     .action(async (query: string | undefined, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<SqlOptions>();

@@ -49,7 +49,12 @@ Example:
     .command('find-hanging')
     .description('open transactions in partitions that no coordinator will end')
     .option('-t, --topic <topic>', 'only in this topic')
-    .option('--older-than <age>', 'without a write for this long', age, age(HANGING_AFTER_DEFAULT))
+    .option(
+      '--older-than <age>',
+      'only those without a write for this long, such as 2h; 15m if not given',
+      age,
+      age(HANGING_AFTER_DEFAULT),
+    )
     .action((_: unknown, command: Command) => findHanging(command.optsWithGlobals()));
 
   transaction
