@@ -21,13 +21,13 @@ export function isTransactional({ buffers }: LogRead): boolean {
 export function readBatches({ buffers }: LogRead, aborted: readonly AbortedTransaction[]): PlacedBatch[] {
   const batches: PlacedBatch[] = [];
   const starting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
-  const producers = new Set<number>();
+  const producers = new Set<number | bigint>();
   for (const buffer of buffers) {
     for (const at of iterateBatches(buffer)) {
       const last = batchHeader.lastOffset(buffer, at);
       while (starting.length > 0 && starting[0]!.firstOffset <= last) producers.add(starting.shift()!.producerId);
       const isMarker = batchHeader.isControl(buffer, at);
-      const producerId = producers.size === 0 ? -1 : batchHeader.producerId(buffer, at);
+      const producerId = producers.size === 0 ? -1 : batchHeader.exactProducerId(buffer, at);
       const isAborted = producers.has(producerId) && batchHeader.isTransactional(buffer, at);
       // A producer has one transaction at a time, so this marker ends the aborted one.
       if (isMarker) producers.delete(producerId);

@@ -1,5 +1,5 @@
 import { batchHeader, type ScannedRecord, type ScanPace, scanRecords } from '../../protocol/index.ts';
-import type { Offset, TimestampMs } from '../types.ts';
+import type { Offset, ProducerId, TimestampMs } from '../types.ts';
 import { RebuiltBatch } from './rebuilt-batch.ts';
 
 /**
@@ -20,7 +20,7 @@ export interface CompactionRules {
    * Whether the producer's batch at `offset` belongs to an aborted transaction that is reported to readers, or ends
    * one.
    */
-  isAborted(producerId: number, offset: Offset): boolean;
+  isAborted(producerId: ProducerId, offset: Offset): boolean;
   /**
    * The log begins with records that the pass cannot remove, because only an object store has them. Any tombstone may
    * delete one of them, and any marker may end their transaction, so all of these stay.
@@ -45,7 +45,7 @@ export interface CompactedBatch {
 export class BatchCompactor {
   readonly #rules: CompactionRules;
   /** Producers with kept records of a transaction whose marker has not been reached yet. */
-  readonly #withRecords = new Set<number>();
+  readonly #withRecords = new Set<ProducerId>();
 
   constructor(rules: CompactionRules) {
     this.#rules = rules;
@@ -58,7 +58,7 @@ export class BatchCompactor {
   async compact(batch: Buffer): Promise<CompactedBatch | undefined> {
     const baseOffset = batchHeader.baseOffset(batch, 0);
     if (baseOffset >= this.#rules.endOffset) return asIs(batch);
-    const producerId = batchHeader.producerId(batch, 0);
+    const producerId = batchHeader.exactProducerId(batch, 0);
     if (batchHeader.isControl(batch, 0)) return this.#compactMarker(batch, producerId);
     const isTransactional = batchHeader.isTransactional(batch, 0);
     if (isTransactional && this.#rules.isAborted(producerId, baseOffset)) return undefined;
@@ -67,7 +67,7 @@ export class BatchCompactor {
     return compacted;
   }
 
-  async #compactMarker(batch: Buffer, producerId: number): Promise<CompactedBatch | undefined> {
+  async #compactMarker(batch: Buffer, producerId: ProducerId): Promise<CompactedBatch | undefined> {
     // Only markers of transactions can be removed, not other control batches.
     if (!batchHeader.isTransactional(batch, 0) || this.#withRecords.delete(producerId)) return asIs(batch);
     if (this.#rules.beginsInStore) return asIs(batch);

@@ -201,7 +201,7 @@ export class Compactor {
       if (fullAt !== undefined || batchHeader.lastOffset(batch, 0) < cleanOffset) return undefined;
       if (batchHeader.isControl(batch, 0)) return undefined;
       const isTransactional = batchHeader.isTransactional(batch, 0);
-      const [producerId, baseOffset] = [batchHeader.producerId(batch, 0), batchHeader.baseOffset(batch, 0)];
+      const [producerId, baseOffset] = [batchHeader.exactProducerId(batch, 0), batchHeader.baseOffset(batch, 0)];
       if (isTransactional && transactions.isAborted(producerId, baseOffset)) return undefined;
       return scanRecords(batch, 0, options, ({ bytes, keyFrom, keyTo, offset }) => {
         if (keyFrom === -1 || offset < cleanOffset || fullAt !== undefined) return;
