@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
-import { type Disk, LogError, type LogManager } from '../../src/log/index.ts';
+import { type Disk, DiskError, LogError, type LogManager } from '../../src/log/index.ts';
 import { PIN_IDLE_MS_MAX } from '../../src/log/segment/pins.ts';
+import { SEGMENT_SUFFIXES } from '../../src/log/segment/segment.ts';
 import { checkReceivedSegment } from '../../src/log/segment/segment-check.ts';
 import type { SegmentWrite } from '../../src/log/segment-owner.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
@@ -183,4 +184,23 @@ test('retention removes deleted segments even if it cannot write the next log st
   t.mock.method(log.owner, 'raiseStart', () => Promise.reject(new LogError('disk-full', 'no room')));
   await manager.runPeriodicTasks();
   assert.equal(log.segmentCount, 2);
+});
+
+test('a segment stays readable whichever of its renames finds no room', async () => {
+  for (const suffix of SEGMENT_SUFFIXES) {
+    const fixture = new Fixture();
+    const mounted = fixture.disk.mount();
+    const rename = async (from: string, to: string): Promise<void> => {
+      if (from.endsWith('.cleaned') && to.endsWith(suffix)) throw new DiskError('ENOSPC', 'no room for the name');
+      await mounted.rename(from, to);
+    };
+    await fixture.open(overridden(mounted, { rename }));
+    const batches = await fixture.fill();
+    const { owner } = fixture.log;
+    await assert.rejects(owner.repair(owner.view()[1]!.id, fixture.writes(batches[1]!)), { code: 'ENOSPC' });
+    assert.deepEqual(await readAll(fixture.log), batches);
+    await fixture.manager.checkpoint();
+    fixture.disk.crash();
+    assert.deepEqual(await readAll((await fixture.open()).log), batches);
+  }
 });

@@ -15,18 +15,23 @@ export async function finishSwaps(disk: Disk, files: FileCache, { folder, all }:
   const waiting = all.filter((segment) => segment.swapNumber !== 0);
   if (waiting.length === 0) return;
   const names = new Set(await disk.list(folder));
-  for (const segment of waiting) {
-    for (const suffix of SEGMENT_SUFFIXES) {
-      const from = segment.filePath(suffix);
-      if (!names.has(from.split('/').at(-1)!)) continue;
-      const to = segment.finalPath(suffix);
-      await disk.rename(from, to);
-      await files.forget(from);
-      await files.forget(to);
+  try {
+    for (const segment of waiting) {
+      // The `.log` file last: after a failure it must be where the segment expects it. Indexes can be built again.
+      for (const suffix of SEGMENT_SUFFIXES.toReversed()) {
+        const from = segment.filePath(suffix);
+        if (!names.has(from.split('/').at(-1)!)) continue;
+        const to = segment.finalPath(suffix);
+        await disk.rename(from, to);
+        await files.forget(from);
+        await files.forget(to);
+      }
+      segment.swapNumber = 0;
     }
-    segment.swapNumber = 0;
+  } finally {
+    // The next checkpoint relies on the new names.
+    await disk.syncFolder(folder);
   }
-  await disk.syncFolder(folder);
 }
 
 /**
