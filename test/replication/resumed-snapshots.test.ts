@@ -130,3 +130,28 @@ test('the files of an interrupted snapshot go when another write finds no room',
   void logs.runPeriodicTasks();
   await cluster.until(() => keptFiles(cluster).length === 0, 1_000, 'the files to go');
 });
+
+test('two followers that fail in turns at a damaged segment get a new snapshot after its repair', async () => {
+  const replication = { moveBytesPerSecondMax: 19_200 };
+  const nodes = [1, 2, 3, 4, 5];
+  const cluster = new TestCluster(8, {
+    nodes,
+    replicas: [1, 2, 3],
+    settings: SEGMENTS,
+    tailBytesMax: 1 << 14,
+    replication,
+  });
+  await cluster.until(() => cluster.leader() === 1);
+  for (let at = 0; at < VALUES.length; at += 4) await cluster.append(VALUES.slice(at, at + 4));
+  void cluster.partition(1)!.deleteRecordsBefore(START);
+  await cluster.until(() => cluster.log(1).logStartOffset === START);
+  void cluster.nodes.get(1)!.logs.runPeriodicTasks();
+  await cluster.until(() => cluster.log(1).firstIndex > 5);
+  const disk = cluster.world.disk(1);
+  const segments = disk.paths().filter((path) => path.endsWith('.log'));
+  disk.rot(segments.at(-3)!, 5_000);
+  cluster.setTarget(nodes);
+  for (const node of [4, 5]) cluster.join(node);
+  await assertCopied(cluster);
+  assert.equal(cluster.partition(5)!.status.highWatermark, VALUES.length);
+});

@@ -205,24 +205,37 @@ export class SnapshotOffers {
     const piece =
       segment === -1
         ? content.manifest.subarray(position, position + length)
-        : await content.read(segment, position, length);
+        : await content.read(segment, position, length).catch((error: unknown) => this.#withdraw(offer, error));
     if (digest !== undefined && digest === digestOf(piece)) return Buffer.alloc(0);
     this.#options.metrics.snapshotBytesSent += length;
     return piece;
   }
 
+  /**
+   * A piece that could not be read stays so, even if its segment is repaired. Followers that fail in turns would keep
+   * the offer for good.
+   */
+  #withdraw(offer: Offer, error: unknown): never {
+    if (this.#offers.get(offer.group) === offer) {
+      this.#pause(offer.group);
+      this.forget(offer.group);
+    }
+    throw error;
+  }
+
+  #pause(group: SnapshotGroup): void {
+    const forMs = Math.min(PAUSE_MS.max, 2 * (this.#pauses.get(group)?.forMs ?? 0) || PAUSE_MS.first);
+    this.#pauses.set(group, { forMs, untilMs: this.#options.clock.monotonicMs() + forMs });
+  }
+
   #done(from: NodeId, id: number, succeeded: boolean): void {
-    const { catchUps, clock } = this.#options;
     const offer = [...this.#offers.values()].find((each) => each.id === id);
     if (offer === undefined || !offer.readers.delete(from)) return;
     const { group, content, readers } = offer;
     if (succeeded) {
       this.#pauses.delete(group);
-      catchUps.begin(group, from, content.index);
-    } else {
-      const forMs = Math.min(PAUSE_MS.max, 2 * (this.#pauses.get(group)?.forMs ?? 0) || PAUSE_MS.first);
-      this.#pauses.set(group, { forMs, untilMs: clock.monotonicMs() + forMs });
-    }
+      this.#options.catchUps.begin(group, from, content.index);
+    } else this.#pause(group);
     if (readers.size === 0) this.forget(group);
     group.reportSnapshot(from, succeeded);
   }
