@@ -17,7 +17,8 @@ export interface SegmentCopy {
   /** Maximum timestamp of the whole segment, even if only a part is copied; -1 if no record has a timestamp. */
   readonly maxTimestamp: TimestampMs;
   readonly maxTimestampOffset: Offset;
-  readonly createdMs: TimestampMs;
+  /** No record was added after this time. */
+  readonly writtenMs: TimestampMs;
   /** Aborted transactions that overlap the segment. */
   readonly abortedTransactions: readonly AbortedRange[];
   /** The rest of it, from the batch with `offset` on. Errors: LogError. */
@@ -38,4 +39,4 @@ export interface LogExtent {
 }
 
 /** The fields that decide whether a segment is uploaded or deleted. */
-export type ClosedSegment = Pick<SegmentCopy, 'baseOffset' | 'nextOffset' | 'sizeBytes' | 'maxTimestamp' | 'createdMs'>;
+export type ClosedSegment = Pick<SegmentCopy, 'baseOffset' | 'nextOffset' | 'sizeBytes' | 'maxTimestamp' | 'writtenMs'>;

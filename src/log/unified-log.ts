@@ -57,7 +57,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   constructor(context: LogContext, image: LogImage, settings: LogSettings, folder: string) {
     const tail = new MemoryTail(context.budget, flushedEnd(image));
     const state = new DerivedState(image, context.producerLimit);
-    this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes);
+    this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes, context.clock);
     this.#context = context;
     this.entryLog = new EntryLog(context, image, tail, state, this);
     this.owner = new SegmentOwner(context, this.entryLog, this.segments);

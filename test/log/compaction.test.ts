@@ -693,3 +693,33 @@ test('a read that finds only a gap before the last stable offset returns an empt
   assert.deepEqual(await readCommitted(5), [[5, 99, 0]], 'from memory');
   await fixture.manager.close();
 });
+
+test('compaction removes the aborted records of a producer whose id is beyond 2^53', async () => {
+  const fixture = await new Fixture().open();
+  const { writer, log } = fixture;
+  const transactional = { attributes: 0x10, producerId: 2n ** 60n + 1n, producerEpoch: 0, baseSequence: 0 };
+  await fixture.put('a', 'committed');
+  await writer.appendBatch(batch({ ...transactional, baseOffset: 1, keys: ['a'], values: ['aborted'] }));
+  await writer.appendBatch(marker({ ...transactional, baseOffset: 2 }, false));
+  await log.closeSegment();
+  await fixture.turn();
+  assert.equal(lastOf(await fixture.records()).get('a'), 'committed');
+});
+
+test('min.compaction.lag.ms counts from the last write if records have no timestamps', async () => {
+  const fixture = await new Fixture({ minCompactionLagMs: 60_000 }).open();
+  const put = async (): Promise<void> => {
+    await fixture.writer.append({ keys: ['a'], timestamps: [-1] });
+    (await fixture.log.copySegments(0, true)).release();
+  };
+  await put();
+  fixture.clock.nowMs += 70_000;
+  await put();
+  await put();
+  await fixture.log.closeSegment();
+  await fixture.turn();
+  assert.equal((await fixture.records()).length, 3);
+  fixture.clock.nowMs += 70_000;
+  await fixture.turn();
+  assert.equal((await fixture.records()).length, 1);
+});

@@ -263,3 +263,28 @@ test('a slow round removes only what had expired when it asked for the settings'
   assert.equal(writer.log.logStartOffset, 50);
   await manager.close();
 });
+
+for (const between of ['nothing', 'a restart', 'a compaction'] as const) {
+  test(`records without timestamps expire by the last write to their segment, with ${between} in between`, async () => {
+    const [disk, clock] = [newDisk(), new ManualClock()];
+    const settings = { retentionMs: 60_000, cleanupCompact: between === 'a compaction' };
+    let { manager, writer } = await filled(disk, clock, settings);
+    await writer.append({ keys: ['old'], timestamps: [-1] });
+    if (between === 'a compaction') await writer.log.closeSegment();
+    else (await writer.log.copySegments(0, true)).release();
+    clock.nowMs += 50_000;
+    await writer.append({ keys: ['new'], timestamps: [-1] });
+    await writer.log.closeSegment();
+    await manager.runPeriodicTasks();
+    if (between === 'a restart') {
+      await manager.close();
+      ({ manager, writer } = await filled(disk, clock, settings));
+    }
+    clock.nowMs += 20_000;
+    await manager.runPeriodicTasks();
+    assert.equal(writer.log.logStartOffset, 0);
+    clock.nowMs += 41_000;
+    await manager.runPeriodicTasks();
+    assert.equal(writer.log.logStartOffset, 2);
+  });
+}

@@ -59,7 +59,15 @@ class Source implements FlushableLog {
     const budget = new TailBudget(1 << 20, newLogMetrics(), new ManualClock());
     const tail = new MemoryTail(budget, { index: 0, term: 0, nextOffset: 0 });
     const state = new DerivedState(image, new ProducerLimit());
-    this.segments = new SegmentSet('orders-0', image, { ...DEFAULT_LOG_SETTINGS, ...settings }, tail, state, BLOCK);
+    this.segments = new SegmentSet(
+      'orders-0',
+      image,
+      { ...DEFAULT_LOG_SETTINGS, ...settings },
+      tail,
+      state,
+      BLOCK,
+      new ManualClock(),
+    );
   }
 
   add(bytes: number, timestamp = 1_000): void {

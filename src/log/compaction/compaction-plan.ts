@@ -75,9 +75,7 @@ export function planOf(
 
 function isOldEnough({ minCompactionLagMs }: LogSettings, segment: Segment, nowMs: TimestampMs): boolean {
   // Timestamps of records can be in the future.
-  if (minCompactionLagMs <= 0) return true;
-  const newestMs = segment.maxTimestamp >= 0 ? segment.maxTimestamp : segment.createdMs;
-  return nowMs - newestMs >= minCompactionLagMs;
+  return minCompactionLagMs <= 0 || nowMs - segment.newestMs >= minCompactionLagMs;
 }
 
 /** Groups neighbours that fit into one segment. Otherwise compaction would leave ever smaller files. */

@@ -226,7 +226,7 @@ function startAfterRetention(log: UnifiedLog, basis: Basis, dropsCopied: boolean
     if (!segment.sealed || segment.nextOffset > Math.min(removableTo, committedOffset)) break;
     const tooMuch = dropsCopied || (retentionBytes >= 0 && excessBytes >= segment.sizeBytes);
     const next = log.segments.all[at + 1];
-    if (!tooMuch && !isExpired(retentionMs, agesFrom(log, segment, next, nowMs), nowMs)) break;
+    if (!tooMuch && !isExpired(retentionMs, agesFrom(log, segment, nowMs), nowMs)) break;
     excessBytes -= segment.sizeBytes;
     // After a jump of the offsets, the next segment begins beyond the end of the object store's copy.
     start = Math.min(removableTo, next?.baseOffset ?? log.entryLog.flushedOffset);
@@ -238,24 +238,18 @@ function isExpired(retentionMs: number, timestamp: TimestampMs, nowMs: Timestamp
   return retentionMs >= 0 && nowMs - timestamp > retentionMs;
 }
 
-function timestampOf(segment: Segment): TimestampMs {
-  return segment.maxTimestamp >= 0 ? segment.maxTimestamp : segment.createdMs;
-}
-
 /**
  * The time from which the age of a segment counts. As in Kafka (KAFKA-20609), a timestamp in the future keeps no
- * segment on the node that an object store gets: its last write counts then. After a restart, the next segment tells
- * when that was.
+ * segment on the node that an object store gets: its last write counts then.
  */
-function agesFrom(log: UnifiedLog, segment: Segment, next: Segment | undefined, nowMs: TimestampMs): TimestampMs {
-  if (segment.maxTimestamp <= nowMs || !movesToStore(log.segments.settings)) return timestampOf(segment);
-  return segment.writtenMs ?? (next ?? segment).createdMs;
+function agesFrom(log: UnifiedLog, segment: Segment, nowMs: TimestampMs): TimestampMs {
+  return segment.maxTimestamp > nowMs && movesToStore(log.segments.settings) ? segment.writtenMs : segment.newestMs;
 }
 
 /** Timestamp of the open segment, or else of the first unflushed records; undefined if unknown. */
 function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
   const { open } = log.segments;
-  if (open !== undefined && open.sizeBytes > 0) return timestampOf(open);
+  if (open !== undefined && open.sizeBytes > 0) return open.newestMs;
   for (const { maxTimestamp } of log.entryLog.unflushed()) if (maxTimestamp >= 0) return maxTimestamp;
   return undefined;
 }
@@ -263,7 +257,7 @@ function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
 /** Newest timestamp of the open segment and the unflushed records; undefined if both are empty. */
 function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | undefined {
   const { open } = log.segments;
-  let newest = open === undefined || open.sizeBytes === 0 ? undefined : agesFrom(log, open, undefined, nowMs);
+  let newest = open === undefined || open.sizeBytes === 0 ? undefined : agesFrom(log, open, nowMs);
   for (const { kind, maxTimestamp } of log.entryLog.unflushed()) {
     if (kind !== EntryKind.Data) continue;
     // Records without a timestamp never count as expired.

@@ -1,4 +1,4 @@
-import { assert, NO_ITEMS } from '../../base/index.ts';
+import { assert, type Clock, NO_ITEMS } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import type { LogExtent } from '../segment-copies.ts';
 import type { DerivedState } from '../state/derived-state.ts';
@@ -72,6 +72,7 @@ export class SegmentSet {
   readonly #tail: MemoryTail;
   readonly #state: DerivedState;
   readonly #blockBytes: number;
+  readonly #clock: Clock;
   readonly #epochAt = (offset: Offset): LeaderEpoch => this.#state.terms.epochAt(offset);
   #all: readonly Segment[];
   /** Size of all segments but the last. */
@@ -89,6 +90,7 @@ export class SegmentSet {
     tail: MemoryTail,
     state: DerivedState,
     blockBytes: number,
+    clock: Clock,
   ) {
     this.folder = folder;
     this.settings = settings;
@@ -96,7 +98,9 @@ export class SegmentSet {
     this.#state = state;
     state.onBegin = (offset) => this.raiseStart(offset, false);
     this.#blockBytes = blockBytes;
+    this.#clock = clock;
     this.#all = image.segments.map((segment) => this.#fromImage(segment));
+    this.#estimateWrites();
     this.hasFolder = this.#all.length > 0;
     this.#firstIndex = image.firstIndex;
     this.#startOffset = image.logStartOffset;
@@ -298,8 +302,10 @@ export class SegmentSet {
     const { bases, replacement, cleanOffset, cleanCount } = swap;
     const at = this.#all.findIndex((segment) => segment.baseOffset === bases[0]);
     const added = replacement === null ? [] : [this.#fromImage(replacement)];
+    const last = this.#all[at + bases.length - 1]!;
+    for (const segment of added) segment.writtenMs = last.writtenMs;
     // Evict the entries, so that reads from memory do not return records that were removed.
-    this.#tail.evict(this.#all[at + bases.length - 1]!.lastIndex);
+    this.#tail.evict(last.lastIndex);
     this.cleanOffset = Math.max(this.cleanOffset, cleanOffset);
     this.cleanCount = Math.max(this.cleanCount, cleanCount);
     this.#replaceAll([...this.#all.slice(0, at), ...added, ...this.#all.slice(at + bases.length)]);
@@ -318,6 +324,7 @@ export class SegmentSet {
     this.cleanOffset = image.cleanOffset;
     this.installCount = image.installCount ?? 0;
     this.#replaceAll([...segments]);
+    this.#estimateWrites();
     this.#dissolveTwins();
   }
 
@@ -351,6 +358,12 @@ export class SegmentSet {
 
   #fromImage(image: SegmentImage): Segment {
     return new Segment(this.folder, image, this.#epochAt);
+  }
+
+  /** A segment was last written before the next one began. */
+  #estimateWrites(): void {
+    for (const [at, segment] of this.#all.entries())
+      segment.writtenMs = this.#all[at + 1]?.createdMs ?? this.#clock.wallMs();
   }
 
   #replaceAll(segments: Segment[]): void {

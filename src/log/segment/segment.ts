@@ -83,8 +83,8 @@ export class Segment {
   isDirect = false;
   /** Whether the file's name survives a power loss, so that the write-ahead log may refer to it. */
   isNameDurable = false;
-  /** When this process last added records; undefined if it has added none. */
-  writtenMs: TimestampMs | undefined;
+  /** No record was added after this time. Not stored: `SegmentSet` estimates it for segments that it did not write. */
+  writtenMs: TimestampMs;
   #bytesSincePlace = 0;
 
   constructor(folder: string, image: SegmentImage, epochAt: (offset: Offset) => LeaderEpoch = () => 0) {
@@ -98,6 +98,7 @@ export class Segment {
     this.maxTimestampOffset = image.maxTimestampOffset;
     this.firstTimestamp = image.firstTimestamp;
     this.createdMs = image.createdMs;
+    this.writtenMs = image.createdMs;
     this.sealed = image.sealed;
     this.compacted = image.compacted;
     this.hasGaps = image.hasGaps === true;
@@ -125,6 +126,11 @@ export class Segment {
     segment.index = new SegmentIndex(baseOffset, firstIndex, 0);
     segment.checkedMs = createdMs;
     return segment;
+  }
+
+  /** The time from which its age counts: that of its newest record, or the last write if no record has a timestamp. */
+  get newestMs(): TimestampMs {
+    return this.maxTimestamp >= 0 ? this.maxTimestamp : this.writtenMs;
   }
 
   /** Path of the `.log` file. */

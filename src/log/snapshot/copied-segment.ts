@@ -14,7 +14,7 @@ export class CopiedSegment implements SegmentCopy {
   readonly sizeBytes: number;
   readonly maxTimestamp: TimestampMs;
   readonly maxTimestampOffset: Offset;
-  readonly createdMs: TimestampMs;
+  readonly writtenMs: TimestampMs;
   readonly abortedTransactions: readonly AbortedRange[];
   readonly #reader: LogReader;
   readonly #pin: Pin;
@@ -37,7 +37,7 @@ export class CopiedSegment implements SegmentCopy {
     this.sizeBytes = end.position - start.position;
     this.maxTimestamp = segment.maxTimestamp;
     this.maxTimestampOffset = segment.maxTimestampOffset;
-    this.createdMs = segment.createdMs;
+    this.writtenMs = segment.writtenMs;
     this.abortedTransactions = abortedTransactions;
     this.#reader = reader;
     this.#pin = pin;

@@ -110,10 +110,10 @@ export function mergeStart(
   }
 }
 
-/** The age of a segment counts from its newest record; from its creation if its records have no time. */
+/** The age of a segment counts from its newest record; from its last write if its records have no time. */
 export function timestampOf({
   maxTimestamp,
-  createdMs,
-}: Pick<ClosedSegment, 'maxTimestamp' | 'createdMs'>): TimestampMs {
-  return maxTimestamp >= 0 ? maxTimestamp : createdMs;
+  writtenMs,
+}: Pick<ClosedSegment, 'maxTimestamp' | 'writtenMs'>): TimestampMs {
+  return maxTimestamp >= 0 ? maxTimestamp : writtenMs;
 }

@@ -46,7 +46,7 @@ export function expiryOf(
 }
 
 export function ofRemote({ nextOffset, recordsBytes, maxTimestamp, copiedMs }: RemoteSegment): RetainedSegment {
-  return { nextOffset, sizeBytes: recordsBytes, timestamp: timestampOf({ maxTimestamp, createdMs: copiedMs }) };
+  return { nextOffset, sizeBytes: recordsBytes, timestamp: timestampOf({ maxTimestamp, writtenMs: copiedMs }) };
 }
 
 export function ofLocal(segment: ClosedSegment): RetainedSegment {

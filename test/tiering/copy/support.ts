@@ -135,7 +135,7 @@ export class FakePartition implements CopiedPartition {
         const extent = this.#from(offset).map((segment) => ({
           ...segment,
           sizeBytes: segment.bytes.length,
-          createdMs: segment.maxTimestamp,
+          writtenMs: segment.maxTimestamp,
         }));
         const sizeBytes = extent.reduce((sum, segment) => sum + segment.sizeBytes, 0);
         return { sizeBytes, closed: extent.filter(({ isClosed }) => isClosed) };
@@ -175,7 +175,7 @@ function copyOf(segment: FakeSegment, from: number): SegmentCopy {
     sizeBytes: rest.length,
     maxTimestamp,
     maxTimestampOffset: offset,
-    createdMs: maxTimestamp,
+    writtenMs: maxTimestamp,
     abortedTransactions: [],
     from: async (later) => copyOf({ ...segment, nextOffset, bytes }, later),
     read: async (at) => {
