@@ -135,7 +135,8 @@ export class LogReader {
   async #readSegments(request: LogReadRequest, startOffset = this.#segments.startOffset): Promise<LogRead | undefined> {
     const { all, settings } = this.#segments;
     if (request.offset < startOffset) return undefined;
-    const segment = all.find((candidate) => candidate.nextOffset > request.offset);
+    // Behind a gap, the next segment may have only Raft's own entries.
+    const segment = all.find(({ nextOffset, sizeBytes }) => nextOffset > request.offset && sizeBytes > 0);
     if (segment === undefined) return this.#readTail(request);
     const { clock } = this.#options;
     const startedMs = clock.monotonicMs();

@@ -7,7 +7,7 @@ import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
-import { batch, marker } from './batches.ts';
+import { batch, marker, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
@@ -722,4 +722,27 @@ test('min.compaction.lag.ms counts from the last write if records have no timest
   fixture.clock.nowMs += 70_000;
   await fixture.turn();
   assert.equal((await fixture.records()).length, 1);
+});
+
+test('a read passes a gap that is followed by a segment without records', async () => {
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  let meanwhile: (() => Promise<void>) | undefined;
+  const open: Disk['open'] = async (path, options) => {
+    if (path.endsWith('.cleaned')) await meanwhile?.();
+    return await mounted.open(path, options);
+  };
+  const { log } = await fixture.open(overridden(mounted, { open }));
+  await fixture.put('a', 'kept');
+  // Removed, as an old tombstone or marker would be.
+  await fixture.writer.append({ keys: [null] });
+  await log.closeSegment();
+  log.append([noOp(log.lastIndex + 1)]);
+  await log.resume();
+  meanwhile = async () => {
+    meanwhile = undefined;
+    await fixture.put('b', 'in memory');
+  };
+  await fixture.turn();
+  assert.deepEqual([...lastOf(await fixture.records()).keys()], ['a', 'b']);
 });
