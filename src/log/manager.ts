@@ -511,7 +511,7 @@ class NodeLogManager implements LogManager {
       disk,
       clock,
       logger,
-      retention: new Retention({ disk, writer, flusher, removals, space }),
+      retention: new Retention({ disk, files, writer, flusher, removals, space }),
       removals,
       kept: this.#kept,
       space,

@@ -184,7 +184,7 @@ export class SegmentOwner {
   }
 
   async #swap({ read, count, cleanOffset }: Rewrite, target: Segment): Promise<void> {
-    const { disk, files, maintain, syncWal } = this.#context;
+    const { disk, files, maintain, syncWal, writer } = this.#context;
     const [entryLog, segments] = [this.#entryLog, this.#segments];
     const group = read.slice(0, count);
     const isWithin = target.baseOffset === group[0]!.baseOffset && target.nextOffset <= group.at(-1)!.nextOffset;
@@ -209,6 +209,8 @@ export class SegmentOwner {
     await maintain(async () => {
       // The frame must not be lost once files are renamed.
       await syncWal();
+      // Files that `#takeNames` failed to rename are renamed too, and may have been written since.
+      if (segments.all.some(({ swapNumber }) => swapNumber < 0)) await writer.unsynced.syncFolder(segments.folder);
       await segments.reads.whileRenaming(() => finishSwaps(disk, files, segments));
     });
     await this.#setAside(group);

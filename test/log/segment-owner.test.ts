@@ -12,6 +12,7 @@ import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
+import { receive, send } from './snapshot-parts.ts';
 
 class Fixture {
   readonly disk = new SimulatedDisk({ random: new SeededRandom(1) });
@@ -203,4 +204,54 @@ test('a segment stays readable whichever of its renames finds no room', async ()
     fixture.disk.crash();
     assert.deepEqual(await readAll((await fixture.open()).log), batches);
   }
+});
+
+test('a segment can have the name of a stray file that a flush left while a snapshot replaced the log', async () => {
+  const leader = await new Fixture().open();
+  await leader.fill();
+  const sent = await send(await leader.log.exportSnapshot());
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  let meanwhile: (() => Promise<void>) | undefined = () => receive(fixture.log, sent);
+  const open: Disk['open'] = async (path, options) => {
+    if (path.endsWith('.index')) await meanwhile?.();
+    return await mounted.open(path, options);
+  };
+  await fixture.open(overridden(mounted, { open }));
+  fixture.log.updateSettings({ ...fixture.log.segments.settings, segmentBytesMax: 100 });
+  await fixture.writer.append();
+  await fixture.writer.append();
+  await fixture.log.closeSegment();
+  meanwhile = undefined;
+  await fixture.manager.runPeriodicTasks();
+  await fixture.writer.append();
+  const batches = await readAll(fixture.log);
+  await fixture.manager.close();
+  assert.deepEqual(await readAll((await fixture.open()).log), batches);
+});
+
+test('checkpoints go on when a later swap renames the files of a snapshot', async () => {
+  const leader = await new Fixture().open();
+  const batches = await leader.fill();
+  await leader.writer.append();
+  (await leader.log.copySegments(0, true)).release();
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  let isFull = true;
+  const rename = async (from: string, to: string): Promise<void> => {
+    if (isFull && from.endsWith('.received')) throw new DiskError('ENOSPC', 'no room for the name');
+    await mounted.rename(from, to);
+  };
+  const { log, writer, manager } = await fixture.open(overridden(mounted, { rename }));
+  await receive(log, await send(await leader.log.exportSnapshot()));
+  await log.owner.settled();
+  isFull = false;
+  const flush = async (): Promise<void> => {
+    await writer.append();
+    (await log.copySegments(0, true)).release();
+  };
+  await log.owner.repair(log.owner.view()[1]!.id, fixture.writes(batches[1]!, flush));
+  await manager.checkpoint();
+  fixture.disk.crash();
+  assert.equal((await readAll((await fixture.open()).log)).length, 5);
 });

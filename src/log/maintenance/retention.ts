@@ -1,5 +1,6 @@
 import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
+import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
 import { isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
@@ -12,6 +13,7 @@ import type { Flusher } from './flusher.ts';
 
 export interface RetentionOptions {
   readonly disk: Disk;
+  readonly files: FileCache;
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
   readonly removals: DelayedRemovals;
@@ -31,12 +33,12 @@ export class Retention {
    * start to the leader. Errors: DiskError, LogError.
    */
   async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
-    const { writer, disk, flusher, space } = this.#options;
+    const { writer, flusher, space } = this.#options;
     const { queue } = flusher;
     const { segments } = log;
     if (segments.mayHaveStrays) {
       segments.mayHaveStrays = false;
-      await queue.run(() => removeStrays(disk, log));
+      await queue.run(() => removeStrays(this.#options, log));
     }
     await log.snapshots.removeDoubtful();
     await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));
@@ -270,7 +272,8 @@ function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | und
  * Removes the files in a log's folder that belong to none of its segments, which a crash left of retention and
  * compaction.
  */
-async function removeStrays(disk: Disk, { entryLog, segments, snapshots }: UnifiedLog): Promise<void> {
+async function removeStrays({ disk, files, writer }: RetentionOptions, log: UnifiedLog): Promise<void> {
+  const { entryLog, segments, snapshots } = log;
   const names = await disk.list(segments.folder);
   const known = new Set(
     [...segments.all, ...snapshots.doubtful].flatMap((segment) =>
@@ -284,5 +287,11 @@ async function removeStrays(disk: Disk, { entryLog, segments, snapshots }: Unifi
   const { unfinished } = segments;
   const isStray = (name: string): boolean =>
     /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished);
-  for (const name of names) if (isStray(name)) await disk.remove(`${segments.folder}/${name}`);
+  for (const name of names.filter(isStray)) {
+    const path = `${segments.folder}/${name}`;
+    writer.forget(path);
+    await disk.remove(path);
+    // A later segment of this name would be written to the removed file.
+    await files.forget(path);
+  }
 }
