@@ -10,6 +10,9 @@ import { isCompacted } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
+/** Each pass reads what was written during the one before. */
+const PASSES_MAX = 20;
+
 /** The result of one backup run for a partition. */
 export interface CopiedPartition {
   readonly partition: number;
@@ -102,20 +105,39 @@ class PartitionBackup {
     };
   }
 
+  /** A record in a gap may have been compacted in favour of one beyond the end, so its key needs the later records. */
   async #copy(reader: SourceReader): Promise<boolean> {
+    for (let passes = 1; !(await this.#copyRange(reader)); passes++) {
+      if (this.#writer.needsEveryRecord) return false;
+      const added = this.#isCompacted ? await reader.extend() : 0;
+      if (added === 0) break;
+      if (passes === PASSES_MAX) {
+        const { topic, partition } = this.#source;
+        throw new BackupError(
+          `${topic}-${partition} is compacted faster than it is saved: raise its min.compaction.lag.ms`,
+        );
+      }
+      this.#transfer.expect(added);
+    }
+    return true;
+  }
+
+  /** Returns whether every offset had its record. Stops at the first gap if the writer needs them all. */
+  async #copyRange(reader: SourceReader): Promise<boolean> {
     const writer = this.#writer;
+    let hasAll = true;
     for await (const fetched of reader.batches(writer.nextOffset)) {
       const from = writer.nextOffset;
       const bytes = this.#withoutSaved(fetched.bytes);
       const positions = [...iterateBatches(bytes)];
-      if (!this.#check(bytes, positions, writer.nextOffset) && writer.needsEveryRecord) return false;
+      if (!this.#check(bytes, positions, writer.nextOffset)) hasAll = false;
+      if (!hasAll && writer.needsEveryRecord) return false;
       if (positions.length > 0) await writer.add(bytes, positions, fetched.aborted);
       this.#transfer.add(writer.nextOffset - from, bytes.length);
     }
-    const { endOffset } = this.#source;
-    if (writer.nextOffset < endOffset && writer.needsEveryRecord) return false;
-    writer.skipCompacted(endOffset);
-    return true;
+    if (writer.nextOffset >= reader.endOffset) return hasAll;
+    if (!writer.needsEveryRecord) writer.skipCompacted(reader.endOffset);
+    return false;
   }
 
   #skip(to: number): void {

@@ -182,6 +182,8 @@ async function restoreTopic(
     partition,
     ledger: ledgerOf(manifest),
     missingSinceMs: missingSinceMs(saved, manifest, newestMs),
+    // The backup of a compacted partition may go on beyond the others.
+    knownEnd: note.ranges?.[partition]?.highWatermark ?? Number.POSITIVE_INFINITY,
     unverified: results[partition]!.unverified,
   }));
   const partitions = manifests.map(({ endOffset }, at) => ({ endOffset, wasEmpty: targets[at]!.endOffset === 0 }));

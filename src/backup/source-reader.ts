@@ -25,7 +25,7 @@ interface Range {
 /** Reads a partition up to an offset. An empty answer never counts as its end: the broker may wait for its object store. */
 export class SourceReader {
   readonly #log: RawPartition;
-  readonly #range: Range;
+  #range: Range;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
 
@@ -34,6 +34,17 @@ export class SourceReader {
     this.#range = range;
     this.#clock = context.clock;
     this.#signal = context.signal;
+  }
+
+  get endOffset(): number {
+    return this.#range.endOffset;
+  }
+
+  /** Moves the end of the range to the present last stable offset. Returns how many offsets that adds. */
+  async extend(): Promise<number> {
+    const added = Math.max(0, (await this.#log.stableEnd()) - this.endOffset);
+    this.#range = { ...this.#range, endOffset: this.endOffset + added };
+    return added;
   }
 
   /** The batches from an offset to the end of the range, with their aborted transactions. */

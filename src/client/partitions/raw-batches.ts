@@ -5,7 +5,7 @@ import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { Fetcher } from '../reading/fetcher.ts';
 import type { AbortedTransaction } from '../reading/transaction-batches.ts';
-import { groupByLeader, type TopicPartition } from './partition-offsets.ts';
+import { findOffsets, groupByLeader, LATEST, type TopicPartition } from './partition-offsets.ts';
 
 const RESTORE_TIMEOUT_MS = 30_000;
 const UNSUPPORTED_VERSION = 35;
@@ -55,6 +55,12 @@ export class RawPartition {
     // A copy must not skip records that were deleted meanwhile.
     if (bytes.length === 0 && nextOffset > offset) this.#check(OFFSET_OUT_OF_RANGE, null);
     return { bytes, aborted, lastStableOffset };
+  }
+
+  /** The last stable offset. */
+  async stableEnd(): Promise<number> {
+    const { topic, partition } = this.#partition;
+    return (await findOffsets(this.#client, topic, [partition], LATEST, false)).get(partition)!.offset;
   }
 
   /**
