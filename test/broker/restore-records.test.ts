@@ -101,3 +101,19 @@ test('it takes the permissions to write to a topic and to alter it', async (cont
   permissions.add(AclOperation.Alter);
   assert.equal(await ask(), ErrorCode.NONE);
 });
+
+test('a request without batches does not confirm an end that is not committed', async (context) => {
+  const broker = await TestBroker.start();
+  context.after(() => broker.stop());
+  const partition = broker.topic('orders')[0]!;
+  const client = await broker.client();
+  const ask = async (logEndOffset: number, records: Buffer) => {
+    const request = { topic: 'orders', partition: 0, logEndOffset, timeoutMs: 10_000, records };
+    return (await client.request<RestoreRecordsResponse>(RESTORE_RECORDS, 0, request)).errorCode;
+  };
+  partition.holdCommits = true;
+  await ask(0, batchAt(0));
+  assert.equal(await ask(2, Buffer.alloc(0)), ErrorCode.REQUEST_TIMED_OUT);
+  partition.commit(2);
+  assert.equal(await ask(2, Buffer.alloc(0)), ErrorCode.NONE);
+});

@@ -64,6 +64,10 @@ async function restore(
     const message = `the log of ${partition.topic}-${partition.partition} ends at offset ${endOffset}, not at ${logEndOffset}: something else was written to it`;
     return { ...refusal(ErrorCode.OFFSET_OUT_OF_RANGE, message), logEndOffset: endOffset };
   }
+  // The caller has found the batches of its earlier attempt in the log, and takes this response for their commit.
+  if (batches.length === 0 && partition.status.highWatermark < endOffset) {
+    return refusal(ErrorCode.REQUEST_TIMED_OUT, `${partition.topic}-${partition.partition} is not replicated yet`);
+  }
   const results = await Promise.all(batches.map((batch) => append(partition, batch, timeoutMs)));
   const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed !== undefined) return refusal(failed.errorCode, failed.errorMessage);

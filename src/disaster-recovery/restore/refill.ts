@@ -55,7 +55,12 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
       if (steps.isOver) await steps.next();
     }
     checkAppended(partition, await Promise.all(appends));
-    return partition.status.logEndOffset;
+    const { highWatermark, logEndOffset } = partition.status;
+    // The next leader may lack the batches that were skipped, and would accept later ones after a gap.
+    if (highWatermark < logEndOffset) {
+      throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `${request.topic}-${request.partition} is not replicated yet.`);
+    }
+    return logEndOffset;
   });
   calls.serve(FINISH, async (request: FinishRequest): Promise<void> => {
     const partition = led(request);

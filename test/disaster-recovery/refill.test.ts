@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
+import { NodeCalls } from '../../src/cluster/node-calls.ts';
+import { type RefilledPartitions, sendBatches, serveRefill } from '../../src/disaster-recovery/restore/refill.ts';
+import { batchHeader, buildBatch, iterateBatches } from '../../src/protocol/index.ts';
+import { TestNodes } from '../cluster/nodes.ts';
+
+test('a repeated request of a restore does not count batches that only the leader has', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const all = await nodes.found([1, 2, 3]);
+  const topic = { name: 't', id: await nodes.createTopic('t', [1, 2, 3]) };
+  const { metadata } = all[1]!;
+  const served = all.map(({ nodeId, replicas }) => {
+    const calls = new NodeCalls(nodeId, undefined);
+    serveRefill(calls, replicas as RefilledPartitions, systemClock);
+    return calls;
+  });
+  const call: NodeCalls['call'] = (nodeId, ...rest) => served[nodeId - 1]!.call(nodeId, ...rest);
+  const options = { calls: { call } as NodeCalls, metadata, clock: nodes.network.clock };
+  const batchAt = (baseOffset: number): Buffer => buildBatch([{ value: Buffer.from('x') }], { baseOffset });
+  await nodes.until(() => metadata.topic('t')!.partitions[0]!.leaderId === 1, 'the leader is known');
+
+  nodes.network.isolate(1);
+  // The response to this one is lost.
+  const request = { topic: 't', topicId: topic.id, partition: 0, batches: batchAt(0).toString('base64') };
+  call(1, 'recovery.append', request, 1_000).catch(() => {});
+  await sendBatches(options, topic, 0, batchAt(0));
+  await sendBatches(options, topic, 0, batchAt(1));
+
+  const read = await nodes.leader('t')!.read(0, 1 << 20, true, false);
+  const bytes = Buffer.concat(read.buffers);
+  read.release();
+  assert.deepEqual(
+    Array.from(iterateBatches(bytes), (at) => batchHeader.baseOffset(bytes, at)),
+    [0, 1],
+  );
+});
