@@ -89,18 +89,20 @@ export class LogFolders {
    * `logs`, and all with other files than those of a log. Errors: DiskError.
    */
   async removeStrays(logs: LogRegistry): Promise<void> {
-    const { disk, kept } = this.#options;
+    const { disk, kept, files } = this.#options;
     for (const name of await disk.list('')) {
       const isPartition = name.endsWith(REMOVED_SUFFIX) || PARTITION_FOLDER.test(name);
       const log = isPartition ? logs.inFolder(name) : undefined;
       // Even a log without segments may have the files of an interrupted snapshot.
       if (log !== undefined) log.segments.hasFolder = true;
       if (!isPartition || log !== undefined) continue;
-      const files = await disk.list(name);
-      if (files.length === 0 || !files.every((file) => SEGMENT_FILE.test(file))) continue;
+      const contents = await disk.list(name);
+      if (contents.length === 0 || !contents.every((file) => SEGMENT_FILE.test(file))) continue;
       if (name.endsWith(REMOVED_SUFFIX)) await disk.removeFolder(name);
       else {
         await kept.keep(name, 'neither the checkpoint nor the write-ahead log names it');
+        // Replay may have read its segments. The next log of this name would write to them.
+        await files.forgetFolder(name);
         await disk.syncFolder('');
       }
     }

@@ -10,6 +10,7 @@ import {
 } from '../../src/log/index.ts';
 import { batch, dataEntry } from './batches.ts';
 import { ID, openOn, readAll, Writer } from './opened.ts';
+import { overridden } from './overridden.ts';
 
 const LIMITS = { tailBytesMax: 1 << 20, walBytesMax: 16 << 16, walSlotBytes: 1 << 16 };
 /** Large enough that no test reaches the first checkpoint by itself. */
@@ -242,4 +243,26 @@ test('with sync off, a power loss brings back no reference to truncated batches 
     assert.equal(again.writer.log.failure, undefined, `seed ${seed}`);
     await again.manager.close();
   }
+});
+
+test('a new log does not write to the files that replay has read for one that was given up', async () => {
+  const disk = newDisk();
+  const mounted = disk.mount();
+  const renaming = Promise.withResolvers<void>();
+  const rename = (from: string, to: string): Promise<void> => {
+    if (!to.endsWith('.kept')) return mounted.rename(from, to);
+    renaming.resolve();
+    return new Promise(() => {});
+  };
+  const first = await openOn(overridden(mounted, { rename }), WIDE);
+  await fill(first, await Writer.open(first), 30);
+  void first.giveUp(ID, 'it is outdated');
+  await renaming.promise;
+  disk.kill();
+  const { manager, writer } = await open(disk, WIDE);
+  await writer.append();
+  const batches = await readAll(writer.log);
+  await manager.close();
+  assert.deepEqual(await readAll((await open(disk, WIDE)).writer.log), batches);
+  assert.ok(disk.contents(disk.paths().find((path) => /\.kept\/0+\.log$/.test(path))!).length > 20 * BATCH_BYTES);
 });
