@@ -6,5 +6,6 @@ export { isDeletedGroup, type LagLimits, measureLags, type TopicLag } from './gr
 export type { CoordinatedGroups, CopiedOffset, GroupOffsets } from './group/offset-copies.ts';
 export { type ShareGroupSettings, shareGroupSettings } from './group/share-settings.ts';
 export { StoredProgress } from './stored-progress.ts';
+export { isEnding } from './transaction/core/index.ts';
 export { isCoordinatorBusy, type TransactionParticipant } from './transaction/participant/index.ts';
 export { type StoredLog, StoredTransactions, type TransactionOutcome } from './transaction/stored-transactions.ts';

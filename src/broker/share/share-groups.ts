@@ -1,4 +1,5 @@
 import type { NodeRequests } from '../../api/index.ts';
+import type { Clock } from '../../base/index.ts';
 import type { ShareGroupSettings } from '../../coordinator/index.ts';
 import type { BrokerServices } from '../types.ts';
 import { DeadLetterSender } from './dead-letters/dead-letter-sender.ts';
@@ -13,6 +14,8 @@ export interface ShareOptions {
   /** The store for the states of share partitions. */
   readonly states: ShareStateStore;
   readonly requests: NodeRequests;
+  /** Ends locks and retry delays. Default: the clock of the broker. */
+  readonly lockClock?: Clock | undefined;
   /** The current settings of a group. */
   readonly settingsOf: (groupId: string) => ShareGroupSettings;
 }
@@ -26,11 +29,11 @@ export class ShareGroups {
   readonly #readSettings: ShareOptions['settingsOf'];
   readonly #ends: readonly (() => void)[];
 
-  constructor(services: BrokerServices, { states, requests, settingsOf }: ShareOptions) {
+  constructor(services: BrokerServices, { states, requests, lockClock, settingsOf }: ShareOptions) {
     const { clock, config, metadata } = services;
     this.#readSettings = settingsOf;
     this.partitions = new SharePartitions({
-      clock,
+      clock: lockClock ?? clock,
       states,
       deadLetters: new DeadLetterSender({ ...services, requests, metrics: this.metrics, settingsOf }),
       metrics: this.metrics,

@@ -11,6 +11,7 @@ interface PartitionCoordinatorOptions<Core, Rec> {
   readonly definition: CoordinatorDefinition<Core, Rec>;
   readonly partition: Partition;
   readonly clock: Clock;
+  readonly skippedMs?: (() => number) | undefined;
   readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
   readonly metrics: CoordinatorMetrics;
@@ -60,7 +61,7 @@ export class PartitionCoordinator<Core, Rec> {
     this.core = definition.newCore({
       timers: this.#timers,
       coordinatorEpoch: this.#term,
-      wallMs: () => clock.wallMs(),
+      wallMs: () => clock.wallMs() + (options.skippedMs?.() ?? 0),
       persist: (records, done, isApplied) => writer.write(records, done, isApplied),
       persistInTransaction: (producer, records, done) => writer.writeInTransaction(producer, records, done),
       persistTransactionEnd: (end, done) => writer.writeTransactionEnd(end, done),

@@ -24,6 +24,8 @@ export interface RuntimeOptions {
   readonly controller: Controller;
   readonly partitions: PartitionDirectory;
   readonly clock: Clock;
+  /** The time that a test has skipped. It ages the state, but ends no session. */
+  readonly skippedMs?: (() => number) | undefined;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
@@ -102,6 +104,12 @@ export class CoordinatorRuntime<Core, Rec> {
     return [...this.#coordinators.values()].filter(({ errorCode }) => errorCode === ErrorCode.NONE);
   }
 
+  /** Runs the periodic tasks now. Resolves when their changes are committed, or have failed. */
+  async runPeriodicTasks(): Promise<void> {
+    for (const task of this.#definition.periodicTasks ?? []) await this.#run(task);
+    await Promise.all(this.serving().map((coordinator) => coordinator.whenCommitted()));
+  }
+
   /** Whether partitions of this node are still being loaded. */
   get isLoading(): boolean {
     return [...this.#coordinators.values()].some(
@@ -155,11 +163,12 @@ export class CoordinatorRuntime<Core, Rec> {
     const present = this.#coordinators.get(partitionId);
     if (present !== undefined) return present;
     if (partition?.status.isLeader !== true) return undefined;
-    const { clock, defer, logger } = this.#options;
+    const { clock, skippedMs, defer, logger } = this.#options;
     const coordinator = new PartitionCoordinator({
       definition: this.#definition,
       partition,
       clock,
+      skippedMs,
       defer,
       logger,
       metrics: this.metrics,
@@ -225,12 +234,16 @@ export class CoordinatorRuntime<Core, Rec> {
     }
   }
 
+  #run(task: PeriodicTask<Core>): Promise<void> {
+    return runInSteps(
+      this.clock,
+      this.#forAll((core) => task.run(core)),
+    );
+  }
+
   #schedule(key: string, task: PeriodicTask<Core>): void {
     this.#timers.schedule(key, task.intervalMs(), async () => {
-      await runInSteps(
-        this.clock,
-        this.#forAll((core) => task.run(core)),
-      );
+      await this.#run(task);
       if (!this.#isStopped) this.#schedule(key, task);
     });
   }

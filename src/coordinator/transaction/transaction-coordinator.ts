@@ -37,7 +37,7 @@ export class TransactionCoordinator {
     const environment: TransactionEnvironment = {
       settings: settingsOf(config),
       logger,
-      monotonicMs: () => clock.monotonicMs(),
+      monotonicMs: () => clock.monotonicMs() + (options.skippedMs?.() ?? 0),
       takeProducerId: () => this.producerIds.takeNow(),
       sendMarkers: (transaction, done) => this.markers.send(transaction, done),
     };
