@@ -5,6 +5,7 @@ import { readText } from './file-text.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
+const STRING_OR_COMMENT = /"[^"\\]*(?:\\.[^"\\]*)*"|\/\/.*|\/\*[\s\S]*?\*\//g;
 /** YAML's types that JSON does not have. */
 const YAML_ONLY_TAG = /^tag:yaml.org,2002:(binary|set|omap)$/;
 /** For all but the first, the parser's messages quote the source, which may be a password without quotes. */
@@ -32,7 +33,12 @@ export async function readSeedFile(path: string, environment: Environment): Prom
 export async function parseSeed(text: string, name: string, environment: Environment, folder = '.'): Promise<Seed> {
   const { isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } = (await import('yaml')).default;
   const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, stringKeys: true });
+  const document = parseDocument(withoutComments(text), {
+    lineCounter,
+    merge: true,
+    prettyErrors: false,
+    stringKeys: true,
+  });
   const placeAt = (position: number): string => `${name}:${lineCounter.linePos(position).line}`;
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
@@ -76,4 +82,13 @@ export async function parseSeed(text: string, name: string, environment: Environ
     return placeAt(position);
   };
   return seedOf(document.toJS({ maxAliasCount: 10_000 }) ?? {}, locate, environment, folder);
+}
+
+/** Editors allow comments in JSON. They become spaces, so that the lines in messages stay right. */
+function withoutComments(text: string): string {
+  if (!/^\s*[{/]/.test(text)) return text;
+  const blanked = text.replace(STRING_OR_COMMENT, (found) => (found[0] === '"' ? found : found.replace(/./g, ' ')));
+  // Outside of its strings, JSON has no other words. In YAML, two slashes can be part of a URL without quotes.
+  const isJson = /^[\s\d{}[\],:.+\-eE]*$/.test(blanked.replace(STRING_OR_COMMENT, '').replace(/true|false|null/g, ''));
+  return isJson ? blanked : text;
 }

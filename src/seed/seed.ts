@@ -3,6 +3,7 @@ import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../api/index.ts';
 import { ACL_PRESETS, AclPermission, type AclRule, PatternType, presetAcls, problemOf } from '../security/index.ts';
 import { Fields, InputError, type Locate } from './fields.ts';
 import { readText } from './file-text.ts';
+import { recordJson } from './record-json.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -146,7 +147,7 @@ function topicOf(topic: Fields): SeedTopic {
     replicationFactor: topic.integer('replicationFactor', 1, 32_767),
     configs: topic.settings('configs'),
     records: topic.list('records').map((record, index) => {
-      return { json: JSON.stringify(record), place: topic.place('records', index) };
+      return { json: recordJson(record), place: topic.place('records', index) };
     }),
   };
 }
